@@ -11,10 +11,10 @@ use orrery_sim::{Kind, Labelled, NodeId, Protocol};
 const FEW: usize = 5;
 
 /// The most nodes about which a row of a matrix says nothing unusual.
-pub(crate) const ROW: usize = 16;
+pub const ROW: usize = 16;
 
 /// Data with a label: the name of its kind, and then its facts.
-pub(crate) trait Facts: Serialize {
+pub trait Facts: Serialize {
     /// What decides the outcome, the most important first. Empty if the kind says all.
     fn facts(&self) -> String {
         String::new()
@@ -34,7 +34,7 @@ impl Facts for () {
 }
 
 /// [`Node::label`](orrery_sim::Node::label) for a protocol whose types all implement [`Facts`].
-pub(crate) fn label<P>(data: Labelled<'_, P>) -> Option<String>
+pub fn label<P>(data: Labelled<'_, P>) -> Option<String>
 where
     P: Protocol<
             Message: Facts,
@@ -57,7 +57,7 @@ where
 }
 
 /// The first items with `separator` between them, and `..` if there are more. `None` if there are none.
-pub(crate) fn joined(items: impl IntoIterator<Item: Display>, separator: &str) -> Option<String> {
+pub fn joined(items: impl IntoIterator<Item: Display>, separator: &str) -> Option<String> {
     let mut items = items.into_iter().fuse();
     let mut words: Vec<String> = items.by_ref().take(FEW).map(|item| item.to_string()).collect();
     words.extend(items.next().map(|_| String::from("..")));
@@ -65,32 +65,32 @@ pub(crate) fn joined(items: impl IntoIterator<Item: Display>, separator: &str) -
 }
 
 /// The first items for a label, or `none`.
-pub(crate) fn few(items: impl IntoIterator<Item: Display>) -> String {
+pub fn few(items: impl IntoIterator<Item: Display>) -> String {
     or(joined(items, " "), "none")
 }
 
 /// The first items for a cell, or a dash.
-pub(crate) fn listed(tone: Tone, items: impl IntoIterator<Item: Display>) -> Cell {
+pub fn listed(tone: Tone, items: impl IntoIterator<Item: Display>) -> Cell {
     Cell::or_dash(joined(items, " ").map(|text| tone.on(text)))
 }
 
 /// The value, or the word for its absence.
-pub(crate) fn or(value: Option<impl Display>, absent: &str) -> String {
+pub fn or(value: Option<impl Display>, absent: &str) -> String {
     value.map_or_else(|| absent.to_string(), |value| value.to_string())
 }
 
 /// `words` if the condition holds, and nothing otherwise.
-pub(crate) const fn when(holds: bool, words: &str) -> &str {
+pub const fn when(holds: bool, words: &str) -> &str {
     if holds { words } else { "" }
 }
 
 /// `yes` or `no`.
-pub(crate) const fn yes_no(is_yes: bool) -> &'static str {
+pub const fn yes_no(is_yes: bool) -> &'static str {
     if is_yes { "yes" } else { "no" }
 }
 
 /// `count` positions of a log from `first` on: `3..5`, `3` or `none`.
-pub(crate) fn positions(first: u64, count: usize) -> String {
+pub fn positions(first: u64, count: usize) -> String {
     match count as u64 {
         0 => String::from("none"),
         1 => first.to_string(),
@@ -99,22 +99,22 @@ pub(crate) fn positions(first: u64, count: usize) -> String {
 }
 
 /// A ballot of any form of Paxos: `2.n1`.
-pub(crate) fn ballot_of(round: impl Display, owner: NodeId) -> String {
+pub fn ballot_of(round: impl Display, owner: NodeId) -> String {
     format!("{round}.{owner}")
 }
 
 /// A vector clock by its entries: `[n1:2 n3:1]`.
-pub(crate) fn vector(entries: impl Iterator<Item = (impl Display, u64)>) -> String {
+pub fn vector(entries: impl Iterator<Item = (impl Display, u64)>) -> String {
     format!("[{}]", or(joined(entries.map(|(id, count)| format!("{id}:{count}")), " "), ""))
 }
 
 /// The colour of what a node has written or proposed.
-pub(crate) fn author(node: NodeId) -> Tone {
+pub fn author(node: NodeId) -> Tone {
     Tone::Series(node.0.into())
 }
 
 /// The stage of a position in a log that is committed and applied up to these positions.
-pub(crate) const fn stage(position: u64, committed: u64, applied: u64) -> Stage {
+pub const fn stage(position: u64, committed: u64, applied: u64) -> Stage {
     if position <= applied {
         Stage::Applied
     } else if position <= committed {

@@ -30,6 +30,7 @@
 //! - [`sessions`]: the use of these clocks, and clients that read their own writes.
 //! - [`engine`]: small models whose results are known exactly.
 //! - [`kv`]: the key-value store that the replicated logs drive.
+//! - [`kit`] and [`figure`]: parts that many protocols share.
 //! - [`quorum`]: the arithmetic of majorities.
 //! - [`replicated`]: what all replicated logs have in common, and their common invariants.
 
@@ -43,19 +44,18 @@ pub mod chain;
 pub mod clock_sync;
 pub mod clocks;
 pub mod commit;
-mod coordination;
 pub mod craq;
 pub mod crdt;
 pub mod deadlock;
 pub mod detector;
 pub mod dynamo;
-mod easy_bugs;
 pub mod election;
 pub mod engine;
 pub mod fast_paxos;
-mod figure;
+pub mod figure;
 pub mod flp;
 pub mod gossip;
+pub mod kit;
 pub mod kv;
 pub mod multi_paxos;
 pub mod mutex;

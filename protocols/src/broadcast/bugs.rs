@@ -1,6 +1,6 @@
 //! The planted bugs.
 
-crate::easy_bugs::easy_bugs! {
+crate::easy_bugs! {
     C19: "causal broadcast delivers any later message of a sender, not only the next one",
         breaks ["Causal Order"] of "Birman, Schiper and Stephenson 1991", found by ["broadcast/causal"];
     C35: "a process delivers every copy of a message",

@@ -1,6 +1,6 @@
 //! The planted bugs.
 
-crate::easy_bugs::easy_bugs! {
+crate::easy_bugs! {
     C12: "PBFT commits with 2f commit messages",
         breaks ["Commit Quorum", "Agreement"] of "Castro and Liskov 1999", found by ["byzantine/pbft-chaos"];
     C13: "a PBFT view change omits the prepared requests",

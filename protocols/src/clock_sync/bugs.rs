@@ -1,6 +1,6 @@
 //! The planted bugs.
 
-crate::easy_bugs::easy_bugs! {
+crate::easy_bugs! {
     C42: "a node adopts the remote time without adding half the round trip",
         breaks ["Error Bound"] of "Cristian 1989", found by ["clocks/sync", "clocks/sync-chaos"];
     C43: "NTP computes the offset as if the server had replied at once",

@@ -8,7 +8,7 @@ use orrery_sim::figure::{Cell, Combine};
 use orrery_sim::{Bug, Context, Difficulty, Labelled, Node, NodeId, Sketch, Start};
 
 use super::{Deadlock, Parameters};
-use crate::coordination::{label, successor};
+use crate::kit::{label, successor};
 
 type Ctx<'a> = Context<'a, Deadlock>;
 

@@ -20,7 +20,7 @@ use orrery_sim::{
     WorldRef,
 };
 
-use crate::coordination::{
+use crate::kit::{
     Eventually, Facts, Invariant, check_durations, check_nodes, count, only_delays, sent,
 };
 use chandy_misra_haas::{C28, C29, Message, Note, Process, Timer};

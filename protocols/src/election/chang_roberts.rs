@@ -7,7 +7,7 @@ use orrery_sim::{Bug, Difficulty};
 
 use super::Ctx;
 use super::process::{Message, Note, Process, Role};
-use crate::coordination::successor;
+use crate::kit::successor;
 
 pub(super) fn send(id: u64, ctx: &mut Ctx<'_>) {
     ctx.send(successor(ctx.id(), ctx.node_count()), Message::Election { id });

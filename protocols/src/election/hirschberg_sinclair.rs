@@ -9,7 +9,7 @@ use orrery_sim::{Bug, Difficulty};
 
 use super::Ctx;
 use super::process::{Message, Note, Process, Role};
-use crate::coordination::{predecessor, successor};
+use crate::kit::{predecessor, successor};
 
 /// Messages carry their direction, because both neighbours are the same process on a ring of two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -5,7 +5,7 @@ use orrery_sim::{Monitor, NodeId, SimTime, Step, WorldRef};
 
 use super::process::{Note, Process, Role};
 use super::{Algorithm, Election};
-use crate::coordination::{Eventually, Facts, Invariant};
+use crate::kit::{Eventually, Facts, Invariant};
 
 type World<'a> = WorldRef<'a, Process>;
 

@@ -23,7 +23,7 @@ use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef,
 };
 
-use crate::coordination::{check_durations, check_nodes, count, only_delays, sent, time};
+use crate::kit::{check_durations, check_nodes, count, only_delays, sent, time};
 use process::{Message, Note, Process, Role, Timer};
 
 type Ctx<'a> = Context<'a, Election>;

@@ -9,7 +9,7 @@ use super::hirschberg_sinclair::Direction;
 use super::{
     Algorithm, Ctx, Election, Order, Parameters, bully, chang_roberts, hirschberg_sinclair,
 };
-use crate::coordination::{label, successor};
+use crate::kit::{label, successor};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display)]
 pub enum Message {

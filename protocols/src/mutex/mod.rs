@@ -26,7 +26,7 @@ use orrery_sim::{
     WorldRef,
 };
 
-use crate::coordination::{check_durations, check_nodes, count, only_delays, time};
+use crate::kit::{check_durations, check_nodes, count, only_delays, time};
 pub use maekawa::quorum;
 use process::{Note, Phase, Process, Timer, Wire};
 

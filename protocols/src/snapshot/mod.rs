@@ -20,7 +20,7 @@ use orrery_sim::{
     WorldRef,
 };
 
-use crate::coordination::{check_durations, check_nodes, count, only_delays, sent};
+use crate::kit::{check_durations, check_nodes, count, only_delays, sent};
 use bank::{Bank, Message, Note, Timer};
 
 /// The bank that starts the snapshot and collects its parts.

@@ -19,9 +19,7 @@ use orrery_sim::{
     Vocabulary, WorldRef,
 };
 
-use crate::coordination::{
-    Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time,
-};
+use crate::kit::{Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time};
 use process::{Compute, Message, Note, Process};
 
 /// The process that starts the computation and announces its end.

@@ -10,7 +10,7 @@ use orrery_sim::{Bug, Difficulty, Sketch};
 
 use super::process::{Message, Note};
 use super::{Ctx, INITIATOR};
-use crate::coordination::predecessor;
+use crate::kit::predecessor;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::Display)]
 #[serde(rename_all = "lowercase")]

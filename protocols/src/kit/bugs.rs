@@ -1,6 +1,7 @@
 //! A short form for planted bugs of the difficulty `Easy`.
 
 /// Declares one constant for each bug, named by its id.
+#[macro_export]
 macro_rules! easy_bugs {
     ($($id:ident: $summary:literal, breaks $breaks:tt of $source:literal, found by $found_by:tt;)+) => {
         $(pub(super) const $id: orrery_sim::Bug = orrery_sim::Bug {
@@ -13,5 +14,3 @@ macro_rules! easy_bugs {
         };)+
     };
 }
-
-pub(crate) use easy_bugs;

@@ -1,0 +1,89 @@
+//! Parts that many protocols share: invariants made of functions, statistics, and checks of parameters.
+
+mod bugs;
+mod invariant;
+
+use std::fmt::Display;
+
+use orrery_sim::ledger::Family;
+use orrery_sim::registration::{FaultModel, Statistic};
+use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
+
+pub use invariant::{Eventually, Facts, Invariant};
+
+/// The asynchronous model without failures: everything may be late, and nothing is lost.
+pub fn only_delays(nodes: u32) -> FaultModel {
+    FaultModel {
+        families: vec![Family::Pause, Family::Slow, Family::Clog, Family::Hold, Family::Delay],
+        // A paused node counts as down.
+        down_at_most: nodes,
+        drift_ppb: 0,
+        bears_harsh: false,
+    }
+}
+
+/// The labels of a protocol whose messages and notes print as their labels.
+pub fn label<P: Protocol<Message: Display, Note: Display>>(
+    data: Labelled<'_, P>,
+) -> Option<String> {
+    match data {
+        Labelled::Message(message) => Some(message.to_string()),
+        Labelled::Note(note) => Some(note.to_string()),
+        _ => None,
+    }
+}
+
+/// A statistic that counts.
+pub const fn count(name: &'static str, about: &'static str) -> Statistic {
+    Statistic { name, scale: 1, unit: "", about }
+}
+
+/// A statistic that is measured in nanoseconds and shown in milliseconds.
+pub const fn time(name: &'static str, about: &'static str) -> Statistic {
+    Statistic { name, scale: 1_000_000, unit: "ms", about }
+}
+
+/// How many messages of these kinds were sent.
+pub fn sent<N: Node>(world: WorldRef<'_, N>, kinds: &[&str]) -> Option<i64> {
+    let counts = world.counters().messages().filter(|(kind, _)| kinds.contains(kind));
+    counts.map(|(_, count)| count.sent).sum::<u64>().try_into().ok()
+}
+
+/// The next node on the ring `n1`, `n2`, .., `n1`.
+pub const fn successor(id: NodeId, nodes: u32) -> NodeId {
+    NodeId(id.0 % nodes + 1)
+}
+
+/// The previous node on that ring.
+pub const fn predecessor(id: NodeId, nodes: u32) -> NodeId {
+    NodeId(if id.0 == 1 { nodes } else { id.0 - 1 })
+}
+
+/// Refuses a parameter that names a node which does not exist, or a node twice.
+///
+/// # Errors
+/// A message that names the parameter and the node.
+pub fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String> {
+    for (place, id) in named.iter().enumerate() {
+        if !(1..=nodes).contains(&id.0) {
+            return Err(format!(
+                "`{key}` names {id}, which does not exist: the nodes are n1 to n{nodes}"
+            ));
+        }
+        if named[..place].contains(id) {
+            return Err(format!("`{key}` names {id} twice: name different nodes"));
+        }
+    }
+    Ok(())
+}
+
+/// Refuses durations whose multiples could overflow a clock.
+///
+/// # Errors
+/// A message that names the first parameter above one hour.
+pub fn check_durations(durations: &[(&str, Duration)]) -> Result<(), String> {
+    match durations.iter().find(|(_, duration)| Duration::from_secs(3_600) < *duration) {
+        Some((key, _)) => Err(format!("`{key}` is too long: write at most `1h`")),
+        None => Ok(()),
+    }
+}

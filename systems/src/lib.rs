@@ -1,0 +1,4 @@
+//! The systems that introductions to distributed systems name. Each has invariants, planted bugs, and a statistic that
+//! theory predicts.
+
+#![forbid(unsafe_code)]
