@@ -1,0 +1,90 @@
+//! Decides which run of which scenario comes next.
+
+use std::error::Error;
+use std::fs;
+use std::path::Path;
+
+use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_scenarios::{Override, Scenario};
+
+/// A scenario, or one part of a comparison.
+struct Source {
+    scenario: Scenario,
+    set: Vec<Override>,
+    /// The run with its own seed.
+    own: Case,
+    /// The events of that run.
+    events: u64,
+    /// The number of its runs so far.
+    runs: u64,
+}
+
+/// The runs of a protocol's scenarios that are expected to pass. A script runs once, and a scenario with random faults
+/// with one seed after the other. All scenarios get the same number of events, so short ones get more seeds.
+pub(crate) struct Schedule<'a> {
+    registry: &'a Registry,
+    sources: Vec<Source>,
+}
+
+impl<'a> Schedule<'a> {
+    /// Reads the catalogue from its folder, so that a changed scenario needs no build.
+    pub(crate) fn new(
+        registry: &'a Registry,
+        protocol: &str,
+        catalogue: &Path,
+    ) -> Result<Self, Box<dyn Error>> {
+        let subject = registry.get(protocol).ok_or("the protocol is not registered")?;
+        let mut sources = vec![];
+        for (name, text) in files(catalogue)? {
+            let scenario = Scenario::from_text(&name, &text).map_err(|errors| errors.plain())?;
+            // Comparisons of several protocols show costs, and have no faults of their own.
+            if scenario.protocol() != protocol {
+                continue;
+            }
+            let parts = scenario.compared().into_iter();
+            let parts = parts.map(|value| vec![Override { key: "compare".into(), value }]);
+            let parts: Vec<_> = parts.collect();
+            for set in if parts.is_empty() { vec![vec![]] } else { parts } {
+                let own = scenario.case(registry, None, &set, &[]).map_err(|e| e.plain())?;
+                if own.expect == Verdict::Pass {
+                    let events = subject.run(&own, &RunOptions::default())?.events;
+                    sources.push(Source { scenario: scenario.clone(), set, own, events, runs: 0 });
+                }
+            }
+        }
+        Ok(Self { registry, sources })
+    }
+
+    /// The runs of the scenarios without random faults.
+    pub(crate) fn scripts(&self) -> impl Iterator<Item = &Case> {
+        self.sources.iter().map(|source| &source.own).filter(|case| case.swarm.is_none())
+    }
+}
+
+impl Iterator for Schedule<'_> {
+    type Item = Case;
+
+    fn next(&mut self) -> Option<Case> {
+        let open = self.sources.iter_mut().filter(|s| s.runs == 0 || s.own.swarm.is_some());
+        let source = open.min_by_key(|source| (source.runs + 1) * source.events)?;
+        let seed = source.own.seed + source.runs;
+        source.runs += 1;
+        source.scenario.case(self.registry, Some(seed), &source.set, &[]).ok()
+    }
+}
+
+/// The names and texts of all scenarios in the catalogue's folder, ordered by name.
+fn files(catalogue: &Path) -> std::io::Result<Vec<(String, String)>> {
+    let mut files = vec![];
+    for family in fs::read_dir(catalogue)? {
+        let family = family?;
+        for file in fs::read_dir(family.path())? {
+            let path = file?.path();
+            let stem = path.file_stem().unwrap_or_default();
+            let name = format!("{}/{}", family.file_name().display(), stem.display());
+            files.push((name, fs::read_to_string(&path)?));
+        }
+    }
+    files.sort();
+    Ok(files)
+}

@@ -1,0 +1,108 @@
+//! Runs a protocol's scenarios with each of its mutants, until a run does not pass.
+
+use rayon::prelude::*;
+
+use orrery_harness::{Case, Registry, Report, RunOptions, Verdict};
+
+use crate::switch;
+
+/// What became of a mutant. A search only moves it down this list.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Fate {
+    /// It changed no value and skipped no statement.
+    Unreached,
+    /// All runs had the same digest with it as without it.
+    Silent,
+    /// It changed runs, and all of them passed.
+    Survived,
+    /// A run that passes without it did not pass.
+    Detected {
+        /// The number of that run in the search, from 1.
+        run: u64,
+        /// Its token.
+        token: String,
+        /// The invariant, check or goal.
+        by: String,
+    },
+}
+
+impl Fate {
+    pub(crate) const fn is_detected(&self) -> bool {
+        matches!(self, Self::Detected { .. })
+    }
+}
+
+impl std::fmt::Display for Fate {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Unreached => f.write_str("not reached"),
+            Self::Silent => f.write_str("changes no run"),
+            Self::Survived => f.write_str("changes runs"),
+            Self::Detected { run, token, by } => write!(f, "detected in run {run}, {token}: {by}"),
+        }
+    }
+}
+
+/// A mutant under test.
+pub(crate) struct Trial {
+    pub(crate) id: usize,
+    /// The number of runs that it may take.
+    pub(crate) runs: u64,
+    pub(crate) fate: Fate,
+}
+
+/// Checks that the rewritten protocol without a mutant does exactly what the real one does.
+pub(crate) fn compare(rewritten: &Registry, real: &Registry, case: &Case) -> Result<(), String> {
+    let digest = |registry| run(registry, case, None).map(|report| report.digest);
+    if digest(rewritten) == digest(real) {
+        return Ok(());
+    }
+    Err(format!("rewriting the protocol has changed the run {}", case.token))
+}
+
+/// Decides the fate of each trial. `progress` hears the number of runs so far, and of the mutants still under test.
+///
+/// # Errors
+/// If a run does not pass without a mutant.
+pub(crate) fn decide(
+    registry: &Registry,
+    cases: impl Iterator<Item = Case>,
+    trials: &mut [Trial],
+    progress: impl Fn(u64, usize),
+) -> Result<(), String> {
+    for (number, case) in (1..).zip(cases) {
+        let is_open = |trial: &&mut Trial| number <= trial.runs && !trial.fate.is_detected();
+        let mut open: Vec<_> = trials.iter_mut().filter(is_open).collect();
+        if open.is_empty() {
+            break;
+        }
+        progress(number, open.len());
+        let correct = passed(run(registry, &case, None))
+            .map_err(|by| format!("{} does not pass without a mutant: {by}", case.token))?;
+        let mattered = switch::mattered();
+        open.retain(|trial| mattered[trial.id]);
+        open.into_par_iter().for_each(|trial| {
+            let fate = match passed(run(registry, &case, Some(trial.id))) {
+                Ok(digest) if digest == correct => Fate::Silent,
+                Ok(_) => Fate::Survived,
+                Err(by) => Fate::Detected { run: number, token: case.token.clone(), by },
+            };
+            trial.fate = fate.max(trial.fate.clone());
+        });
+    }
+    Ok(())
+}
+
+fn run(registry: &Registry, case: &Case, mutant: Option<usize>) -> Option<Report> {
+    let subject = registry.get(&case.protocol)?;
+    switch::with(mutant, || subject.run(case, &RunOptions::default()))?.ok()
+}
+
+/// The digest of a run that passed, or what kept it from passing.
+fn passed(report: Option<Report>) -> Result<String, String> {
+    match report {
+        None => Err(String::from("error")),
+        Some(report) if report.verdict == Verdict::Pass => Ok(report.digest),
+        Some(report) => Err(report.violation.map_or(report.verdict.to_string(), |f| f.found_by)),
+    }
+}
