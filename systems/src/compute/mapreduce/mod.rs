@@ -1,0 +1,252 @@
+//! MapReduce counts the words of a text, although workers are lost or slow.
+//!
+//! **Source:** J. Dean and S. Ghemawat, "MapReduce: Simplified Data Processing on Large Clusters", OSDI 2004.
+//!
+//! `n1` is the master. Its journal also stands for the global file system, so a restarted master keeps the committed
+//! output. The output of a map task stays in the memory of its worker. Data locality is left out.
+
+mod master;
+mod worker;
+
+use super::COORDINATOR as MASTER;
+use crate::prelude::*;
+use master::Master;
+use worker::Worker;
+
+/// How often each of the [`WORDS`] occurs.
+type Counts = [u32; WORDS.len()];
+
+const WORDS: [&str; 12] =
+    ["the", "sun", "moon", "and", "mars", "orbit", "earth", "turns", "a", "gear", "ring", "star"];
+
+easy_bugs! {
+    Y2: "every execution of a reduce task adds to the output, without an atomic rename",
+        breaks ["Sequential Output"] of "Dean and Ghemawat 2004, 3.3",
+        found by ["compute/mapreduce-chaos"];
+    Y3: "the master does not run the completed map tasks of a lost worker again",
+        breaks ["Sequential Output"] of "Dean and Ghemawat 2004, 3.3",
+        found by ["compute/lost-worker", "compute/mapreduce-chaos"];
+}
+
+protocol!(MapReduce, timers: Timer, records: File, "MapReduce and its registration.");
+
+/// The number of backup executions of a late task. `true` is 1, and `false` is 0.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "`backups` is a whole number, `true` or `false`")]
+enum Backups {
+    Count(u32),
+    Switch(bool),
+}
+
+parameters! {
+    /// The number of map tasks. Each reads one split of the text.
+    maps: u32 = 6,
+    /// The number of reduce tasks. Each writes one partition of the output.
+    reduces: u32 = 3,
+    /// A worker runs at most this many map tasks at a time, and as many reduce tasks.
+    slots: u32 = 1,
+    /// The probability that an execution of a task is slow. A normal one takes one second.
+    #[serde(deserialize_with = "probability")]
+    stragglers: Probability = Probability::NEVER,
+    /// The seconds that a slow execution takes.
+    slowdown: Millionths = Millionths(10_000_000),
+    /// The number of backup executions of a late task.
+    backups: Backups = Backups::Count(1),
+    /// The seconds after which a task is late.
+    patience: Millionths = Millionths(1_500_000),
+}
+
+impl Parameters {
+    fn backups(&self) -> u32 {
+        match self.backups {
+            Backups::Count(count) => count,
+            Backups::Switch(is_on) => is_on.into(),
+        }
+    }
+
+    /// The reduce task that counts a word.
+    const fn partition(&self, word: usize) -> u32 {
+        word as u32 % self.reduces
+    }
+}
+
+const fn seconds(number: Millionths) -> Duration {
+    Duration::from_micros(number.0)
+}
+
+/// The words of one split of the input, as positions in [`WORDS`].
+fn split(map: u32) -> impl Iterator<Item = usize> {
+    (0..20 + map % 7).map(move |place| (map + place * place / 3) as usize % WORDS.len())
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub enum Task {
+    Map(u32),
+    Reduce(u32),
+}
+
+impl fmt::Display for Task {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Map(number) => write!(f, "m{number}"),
+            Self::Reduce(number) => write!(f, "r{number}"),
+        }
+    }
+}
+
+labelled! { Message:
+    /// A reduce task gets the map tasks and the workers that hold their output.
+    Run { task: Task, sources: Vec<(u32, NodeId)> } "{task}",
+    Fetch { map: u32, reduce: u32 } "m{map} for r{reduce}",
+    Data { map: u32, reduce: u32, counts: Counts } "of m{map} for r{reduce}",
+    /// Only a reduce task reports its output.
+    Done { task: Task, output: Option<Counts> } "{task}",
+    Cancel { task: Task } "{task}",
+    Ping,
+    /// The tasks that the worker computes, and the map tasks whose output it holds.
+    Pong { computing: Vec<Task>, holds: Vec<u32> },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub enum Timer {
+    Ping,
+    Late(Task),
+    Work(Task),
+}
+
+/// A committed file of the output: its partition and its content.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct File(u32, Counts);
+
+labelled! { Note:
+    Straggling { task: Task } "at {task}",
+    Backup { task: Task, worker: NodeId } "of {task} on {worker}",
+    Lost { worker: NodeId } "{worker}",
+    Rerun { map: u32 } "m{map}",
+    Committed { reduce: u32, worker: NodeId } "r{reduce} of {worker}",
+    Finished,
+}
+
+impl Registration for MapReduce {
+    type Node = Machine;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "mapreduce";
+    const SUMMARY: &'static str = "MapReduce with lost workers and backup tasks (Dean, Ghemawat)";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: &["master", "worker"],
+        messages: Message::KINDS,
+        timers: &["Ping", "Late", "Work"],
+        notes: Note::KINDS,
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = &[Y2, Y3];
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = &[
+        Statistic { unit: "s", ..fraction("makespan", "the time until the output is complete") },
+        count("backup_tasks", "backup executions that the master started"),
+        count("reruns", "completed map tasks whose output was lost"),
+    ];
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
+        within("nodes", nodes, 2..=500)?;
+        within("maps", parameters.maps, 1..=500)?;
+        within("reduces", parameters.reduces, 1..=WORDS.len() as u32)?;
+        within("slots", parameters.slots, 1..=1_000)?;
+        within("slowdown", parameters.slowdown, Millionths::ONE..=Millionths(100_000_000))?;
+        within("patience", parameters.patience, Millionths::ONE..=Millionths(100_000_000))?;
+        within("backups", parameters.backups(), 0..=nodes - 2)
+            .map_err(|error| format!("{error}, or use more `nodes`: each needs another worker"))?;
+        Ok(shared(parameters, nodes))
+    }
+
+    fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Machine>>> {
+        let source = "Dean and Ghemawat 2004, 3.3";
+        vec![Invariant::always("Sequential Output", source, sequential_output)]
+    }
+
+    fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        let count = |is_counted: fn(&Note) -> bool| {
+            notes.iter().filter(|entry| is_counted(&entry.note)).count().try_into().ok()
+        };
+        let end = notes.iter().find(|entry| entry.note == Note::Finished);
+        vec![
+            end.and_then(|entry| entry.time.as_nanos().try_into().ok()),
+            count(|note| matches!(note, Note::Backup { .. })),
+            count(|note| matches!(note, Note::Rerun { .. })),
+        ]
+    }
+}
+
+/// A committed partition has the counts that one machine finds in the whole text. At the end, all partitions do.
+fn sequential_output((): &mut (), step: &Step<MapReduce>, world: WorldRef<'_, Machine>) -> Facts {
+    let Some(Machine::Master(master)) = world.node(MASTER) else { return vec![] };
+    let parameters = world.config(MASTER);
+    let is_final = |word| {
+        step.notes.iter().any(|note| match note {
+            Note::Committed { reduce, .. } => *reduce == parameters.partition(word),
+            _ => *note == Note::Finished,
+        })
+    };
+    let wrong = |word: usize| {
+        let right = (0..parameters.maps).flat_map(split).filter(|own| *own == word).count();
+        let (name, found) = (WORDS[word], master.output[word] as usize);
+        let fact =
+            || format!("has `{name}` {found} times in the output; one machine counts {right}");
+        (found != right).then(|| (MASTER, fact()))
+    };
+    (0..WORDS.len()).filter(|word| is_final(*word)).find_map(wrong).into_iter().collect()
+}
+
+fn add(sum: &mut Counts, part: &Counts) {
+    sum.iter_mut().zip(part).for_each(|(sum, part)| *sum += part);
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(untagged)]
+pub enum Machine {
+    Master(Master),
+    Worker(Worker),
+}
+
+impl Node for Machine {
+    type Protocol = MapReduce;
+
+    fn on_start(start: Start<'_, MapReduce>, ctx: &mut Ctx<'_>) -> Self {
+        match start.id {
+            MASTER => Self::Master(Master::recover(&start, ctx)),
+            _ => Self::Worker(Worker::new(start.config.clone())),
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match self {
+            Self::Master(master) => master.receive(from, message, ctx),
+            Self::Worker(worker) => worker.receive(from, message, ctx),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
+        match (self, timer) {
+            (Self::Master(master), Timer::Ping) => master.ping(ctx),
+            (Self::Master(master), Timer::Late(task)) => master.back_up(task, ctx),
+            (Self::Worker(worker), Timer::Work(task)) => worker.finish(task, ctx),
+            _ => {}
+        }
+    }
+
+    fn role(&self) -> &'static str {
+        if matches!(self, Self::Master(_)) { "master" } else { "worker" }
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        Some(match self {
+            Self::Master(master) => master.sketch(),
+            Self::Worker(worker) => worker.sketch(),
+        })
+    }
+
+    fn label(data: Labelled<'_, MapReduce>) -> Option<String> {
+        label(data)
+    }
+}

@@ -1,0 +1,110 @@
+//! A work queue with leases. A job is delivered at least once, and fencing lets it take effect at most once.
+//!
+//! **Sources:** C. Gray and D. Cheriton, "Leases", SOSP 1989; M. Kleppmann, "Designing Data-Intensive Applications", 2017,
+//! chapter 8.
+//!
+//! `n1` is the queue, `n2` is the store in which jobs take effect, and all other nodes are workers. A worker reads from
+//! the store whether its job was applied, works, and writes the result. The read raises the job's fence to the worker's
+//! token, so no earlier holder of the job can write afterwards.
+
+mod nodes;
+
+use super::COORDINATOR as QUEUE;
+use crate::prelude::*;
+use nodes::{Member, Message, Note, Record, State, Timer};
+
+const STORE: NodeId = NodeId(2);
+
+easy_bugs! {
+    Y60: "the store accepts a write with an old fencing token",
+        breaks ["Effect Once"] of "Kleppmann 2017, chapter 8",
+        found by ["compute/fencing", "compute/queue-chaos"];
+    Y61: "a worker acknowledges a job before its result is stored",
+        breaks ["No Job Lost"] of "at-least-once delivery", found by ["compute/queue-chaos"];
+}
+
+protocol!(WorkQueue, timers: Timer, records: Record, "The work queue and its registration.");
+
+parameters! {
+    /// The number of jobs. All are in the queue at the start.
+    jobs: u32 = 20,
+    /// How long a worker needs for a job.
+    work: DurationRange = DurationRange::new(Duration::from_millis(100), Duration::from_millis(300)),
+    /// The time after which the queue takes back a job that was not acknowledged.
+    lease: Duration = Duration::from_secs(1),
+    /// The number of leases after which a job is parked as a dead letter.
+    attempts: u32 = 3,
+    /// The probability that a worker fails at a job and does not report it.
+    #[serde(deserialize_with = "probability")]
+    failure: Probability = Probability::NEVER,
+}
+
+impl Registration for WorkQueue {
+    type Node = Member;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "work-queue";
+    const SUMMARY: &'static str = "a work queue with leases, fencing tokens and dead letters";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: &["queue", "store", "worker"],
+        messages: Message::KINDS,
+        timers: &["Expire", "Retry", "Work"],
+        notes: Note::KINDS,
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = &[Y60, Y61];
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = &[
+        fraction("deliveries", "leases per job"),
+        fraction("parked", "the share of jobs that end as dead letters"),
+        count("fenced", "reads and writes that the store refused for their token"),
+    ];
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
+        within("nodes", nodes, 3..=1_000)?;
+        within("jobs", parameters.jobs, 1..=10_000)?;
+        within("attempts", parameters.attempts, 1..=100)?;
+        within("work", parameters.work.max, TIMER)?;
+        within("lease", parameters.lease, TIMER)?;
+        Ok(shared(parameters, nodes))
+    }
+
+    fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
+        vec![
+            Invariant::always("Effect Once", "Kleppmann 2017, chapter 8", effect_once),
+            Invariant::always("No Job Lost", "at-least-once delivery", no_job_lost),
+        ]
+    }
+
+    fn is_measured(note: &Note) -> bool {
+        matches!(note, Note::Fenced { .. })
+    }
+
+    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        let Some(Member::Queue(queue)) = world.node(QUEUE) else { return vec![None; 3] };
+        let leases = queue.jobs.iter().map(|job| job.token as usize).sum();
+        let parked = queue.jobs.iter().filter(|job| job.state == State::Parked).count();
+        let jobs = queue.jobs.len();
+        vec![ratio(leases, jobs), ratio(parked, jobs), notes.len().try_into().ok()]
+    }
+}
+
+fn effect_once((): &mut (), step: &Step<WorkQueue>, world: WorldRef<'_, Member>) -> Facts {
+    let ([Note::Applied { job, .. }], Some(Member::Store(store))) =
+        (&step.notes[..], world.node(STORE))
+    else {
+        return vec![];
+    };
+    let tokens = &store.rows[*job].applied;
+    let fact = |token| (STORE, format!("applied job {job} with token {token}"));
+    if tokens.len() == 1 { vec![] } else { tokens.iter().map(fact).collect() }
+}
+
+fn no_job_lost((): &mut (), step: &Step<WorkQueue>, world: WorldRef<'_, Member>) -> Facts {
+    let Some(&Note::Done { job }) = step.notes.first() else { return vec![] };
+    let mut records = world.journal(STORE).records().rev();
+    if records.any(|record| matches!(*record, Record::Applied(own, _) if own == job)) {
+        return vec![];
+    }
+    vec![(QUEUE, format!("removed job {job}")), (STORE, "has no result of it".into())]
+}

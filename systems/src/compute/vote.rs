@@ -1,0 +1,267 @@
+//! Volunteer computing: a server sends copies of each unit of work to untrusted hosts, and accepts the first result that
+//! `quorum` different hosts return.
+//!
+//! **Sources:** D. Anderson, "BOINC", GRID 2004; L. Sarmenta, "Sabotage-Tolerance Mechanisms for Volunteer Computing
+//! Systems", 2001. All wrong results of a unit are equal, which is the worst case for voting.
+
+use super::COORDINATOR as SERVER;
+use crate::prelude::*;
+
+/// The number of units that the server has open at a time.
+const WINDOW: usize = 3;
+
+easy_bugs! {
+    Y14: "the server counts two results of one host as two votes",
+        breaks ["Quorum of Hosts"] of "Anderson 2004", found by ["compute/vote-chaos"];
+}
+
+protocol!(Voting, timers: Timer, records: Decision, "Volunteer computing and its registration.");
+
+parameters! {
+    /// The number of units of work.
+    units: u32 = 200,
+    /// The number of hosts that must return the same result.
+    quorum: u32 = 2,
+    /// The probability that a result is wrong.
+    #[serde(deserialize_with = "probability")]
+    wrong: Probability = Probability::ratio(1, 10),
+    /// How long a host needs for a unit.
+    work: DurationRange = DurationRange::new(Duration::from_millis(100), Duration::from_millis(500)),
+    /// The time after which the server replaces a copy that has no result.
+    deadline: Duration = Duration::from_secs(1),
+}
+
+labelled! { Message:
+    Compute { unit: u32 } "unit {unit}",
+    Result { unit: u32, value: u64 } "{value} for unit {unit}",
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub enum Timer {
+    Work(u32),
+    Deadline(u32, NodeId),
+}
+
+/// A unit and its accepted result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Decision(u32, u64);
+
+labelled! { Note:
+    Disputed { unit: u32 } "unit {unit}",
+    Overdue { unit: u32, host: NodeId } "unit {unit} at {host}",
+    Accepted { unit: u32, value: u64, voters: Vec<NodeId> } "{value} for unit {unit}",
+    Finished,
+}
+
+/// The right result of a unit. Only hosts and statistics compute it.
+fn square(unit: u32) -> u64 {
+    u64::from(unit).pow(2)
+}
+
+impl Registration for Voting {
+    type Node = Host;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "volunteers";
+    const SUMMARY: &'static str = "volunteer computing with redundant copies and voting (BOINC)";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: &["server", "volunteer"],
+        messages: Message::KINDS,
+        timers: &["Work", "Deadline"],
+        notes: Note::KINDS,
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = &[Y14];
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = &[
+        fraction("accepted_wrong", "the share of accepted results that are wrong"),
+        fraction("copies", "copies that the server sent, per accepted unit"),
+    ];
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
+        within("quorum", parameters.quorum, 1..=100)?;
+        within("units", parameters.units, 1..=100_000)?;
+        within("work", parameters.work.max, TIMER)?;
+        within("deadline", parameters.deadline, TIMER)?;
+        // A vote can need 2 quorum - 1 different hosts.
+        within("nodes", nodes, 2 * parameters.quorum..=10_000)?;
+        Ok(shared(parameters, nodes))
+    }
+
+    fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Host>>> {
+        vec![Invariant::always("Quorum of Hosts", "Anderson 2004", quorum_of_hosts)]
+    }
+
+    fn is_measured(_: &Note) -> bool {
+        false
+    }
+
+    fn statistics(world: WorldRef<'_, Host>, _: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        let decisions = world.journal(SERVER).records();
+        let units = decisions.len();
+        let wrong = decisions.filter(|Decision(unit, value)| *value != square(*unit)).count();
+        let copies = sent(world, &["Compute"]).and_then(|copies| copies.try_into().ok());
+        vec![ratio(wrong, units), copies.and_then(|copies| ratio(copies, units))]
+    }
+}
+
+fn quorum_of_hosts((): &mut (), step: &Step<Voting>, world: WorldRef<'_, Host>) -> Facts {
+    let Some(Note::Accepted { unit, voters, .. }) = step.notes.first() else { return vec![] };
+    let (mut hosts, quorum) = (voters.clone(), world.config(SERVER).quorum);
+    hosts.sort_unstable();
+    hosts.dedup();
+    if quorum as usize <= hosts.len() {
+        return vec![];
+    }
+    let votes = few(voters);
+    vec![(
+        SERVER,
+        format!("accepted unit {unit} by the votes of {votes}, and needs {quorum} hosts"),
+    )]
+}
+
+/// The vote on one unit.
+#[derive(Clone, Debug, Default, Serialize)]
+struct Ballot {
+    votes: Vec<(NodeId, u64)>,
+    /// The hosts that have a copy whose deadline has not passed.
+    awaited: Vec<NodeId>,
+}
+
+impl Ballot {
+    fn voters(&self, value: u64) -> impl Iterator<Item = NodeId> {
+        self.votes.iter().filter(move |vote| vote.1 == value).map(|vote| vote.0)
+    }
+
+    fn has_voted(&self, host: NodeId) -> bool {
+        self.votes.iter().any(|vote| vote.0 == host)
+    }
+
+    /// Sends the fewest copies that could complete a quorum, to random hosts that are not yet involved.
+    fn issue(&mut self, unit: u32, parameters: &Parameters, ctx: &mut Ctx<'_>) {
+        let leading = self.votes.iter().map(|vote| self.voters(vote.1).count()).max();
+        while leading.unwrap_or(0) + self.awaited.len() < parameters.quorum as usize {
+            let host = NodeId(2 + ctx.below(u64::from(ctx.node_count() - 1)) as u32);
+            if !self.has_voted(host) && !self.awaited.contains(&host) {
+                self.awaited.push(host);
+                ctx.send(host, Message::Compute { unit });
+                ctx.set_timer(Timer::Deadline(unit, host), parameters.deadline);
+            }
+        }
+    }
+}
+
+/// The server or a volunteer.
+#[derive(Clone, Debug, Serialize)]
+pub struct Host {
+    #[serde(skip)]
+    parameters: Arc<Parameters>,
+    is_server: bool,
+    /// The units that the server has not opened, the next one last.
+    waiting: Vec<u32>,
+    open: BTreeMap<u32, Ballot>,
+    /// The units that a volunteer works on.
+    computing: Vec<u32>,
+}
+
+impl Node for Host {
+    type Protocol = Voting;
+
+    fn on_start(start: Start<'_, Voting>, ctx: &mut Ctx<'_>) -> Self {
+        let (parameters, is_server) = (start.config.clone(), start.id == SERVER);
+        let open = BTreeMap::new();
+        let mut host = Self { parameters, is_server, waiting: vec![], open, computing: vec![] };
+        if is_server {
+            let mut is_decided = vec![false; start.config.units as usize];
+            start.journal.records().for_each(|decision| is_decided[decision.0 as usize] = true);
+            let units = (0..start.config.units).rev();
+            host.waiting = units.filter(|unit| !is_decided[*unit as usize]).collect();
+            host.open_units(ctx);
+        }
+        host
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Compute { unit } if self.computing.contains(&unit) => {}
+            Message::Compute { unit } => {
+                self.computing.push(unit);
+                ctx.set_timer_between(Timer::Work(unit), self.parameters.work);
+            }
+            Message::Result { unit, value } => self.count(from, unit, value, ctx),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
+        match timer {
+            Timer::Work(unit) => {
+                self.computing.retain(|own| *own != unit);
+                let value = square(unit) + u64::from(happens(self.parameters.wrong, ctx));
+                ctx.send(SERVER, Message::Result { unit, value });
+            }
+            Timer::Deadline(unit, host) => {
+                let Some(ballot) = self.open.get_mut(&unit) else { return };
+                ctx.note(Note::Overdue { unit, host });
+                ballot.awaited.retain(|own| *own != host);
+                ballot.issue(unit, &self.parameters, ctx);
+            }
+        }
+    }
+
+    fn role(&self) -> &'static str {
+        if self.is_server { "server" } else { "volunteer" }
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        if !self.is_server {
+            return Some(Sketch::new().column("units", listed(Tone::Plain, &self.computing)));
+        }
+        let votes = self.open.values().flat_map(|ballot| &ballot.votes);
+        let left = self.waiting.len() + self.open.len();
+        let sketch = Sketch::new()
+            .column("units", listed(Tone::Warning, self.open.keys()))
+            .column("left", left)
+            .column("votes", listed(Tone::Plain, votes.map(|(id, value)| format!("{id}:{value}"))));
+        Some(sketch.curve("units left", Combine::Sum, left))
+    }
+
+    fn label(data: Labelled<'_, Voting>) -> Option<String> {
+        label(data)
+    }
+}
+
+impl Host {
+    fn open_units(&mut self, ctx: &mut Ctx<'_>) {
+        while self.open.len() < WINDOW
+            && let Some(unit) = self.waiting.pop()
+        {
+            self.open.entry(unit).or_default().issue(unit, &self.parameters, ctx);
+        }
+        if self.open.is_empty() {
+            ctx.note(Note::Finished);
+        }
+    }
+
+    /// Counts a result, also after its deadline. A host has one vote for each unit.
+    fn count(&mut self, host: NodeId, unit: u32, value: u64, ctx: &mut Ctx<'_>) {
+        let Some(ballot) = self.open.get_mut(&unit) else { return };
+        if ballot.has_voted(host) && !ctx.bug(&Y14) {
+            return;
+        }
+        ballot.votes.push((host, value));
+        ballot.awaited.retain(|own| *own != host);
+        ctx.cancel_timer(Timer::Deadline(unit, host));
+        let voters: Vec<NodeId> = ballot.voters(value).collect();
+        if voters.len() < self.parameters.quorum as usize {
+            if voters.len() == 1 && 1 < ballot.votes.len() {
+                ctx.note(Note::Disputed { unit });
+            }
+            return ballot.issue(unit, &self.parameters, ctx);
+        }
+        self.open.remove(&unit);
+        ctx.append(Decision(unit, value));
+        ctx.sync();
+        ctx.note(Note::Accepted { unit, value, voters });
+        self.open_units(ctx);
+    }
+}
