@@ -1,0 +1,218 @@
+//! Ring all-reduce: every worker gets the sum of all gradients, and sends less than twice the size of one.
+//!
+//! **Source:** P. Patarasuk and X. Yuan, "Bandwidth Optimal All-reduce Algorithms for Clusters of Workstations", JPDC 2009.
+//!
+//! A gradient has one chunk for each of the p workers. In each step, a worker passes one chunk to its successor. The
+//! first p − 1 steps add the chunks (reduce-scatter), and the next p − 1 distribute the sums (all-gather).
+
+use crate::prelude::*;
+use std::ops::Range;
+
+use super::RETRY;
+
+easy_bugs! {
+    Y63: "a worker adds a repeated chunk again",
+        breaks ["Exact Sum"] of "Patarasuk and Yuan 2009", found by ["learning/all-reduce-chaos"];
+}
+
+protocol!(AllReduce, timers: Retry, records: Vec<u64>, "Ring all-reduce and its registration.");
+
+parameters! {
+    /// The number of values in a gradient.
+    length: u32 = 60,
+}
+
+labelled! { Message:
+    Chunk { step: usize, chunk: usize, values: Vec<u64> } "{chunk}, step {step}",
+    Ack { steps: usize } "{steps} steps",
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Retry;
+
+labelled! { Note:
+    Scattered { chunk: usize } "chunk {chunk}",
+    Reduced,
+}
+
+impl Registration for AllReduce {
+    type Node = Worker;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "all-reduce";
+    const SUMMARY: &'static str = "ring all-reduce of gradients (Patarasuk and Yuan)";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: &["scatter", "gather", "done"],
+        messages: Message::KINDS,
+        timers: &["Retry"],
+        notes: Note::KINDS,
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = &[Y63];
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = &[
+        count("steps", "the most chunks that a worker received"),
+        fraction("traffic", "the values that a worker sent on average, in gradients"),
+        time("completion", "the time until all workers have the sum"),
+    ];
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
+        within("nodes", nodes, 2..=512)?;
+        within("length", parameters.length, 1..=10_000)?;
+        Ok(shared(parameters, nodes))
+    }
+
+    fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Worker>>> {
+        vec![Invariant::always("Exact Sum", "Patarasuk and Yuan 2009", exact_sum)]
+    }
+
+    fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        let workers = || world.up().map(|(_, worker)| worker);
+        let sent = workers().map(|worker| worker.values_sent).sum();
+        let is_done = workers().filter(|own| own.is_done()).count() == world.node_count() as usize;
+        vec![
+            workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),
+            ratio(sent, workers().map(|worker| worker.values.len()).sum()),
+            notes.last().filter(|_| is_done).and_then(|last| last.time.as_nanos().try_into().ok()),
+        ]
+    }
+}
+
+/// One value of the gradient with which a worker starts.
+fn gradient(worker: NodeId, place: usize) -> u64 {
+    1 + (u64::from(worker.0).pow(2) + place as u64 * u64::from(worker.0 + 6)) % 97
+}
+
+/// A worker ends with the sum of all gradients, which the monitor computes once.
+fn exact_sum(sum: &mut Vec<u64>, step: &Step<AllReduce>, world: WorldRef<'_, Worker>) -> Facts {
+    let id = step.handled_by.filter(|_| step.notes.contains(&Note::Reduced));
+    let Some(Worker { id, values, .. }) = id.and_then(|id| world.node(id)) else { return vec![] };
+    let total = |place| NodeId::all(world.node_count()).map(|id| gradient(id, place)).sum::<u64>();
+    sum.extend((sum.len()..values.len()).map(total));
+    let wrong = (0..values.len()).find(|place| values[*place] != sum[*place]);
+    let fact =
+        |at: usize| (*id, format!("has {} at place {at}; the sum is {}", values[at], sum[at]));
+    wrong.map(fact).into_iter().collect()
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Worker {
+    id: NodeId,
+    values: Vec<u64>,
+    /// The number of gradients that are summed in each chunk.
+    summands: Vec<usize>,
+    /// The number of steps whose chunk has arrived.
+    received: usize,
+    /// The number of steps that the successor has acknowledged.
+    acknowledged: usize,
+    values_sent: usize,
+}
+
+impl Node for Worker {
+    type Protocol = AllReduce;
+
+    fn on_start(start: Start<'_, AllReduce>, ctx: &mut Ctx<'_>) -> Self {
+        let (id, length) = (start.id, start.config.length as usize);
+        let values = (0..length).map(|place| gradient(id, place)).collect();
+        let summands = vec![1; ctx.node_count() as usize];
+        let mut worker =
+            Self { id, values, summands, received: 0, acknowledged: 0, values_sent: 0 };
+        start.journal.records().for_each(|values| worker.advance(values, ctx));
+        worker.send(0, ctx);
+        worker
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Chunk { step, values, .. } => {
+                if step == self.received {
+                    self.advance(&values, ctx);
+                    ctx.append(values);
+                    ctx.sync();
+                    self.send(self.received, ctx);
+                } else if step < self.received && ctx.bug(&Y63) {
+                    self.merge(step, &values);
+                }
+                ctx.send(from, Message::Ack { steps: self.received });
+            }
+            Message::Ack { steps } => {
+                self.acknowledged = self.acknowledged.max(steps);
+                if self.acknowledged == self.steps() {
+                    ctx.cancel_timer(Retry);
+                }
+            }
+        }
+    }
+
+    fn on_timer(&mut self, Retry: Retry, ctx: &mut Ctx<'_>) {
+        self.send(self.acknowledged, ctx);
+    }
+
+    fn role(&self) -> &'static str {
+        ["scatter", "gather", "done"][self.received / (self.summands.len() - 1)]
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        let workers = self.summands.len();
+        let sketch = Sketch::new().column("steps", self.received);
+        let sketch = sketch.strip("summands in chunk", 0..workers as u64, |chunk| {
+            Some(match self.summands[chunk as usize] {
+                all if all == workers => Slot::new(all, Tone::Good, Stage::Applied),
+                some => Slot::new(some, Tone::Plain, Stage::Accepted),
+            })
+        });
+        let complete = self.summands.iter().filter(|summands| **summands == workers).count();
+        Some(sketch.curve("complete chunks", Combine::Sum, complete))
+    }
+
+    fn label(data: Labelled<'_, AllReduce>) -> Option<String> {
+        label(data)
+    }
+}
+
+impl Worker {
+    const fn steps(&self) -> usize {
+        2 * (self.summands.len() - 1)
+    }
+
+    const fn is_done(&self) -> bool {
+        self.received == self.steps()
+    }
+
+    /// The chunk that the worker sends in a step, and its places. The worker receives that chunk in the step before.
+    fn chunk(&self, step: usize) -> (usize, Range<usize>) {
+        let (workers, length) = (self.summands.len(), self.values.len());
+        let chunk = (self.id.index() + 2 * workers - step) % workers;
+        (chunk, chunk * length / workers..(chunk + 1) * length / workers)
+    }
+
+    /// Sends the chunks from step `first` on, as far as they are known. A chunk is overwritten only after its sum has
+    /// gone round the ring, so the successor has it by then and ignores a repetition.
+    fn send(&mut self, first: usize, ctx: &mut Ctx<'_>) {
+        for step in first..self.steps().min(self.received + 1) {
+            let (chunk, places) = self.chunk(step);
+            self.values_sent += places.len();
+            let message = Message::Chunk { step, chunk, values: self.values[places].to_vec() };
+            ctx.send(successor(self.id, ctx.node_count()), message);
+            ctx.set_timer(Retry, RETRY);
+        }
+    }
+
+    fn merge(&mut self, step: usize, values: &[u64]) {
+        let ((chunk, places), workers) = (self.chunk(step + 1), self.summands.len());
+        for (own, value) in self.values[places].iter_mut().zip(values) {
+            *own = if step < workers - 1 { *own + value } else { *value };
+        }
+        self.summands[chunk] = workers.min(step + 2);
+    }
+
+    fn advance(&mut self, values: &[u64], ctx: &mut Ctx<'_>) {
+        self.merge(self.received, values);
+        self.received += 1;
+        if self.is_done() {
+            ctx.note(Note::Reduced);
+        } else if 2 * self.received == self.steps() {
+            ctx.note(Note::Scattered { chunk: self.chunk(self.received).0 });
+        }
+    }
+}
