@@ -45,5 +45,11 @@ pub fn registry() -> Registry {
         .with(registered::<orrery_protocols::engine::quorum_wait::QuorumWait>())
         .with(registered::<orrery_protocols::engine::retry_layers::RetryLayers>())
         .with(registered::<orrery_protocols::engine::commit_wait::CommitWait>())
+        .with(registered::<orrery_systems::compute::WorkQueue>())
+        .with(registered::<orrery_systems::compute::MapReduce>())
+        .with(registered::<orrery_systems::compute::Voting>())
+        .with(registered::<orrery_systems::learning::FederatedAveraging>())
+        .with(registered::<orrery_systems::learning::AllReduce>())
+        .with(registered::<orrery_systems::ledger::Ledger>())
         .with(orrery_process::subject())
 }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 /// The tables that come with Orrery, by family.
-const BUILTIN: [(&str, &str); 9] = [
+const BUILTIN: [(&str, &str); 11] = [
     ("engine", include_str!("../answers/engine.toml")),
     ("raft", include_str!("../answers/raft.toml")),
     ("gossip", include_str!("../answers/gossip.toml")),
@@ -13,6 +13,8 @@ const BUILTIN: [(&str, &str); 9] = [
     ("broadcast", include_str!("../answers/broadcast.toml")),
     ("clocks", include_str!("../answers/clocks.toml")),
     ("byzantine", include_str!("../answers/byzantine.toml")),
+    ("compute", include_str!("../answers/compute.toml")),
+    ("ledger", include_str!("../answers/ledger.toml")),
 ];
 
 /// A table from a paper or a formula, with the settings that reproduce it.

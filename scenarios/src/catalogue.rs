@@ -269,6 +269,23 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "byzantine/cost",
     "byzantine/pbft-chaos",
     "byzantine/hotstuff-chaos",
+    "compute/queue",
+    "compute/fencing",
+    "compute/queue-chaos",
+    "compute/mapreduce",
+    "compute/lost-worker",
+    "compute/mapreduce-chaos",
+    "compute/vote",
+    "compute/vote-chaos",
+    "learning/average",
+    "learning/average-chaos",
+    "learning/all-reduce",
+    "learning/all-reduce-chaos",
+    "ledger/reorganisation",
+    "ledger/forks",
+    "ledger/race",
+    "ledger/selfish",
+    "ledger/chaos",
 ];
 
 /// The built-in scenarios that run only with a program of the user.

@@ -2,3 +2,8 @@
 //! theory predicts.
 
 #![forbid(unsafe_code)]
+
+pub mod compute;
+pub mod learning;
+pub mod ledger;
+mod prelude;

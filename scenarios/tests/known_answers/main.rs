@@ -6,6 +6,7 @@
     reason = "statistics of finished runs"
 )]
 
+mod computation;
 mod controls;
 mod coordination;
 mod messages;
