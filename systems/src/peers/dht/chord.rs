@@ -1,0 +1,249 @@
+//! Chord: the nodes form a ring, and a key belongs to the first node at or after it.
+//!
+//! **Sources:** I. Stoica et al., *Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications*, 2001, for fingers
+//! and look-ups. P. Zave, *Reasoning about Identifier Spaces: How to Make Chord Correct*, 2017, for join, stabilise and rectify.
+
+use serde::Serialize;
+
+use orrery_protocols::figure::listed;
+use orrery_sim::figure::{Cell, Tone};
+use orrery_sim::{NodeId, Sketch};
+
+use super::calls::Calls;
+use super::directory::Contact;
+use super::peer::{Message, Note, Rules};
+use super::{Ctx, Parameters};
+
+orrery_protocols::easy_bugs! {
+    C10: "a node joins Chord with one successor, as published, and does not copy its successor list first",
+        breaks ["One Ordered Ring"] of "Zave 2012", found by ["peers/chord-join"];
+    Y80: "a Chord node never checks whether its predecessor is alive",
+        breaks ["Ideal Ring"] of "Zave 2017", found by ["peers/chord-join"];
+    Y81: "a Chord node compares identifiers as on a line, and answers wrongly where the ring wraps",
+        breaks ["Correct Owner"] of "Stoica et al. 2001", found by ["peers/chord"];
+}
+
+/// The length of a successor list. The ring survives three adjacent failures.
+pub(super) const SUCCESSORS: usize = 4;
+
+#[derive(Clone, Serialize)]
+pub(super) struct Chord {
+    pub(super) me: Contact,
+    /// The node itself, if it knows no other.
+    pub(super) predecessor: Contact,
+    /// The next nodes on the ring, the nearest first. It is empty until the node has joined.
+    pub(super) successors: Vec<Contact>,
+    /// Finger `i` is the first node at or after `me + 2^i`.
+    fingers: Vec<Option<Contact>>,
+    /// The finger that was refreshed last.
+    refreshed: usize,
+    calls: Calls<Purpose>,
+    mask: u64,
+}
+
+#[derive(Clone, Serialize)]
+enum Purpose {
+    Lookup(Lookup),
+    /// The node asks its successor, or a node that may become it, for its links.
+    Stabilise(Contact),
+    /// This node replaces the predecessor if that is dead.
+    Rectify(Contact),
+}
+
+/// Look-ups are iterative: the node that began one asks each node on the path, except those that did not answer.
+#[derive(Clone, Default, Serialize)]
+struct Lookup {
+    key: u64,
+    /// The finger that the result is for.
+    finger: Option<usize>,
+    hops: u32,
+    avoid: Vec<NodeId>,
+}
+
+impl Rules for Chord {
+    fn look_up(&mut self, key: u64, ctx: &mut Ctx<'_>) {
+        self.begin(Lookup { key, ..Lookup::default() }, ctx);
+    }
+
+    fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
+        if let Some(&successor) = self.successors.first() {
+            if !self.calls.open.iter().any(|call| matches!(call.purpose, Purpose::Stabilise(_))) {
+                self.stabilise(successor, ctx);
+            }
+            self.fix_finger(successor, ctx);
+        } else if self.calls.open.is_empty() {
+            // The node joins by a look-up of itself. The ring may still list it from before a crash.
+            let (key, avoid) = (self.me.id, vec![self.me.node]);
+            self.ask(entry, Lookup { key, avoid, ..Lookup::default() }, ctx);
+        }
+    }
+
+    fn receive(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Hop { call, next, is_owner } => {
+                let Some(Purpose::Lookup(lookup)) = self.calls.answered(call, ctx) else { return };
+                self.follow(lookup, (next, is_owner), ctx);
+            }
+            Message::Links { call, before, after } => {
+                let Some(Purpose::Stabilise(asked)) = self.calls.answered(call, ctx) else {
+                    return;
+                };
+                self.adopt(asked, &after, ctx);
+                // A nearer node becomes the successor only when it has answered with its own list.
+                if self.gap(before.id) < self.gap(asked.id) {
+                    self.stabilise(before, ctx);
+                }
+            }
+            Message::Pong { call, .. } => _ = self.calls.answered(call, ctx),
+            // To the others, a node that has not joined is dead.
+            _ if self.successors.is_empty() => {}
+            Message::Route { call, key, avoid } => {
+                let (next, is_owner) = self.route(key, &avoid, ctx);
+                ctx.send(from, Message::Hop { call, next, is_owner });
+            }
+            Message::Stabilise { call } => {
+                let (before, after) = (self.predecessor, self.successors.clone());
+                ctx.send(from, Message::Links { call, before, after });
+            }
+            Message::Notify { id } => self.rectify(Contact { id, node: from }, ctx),
+            Message::Ping { call, .. } => ctx.send(from, Message::Pong { call, id: self.me.id }),
+            _ => {}
+        }
+    }
+
+    fn expired(&mut self, call: u64, ctx: &mut Ctx<'_>) {
+        let Some(call) = self.calls.expired(call, ctx) else { return };
+        self.fingers.iter_mut().for_each(|finger| _ = finger.take_if(|own| own.node == call.to));
+        match (call.purpose, self.successors.as_slice()) {
+            (Purpose::Lookup(mut lookup), [_, ..]) => {
+                lookup.avoid.push(call.to);
+                self.begin(lookup, ctx);
+            }
+            (Purpose::Stabilise(dead), &[first, second, ..]) if dead == first => {
+                self.successors.remove(0);
+                ctx.note(Note::Successor { peer: second.node });
+                self.stabilise(second, ctx);
+            }
+            (Purpose::Rectify(new), _) if self.predecessor.node == call.to => {
+                self.predecessor = new;
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Chord {
+    /// A node whose tables are the best that the `known` nodes allow. Without them, it has to join.
+    pub(super) fn new(
+        me: Contact,
+        known: Option<Vec<Contact>>,
+        own: &Parameters,
+        nodes: u32,
+    ) -> Self {
+        let (mask, mut known) = (own.mask(nodes), known.unwrap_or_default());
+        known.sort_unstable_by_key(|own| gap(me.id, own.id, mask));
+        let finger = |bit: u32| known.iter().find(|own| (1 << bit) - 1 <= gap(me.id, own.id, mask));
+        let fingers = (0..mask.count_ones()).map(|bit| finger(bit).copied()).collect();
+        let predecessor = *known.iter().rfind(|own| **own != me).unwrap_or(&me);
+        known.truncate(SUCCESSORS);
+        let calls = Calls::new(own.timeout);
+        Self { me, predecessor, successors: known, fingers, refreshed: 0, calls, mask }
+    }
+
+    pub(super) fn sketch(&self) -> Sketch {
+        let mut fingers: Vec<_> = self.fingers.iter().flatten().map(|own| own.node).collect();
+        fingers.dedup();
+        let before = Some(self.predecessor.node).filter(|node| *node != self.me.node);
+        let sketch = Sketch::new().column("id", self.me.id).column("pred", Cell::or_dash(before));
+        let after = listed(Tone::Plain, self.successors.iter().map(|own| own.node));
+        let sketch =
+            sketch.column("successors", after).column("fingers", listed(Tone::Plain, fingers));
+        sketch.on_ring(self.me.id, u128::from(self.mask) + 1)
+    }
+
+    const fn gap(&self, id: u64) -> u64 {
+        gap(self.me.id, id, self.mask)
+    }
+
+    /// The successor and `true` if it owns `key`. Otherwise the closest finger that precedes `key` (Stoica et al., 4.3).
+    fn route(&self, key: u64, avoid: &[NodeId], ctx: &Ctx<'_>) -> (Contact, bool) {
+        let is_usable = |own: &&Contact| !avoid.contains(&own.node);
+        let successor = self.successors.iter().find(is_usable).unwrap_or(&self.successors[0]);
+        if self.gap(key) <= self.gap(successor.id) || ctx.bug(&Y81) && key < self.me.id {
+            return (*successor, true);
+        }
+        let fingers = self.fingers.iter().flatten().filter(is_usable).chain([successor]);
+        let preceding = fingers.filter(|own| self.gap(own.id) < self.gap(key));
+        (*preceding.max_by_key(|own| self.gap(own.id)).unwrap_or(successor), false)
+    }
+
+    fn begin(&mut self, lookup: Lookup, ctx: &mut Ctx<'_>) {
+        let hop = self.route(lookup.key, &lookup.avoid, ctx);
+        self.follow(lookup, hop, ctx);
+    }
+
+    fn follow(&mut self, lookup: Lookup, (next, is_owner): (Contact, bool), ctx: &mut Ctx<'_>) {
+        let (Lookup { key, hops, .. }, is_joining) = (&lookup, self.successors.is_empty());
+        match lookup.finger {
+            _ if !is_owner => self.ask(next.node, lookup, ctx),
+            _ if is_joining && ctx.bug(&C10) => self.adopt(next, &[], ctx),
+            // The node is a member only when it has its successor's list, so that it survives the loss of that successor.
+            _ if is_joining => self.stabilise(next, ctx),
+            Some(bit) => self.fingers[bit] = Some(next),
+            None => ctx.note(Note::Found { key: *key, owners: vec![next.node], hops: *hops }),
+        }
+    }
+
+    fn ask(&mut self, node: NodeId, lookup: Lookup, ctx: &mut Ctx<'_>) {
+        let (key, avoid) = (lookup.key, lookup.avoid.clone());
+        let purpose = Purpose::Lookup(Lookup { hops: lookup.hops + 1, ..lookup });
+        self.calls.send(node, purpose, |call| Message::Route { call, key, avoid }, ctx);
+    }
+
+    fn stabilise(&mut self, to: Contact, ctx: &mut Ctx<'_>) {
+        self.calls.send(to.node, Purpose::Stabilise(to), |call| Message::Stabilise { call }, ctx);
+    }
+
+    /// Makes `successor` the head of the list, with its own list behind it, and notifies it.
+    fn adopt(&mut self, successor: Contact, list: &[Contact], ctx: &mut Ctx<'_>) {
+        if self.successors.is_empty() {
+            ctx.note(Note::Joined);
+        }
+        if self.successors.first() != Some(&successor) {
+            ctx.note(Note::Successor { peer: successor.node });
+        }
+        let list = [&[successor], list].concat();
+        // In a small ring, the list ends where it would pass this node.
+        let ahead = list.windows(2).take_while(|two| self.gap(two[0].id) < self.gap(two[1].id));
+        self.successors = list[..SUCCESSORS.min(1 + ahead.count())].to_vec();
+        ctx.send(successor.node, Message::Notify { id: self.me.id });
+    }
+
+    /// A node that notifies becomes the predecessor if it is nearer than the present one, or if that is dead.
+    fn rectify(&mut self, candidate: Contact, ctx: &mut Ctx<'_>) {
+        let (old, id) = (self.predecessor, self.me.id);
+        if old == self.me || self.gap(old.id) <= self.gap(candidate.id) {
+            self.predecessor = candidate;
+        } else if !ctx.bug(&Y80) {
+            let ping = |call| Message::Ping { call, id };
+            self.calls.send(old.node, Purpose::Rectify(candidate), ping, ctx);
+        }
+    }
+
+    /// Looks up the next finger. The `near` ones point to the successor, and need no messages.
+    fn fix_finger(&mut self, successor: Contact, ctx: &mut Ctx<'_>) {
+        let bits = self.fingers.len();
+        let near = (0..bits).take_while(|bit| (1 << bit) - 1 <= self.gap(successor.id)).count();
+        self.fingers[..near].fill(Some(successor));
+        self.refreshed = near.max((self.refreshed + 1) % bits);
+        if self.refreshed < bits {
+            let key = self.me.id.wrapping_add(1 << self.refreshed) & self.mask;
+            self.begin(Lookup { key, finger: Some(self.refreshed), ..Lookup::default() }, ctx);
+        }
+    }
+}
+
+/// How many identifiers lie strictly between `from` and `to`, clockwise. From a node to itself, these are all others.
+const fn gap(from: u64, to: u64, mask: u64) -> u64 {
+    to.wrapping_sub(from).wrapping_sub(1) & mask
+}

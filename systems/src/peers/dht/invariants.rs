@@ -1,0 +1,160 @@
+//! The invariants. A look-up is checked in logarithmic time, and the whole ring only after a fault or a new successor.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use orrery_protocols::figure::few;
+use orrery_protocols::kit::{Facts, Invariant};
+use orrery_sim::step::Event;
+use orrery_sim::{Monitor, NodeId, SimTime, Step, WorldRef};
+
+use super::calls::ATTEMPTS;
+use super::chord::Chord;
+use super::directory::{Contact, Directory, KEEPER, halves};
+use super::peer::{Note, Peer, Timer};
+use super::{Algorithm, Dht};
+
+/// The rounds of repair after which tables must be correct again.
+const ROUNDS: u64 = 10;
+
+type World<'a> = WorldRef<'a, Peer>;
+
+pub(super) fn of(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Peer>>> {
+    match algorithm {
+        Algorithm::Chord => vec![
+            Invariant::always("One Ordered Ring", "Zave 2017", one_ordered_ring),
+            Invariant::always("Correct Owner", "Stoica et al. 2001", correct_answer),
+            Invariant::with_end("Ideal Ring", "Zave 2017", Churn::watch, ideal_ring),
+        ],
+        Algorithm::Kademlia => vec![
+            Invariant::always("Closest Nodes", "Maymounkov and Mazières 2002", correct_answer),
+            Invariant::always("Live Contacts Stay", "Maymounkov and Mazières 2002", contacts_stay),
+        ],
+    }
+}
+
+/// The true identifiers, and the time of the last fault, join or wrong suspicion.
+#[derive(Clone, Default, Serialize)]
+struct Churn(#[serde(skip)] Option<Arc<Directory>>, Option<SimTime>);
+
+impl Churn {
+    fn watch(&mut self, step: &Step<Dht>, world: World<'_>) -> Facts {
+        self.0 = self.0.take().or_else(|| world.node(KEEPER)?.directory.clone());
+        let is_churn = |note: &Note| match note {
+            Note::Suspected { peer } => is_member(world, *peer),
+            _ => *note == Note::Joined,
+        };
+        let is_change =
+            matches!(step.event, Event::Deed(_) | Event::Timer { timer: Timer::Hello, .. });
+        if is_change && SimTime::ZERO < step.time || step.notes.iter().any(is_churn) {
+            self.1 = Some(step.time);
+        }
+        vec![]
+    }
+
+    /// The directory, if the nodes have had the time to repair their tables.
+    fn settled(&self, world: World<'_>) -> Option<&Directory> {
+        let own = world.config(KEEPER);
+        let needed = own.period.max(own.timeout * ATTEMPTS) * ROUNDS;
+        self.0.as_deref().filter(|_| self.1.is_none_or(|last| needed < world.now().since(last)))
+    }
+}
+
+fn is_member(world: World<'_>, node: NodeId) -> bool {
+    world.node(node).is_some_and(Peer::is_member)
+}
+
+/// In a settled and connected network, a look-up returns the true successor of its key, or the true k closest nodes.
+fn correct_answer(churn: &mut Churn, step: &Step<Dht>, world: World<'_>) -> Facts {
+    churn.watch(step, world);
+    let Some(Note::Found { key, owners, .. }) = step.notes.last() else { return vec![] };
+    let Some((Directory { all, bits, .. }, id)) = churn.settled(world).zip(step.handled_by) else {
+        return vec![];
+    };
+    let mut truth = vec![];
+    if world.config(id).algorithm == Algorithm::Chord {
+        let (before, after) = all.split_at(all.partition_point(|own| own.id < *key));
+        let mut clockwise = after.iter().chain(before).map(|own| own.node);
+        truth.extend(clockwise.find(|node| is_member(world, *node)));
+    } else {
+        closest(all, *key, *bits, world, &mut truth);
+    }
+    let is_cut = || !world.closed_pairs().is_empty() || !world.clogged_pairs().is_empty();
+    if *owners == truth || is_cut() || world.up().any(|(node, _)| world.is_paused(node)) {
+        return vec![];
+    }
+    vec![(id, format!("found {} for the key {key}, which belongs to {}", few(owners), few(truth)))]
+}
+
+/// Appends the members among `contacts`, the closest to `key` first, until there are k. They differ in the last `bits`.
+fn closest(contacts: &[Contact], key: u64, bits: u32, world: World<'_>, found: &mut Vec<NodeId>) {
+    match contacts {
+        _ if contacts.is_empty() || found.len() == world.config(KEEPER).bucket as usize => {}
+        [only] => found.extend(Some(only.node).filter(|node| is_member(world, *node))),
+        _ => {
+            let (near, far) = halves(contacts, key, bits - 1);
+            closest(near, key, bits - 1, world, found);
+            closest(far, key, bits - 1, world, found);
+        }
+    }
+}
+
+/// A contact leaves its bucket only after a call to it has expired.
+fn contacts_stay((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
+    let (Some(id), &[Note::Evicted { peer }, ..]) = (step.handled_by, &step.notes[..]) else {
+        return vec![];
+    };
+    let fact = (id, format!("evicted {peer}, which is up and has missed no call"));
+    is_member(world, peer).then_some(fact).into_iter().collect()
+}
+
+fn members(world: World<'_>) -> Vec<&Chord> {
+    world.up().filter_map(|(_, peer)| peer.chord.as_ref().filter(|_| peer.is_member())).collect()
+}
+
+/// Every member has a live successor, and the first live successors form one cycle, which goes round once.
+fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
+    let is_changed = matches!(step.event, Event::Deed(_))
+        || step.notes.iter().any(|note| matches!(note, Note::Successor { .. }));
+    if !is_changed || world.up().any(|(_, peer)| !peer.joins && !peer.is_member()) {
+        return vec![];
+    }
+    let (members, mut wraps) = (members(world), vec![]);
+    let mut links = vec![None; world.node_count() as usize];
+    for Chord { me, successors, .. } in &members {
+        let Some(best) = successors.iter().find(|next| is_member(world, next.node)) else {
+            let list = few(successors.iter().map(|own| own.node));
+            return vec![(
+                me.node,
+                format!("has lost the ring: all its successors are down ({list})"),
+            )];
+        };
+        links[me.node.index()] = Some((*me, *best));
+    }
+    // Each walk ends at a node that an earlier walk has visited, or closes a new cycle.
+    for own in &members {
+        let (mut path, mut at) = (vec![], own.me);
+        while let Some(link) = links[at.node.index()].take() {
+            path.push(link);
+            at = link.1;
+        }
+        let cycle = path.into_iter().skip_while(|(from, _)| *from != at);
+        let fact = |to| format!("completes a separate round of the ring, at {to}");
+        wraps.extend(
+            cycle.filter(|(from, to)| to <= from).map(|(from, to)| (from.node, fact(to.node))),
+        );
+    }
+    if wraps.len() < 2 { vec![] } else { wraps }
+}
+
+/// At the end of a settled run, all first successors and predecessors are the true ones.
+fn ideal_ring(churn: &Churn, world: World<'_>) -> Facts {
+    let mut ring = if churn.settled(world).is_some() { members(world) } else { vec![] };
+    ring.sort_unstable_by_key(|own| own.me);
+    let pairs = ring.iter().zip(ring.iter().cycle().skip(1));
+    let wrong =
+        pairs.filter(|(own, next)| (own.successors[0], next.predecessor) != (next.me, own.me));
+    let fact = |next| format!("and {next} are neighbours on the ring, but not linked both ways");
+    wrong.map(|(own, next)| (own.me.node, fact(next.me.node))).collect()
+}

@@ -1,0 +1,212 @@
+//! Kademlia: the distance of two identifiers is their exclusive or, and a key belongs to the k closest nodes.
+//!
+//! **Source:** P. Maymounkov and D. Mazières, *Kademlia: A Peer-to-peer Information System Based on the XOR Metric*, 2002. A
+//! look-up asks one node at a time (alpha = 1).
+
+use serde::Serialize;
+
+use orrery_protocols::figure::listed;
+use orrery_sim::figure::Tone;
+use orrery_sim::{NodeId, Sketch};
+
+use super::calls::Calls;
+use super::directory::Contact;
+use super::peer::{Message, Note, Rules};
+use super::{Ctx, Parameters};
+
+orrery_protocols::easy_bugs! {
+    C11: "a full Kademlia bucket evicts its oldest contact for a newcomer, although that contact is alive",
+        breaks ["Live Contacts Stay"] of "Maymounkov and Mazières 2002", found by ["peers/kademlia"];
+    Y82: "a Kademlia look-up ends when the closest node has answered, and does not wait for the k closest",
+        breaks ["Closest Nodes"] of "Maymounkov and Mazières 2002", found by ["peers/kademlia"];
+}
+
+#[derive(Clone, Serialize)]
+pub(super) struct Kademlia {
+    me: Contact,
+    pub(super) has_joined: bool,
+    /// The contacts of all buckets, the least recently seen first.
+    contacts: Vec<Contact>,
+    calls: Calls<Purpose>,
+    bits: u32,
+    k: usize,
+}
+
+#[derive(Clone, Serialize)]
+enum Purpose {
+    Lookup(Lookup),
+    /// The newcomer, if there is one, replaces the contact if that is dead.
+    Ping(Option<Contact>),
+}
+
+#[derive(Clone, Serialize)]
+struct Lookup {
+    key: u64,
+    is_workload: bool,
+    /// The nodes that it has heard of, the closest first, each with the length of the chain of referrals to it.
+    shortlist: Vec<(Contact, u32)>,
+    asked: Vec<NodeId>,
+}
+
+impl Rules for Kademlia {
+    fn look_up(&mut self, key: u64, ctx: &mut Ctx<'_>) {
+        self.begin(key, true, ctx);
+    }
+
+    /// Pings all contacts, and refreshes the buckets. The ping to `entry` reunites the sides of a healed partition.
+    fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
+        let nodes = self.contacts.iter().map(|own| own.node).chain([entry]);
+        for node in nodes.filter(|node| *node != self.me.node).collect::<Vec<_>>() {
+            self.ping(node, None, ctx);
+        }
+        // It looks up itself, and a random key in each bucket that has room and is beyond its closest contact.
+        let Some(near) = self.contacts.iter().map(|own| self.bucket_of(own)).min() else { return };
+        self.begin(self.me.id, false, ctx);
+        for number in near + 1..self.bits {
+            if self.bucket(number).count() < self.k {
+                self.begin(self.me.id ^ (1 << number | ctx.below(1 << number)), false, ctx);
+            }
+        }
+    }
+
+    fn receive(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        let sender = |id| Contact { id, node: from };
+        match message {
+            Message::Ping { call, id } => {
+                // A ping causes no further ping, or each would start a long chain of them.
+                self.insert(sender(id));
+                ctx.send(from, Message::Pong { call, id: self.me.id });
+            }
+            Message::Pong { call, id } => {
+                self.insert(sender(id));
+                if self.calls.answered(call, ctx).is_some() && !self.has_joined {
+                    self.begin(self.me.id, false, ctx);
+                }
+            }
+            Message::FindNode { call, id, key } => {
+                let mut contacts = self.contacts.clone();
+                contacts.sort_unstable_by_key(|own| own.id ^ key);
+                contacts.truncate(self.k);
+                ctx.send(from, Message::Nodes { call, id: self.me.id, contacts });
+                self.seen(sender(id), ctx);
+            }
+            Message::Nodes { call, id, contacts } => {
+                self.seen(sender(id), ctx);
+                let Some(Purpose::Lookup(lookup)) = self.calls.answered(call, ctx) else { return };
+                self.advance(lookup, from, &contacts, ctx);
+            }
+            _ => {}
+        }
+    }
+
+    fn expired(&mut self, call: u64, ctx: &mut Ctx<'_>) {
+        let Some(call) = self.calls.expired(call, ctx) else { return };
+        self.evict(call.to, ctx);
+        match call.purpose {
+            Purpose::Lookup(mut lookup) => {
+                lookup.shortlist.retain(|(own, _)| own.node != call.to);
+                self.advance(lookup, call.to, &[], ctx);
+            }
+            Purpose::Ping(newcomer) => _ = newcomer.map(|own| self.insert(own)),
+        }
+    }
+}
+
+impl Kademlia {
+    /// Without `known` nodes, the node has to join.
+    pub(super) fn new(
+        me: Contact,
+        known: Option<Vec<Contact>>,
+        own: &Parameters,
+        nodes: u32,
+    ) -> Self {
+        let (calls, bits, k) = (Calls::new(own.timeout), own.bits(nodes), own.bucket as usize);
+        Self {
+            me,
+            has_joined: known.is_some(),
+            contacts: known.unwrap_or_default(),
+            calls,
+            bits,
+            k,
+        }
+    }
+
+    pub(super) fn sketch(&self) -> Sketch {
+        let id = format!("{:01$b}", self.me.id, self.bits as usize);
+        let columns = ["far half", "quarter", "eighth", "nearer"].into_iter().zip(1..);
+        columns.fold(Sketch::new().column("id", format!("{id:.8}")), |sketch, (heading, depth)| {
+            let is_in = |own: &&Contact| (self.bits - self.bucket_of(own)).min(4) == depth;
+            let nodes = self.contacts.iter().filter(is_in).map(|own| own.node);
+            sketch.column(heading, listed(Tone::Plain, nodes))
+        })
+    }
+
+    /// Bucket `i` covers the distances from `2^i` to below `2^(i+1)`.
+    const fn bucket_of(&self, contact: &Contact) -> u32 {
+        (self.me.id ^ contact.id).ilog2()
+    }
+
+    fn bucket(&self, number: u32) -> impl Iterator<Item = &Contact> {
+        self.contacts.iter().filter(move |own| self.bucket_of(own) == number)
+    }
+
+    /// Makes `contact` the most recently seen of its bucket. If there is no room, it returns the least recently seen.
+    fn insert(&mut self, contact: Contact) -> Option<NodeId> {
+        self.contacts.retain(|own| *own != contact);
+        let bucket = self.bucket(self.bucket_of(&contact)).map(|own| own.node).collect::<Vec<_>>();
+        self.contacts.extend((bucket.len() < self.k).then_some(contact));
+        (bucket.len() == self.k).then(|| bucket[0])
+    }
+
+    /// A full bucket keeps its oldest contact as long as that answers, so a flood of new nodes cannot displace it.
+    fn seen(&mut self, contact: Contact, ctx: &mut Ctx<'_>) {
+        let Some(oldest) = self.insert(contact) else { return };
+        if ctx.bug(&C11) {
+            self.evict(oldest, ctx);
+            self.insert(contact);
+        } else {
+            self.ping(oldest, Some(contact), ctx);
+        }
+    }
+
+    fn evict(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+        if self.contacts.extract_if(.., |own| own.node == peer).next().is_some() {
+            ctx.note(Note::Evicted { peer });
+        }
+    }
+
+    /// Pings a node, unless an open call will show whether it is alive.
+    fn ping(&mut self, node: NodeId, newcomer: Option<Contact>, ctx: &mut Ctx<'_>) {
+        if self.calls.open.iter().all(|call| call.to != node) {
+            let ping = |call| Message::Ping { call, id: self.me.id };
+            self.calls.send(node, Purpose::Ping(newcomer), ping, ctx);
+        }
+    }
+
+    fn begin(&mut self, key: u64, is_workload: bool, ctx: &mut Ctx<'_>) {
+        let lookup = Lookup { key, is_workload, shortlist: vec![(self.me, 0)], asked: vec![] };
+        self.advance(lookup, self.me.node, &self.contacts.clone(), ctx);
+    }
+
+    /// Adds the nodes that `from` named, and asks the closest new one. The look-up ends when the k closest have answered.
+    fn advance(&mut self, mut lookup: Lookup, from: NodeId, named: &[Contact], ctx: &mut Ctx<'_>) {
+        let (key, id, list) = (lookup.key, self.me.id, &mut lookup.shortlist);
+        lookup.asked.push(from);
+        let hops = list.iter().find(|(own, _)| own.node == from).map_or(0, |(_, hops)| hops + 1);
+        let is_new = |own: &&Contact| !lookup.asked.contains(&own.node);
+        list.extend(named.iter().filter(is_new).map(|own| (*own, hops)));
+        list.sort_by_key(|(own, _)| own.id ^ key);
+        list.dedup_by_key(|(own, _)| *own);
+        let closest = || list.iter().map(|(own, _)| own).take(self.k);
+        let awaited = if ctx.bug(&Y82) { 1 } else { self.k };
+        if let Some(&Contact { node, .. }) = closest().take(awaited).find(is_new) {
+            let request = |call| Message::FindNode { call, id, key };
+            self.calls.send(node, Purpose::Lookup(lookup), request, ctx);
+        } else if lookup.is_workload {
+            let owners = closest().map(|own| own.node).collect();
+            ctx.note(Note::Found { key, owners, hops: list[0].1 });
+        } else if !std::mem::replace(&mut self.has_joined, true) {
+            ctx.note(Note::Joined);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+//! The controller and the servers. A batch of keys moves in four messages: `Move`, `Store`, `Stored` and `Moved`. The
+//! controller repeats `Move` until it gets `Moved`, so no other node needs a timer.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+use orrery_sim::figure::Tone;
+use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, Sketch, Start};
+
+use super::{CONTROLLER, Parameters, Placement, scheme::owners};
+
+orrery_protocols::easy_bugs! {
+    Y84: "a server deletes keys when it sends them to their new server, before they are stored there",
+        breaks ["No Key Lost"] of "DeCandia et al. 2007", found by ["placement/ring"];
+    Y85: "a server stores a late batch of keys from an earlier epoch",
+        breaks ["Keys At Their Owners"] of "Kleppmann 2017", found by ["placement/chaos"];
+    Y86: "the hash function of a placement changes with the number of servers",
+        breaks ["Minimal Movement"] of "Karger et al. 1997", found by ["placement/ring"];
+}
+
+type Ctx<'a> = Context<'a, Placement>;
+
+/// The keys that go from one node to another in an epoch.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Batch {
+    pub(super) epoch: u32,
+    pub(super) from: NodeId,
+    to: NodeId,
+    keys: Vec<u32>,
+}
+
+/// The controller records each epoch that it begins, with the `salt` that selects the hash function.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Record {
+    Epoch { epoch: u32, salt: u64 },
+    Stored(Batch),
+    Dropped(Batch),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Message {
+    Move(Batch),
+    Store(Batch),
+    Stored(Batch),
+    Moved(Batch),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Retry;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Note {
+    Planned { epoch: u32, keys: usize },
+    Dropped { epoch: u32, heir: NodeId },
+    Balanced { epoch: u32 },
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct Host {
+    #[serde(skip)]
+    parameters: Parameters,
+    /// The highest epoch in its journal.
+    pub(super) epoch: u32,
+    pub(super) keys: BTreeSet<u32>,
+    /// How many keys it received in each epoch.
+    pub(super) received: [u64; 2],
+    /// Only the controller has a hash function and open orders. These are sorted by sender and receiver.
+    pub(super) salt: Option<u64>,
+    pub(super) open: Vec<Batch>,
+}
+
+impl Node for Host {
+    type Protocol = Placement;
+
+    fn on_start(start: Start<'_, Placement>, ctx: &mut Ctx<'_>) -> Self {
+        let keys = (0..if start.id == CONTROLLER { start.config.keys } else { 0 }).collect();
+        let mut host = Self { parameters: *start.config, keys, ..Self::default() };
+        start.journal.records().for_each(|record| host.apply(record));
+        if start.id == CONTROLLER {
+            host.begin(host.epoch.max(1), ctx);
+        }
+        host
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Move(batch) if self.holds(&batch) => {
+                ctx.send(batch.to, Message::Store(batch.clone()));
+                if ctx.bug(&Y84) {
+                    self.release(batch, ctx);
+                }
+            }
+            Message::Move(batch) | Message::Stored(batch) => self.release(batch, ctx),
+            // The keys of a late batch may have moved on since.
+            Message::Store(batch) if batch.epoch < self.epoch && !ctx.bug(&Y85) => {}
+            Message::Store(batch) => {
+                if !self.holds(&batch) {
+                    self.write(Record::Stored(batch.clone()), ctx);
+                }
+                ctx.send(from, Message::Stored(batch));
+            }
+            Message::Moved(batch) => {
+                let route = |own: &Batch| (own.epoch, own.from, own.to);
+                let Ok(place) = self.open.binary_search_by_key(&route(&batch), route) else {
+                    return;
+                };
+                self.open.remove(place);
+                if self.open.is_empty() {
+                    self.on_timer(Retry, ctx);
+                }
+            }
+        }
+    }
+
+    /// Sends all open orders, or ends the epoch if there are none.
+    fn on_timer(&mut self, _: Retry, ctx: &mut Ctx<'_>) {
+        if !self.open.is_empty() {
+            self.open.iter().for_each(|batch| ctx.send(batch.from, Message::Move(batch.clone())));
+            return ctx.set_timer(Retry, Duration::from_millis(100));
+        }
+        ctx.cancel_timer(Retry);
+        ctx.note(Note::Balanced { epoch: self.epoch });
+        if self.epoch == 1 {
+            self.begin(2, ctx);
+        }
+    }
+
+    fn role(&self) -> &'static str {
+        if self.salt.is_some() { "controller" } else { "server" }
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        // A server with a third of all keys fills the column.
+        let bar = "#".repeat((self.keys.len() * 90).div_ceil(self.parameters.keys as usize));
+        let sketch = Sketch::new().column("keys", self.keys.len()).column("new", self.received[1]);
+        Some(sketch.column("load", Tone::Good.on(format!("{bar:.30}"))))
+    }
+
+    fn label(data: Labelled<'_, Placement>) -> Option<String> {
+        use Message::{Move, Moved, Store, Stored};
+        let Labelled::Message(message @ (Move(own) | Store(own) | Stored(own) | Moved(own))) = data
+        else {
+            return None;
+        };
+        Some(format!("{} {} keys, {} to {}", Kind::of(message), own.keys.len(), own.from, own.to))
+    }
+}
+
+impl Host {
+    fn holds(&self, batch: &Batch) -> bool {
+        batch.keys.iter().all(|key| self.keys.contains(key))
+    }
+
+    fn apply(&mut self, record: &Record) {
+        match record {
+            Record::Epoch { epoch, salt } => (self.epoch, self.salt) = (*epoch, Some(*salt)),
+            Record::Stored(batch) => {
+                self.keys.extend(&batch.keys);
+                self.received[batch.epoch as usize - 1] += batch.keys.len() as u64;
+            }
+            Record::Dropped(batch) => batch.keys.iter().for_each(|key| _ = self.keys.remove(key)),
+        }
+        if let Record::Stored(batch) | Record::Dropped(batch) = record {
+            self.epoch = self.epoch.max(batch.epoch);
+        }
+    }
+
+    fn write(&mut self, record: Record, ctx: &mut Ctx<'_>) {
+        self.apply(&record);
+        ctx.append(record);
+        ctx.sync();
+    }
+
+    /// Plans the moves of an epoch. After a restart, the controller orders all of them again.
+    fn begin(&mut self, epoch: u32, ctx: &mut Ctx<'_>) {
+        let salt = self.salt.unwrap_or_else(|| ctx.below(u64::MAX));
+        self.write(Record::Epoch { epoch, salt }, ctx);
+        let homes = |epoch| match (epoch, salt ^ u64::from(epoch == 2 && ctx.bug(&Y86))) {
+            (0, _) => vec![CONTROLLER; self.parameters.keys as usize],
+            (_, salt) => owners(&self.parameters, salt, ctx.node_count() + epoch - 3),
+        };
+        let routes = homes(epoch - 1).into_iter().zip(homes(epoch)).zip(0..u32::MAX);
+        let mut moves: Vec<_> = routes.filter(|((from, to), _)| from != to).collect();
+        moves.sort_unstable();
+        ctx.note(Note::Planned { epoch, keys: moves.len() });
+        for same in moves.chunk_by(|one, other| one.0 == other.0) {
+            let ((from, to), keys) = (same[0].0, same.iter().map(|(_, key)| *key).collect());
+            self.open.push(Batch { epoch, from, to, keys });
+        }
+        self.on_timer(Retry, ctx);
+    }
+
+    /// Deletes keys that their new server has stored, and tells the controller.
+    fn release(&mut self, batch: Batch, ctx: &mut Ctx<'_>) {
+        if self.holds(&batch) {
+            ctx.note(Note::Dropped { epoch: batch.epoch, heir: batch.to });
+            self.write(Record::Dropped(batch.clone()), ctx);
+        }
+        ctx.send(CONTROLLER, Message::Moved(batch));
+    }
+}

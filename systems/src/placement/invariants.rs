@@ -1,0 +1,49 @@
+//! The invariants of placement.
+
+use orrery_protocols::kit::{Eventually, Facts, Invariant};
+use orrery_sim::{Monitor, Step, WorldRef};
+
+use super::host::{Host, Note, Record};
+use super::{CONTROLLER, Placement, Scheme, scheme::owners};
+
+type World<'a> = WorldRef<'a, Host>;
+
+pub(super) fn of(scheme: Scheme) -> Vec<Box<dyn Monitor<Host>>> {
+    let source = "Karger et al. 1997";
+    let mut all = vec![Invariant::always("No Key Lost", "DeCandia et al. 2007", no_key_lost)];
+    all.push(Box::new(Eventually { name: "Keys At Their Owners", source, missing: misplaced }));
+    if matches!(scheme, Scheme::Ring | Scheme::Rendezvous) {
+        all.push(Invariant::always("Minimal Movement", source, minimal_movement));
+    }
+    all
+}
+
+/// A node deletes keys only when their new server has them in its journal.
+fn no_key_lost((): &mut (), step: &Step<Placement>, world: World<'_>) -> Facts {
+    let (&[Note::Dropped { epoch, heir }], Some(id)) = (&step.notes[..], step.handled_by) else {
+        return vec![];
+    };
+    let is_it =
+        |own: &_| matches!(own, Record::Stored(own) if (own.epoch, own.from) == (epoch, id));
+    let fact = (id, format!("deleted the keys that go to {heir}, which has not stored them"));
+    if world.journal(heir).records().any(is_it) { vec![] } else { vec![fact] }
+}
+
+/// Keys move only to the server that joins.
+fn minimal_movement((): &mut (), step: &Step<Placement>, world: World<'_>) -> Facts {
+    let [Note::Dropped { epoch: 2, heir }] = step.notes[..] else { return vec![] };
+    let fact = (heir, "received keys of another server, although it is not new".into());
+    if heir.0 == world.node_count() { vec![] } else { vec![fact] }
+}
+
+/// In the end, every server has exactly the keys that the scheme gives it.
+fn misplaced(world: World<'_>) -> Facts {
+    let Some(salt) = world.node(CONTROLLER).and_then(|own| own.salt) else { return vec![] };
+    let mut own = vec![vec![]; world.node_count() as usize];
+    let homes = owners(world.config(CONTROLLER), salt, world.node_count() - 1);
+    homes.into_iter().zip(0..).for_each(|(home, key)| own[home.index()].push(key));
+    let wrong = world.up().filter(|(id, host)| !host.keys.iter().eq(&own[id.index()]));
+    wrong
+        .map(|(id, _)| (id, format!("has other keys than its {}", own[id.index()].len())))
+        .collect()
+}

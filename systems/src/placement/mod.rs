@@ -1,0 +1,151 @@
+//! Placement by hashing: keys are spread over servers, and some of them move when a server joins.
+//!
+//! `n1` is the controller. It has all keys at first, and hands them to the servers in epoch 1. In epoch 2, the last node
+//! joins. `scheme.rs` decides where keys belong, and `host.rs` moves them.
+
+mod host;
+mod invariants;
+mod scheme;
+
+use std::ops::RangeInclusive;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use orrery_protocols::kit::only_delays;
+use orrery_sim::ledger::Family;
+use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::{Bug, Millionths, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+
+use host::{Host, Message, Note, Record};
+use scheme::Scheme;
+pub(crate) use scheme::hash;
+
+const CONTROLLER: NodeId = NodeId(1);
+
+/// The protocol and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Placement;
+
+/// What a scenario may set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
+    /// How a key finds its server.
+    scheme: Scheme,
+    /// The number of points that each server has on the ring.
+    #[serde(rename = "virtual")]
+    points: u32,
+    /// The number of keys.
+    keys: u32,
+    /// With bounded loads, a server is full at this multiple of the mean load.
+    bound: Millionths,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self { scheme: Scheme::Ring, points: 1, keys: 1_000, bound: Millionths(1_250_000) }
+    }
+}
+
+impl Parameters {
+    /// The most keys that a server has with bounded loads.
+    fn capacity(&self, servers: u32) -> u64 {
+        (self.bound.0 * u64::from(self.keys)).div_ceil(Millionths::ONE.0 * u64::from(servers))
+    }
+}
+
+impl Protocol for Placement {
+    type Config = Parameters;
+    type Message = Message;
+    type Timer = host::Retry;
+    type Record = Record;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
+
+impl Registration for Placement {
+    type Node = Host;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "placement";
+    const SUMMARY: &'static str = "keys on servers, by four schemes of hashing";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: &["controller", "server"],
+        messages: &["Move", "Store", "Stored", "Moved"],
+        timers: &["Retry"],
+        notes: &["Planned", "Dropped", "Balanced"],
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = &[host::Y84, host::Y85, host::Y86];
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = &[
+        decimal("spread", "standard deviation of the servers' shares, divided by their mean"),
+        decimal("variance", "the square of the spread"),
+        decimal("peak", "keys of the fullest server, divided by the mean"),
+        decimal("moved", "share of the keys that move when a server joins"),
+    ];
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
+        let servers = nodes.saturating_sub(2);
+        check_range("servers", servers, 1..=10_000)?;
+        check_range("virtual", parameters.points, 1..=10_000_000 / servers)?;
+        check_range("keys", parameters.keys, 1..=(1_000_000_000 / servers).min(1_000_000))?;
+        if !(1_000_000..=1_000_000_000).contains(&parameters.bound.0) {
+            return Err(format!("`bound` is {}: write a number from 1 to 1000", parameters.bound));
+        }
+        Ok(vec![*parameters; nodes as usize])
+    }
+
+    fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Host>>> {
+        invariants::of(parameters.scheme)
+    }
+
+    fn statistics(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        measure(world).map_or_else(|| vec![None; 4], Vec::from)
+    }
+
+    fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {
+        FaultModel { families: Family::CRASH_RECOVERY.to_vec(), ..only_delays(nodes) }
+    }
+}
+
+/// The statistics, from the keys that the servers received in each epoch. `None` until both epochs have ended.
+fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
+    let parameters = world.config(CONTROLLER);
+    let controller = world.node(CONTROLLER).filter(|own| own.epoch == 2 && own.open.is_empty())?;
+    let hosts = NodeId::all(world.node_count()).skip(1).map(|id| Some(world.node(id)?.received));
+    let received: Vec<[u64; 2]> = hosts.collect::<Option<_>>()?;
+    let (servers, keys) = (world.node_count() - 2, parameters.keys.into());
+    let mut shares: Vec<u64> = received.iter().take(servers as usize).map(|own| own[0]).collect();
+    let peak = ratio(shares.iter().max()? * u64::from(servers), keys);
+    if parameters.scheme == Scheme::Ring {
+        shares = scheme::arcs(&scheme::ring(parameters, controller.salt?, servers), servers);
+    }
+    let sum = |power| shares.iter().map(|share| u128::from(*share).pow(power)).sum::<u128>();
+    let square = sum(1).pow(2);
+    let variance = ((u128::from(servers) * sum(2) - square) * SCALE).checked_div(square)?;
+    let moved = ratio(received.iter().map(|own| own[1]).sum(), keys);
+    Some([(variance * SCALE).isqrt().try_into().ok(), variance.try_into().ok(), peak, moved])
+}
+
+/// Statistics have nine decimal places.
+const SCALE: u128 = 1_000_000_000;
+
+/// A statistic whose values come from [`ratio`].
+pub(crate) const fn decimal(name: &'static str, about: &'static str) -> Statistic {
+    Statistic { name, scale: SCALE as u64, unit: "", about }
+}
+
+/// The value of a [`decimal`] statistic; `None` if `whole` is 0.
+pub(crate) fn ratio(part: u64, whole: u64) -> Option<i64> {
+    (u128::from(part) * SCALE + u128::from(whole / 2)).checked_div(whole.into())?.try_into().ok()
+}
+
+/// Refuses a setting that is out of its range.
+pub(crate) fn check_range(key: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), String> {
+    let error =
+        format!("`{key}` is {value}: write a number from {} to {}", range.start(), range.end());
+    if range.contains(&value) { Ok(()) } else { Err(error) }
+}
