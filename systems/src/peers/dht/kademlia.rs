@@ -23,7 +23,7 @@ orrery_protocols::easy_bugs! {
 
 #[derive(Clone, Serialize)]
 pub(super) struct Kademlia {
-    me: Contact,
+    pub(super) me: Contact,
     pub(super) has_joined: bool,
     /// The contacts of all buckets, the least recently seen first.
     contacts: Vec<Contact>,

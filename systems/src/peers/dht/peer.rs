@@ -139,8 +139,11 @@ impl Node for Peer {
     }
 
     fn sketch(&self) -> Option<Sketch> {
-        let ring = self.chord.as_ref().map(Chord::sketch);
-        Some(ring.or(self.kademlia.as_ref().map(Kademlia::sketch)).unwrap_or_default())
+        // Curves sketch every node hundreds of times, so only the first nodes of a large network show their tables.
+        let is_shown = |me: Contact| me.node.0 <= 256;
+        let ring = self.chord.as_ref().filter(|own| is_shown(own.me)).map(Chord::sketch);
+        let tree = self.kademlia.as_ref().filter(|own| is_shown(own.me)).map(Kademlia::sketch);
+        Some(ring.or(tree).unwrap_or_default())
     }
 
     fn label(data: Labelled<'_, Dht>) -> Option<String> {
@@ -148,8 +151,8 @@ impl Node for Peer {
         let nodes = |contacts: &[Contact]| few(contacts.iter().map(|own| own.node));
         Some(match message {
             Message::Route { key, .. } => format!("Route {key}"),
-            Message::Hop { next, is_owner: true, .. } => format!("Hop: {} owns it", next.node),
-            Message::Hop { next, .. } => format!("Hop: ask {}", next.node),
+            Message::Hop { next, is_owner: true, .. } => format!("Hop owner {}", next.node),
+            Message::Hop { next, .. } => format!("Hop ask {}", next.node),
             Message::Links { after, .. } => format!("Links {}", nodes(after)),
             Message::FindNode { key, .. } => format!("FindNode {key:08x}"),
             Message::Nodes { contacts, .. } => format!("Nodes {}", nodes(contacts)),

@@ -66,8 +66,9 @@ impl Node for Peer {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        let coming = self.upload.filter(|(to, _)| *to == from).map_or(0, |(_, piece)| 1 << piece);
         match (message, self.neighbours.iter_mut().find(|(own, _)| *own == from)) {
-            (Message::Have { pieces }, Some((_, known))) => *known = pieces,
+            (Message::Have { pieces }, Some((_, known))) => *known = pieces | coming,
             (Message::Have { pieces }, None) => {
                 self.neighbours.push((from, pieces));
                 ctx.send(from, self.have());
