@@ -51,5 +51,8 @@ pub fn registry() -> Registry {
         .with(registered::<orrery_systems::learning::FederatedAveraging>())
         .with(registered::<orrery_systems::learning::AllReduce>())
         .with(registered::<orrery_systems::ledger::Ledger>())
+        .with(registered::<orrery_systems::peers::Dht>())
+        .with(registered::<orrery_systems::peers::Swarm>())
+        .with(registered::<orrery_systems::placement::Placement>())
         .with(orrery_process::subject())
 }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 /// The tables that come with Orrery, by family.
-const BUILTIN: [(&str, &str); 11] = [
+const BUILTIN: &[(&str, &str)] = &[
     ("engine", include_str!("../answers/engine.toml")),
     ("raft", include_str!("../answers/raft.toml")),
     ("gossip", include_str!("../answers/gossip.toml")),
@@ -15,6 +15,7 @@ const BUILTIN: [(&str, &str); 11] = [
     ("byzantine", include_str!("../answers/byzantine.toml")),
     ("compute", include_str!("../answers/compute.toml")),
     ("ledger", include_str!("../answers/ledger.toml")),
+    ("peers", include_str!("../answers/peers.toml")),
 ];
 
 /// A table from a paper or a formula, with the settings that reproduce it.

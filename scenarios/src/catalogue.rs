@@ -286,6 +286,15 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "ledger/race",
     "ledger/selfish",
     "ledger/chaos",
+    "peers/chord",
+    "peers/chord-join",
+    "peers/chord-chaos",
+    "peers/kademlia",
+    "peers/kademlia-chaos",
+    "peers/swarm",
+    "peers/swarm-chaos",
+    "placement/ring",
+    "placement/chaos",
 ];
 
 /// The built-in scenarios that run only with a program of the user.

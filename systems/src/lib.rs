@@ -6,4 +6,6 @@
 pub mod compute;
 pub mod learning;
 pub mod ledger;
+pub mod peers;
+pub mod placement;
 mod prelude;

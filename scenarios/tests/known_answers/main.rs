@@ -10,6 +10,7 @@ mod computation;
 mod controls;
 mod coordination;
 mod messages;
+mod peers;
 mod queues;
 mod quorums;
 mod raft;
