@@ -1,0 +1,40 @@
+//! The planted bugs of the databases.
+
+orrery_protocols::easy_bugs! {
+    Y40: "a member votes for a candidate whose log is behind its own",
+        breaks ["Committed Entries Survive"] of "Zhou and Mu 2021: elections follow Raft",
+        found by ["store/replica-set-chaos"];
+    Y41: "a sync source compares only the lengths of logs, so that nobody rolls back",
+        breaks ["Committed Entries Survive"] of "Zhou and Mu 2021: rollback",
+        found by ["store/rollback", "store/replica-set-chaos"];
+    Y42: "a primary answers a linearizable read without confirming that it is still primary",
+        breaks ["linearizability"] of "Zhou and Mu 2021: linearizable reads",
+        found by ["store/replica-set-chaos"];
+    Y43: "a coordinator reveals a commit before its timestamp has certainly passed",
+        breaks ["history"] of "Corbett et al. 2012, section 4.1.2: commit wait",
+        found by ["store/commit-wait", "store/shards-chaos"];
+    Y44: "a snapshot read does not wait for prepared transactions",
+        breaks ["history"] of "Corbett et al. 2012, section 4.1.3: safe time",
+        found by ["store/shards", "store/shards-chaos"];
+    Y45: "a read-write transaction takes no locks for its reads",
+        breaks ["history"] of "Corbett et al. 2012, section 4.2.1: two-phase locking",
+        found by ["store/shards", "store/shards-chaos"];
+    Y46: "a group hands a shard over while prepared transactions hold locks in it",
+        breaks ["One History per Shard", "history"] of "Corbett et al. 2012, section 2.2: Movedir",
+        found by ["store/move-shard", "store/shards-chaos"];
+    Y47: "a read returns the first answer of its quorum, not the newest",
+        breaks ["Reads Return the Newest Copy"] of "Bailis et al. 2012: partial quorums",
+        found by ["store/quorum-age"];
+    Y48: "the master counts a copy when its repair begins",
+        breaks ["Counted Copies Exist"] of "Patterson et al. 1988: mean time to repair",
+        found by ["store/durability"];
+    Y13: "a hint goes to the next server of the ring, whatever its region",
+        breaks ["Records Stay in Their Region"] of "data residency applies to every copy",
+        found by ["store/hospital", "store/hospital-chaos"];
+    Y49: "every backup goes to the archive of another region",
+        breaks ["Records Stay in Their Region"] of "data residency applies to every copy",
+        found by ["store/hospital", "store/hospital-chaos"];
+    Y50: "a server drops a spare copy when it sends it, before the owners have reported it",
+        breaks ["Enough Copies Remain"] of "DeCandia et al. 2007, section 4.6: hinted handoff",
+        found by ["store/hospital-chaos"];
+}

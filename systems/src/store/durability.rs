@@ -1,0 +1,269 @@
+//! How long data survives when disks fail and a master re-replicates it. Times to failure and to repair are exponential,
+//! so the number of copies is a birth-death chain, and the mean time to data loss is known exactly.
+//!
+//! **Source:** D. Patterson, G. Gibson and R. Katz, *A Case for Redundant Arrays of Inexpensive Disks*, SIGMOD 1988.
+//!
+//! **System model:** links without delay. A failed disk is replaced by a blank one at once. The master never fails.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use strum::VariantNames;
+
+use orrery_protocols::figure::listed;
+use orrery_protocols::kit::{Facts, Invariant, count};
+use orrery_sim::figure::{Combine, Tone};
+use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::{
+    Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
+    Registration, Sketch, Start, Step, Vocabulary, WorldRef,
+};
+
+use super::{BILLION, bugs::Y48, check_range};
+
+const MASTER: NodeId = NodeId(1);
+
+type Ctx<'a> = Context<'a, Durability>;
+
+/// The protocol and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Durability;
+
+/// How often something happens per second, or the mean time until it does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "this is no rate: write `0.1` per second, or a mean time like `10s`")]
+enum Rate {
+    PerSecond(Millionths),
+    Mean(Duration),
+    Percent(Probability),
+}
+
+impl Rate {
+    /// The mean time in nanoseconds; `None` for the rate 0.
+    const fn mean(self) -> Option<u64> {
+        match self {
+            Self::PerSecond(rate) => (BILLION * Millionths::ONE.0).checked_div(rate.0),
+            Self::Mean(mean) => Some(mean.as_nanos()),
+            Self::Percent(rate) => (BILLION * BILLION).checked_div(rate.as_ppb()),
+        }
+    }
+
+    fn set(self, timer: Timer, ctx: &mut Ctx<'_>) {
+        if let Some(mean) = self.mean() {
+            let after = ctx.draw(&Law::Exponential(Duration::from_nanos(mean)));
+            ctx.set_timer(timer, after);
+        }
+    }
+}
+
+/// What a scenario may set. Every node but `n1` is a disk with one copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
+    /// λ: the rate at which each copy fails.
+    failure: Rate,
+    /// μ: the rate at which one repair ends. With 0, nothing is repaired.
+    repair: Rate,
+    /// Whether all missing copies are repaired at the same time. Otherwise one is repaired after the other.
+    parallel: bool,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        let once = Rate::PerSecond(Millionths::ONE);
+        Self { failure: once, repair: once, parallel: false }
+    }
+}
+
+impl Parameters {
+    /// Refuses settings whose runs could be cut short, which would bias the mean. The scenario's event budget and end are
+    /// more than 30 times the means that pass.
+    fn check_length(self, copies: u32, life: u128) -> Result<(), String> {
+        // The time that it takes to lose one more copy, and to lose all.
+        let (mut step, mut lifetime) = (0, 0);
+        for left in (1..=copies).rev() {
+            let repairs = u128::from(if self.parallel { copies - left } else { 1 });
+            let again =
+                self.repair.mean().map_or(0, |mean| step * repairs * life / u128::from(mean));
+            step = (life + again) / u128::from(left);
+            lifetime += step;
+            if 2_000_000 * life < lifetime * u128::from(copies) {
+                return Err("a run would take millions of failures: raise `failure`, or lower `repair` or `copies`".into());
+            }
+            if 200_000_000 * u128::from(BILLION) < lifetime {
+                return Err("the data would outlast simulated time: multiply `failure` and `repair` by the same factor".into());
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A message between a disk and the master.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
+    /// The sender has lost its copy.
+    Failed,
+    /// The receiver's new copy is complete.
+    Copy,
+}
+
+/// A timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, VariantNames)]
+pub enum Timer {
+    /// The disk fails.
+    Failure,
+    /// The repair of this disk ends.
+    Repair(NodeId),
+}
+
+/// What the master reports.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    /// So many copies are left after a failure.
+    Degraded(usize),
+    /// This disk has a copy again.
+    Repaired(NodeId),
+    /// No copy is left, after so many failures.
+    Lost(u32),
+}
+
+/// The master or a disk.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Machine {
+    #[serde(skip)]
+    parameters: Parameters,
+    is_master: bool,
+    /// The copies that the master counts, or that the disk has.
+    copies: usize,
+    /// The disks that wait for a copy, in the order of their failures.
+    blank: Vec<NodeId>,
+    failures: u32,
+}
+
+impl Protocol for Durability {
+    type Config = Parameters;
+    type Message = Message;
+    type Timer = Timer;
+    type Record = ();
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
+
+impl Node for Machine {
+    type Protocol = Durability;
+
+    fn on_start(start: Start<'_, Durability>, ctx: &mut Ctx<'_>) -> Self {
+        let (parameters, is_master) = (*start.config, start.id == MASTER);
+        if !is_master {
+            parameters.failure.set(Timer::Failure, ctx);
+        }
+        let copies = if is_master { ctx.others().count() } else { 1 };
+        Self { parameters, is_master, copies, ..Self::default() }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        if message == Message::Copy {
+            self.copies = 1;
+            return self.parameters.failure.set(Timer::Failure, ctx);
+        }
+        (self.copies, self.failures) = (self.copies.saturating_sub(1), self.failures + 1);
+        self.blank.push(from);
+        ctx.note(if self.copies == 0 {
+            Note::Lost(self.failures)
+        } else {
+            Note::Degraded(self.copies)
+        });
+        if self.parameters.parallel || self.blank.len() == 1 {
+            self.parameters.repair.set(Timer::Repair(from), ctx);
+            self.copies += usize::from(ctx.bug(&Y48));
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
+        match timer {
+            Timer::Failure => {
+                self.copies = 0;
+                ctx.send(MASTER, Message::Failed);
+            }
+            // A repair needs a copy to read from until its end.
+            Timer::Repair(_) if self.copies == 0 => {}
+            Timer::Repair(disk) => {
+                self.copies += usize::from(!ctx.bug(&Y48));
+                self.blank.retain(|other| *other != disk);
+                ctx.send(disk, Message::Copy);
+                ctx.note(Note::Repaired(disk));
+                if let Some(next) = self.blank.first().filter(|_| !self.parameters.parallel) {
+                    self.parameters.repair.set(Timer::Repair(*next), ctx);
+                }
+            }
+        }
+    }
+
+    fn role(&self) -> &'static str {
+        if self.is_master { "master" } else { "disk" }
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        let tone = if self.copies == 0 { Tone::Bad } else { Tone::Good };
+        let sketch = Sketch::new().column("copies", tone.on(self.copies));
+        let sketch = sketch.column("to repair", listed(Tone::Warning, &self.blank));
+        Some(sketch.curve("copies", Combine::Highest, self.copies))
+    }
+}
+
+impl Registration for Durability {
+    type Node = Machine;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "durability";
+    const SUMMARY: &'static str = "the time until the last copy is lost, with failures and repairs";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: &["master", "disk"],
+        messages: Message::VARIANTS,
+        timers: Timer::VARIANTS,
+        notes: Note::VARIANTS,
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = &[Y48];
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = &[Statistic {
+        scale: BILLION,
+        unit: "s",
+        ..count("lifetime", "time until no copy is left")
+    }];
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
+        check_range("copies", nodes.saturating_sub(1), 1..=100)?;
+        let life = parameters.failure.mean().unwrap_or(u64::MAX);
+        for (key, mean) in [("failure", Some(life)), ("repair", parameters.repair.mean())] {
+            if mean.is_some_and(|mean| !(100_000..=1_000_000 * BILLION).contains(&mean)) {
+                return Err(format!("`{key}` is out of range: write 0.000001 to 10000 per second"));
+            }
+        }
+        parameters.check_length(nodes - 1, life.into())?;
+        Ok(vec![*parameters; nodes as usize])
+    }
+
+    fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Machine>>> {
+        vec![Invariant::always("Counted Copies Exist", "Patterson et al. 1988", counted)]
+    }
+
+    fn is_measured(note: &Note) -> bool {
+        matches!(note, Note::Lost(_))
+    }
+
+    fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        vec![notes.first().and_then(|lost| lost.time.as_nanos().try_into().ok())]
+    }
+}
+
+/// While no message is under way, the master counts exactly the copies that exist.
+fn counted((): &mut (), step: &Step<Durability>, world: WorldRef<'_, Machine>) -> Facts {
+    let is_quiet = world.in_flight() == 0 && !world.up().any(|(id, _)| world.is_paused(id));
+    let Some(master) = world.node(MASTER).filter(|_| is_quiet && !step.notes.is_empty()) else {
+        return vec![];
+    };
+    let existing: usize = world.up().skip(1).map(|(_, disk)| disk.copies).sum();
+    let fact = || (MASTER, format!("counts {} copies, but {existing} exist", master.copies));
+    (existing != master.copies).then(fact).into_iter().collect()
+}

@@ -1,0 +1,44 @@
+//! The invariant of consensus, for every group of a run.
+
+use orrery_protocols::kit::{Facts, Invariant};
+use orrery_sim::{Monitor, Node, Sequence, Step, WorldRef};
+
+use super::{Entry, Group, Host};
+
+/// A node that is a member of a group.
+pub(in crate::store) trait Replica: Node<Protocol: Host> + Clone {
+    fn group(&self) -> &Group<Self::Protocol>;
+}
+
+/// For each node: if it is the first of a group, the group's committed entries, each with the term in which it was first
+/// known as committed; and the commit index up to which the node was compared.
+type Ghost<C> = Vec<(Sequence<(Entry<C>, u64)>, usize)>;
+
+pub(in crate::store) fn committed_entries_survive<N: Replica>() -> Box<dyn Monitor<N>> {
+    Invariant::always("Committed Entries Survive", "Zhou and Mu 2021; Raft, figure 3", check::<N>)
+}
+
+/// Members agree on committed entries, and every later primary has them.
+fn check<N: Replica>(
+    ghost: &mut Ghost<<N::Protocol as Host>::Command>,
+    step: &Step<N::Protocol>,
+    world: WorldRef<'_, N>,
+) -> Facts {
+    let Some(id) = step.handled_by else { return vec![] };
+    let Some(group) = world.node(id).map(N::group) else { return vec![] };
+    ghost.resize_with(world.node_count() as usize, Default::default);
+    let compared = std::mem::replace(&mut ghost[id.index()].1, group.commit);
+    let committed = &mut ghost[group.members[0].index()].0;
+    for index in compared.min(group.commit).max(1)..=group.commit {
+        match (group.entry(index), committed.get(index - 1)) {
+            (Some(own), None) => committed.push((own.clone(), group.term)),
+            (Some(own), Some((known, _))) if own == known => {}
+            _ => return vec![(id, format!("has replaced or removed the committed entry {index}"))],
+        }
+    }
+
+    let owed = committed.iter().rposition(|(_, term)| *term <= group.term);
+    let lacks = |at: &usize| group.is_primary() && group.at(at + 1).term != committed[*at].0.term;
+    let fact = |index| format!("leads term {} without the committed entry {index}", group.term);
+    owed.filter(lacks).map(|at| (id, fact(at + 1))).into_iter().collect()
+}

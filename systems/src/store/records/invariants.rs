@@ -1,0 +1,72 @@
+//! The invariants of the record store.
+
+use orrery_protocols::kit::{Facts, Invariant};
+use orrery_sim::step::Event;
+use orrery_sim::{Monitor, NodeId, Step, WorldRef};
+
+use super::wire::{Note, Record};
+use super::{Records, Server};
+
+type World<'a> = WorldRef<'a, Server>;
+
+pub(super) fn all() -> Vec<Box<dyn Monitor<Server>>> {
+    vec![
+        Invariant::always("Records Stay in Their Region", "data residency", stay_in_region),
+        Invariant::always("Enough Copies Remain", "Dynamo, section 4.6", enough_remain),
+        Invariant::always("No Record Is Lost", "GFS, section 4.3", none_is_lost),
+    ]
+}
+
+/// No node has a record of another region, or has heard of its key from a peer. Receivers filter nothing, so every copy and
+/// every heartbeat that crosses the border shows here.
+fn stay_in_region((): &mut (), step: &Step<Records>, world: World<'_>) -> Facts {
+    let Some(server) = step.handled_by.and_then(|id| world.node(id)) else { return vec![] };
+    let Event::Arrive { message, .. } = &step.event else { return vec![] };
+    let reported = server.peers[message.from.index()].keys.iter().flat_map(|keys| keys.iter());
+    let mut known = server.records.keys().chain(reported);
+    let foreign = known.find(|key| !server.parameters.permits(server.id, key));
+    let region = server.parameters.region(server.id);
+    let fact =
+        |key| (server.id, format!("is in {region}, and has received {key} from {}", message.from));
+    foreign.map(fact).into_iter().collect()
+}
+
+/// A server drops a record only if `copies` other servers have it on disk, less those that have lost their disks.
+fn enough_remain(wipes: &mut usize, step: &Step<Records>, world: World<'_>) -> Facts {
+    *wipes += usize::from(is_wipe(step));
+    let Some(id) = step.handled_by else { return vec![] };
+    let fact = |note: &Note| {
+        let Note::Dropped { key } = note else { return None };
+        let parameters = world.config(id);
+        let others = NodeId::all(parameters.servers()).filter(|other| *other != id);
+        let left = others.filter(|other| is_on_disk(*other, key, world)).count();
+        (left + *wipes < parameters.copies as usize).then(|| {
+            (id, format!("drops {key}, of which {left} of {} copies remain", parameters.copies))
+        })
+    };
+    step.notes.iter().filter_map(fact).collect()
+}
+
+/// After the loss of a disk, every acknowledged record is still on another.
+fn none_is_lost(acknowledged: &mut Vec<String>, step: &Step<Records>, world: World<'_>) -> Facts {
+    for note in &step.notes {
+        if let Note::Acknowledged { key } = note {
+            acknowledged.push(key.clone());
+        }
+    }
+    let Some(id) = step.event.node().filter(|_| is_wipe(step)) else { return vec![] };
+    let nodes = || NodeId::all(world.node_count());
+    let lost = acknowledged.iter().filter(|key| !nodes().any(|node| is_on_disk(node, key, world)));
+    lost.map(|key| (id, format!("had the last copy of {key}"))).collect()
+}
+
+fn is_wipe(step: &Step<Records>) -> bool {
+    matches!(&step.event, Event::Deed(deed) if deed.word == "wipe")
+}
+
+fn is_on_disk(node: NodeId, key: &str, world: World<'_>) -> bool {
+    world.journal(node).entries().flatten().fold(false, |has, record| match record {
+        Record::Keep(kept) => has || kept == key,
+        Record::Drop(dropped) => has && dropped != key,
+    })
+}

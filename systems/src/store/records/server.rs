@@ -1,0 +1,227 @@
+//! A server or an archive: its records, what it knows of its peers, and the operations of clients.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use orrery_protocols::figure::{self, listed};
+use orrery_sim::figure::{Cell, Combine, Tone};
+use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start};
+
+use crate::store::{bugs::Y13, include};
+
+use super::wire::{Message, Note, Operation, Purpose, Record, Timer};
+use super::{Ctx, Parameters, Records};
+
+/// After so many heartbeats without one from a peer, writes go to a stand-in.
+const SUSPECT: u64 = 3;
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub(super) struct Peer {
+    /// The node's own heartbeats since the peer's last one. So a node that was paused declares nobody dead.
+    silence: u64,
+    /// The records that the peer has reported.
+    pub(super) keys: Option<Arc<BTreeSet<String>>>,
+}
+
+/// A write that this server coordinates.
+#[derive(Clone, Debug, Serialize)]
+struct Pending {
+    id: OperationId,
+    key: String,
+    answered: Vec<NodeId>,
+    since: u64,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Server {
+    #[serde(skip)]
+    pub(super) parameters: Parameters,
+    pub(super) id: NodeId,
+    /// The number of its heartbeats so far.
+    pub(super) beats: u64,
+    /// Each record, with the heartbeat at which it came.
+    pub(super) records: BTreeMap<String, u64>,
+    /// The copies of its records that live owners or archives lacked at the last heartbeat.
+    pub(super) lacking: usize,
+    /// Its records of which it is no owner.
+    pub(super) spare: usize,
+    pending: Vec<Pending>,
+    pub(super) peers: Vec<Peer>,
+}
+
+impl Node for Server {
+    type Protocol = Records;
+
+    fn on_start(start: Start<'_, Records>, ctx: &mut Ctx<'_>) -> Self {
+        let mut server = Self {
+            parameters: *start.config,
+            id: start.id,
+            beats: 0,
+            records: BTreeMap::new(),
+            lacking: 0,
+            spare: 0,
+            pending: vec![],
+            peers: vec![Peer::default(); ctx.node_count() as usize],
+        };
+        for record in start.journal.records() {
+            server.apply(record.clone());
+        }
+        ctx.set_timer(Timer::Heartbeat, server.parameters.heartbeat);
+        server
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Heartbeat { keys } => {
+                self.peers[from.index()] = Peer { silence: 0, keys: Some(keys) };
+            }
+            Message::Copy { key, purpose } => {
+                if !self.records.contains_key(&key) {
+                    self.record(Record::Keep(key.clone()), ctx);
+                    ctx.note(Note::Kept { key: key.clone(), purpose });
+                }
+                ctx.send(from, Message::Stored { key });
+            }
+            Message::Stored { key } => {
+                self.on_stored(from, &key, ctx);
+                if let Some(keys) = &mut self.peers[from.index()].keys {
+                    Arc::make_mut(keys).insert(key);
+                }
+            }
+        }
+    }
+
+    fn on_timer(&mut self, _: Timer, ctx: &mut Ctx<'_>) {
+        ctx.set_timer(Timer::Heartbeat, self.parameters.heartbeat);
+        self.beats += 1;
+        for peer in ctx.others() {
+            let was_dead = self.is_dead(peer);
+            self.peers[peer.index()].silence += 1;
+            if self.is_dead(peer) && !was_dead {
+                ctx.note(Note::Dead { peer });
+            }
+        }
+        self.repair(ctx);
+        self.send_heartbeats(ctx);
+        let is_overdue = |it: &mut Pending| it.since + 2 * SUSPECT < self.beats;
+        self.pending.extract_if(.., is_overdue).for_each(|overdue| ctx.give_up(overdue.id));
+        for pending in self.pending.iter().filter(|pending| pending.since + 1 < self.beats) {
+            self.ask(pending, ctx);
+        }
+    }
+
+    /// A record does not travel to the client's server. The client is sent to a server that may have it.
+    fn on_operation(&mut self, id: OperationId, operation: Operation, ctx: &mut Ctx<'_>) {
+        let Operation::Put { key } = operation;
+        let preference = self.parameters.preference(&key);
+        if preference.is_empty() {
+            ctx.fail(id);
+        } else if preference.contains(&self.id) {
+            let pending = Pending { id, key, answered: vec![], since: self.beats };
+            self.ask(&pending, ctx);
+            self.pending.push(pending);
+        } else {
+            ctx.redirect(id, preference.into_iter().find(|server| self.is_up(*server)));
+        }
+    }
+
+    fn role(&self) -> &'static str {
+        if self.parameters.is_archive(self.id) { "archive" } else { "server" }
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        let region = self.parameters.region(self.id);
+        let foreign = self.records.keys().filter(|key| !self.parameters.permits(self.id, key));
+        let silent = NodeId::all(self.parameters.nodes).filter(|peer| !self.is_up(*peer));
+        let silent =
+            silent.map(|peer| format!("{peer}{}", if self.is_dead(peer) { " dead" } else { "?" }));
+        let count = |count: usize| Cell::or_dash((0 < count).then(|| Tone::Warning.on(count)));
+        let sketch = Sketch::new()
+            .column("region", Tone::Series((self.id.0 % self.parameters.regions).into()).on(region))
+            .column("records", self.records.len())
+            .column("spare", count(self.spare))
+            .column("to copy", count(self.lacking))
+            .column("foreign", listed(Tone::Bad, foreign))
+            .column("silent", listed(Tone::Warning, silent))
+            .curve("copies", Combine::Sum, self.records.len());
+        Some(sketch)
+    }
+
+    fn label(data: Labelled<'_, Records>) -> Option<String> {
+        figure::label(data)
+    }
+}
+
+impl Server {
+    pub(super) fn is_up(&self, node: NodeId) -> bool {
+        self.peers[node.index()].silence <= SUSPECT
+    }
+
+    fn is_dead(&self, node: NodeId) -> bool {
+        let silence = self.peers[node.index()].silence;
+        SUSPECT < silence && self.parameters.dead_after < self.parameters.heartbeat * silence
+    }
+
+    /// The first `copies` servers of a preference list that are not dead.
+    pub(super) fn owners(&self, preference: &[NodeId]) -> Vec<NodeId> {
+        let alive = preference.iter().copied().filter(|server| !self.is_dead(*server));
+        alive.take(self.parameters.copies as usize).collect()
+    }
+
+    /// Makes a change durable before any later message reports it.
+    pub(super) fn record(&mut self, record: Record, ctx: &mut Ctx<'_>) {
+        ctx.append(record.clone());
+        ctx.sync();
+        self.apply(record);
+    }
+
+    fn apply(&mut self, record: Record) {
+        match record {
+            Record::Keep(key) => self.records.insert(key, self.beats),
+            Record::Drop(key) => self.records.remove(&key),
+        };
+    }
+
+    fn send_heartbeats(&self, ctx: &mut Ctx<'_>) {
+        let for_region = |node| {
+            let keys = self.records.keys().filter(|key| self.parameters.permits(node, key));
+            Arc::new(keys.cloned().collect())
+        };
+        let lists: Vec<_> = NodeId::all(self.parameters.regions).map(for_region).collect();
+        for peer in ctx.others() {
+            let keys = Arc::clone(&lists[peer.index() % lists.len()]);
+            ctx.send(peer, Message::Heartbeat { keys });
+        }
+    }
+
+    /// A write goes to the owners, and as a hint to a stand-in for each silent one.
+    fn ask(&self, pending: &Pending, ctx: &mut Ctx<'_>) {
+        let preference = self.parameters.preference(&pending.key);
+        let owners = self.owners(&preference);
+        let anywhere = NodeId::all(self.parameters.servers()).filter(|_| ctx.bug(&Y13));
+        let stand_ins: Vec<_> =
+            anywhere.chain(preference).filter(|it| !owners.contains(it)).collect();
+        let targets = (owners.iter().map(|owner| (*owner, Purpose::Write)))
+            .chain(stand_ins.into_iter().map(|server| (server, Purpose::Hint)))
+            .filter(|(server, _)| self.is_up(*server))
+            .take(self.parameters.copies as usize);
+        for (server, purpose) in targets.filter(|(server, _)| !pending.answered.contains(server)) {
+            ctx.send(server, Message::Copy { key: pending.key.clone(), purpose });
+        }
+    }
+
+    /// A write is done when `copies` servers have it, as owners or as stand-ins.
+    fn on_stored(&mut self, from: NodeId, key: &str, ctx: &mut Ctx<'_>) {
+        let (copies, is_server) =
+            (self.parameters.copies as usize, !self.parameters.is_archive(from));
+        let is_done = |it: &mut Pending| {
+            is_server && it.key == key && copies <= include(&mut it.answered, from)
+        };
+        for Pending { id, key, .. } in self.pending.extract_if(.., is_done) {
+            ctx.note(Note::Acknowledged { key });
+            ctx.complete(id, ());
+        }
+    }
+}
