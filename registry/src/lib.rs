@@ -54,5 +54,11 @@ pub fn registry() -> Registry {
         .with(registered::<orrery_systems::peers::Dht>())
         .with(registered::<orrery_systems::peers::Swarm>())
         .with(registered::<orrery_systems::placement::Placement>())
+        .with(registered::<orrery_systems::store::replica_set::ReplicaSet>())
+        .with(registered::<orrery_systems::store::ring::Ring>())
+        .with(registered::<orrery_systems::store::quorum_age::QuorumAge>())
+        .with(registered::<orrery_systems::store::shards::Shards>())
+        .with(registered::<orrery_systems::store::durability::Durability>())
+        .with(registered::<orrery_systems::store::records::Records>())
         .with(orrery_process::subject())
 }

@@ -16,6 +16,7 @@ const BUILTIN: &[(&str, &str)] = &[
     ("compute", include_str!("../answers/compute.toml")),
     ("ledger", include_str!("../answers/ledger.toml")),
     ("peers", include_str!("../answers/peers.toml")),
+    ("store", include_str!("../answers/store.toml")),
 ];
 
 /// A table from a paper or a formula, with the settings that reproduce it.

@@ -295,6 +295,21 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "peers/swarm-chaos",
     "placement/ring",
     "placement/chaos",
+    "store/replica-set",
+    "store/rollback",
+    "store/replica-set-chaos",
+    "store/ring",
+    "store/quorum-age",
+    "store/partition",
+    "store/ring-chaos",
+    "store/commit-wait",
+    "store/shards",
+    "store/move-shard",
+    "store/shards-chaos",
+    "store/self-healing",
+    "store/durability",
+    "store/hospital",
+    "store/hospital-chaos",
 ];
 
 /// The built-in scenarios that run only with a program of the user.

@@ -9,3 +9,4 @@ pub mod ledger;
 pub mod peers;
 pub mod placement;
 mod prelude;
+pub mod store;

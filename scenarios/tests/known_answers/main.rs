@@ -15,4 +15,5 @@ mod queues;
 mod quorums;
 mod raft;
 mod split_votes;
+mod store;
 mod support;
