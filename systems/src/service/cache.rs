@@ -1,0 +1,183 @@
+//! A cache answers reads from its copies, and passes misses and writes on.
+//!
+//! **Sources:** RFC 9111, section 4.2 (freshness and age); RFC 5861 (stale-while-revalidate); Nishtala et al., *Scaling
+//! Memcache at Facebook*, 2013 (stale sets and thundering herds).
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use orrery_protocols::figure::few;
+use orrery_sim::{Duration, LocalTime};
+
+use super::bugs::{Y7, Y15};
+use super::eviction::{Contents, Eviction, Stored};
+use super::figure::Row;
+use super::keys::{Keys, UNLIMITED};
+use super::node::{Behaviour, Io, Job};
+use super::popularity::Popularity;
+use super::wire::{Answer, Note, Status};
+
+const POLICIES: [(&str, Eviction); 4] = [
+    ("lru", Eviction::Lru),
+    ("lfu", Eviction::Lfu),
+    ("fifo", Eviction::Fifo),
+    ("ttl", Eviction::Fifo),
+];
+
+/// The tag of a fetch that the jobs in `fetching` wait for.
+const SHARED: u64 = 1;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Settings {
+    capacity: u64,
+    eviction: Eviction,
+    pub(super) ttl: Option<Duration>,
+    /// How long after its `ttl` a copy is still served while a new one is fetched.
+    pub(super) grace: Duration,
+    coalesces: bool,
+    is_warm: bool,
+    /// The keys of the first source whose requests reach the cache.
+    pub(super) popularity: Option<Arc<Popularity>>,
+}
+
+impl Settings {
+    pub(super) fn read(keys: &mut Keys<'_>) -> Self {
+        keys.depend("stale_while_revalidate", "ttl");
+        Self {
+            capacity: keys.limit("capacity", 0).unwrap_or(UNLIMITED),
+            eviction: keys.word("policy", &POLICIES).unwrap_or(Eviction::Lru),
+            ttl: keys.duration("ttl"),
+            grace: keys.duration("stale_while_revalidate").unwrap_or_default(),
+            coalesces: keys.flag("coalesce").unwrap_or(false),
+            is_warm: keys.flag("warm").unwrap_or(false),
+            popularity: None,
+        }
+    }
+}
+
+#[derive(Clone, Serialize)]
+pub(super) struct Cache {
+    #[serde(skip)]
+    pub(super) settings: Settings,
+    pub(super) contents: Contents,
+    /// For each purged key, the oldest version that may be stored.
+    pub(super) floors: BTreeMap<u32, u64>,
+    /// The keys that a shared fetch is under way for, each with the jobs that wait for it.
+    fetching: BTreeMap<u32, Vec<Job>>,
+    open: u64,
+    reads: u64,
+    hits: u64,
+}
+
+impl Cache {
+    pub(super) fn new(settings: &Settings, is_restart: bool, io: &mut Io<'_, '_>) -> Self {
+        let mut contents = Contents::new(settings.eviction, settings.capacity);
+        if let Some(popularity) =
+            settings.popularity.as_ref().filter(|_| settings.is_warm && !is_restart)
+        {
+            contents.warm(popularity, io.ctx);
+        }
+        let (floors, fetching) = (BTreeMap::new(), BTreeMap::new());
+        Self { settings: settings.clone(), contents, floors, fetching, open: 0, reads: 0, hits: 0 }
+    }
+
+    pub(super) fn purge(&mut self, key: u32, version: u64, io: &mut Io<'_, '_>) {
+        let floor = self.floors.entry(key).or_default();
+        *floor = version.max(*floor);
+        self.contents.remove_below(key, version);
+        io.note(Note::Purged { key, version });
+    }
+
+    /// Answers from a copy if there is a usable one.
+    fn serve(&mut self, job: &Job, io: &mut Io<'_, '_>) -> bool {
+        let key = job.request.key;
+        let Some(Stored { version, date, born }) = self.contents.request(key) else { return false };
+        let (age, ttl) = (io.now().since(born), self.settings.ttl.unwrap_or(Duration::MAX));
+        if ttl.saturating_add(self.settings.grace) <= age {
+            return false;
+        }
+        self.hits += 1;
+        io.note(Note::Hit { key, version, is_stale: ttl <= age });
+        io.reply(job, Answer { version, date, age, is_hit: true, ..Answer::default() });
+        if ttl <= age {
+            self.share_fetch(job, io);
+        }
+        true
+    }
+
+    /// Fetches the key of a job unless that is under way. Returns the jobs that wait for it.
+    fn share_fetch(&mut self, job: &Job, io: &mut Io<'_, '_>) -> &mut Vec<Job> {
+        self.fetching.entry(job.request.key).or_insert_with(|| {
+            self.open += 1;
+            let mut fetch = Job::own(job.request, SHARED, io.now());
+            fetch.deadline = job.deadline;
+            io.call(fetch);
+            vec![]
+        })
+    }
+
+    /// The age counts from when the fetch was sent, by this node's own clock. So it includes the time on the way, and it
+    /// needs no agreement between clocks.
+    fn fill(&mut self, fetch: &Job, answer: &Answer, io: &mut Io<'_, '_>) {
+        let (key, Answer { version, date, age, .. }) = (fetch.request.key, *answer);
+        if self.floors.get(&key).is_some_and(|floor| version < *floor) && !io.ctx.bug(&Y7) {
+            return;
+        }
+        let mut born = fetch.arrived.as_nanos().saturating_sub_unsigned(age.as_nanos());
+        if io.ctx.bug(&Y15) {
+            let age = io.ctx.wall_clock().as_nanos().saturating_sub(date.as_nanos());
+            born = io.now().as_nanos().saturating_sub(age);
+        }
+        let copy = Stored { version, date, born: LocalTime::from_nanos(born) };
+        if let Some(key) = self.contents.insert(key, copy).filter(|evicted| *evicted != key) {
+            io.note(Note::Evicted { key });
+        }
+    }
+}
+
+impl Behaviour for Cache {
+    fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
+        let is_read = !job.request.is_write;
+        self.reads += u64::from(is_read);
+        if is_read && self.serve(&job, io) {
+            return;
+        }
+        if is_read && self.settings.coalesces {
+            self.share_fetch(&job, io).push(job);
+        } else {
+            self.open += 1;
+            io.call(job);
+        }
+    }
+
+    fn on_result(&mut self, job: Job, mut answer: Answer, io: &mut Io<'_, '_>) {
+        let key = job.request.key;
+        self.open -= 1;
+        match (answer.status, job.request.is_write) {
+            (Status::Ok, false) => self.fill(&job, &answer, io),
+            (Status::Ok, true) => {
+                self.contents.remove_below(key, u64::MAX);
+                self.purge(key, answer.version, io);
+            }
+            _ => {}
+        }
+        answer.age = answer.age.saturating_add(io.now().since(job.arrived));
+        if job.tag == SHARED {
+            self.fetching
+                .remove(&key)
+                .iter()
+                .flatten()
+                .for_each(|waiting| io.reply(waiting, answer));
+        } else {
+            io.reply(&job, answer);
+        }
+    }
+
+    fn row(&self) -> Row {
+        let percent = (self.hits * 100).checked_div(self.reads).unwrap_or(0);
+        let state = format!("{percent}% hit: {}", few(self.contents.keys()));
+        Row { busy: self.open, state, ..Row::default() }
+    }
+}

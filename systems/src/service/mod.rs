@@ -1,0 +1,122 @@
+//! Services under load: one protocol whose parts a scenario file composes.
+//!
+//! A part is a group of equal nodes of one kind, such as a source of requests, a balancer, a server or a cache. All parts
+//! exchange the same requests and replies, so any part can call any other. `compose.rs` reads the parts, each kind has a
+//! file, and `calls.rs` has what all callers share: timeouts, retries, hedging and fan-out.
+//!
+//! **System model:** nodes crash and restart, and links lose, duplicate and reorder messages. Only stores, brokers and
+//! authorities write to their disks. Clocks may have any offset, but they do not drift.
+
+mod agenda;
+mod authority;
+mod autoscaler;
+mod broker;
+mod bugs;
+mod cache;
+mod calls;
+mod compose;
+mod eviction;
+mod figure;
+mod function;
+mod gate;
+mod guard;
+mod invariants;
+mod keys;
+mod node;
+mod policy;
+mod popularity;
+mod replayer;
+mod rollout;
+mod route;
+mod server;
+mod sizing;
+mod slab;
+mod source;
+mod statistics;
+mod store;
+mod tally;
+mod wire;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value as Json;
+use strum::VariantNames;
+
+use orrery_sim::ledger::Family;
+use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::{Bug, Context, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+
+use compose::{Config, Kind};
+use node::Member;
+use wire::{Message, Note, Record, Timer};
+
+type Ctx<'a> = Context<'a, Service>;
+type World<'a> = WorldRef<'a, Member>;
+
+/// The protocol and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Service;
+
+/// What a scenario may set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct Parameters {
+    /// The parts, in the order of their nodes. Each is a table with a `name`, a `kind` and the keys of that kind, which
+    /// `docs/systems/services.md` lists. Without parts, `n1` is a source and all other nodes are servers.
+    pub parts: Vec<Json>,
+}
+
+impl Protocol for Service {
+    type Config = Config;
+    type Message = Message;
+    type Timer = Timer;
+    type Record = Record;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
+
+impl Registration for Service {
+    type Node = Member;
+    type Parameters = Parameters;
+
+    const NAME: &'static str = "service";
+    const SUMMARY: &'static str =
+        "services under load, composed of sources, balancers, servers, caches and brokers";
+    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
+        roles: Kind::VARIANTS,
+        messages: Message::VARIANTS,
+        timers: Timer::VARIANTS,
+        notes: Note::VARIANTS,
+        ..Vocabulary::EMPTY
+    });
+    const BUGS: &'static [Bug] = bugs::ALL;
+    const PROBES: &'static [&'static str] = &[];
+    const STATISTICS: &'static [Statistic] = statistics::ALL;
+
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
+        compose::configs(&parameters.parts, nodes)
+    }
+
+    fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
+        invariants::of(&compose::parts(&parameters.parts).unwrap_or_default())
+    }
+
+    fn is_measured(_note: &Note) -> bool {
+        false
+    }
+
+    fn statistics(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        statistics::measure(world)
+    }
+
+    fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {
+        let families = Family::CRASH_RECOVERY.to_vec();
+        FaultModel { families, down_at_most: nodes, drift_ppb: 0, bears_harsh: false }
+    }
+
+    fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
+        set.len() == nodes as usize
+    }
+}

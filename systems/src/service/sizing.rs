@@ -1,0 +1,141 @@
+//! Completes the settings that depend on other parts: the rate for a utilisation, the length of a warm-up, and the keys
+//! that a warm cache has seen.
+
+use std::sync::Arc;
+
+use orrery_sim::{Duration, Probability};
+
+use super::broker::Guarantee;
+use super::compose::{Address, Kind, Part, Settings, reached};
+use super::keys::{LONGEST, MILLION, UNLIMITED};
+use super::policy::Balance;
+use super::server;
+use super::source::{self, Rate};
+
+/// The longest automatic warm-up, in requests.
+const WARM_UP_MAX: u128 = 200_000_000;
+/// The shortest automatic run after its warm-up, in requests.
+const REQUESTS_MIN: u64 = 2_000;
+const ONE: u128 = MILLION as u128;
+
+pub(super) fn complete(parts: &mut [Part]) -> Result<(), String> {
+    for index in 0..parts.len() {
+        let Settings::Source(written) = &parts[index].settings else { continue };
+        let mut settings = source::Settings::clone(written);
+        let place = parts[index].address.place();
+        size(&mut settings, parts, index).map_err(|mistake| format!("{place} {mistake}"))?;
+        settings.keeper = keeper(parts, index, &mut vec![false; parts.len()]);
+        let reached = reached(parts, index);
+        for (part, _) in parts.iter_mut().zip(reached).filter(|(_, is_reached)| *is_reached) {
+            if let Settings::Cache(cache) = &mut part.settings {
+                cache.popularity.get_or_insert_with(|| Arc::clone(&settings.popularity));
+            }
+        }
+        parts[index].settings = Settings::Source(Arc::new(settings));
+    }
+    Ok(())
+}
+
+/// The first servers on the way of a source's requests.
+struct Pool<'a> {
+    settings: &'a server::Settings,
+    /// The mean service time in nanoseconds.
+    mean: u128,
+    /// The workers of all nodes, and the number of them that one request occupies.
+    workers: u128,
+    fan_out: u128,
+    /// The workers that share their load, as if they had one queue.
+    sharing: u128,
+}
+
+fn pool(parts: &[Part], index: usize) -> Option<Pool<'_>> {
+    let policy = parts[index].calls.first()?;
+    let Settings::Server(settings) = &parts[policy.to.index].settings else {
+        return pool(parts, policy.to.index);
+    };
+    let each = u128::from(settings.workers);
+    let workers = each * u128::from(policy.to.count);
+    let is_shared =
+        matches!(policy.balance, Balance::Choices(2..)) && policy.stale == Duration::ZERO;
+    Some(Pool {
+        settings,
+        mean: settings.mean().filter(|mean| *mean <= LONGEST)?.as_nanos().into(),
+        workers,
+        fan_out: policy.fan_out.into(),
+        sharing: if is_shared { workers } else { each },
+    })
+}
+
+fn size(settings: &mut source::Settings, parts: &[Part], index: usize) -> Result<(), &'static str> {
+    let pool = pool(parts, index).filter(|pool| 0 < pool.mean);
+    let sources = u128::from(parts[index].address.count);
+    if let Some(utilisation) = settings.utilisation {
+        let Some(pool) = pool.as_ref().filter(|pool| pool.settings.workers != UNLIMITED) else {
+            return Err(
+                "has `utilisation`, but its servers have no finite capacity: write a `rate`",
+            );
+        };
+        let requests = u128::from(utilisation) * pool.workers;
+        let period = pool.mean * ONE * pool.fan_out * sources;
+        if u128::from(LONGEST.as_nanos()) < period / requests || u128::MAX >> 40 < period {
+            return Err("would hardly ever send a request: raise its `utilisation`");
+        }
+        settings.rates[0].1 = Rate { requests, period };
+    }
+    if settings.warm_up.is_none() {
+        let Some(pool) = pool.filter(|_| settings.users.is_none()) else {
+            return Err(
+                "has no rate or no service time for `warm_up = \"auto\"`: write a number of requests",
+            );
+        };
+        settings.warm_up = Some(warm_up(&pool, settings.rates[0].1, sources)?);
+    }
+    settings.requests = settings.requests.or(settings.warm_up.max(Some(REQUESTS_MIN)));
+    Ok(())
+}
+
+/// The requests after which a queue has forgotten that it began empty. One server needs some multiple of 1 / (1 - ρ)²
+/// service times (Whitt 1989). Workers that share their load divide this time, down to a multiple of 1 / (1 - ρ).
+fn warm_up(pool: &Pool<'_>, rate: Rate, sources: u128) -> Result<u64, &'static str> {
+    // The requests of one source in a mean service time, and the idle share of the workers, both in millionths.
+    let arrivals = rate.requests.saturating_mul(pool.mean).div_ceil(rate.period / ONE);
+    let idle = ONE.saturating_sub(arrivals.saturating_mul(sources * pool.fan_out) / pool.workers);
+    let unbounded =
+        (0 < idle).then(|| 12 * ONE / idle + 16 * ONE * ONE / (idle * idle) / pool.sharing);
+    let queue = pool.settings.queue;
+    let bounded = (queue != UNLIMITED).then(|| 16 * (u128::from(queue) + 1).pow(2));
+    let Some(service_times) = unbounded.into_iter().chain(bounded).min() else {
+        return Err(
+            "overloads its servers, so their queues never settle: lower the load, or write a number for `warm_up`",
+        );
+    };
+    match service_times.saturating_mul(arrivals) / ONE + 20 {
+        requests if requests <= WARM_UP_MAX => Ok(requests as u64),
+        _ => Err(
+            "needs a warm-up of more than 200 million requests: lower the load, or write a number for `warm_up`",
+        ),
+    }
+}
+
+/// The store or broker that every successful write of a part has passed.
+fn keeper(parts: &[Part], index: usize, is_visited: &mut [bool]) -> Option<Address> {
+    let certain = parts[index].calls.iter().filter(|policy| policy.share == Probability::ALWAYS);
+    certain.map(|policy| &policy.to).find_map(|to| match &parts[to.index].settings {
+        Settings::Broker(_) => Some(to.clone()),
+        _ if to.kind == Kind::Store => Some(to.clone()),
+        _ if std::mem::replace(&mut is_visited[to.index], true) => None,
+        _ => keeper(parts, to.index, is_visited),
+    })
+}
+
+/// Whether each write may take effect only once at this store: it is idempotent, and no broker removes the keys.
+pub(super) fn promises_once(parts: &[Part], store: usize) -> bool {
+    let removes_keys = |part: &Part| {
+        matches!(&part.settings, Settings::Broker(own) if own.guarantee == Guarantee::AtLeastOnce)
+            && reached(parts, part.address.index)[store]
+    };
+    let is_idempotent =
+        |own: &server::Settings| own.store.as_ref().is_some_and(|own| own.is_idempotent);
+    matches!(&parts[store].settings, Settings::Server(own) if is_idempotent(own))
+        && !parts.iter().any(removes_keys)
+}

@@ -1,0 +1,164 @@
+//! The statistics. Those about requests are measured by the sources, from the replies that they get.
+
+use std::collections::BTreeSet;
+
+use orrery_protocols::kit::count;
+use orrery_sim::NodeId;
+use orrery_sim::registration::Statistic;
+
+use super::World;
+use super::compose::Kind;
+use super::node::State;
+use super::route::Route;
+use super::source::Source;
+use super::tally::{Tally, percentile};
+use super::wire::{Record, RequestId};
+
+const BILLION: u64 = 1_000_000_000;
+
+/// A statistic that is measured in billionths of its unit.
+const fn fine(name: &'static str, unit: &'static str, about: &'static str) -> Statistic {
+    Statistic { name, scale: BILLION, unit, about }
+}
+
+pub(super) const ALL: &[Statistic] = &[
+    fine("latency", "s", "mean time from a successful request to its reply, at the source"),
+    fine("p99", "s", "99 % of the successful requests took no longer"),
+    fine("sojourn", "s", "mean time of a successful request at its first server, queue included"),
+    fine("elapsed", "s", "time from the first request of a source to its last reply"),
+    fine("succeeded", "", "share of requests that succeeded"),
+    fine("refused", "", "share of requests that a queue, limiter or breaker turned away"),
+    fine("slow_share", "", "share of requests that took longer than `slow_after`"),
+    fine("hit_ratio", "", "share of reads that a cache answered from a copy"),
+    fine("cold", "", "share of requests that started an instance of a function"),
+    count(
+        "recovered",
+        "1 if the last request before the end of the load succeeded without a retry",
+    ),
+    fine("extra", "", "retries and hedges per call"),
+    count("peak_servers", "the most servers that an autoscaler used"),
+    fine("moved", "GB", "data that went over all links"),
+    fine("cost", "", "the price of that data"),
+    count("applied", "writes that took effect at stores"),
+    count("duplicates", "those of them that had taken effect before"),
+    count("lost", "writes that succeeded for their source and are at no store"),
+    fine("wasted", "", "share of the servers' jobs that ended after their deadline"),
+    count("worst_window", "the most requests that a token bucket admitted in one window"),
+    count("intrusions", "successful requests with a stolen token, and successful replays"),
+    fine("updated", "", "share of the fleet that a rollout sent its update to"),
+];
+
+/// The values of [`ALL`].
+pub(super) fn measure(world: World<'_>) -> Vec<Option<i64>> {
+    let values = of_requests(world).into_iter().chain(of_routes(world));
+    let values = values.chain(of_stores(world)).chain(of_others(world));
+    values.map(|value| i64::try_from(value?).ok()).collect()
+}
+
+/// `part / whole` in billionths, rounded to the nearest.
+fn share(part: u128, whole: u128) -> Option<u128> {
+    (part * u128::from(BILLION) + whole / 2).checked_div(whole)
+}
+
+fn has(world: World<'_>, kind: Kind) -> bool {
+    NodeId::all(world.node_count()).any(|id| world.config(id).0.address.kind == kind)
+}
+
+fn sources(world: World<'_>) -> impl Iterator<Item = (NodeId, &Source)> {
+    world.up().filter_map(|(id, member)| match &member.state {
+        State::Source(source) => Some((id, &**source)),
+        _ => None,
+    })
+}
+
+fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
+    let measured = || sources(world).map(|(_, own)| own).filter(|own| own.settings.is_measured);
+    let tallies: Vec<&Tally> = measured().map(|source| &source.tally).collect();
+    let sum = |of: fn(&Tally) -> u128| tallies.iter().map(|tally| of(tally)).sum::<u128>();
+    let (requests, ok) = (sum(|own| own.requests.into()), sum(|own| own.ok.into()));
+    let has_limit = measured().any(|source| source.settings.slow_after.is_some());
+    [
+        sum(|own| own.latency).checked_div(ok),
+        percentile(&tallies, 99).map(u128::from),
+        sum(|own| own.sojourn).checked_div(ok),
+        tallies.iter().filter_map(|own| own.elapsed()).max().map(|time| time.as_nanos().into()),
+        share(ok, requests),
+        share(sum(|own| own.refused.into()), requests),
+        share(sum(|own| own.slow.into()), requests).filter(|_| has_limit),
+        share(sum(|own| own.hits.into()), sum(|own| own.reads.into()))
+            .filter(|_| has(world, Kind::Cache)),
+        share(sum(|own| own.cold.into()), requests).filter(|_| has(world, Kind::Function)),
+        measured().filter_map(|source| source.is_healthy).min().map(u128::from),
+    ]
+}
+
+fn of_routes(world: World<'_>) -> [Option<u128>; 4] {
+    let routes = || world.up().flat_map(|(_, member)| &member.calls.routes);
+    let sum = |of: fn(&Route) -> u128| routes().map(of).sum::<u128>();
+    let bytes = Some(sum(Route::bytes)).filter(|bytes| 0 < *bytes);
+    [
+        share(sum(|own| own.extra.into()), sum(|own| own.calls.into())),
+        routes().flat_map(|own| &own.autoscaler).map(|own| own.peak.into()).max(),
+        bytes,
+        bytes.map(|_| sum(Route::cost)),
+    ]
+}
+
+/// The requests that a store or broker has on its disk.
+pub(super) fn recorded(world: World<'_>, node: NodeId) -> impl Iterator<Item = RequestId> {
+    world.journal(node).as_written().filter_map(|record| match record {
+        Record::Applied(request) | Record::Accepted(request) => Some(request.id),
+        Record::Delivered { .. } | Record::Revoked { .. } => None,
+    })
+}
+
+/// The writes that a source saw succeed.
+pub(super) fn confirmed(id: NodeId, source: &Source) -> impl Iterator<Item = RequestId> {
+    source.confirmed.iter().map(move |number| RequestId { source: id, number: *number })
+}
+
+fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
+    if !has(world, Kind::Store) {
+        return [None; 3];
+    }
+    let (mut applied, mut duplicates, mut anywhere) = (0, 0, BTreeSet::new());
+    let is_store = |id: &NodeId| world.config(*id).0.address.kind == Kind::Store;
+    for store in NodeId::all(world.node_count()).filter(is_store) {
+        let mut here = BTreeSet::new();
+        for write in recorded(world, store) {
+            applied += 1;
+            duplicates += u128::from(!here.insert(write));
+        }
+        anywhere.extend(here);
+    }
+    let writes = sources(world).flat_map(|(id, source)| confirmed(id, source));
+    let lost = writes.filter(|write| !anywhere.contains(write)).count();
+    [applied, duplicates, lost as u128].map(Some)
+}
+
+fn of_others(world: World<'_>) -> [Option<u128>; 4] {
+    let (mut wasted, mut worked, mut updated, mut devices) = (0, 0, 0, 0);
+    let (mut worst_window, mut intrusions) = (None, None);
+    for (_, member) in world.up() {
+        match &member.state {
+            State::Server(own) => (wasted, worked) = (wasted + own.wasted, worked + own.worked),
+            State::Gate(own) if own.settings.rate.is_some() => {
+                worst_window = worst_window.max(Some(own.worst_window));
+            }
+            State::Source(own) if own.settings.stolen.is_some() => {
+                *intrusions.get_or_insert(0) += member.common.ok;
+            }
+            State::Replayer(own) => *intrusions.get_or_insert(0) += own.accepted,
+            State::Rollout(own) => {
+                (updated, devices) = (updated + own.updated, devices + own.settings.devices)
+            }
+            _ => {}
+        }
+    }
+    [
+        share(wasted.into(), worked.into()),
+        worst_window.map(u128::from),
+        intrusions.map(u128::from),
+        share(updated.into(), devices.into()),
+    ]
+}

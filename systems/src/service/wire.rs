@@ -1,0 +1,235 @@
+//! The messages, timers, records and notes that all parts share.
+
+use std::fmt;
+
+use serde::Serialize;
+use strum::VariantNames;
+
+use orrery_sim::{Duration, NodeId, WallTime};
+
+/// The name of a request in the whole system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct RequestId {
+    pub(super) source: NodeId,
+    pub(super) number: u64,
+}
+
+impl fmt::Display for RequestId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.source, self.number)
+    }
+}
+
+/// What a source asks. Each part passes it on to the parts that it calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Request {
+    pub(super) id: RequestId,
+    /// The object that it reads or writes, from 1.
+    pub(super) key: u32,
+    pub(super) is_write: bool,
+    /// The idempotency key. Stores and brokers recognize a repetition only by it.
+    pub(super) once: Option<RequestId>,
+    /// The access token, named by the first node of the source that owns it.
+    pub(super) token: NodeId,
+    /// When the source signed this attempt. Together with `id` it is the nonce.
+    pub(super) signed: WallTime,
+}
+
+impl Request {
+    /// A request under its own idempotency key and token.
+    pub(super) fn new(id: RequestId, key: u32, is_write: bool) -> Self {
+        Self { id, key, is_write, once: Some(id), token: id.source, signed: WallTime::default() }
+    }
+}
+
+/// How a request ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub enum Status {
+    #[default]
+    Ok,
+    /// A full queue, a limiter or an open breaker turned it away.
+    Refused,
+    Failed,
+    TimedOut,
+    /// A guard or an authority rejected it.
+    Denied,
+    SoldOut,
+}
+
+impl Status {
+    /// Whether another attempt may end differently.
+    pub(super) const fn is_transient(self) -> bool {
+        matches!(self, Self::Refused | Self::Failed | Self::TimedOut)
+    }
+}
+
+/// The result of a request, and what happened to it on its way.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Answer {
+    pub(super) status: Status,
+    /// The version of the object, from 1. It is 0 if no store was asked.
+    pub(super) version: u64,
+    /// When the store answered, by its wall clock.
+    pub(super) date: WallTime,
+    /// How long the answer has been in caches.
+    pub(super) age: Duration,
+    /// How long the request was at the first server on its way.
+    pub(super) sojourn: Duration,
+    pub(super) is_hit: bool,
+    pub(super) is_cold: bool,
+    pub(super) is_retried: bool,
+}
+
+impl From<Status> for Answer {
+    fn from(status: Status) -> Self {
+        Self { status, ..Self::default() }
+    }
+}
+
+/// `call` and `attempt` tell the caller which of its requests a reply answers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
+    /// `left` is the time until the deadline. It is relative, so clocks need not agree.
+    Request {
+        request: Request,
+        call: u64,
+        attempt: u32,
+        left: Option<Duration>,
+    },
+    Reply {
+        id: RequestId,
+        answer: Answer,
+        call: u64,
+        attempt: u32,
+    },
+    /// From a store to its caches: all versions below this one are obsolete.
+    Purge {
+        key: u32,
+        version: u64,
+    },
+}
+
+/// The kinds of entry in a node's [agenda](super::agenda).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, VariantNames)]
+pub enum Timer {
+    Arrival,
+    Work,
+    Timeout,
+    Retry,
+    Hedge,
+    Scale,
+    Boot,
+    KeepAlive,
+    Redeliver,
+    Revoke,
+    Replay,
+    Wave,
+}
+
+/// What stores, brokers and authorities keep on disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Record {
+    Applied(Request),
+    Accepted(Request),
+    Delivered { sequence: u64 },
+    Revoked { token: NodeId },
+}
+
+/// Why a guard rejects a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub enum Reason {
+    Revoked,
+    Replayed,
+    Outdated,
+    Unverified,
+}
+
+/// `number` is that of a request at its source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    /// A request of this source ended without success.
+    Unserved {
+        number: u64,
+        status: Status,
+    },
+    /// The source has stopped, and all its requests have ended.
+    Finished {
+        requests: u64,
+        succeeded: u64,
+    },
+    Retried {
+        number: u64,
+        attempt: u32,
+    },
+    Hedged {
+        number: u64,
+    },
+    BreakerOpened,
+    BreakerHalfOpen,
+    BreakerClosed,
+    Scaled {
+        before: u32,
+        servers: u32,
+    },
+    /// A server dropped a request whose deadline had passed.
+    Expired {
+        number: u64,
+    },
+    ColdStart {
+        instances: u64,
+    },
+    Reclaimed {
+        instances: u64,
+    },
+    /// A write is on the disk of a store.
+    Written {
+        key: u32,
+        version: u64,
+    },
+    /// A store or a broker recognized a repetition.
+    Repeated {
+        number: u64,
+    },
+    SoldOut {
+        sold: u64,
+    },
+    Hit {
+        key: u32,
+        version: u64,
+        is_stale: bool,
+    },
+    Evicted {
+        key: u32,
+    },
+    Purged {
+        key: u32,
+        version: u64,
+    },
+    Redelivered {
+        number: u64,
+    },
+    /// A guard let a request pass that had arrived `waited` ago.
+    Admitted {
+        id: RequestId,
+        token: NodeId,
+        signed: WallTime,
+        waited: Duration,
+    },
+    Denied {
+        number: u64,
+        reason: Reason,
+    },
+    Revoked {
+        token: NodeId,
+    },
+    /// A rollout starts a wave. Of the `updated` devices of earlier waves, `healthy` have answered with success.
+    Wave {
+        devices: u64,
+        updated: u64,
+        healthy: u64,
+    },
+    Halted {
+        updated: u64,
+        failed: u64,
+    },
+}
