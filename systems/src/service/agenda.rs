@@ -11,29 +11,34 @@ use super::Ctx;
 use super::wire::Timer;
 
 /// An entry of the agenda. The one who sets it chooses the number.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Serialize)]
 pub(super) struct Alarm {
     pub(super) timer: Timer,
     pub(super) due: LocalTime,
     pub(super) number: u64,
 }
 
+/// The time and the number of each entry of one kind.
+type Entries = BTreeSet<(LocalTime, u64)>;
+
 #[derive(Clone, Default, Serialize)]
-pub(super) struct Agenda(BTreeSet<Alarm>);
+pub(super) struct Agenda(Vec<(Timer, Entries)>);
 
 impl Agenda {
-    pub(super) fn set(&mut self, alarm: Alarm, ctx: &mut Ctx<'_>) {
-        self.0.insert(alarm);
-        if self.first(alarm.timer) == Some(alarm) {
-            arm(alarm, ctx);
+    pub(super) fn set(&mut self, Alarm { timer, due, number }: Alarm, ctx: &mut Ctx<'_>) {
+        let entries = self.entries(timer);
+        entries.insert((due, number));
+        if entries.first() == Some(&(due, number)) {
+            arm(timer, due, ctx);
         }
     }
 
-    pub(super) fn cancel(&mut self, alarm: Alarm, ctx: &mut Ctx<'_>) {
-        self.0.remove(&alarm);
-        match self.first(alarm.timer) {
-            None => ctx.cancel_timer(alarm.timer),
-            Some(next) if alarm < next => arm(next, ctx),
+    pub(super) fn cancel(&mut self, Alarm { timer, due, number }: Alarm, ctx: &mut Ctx<'_>) {
+        let entries = self.entries(timer);
+        entries.remove(&(due, number));
+        match entries.first() {
+            None => ctx.cancel_timer(timer),
+            Some(&(next, _)) if due < next => arm(timer, next, ctx),
             Some(_) => {}
         }
     }
@@ -41,20 +46,23 @@ impl Agenda {
     /// Removes the entry for which `timer` has fired, and returns its number. While the node was paused, that entry may
     /// have been cancelled, so the next one is taken only if it is due.
     pub(super) fn take(&mut self, timer: Timer, ctx: &mut Ctx<'_>) -> Option<u64> {
-        let due = self.first(timer).filter(|alarm| alarm.due <= ctx.now());
-        let taken = due.and_then(|alarm| self.0.take(&alarm));
-        if let Some(next) = self.first(timer) {
-            arm(next, ctx);
+        let entries = self.entries(timer);
+        let taken = if entries.first()?.0 <= ctx.now() { entries.pop_first() } else { None };
+        if let Some(&(next, _)) = entries.first() {
+            arm(timer, next, ctx);
         }
-        taken.map(|alarm| alarm.number)
+        taken.map(|(_, number)| number)
     }
 
-    fn first(&self, timer: Timer) -> Option<Alarm> {
-        let earliest = Alarm { timer, due: LocalTime::from_nanos(i64::MIN), number: 0 };
-        self.0.range(earliest..).next().copied().filter(|alarm| alarm.timer == timer)
+    fn entries(&mut self, timer: Timer) -> &mut Entries {
+        let place = self.0.iter().position(|(own, _)| *own == timer).unwrap_or_else(|| {
+            self.0.push((timer, Entries::new()));
+            self.0.len() - 1
+        });
+        &mut self.0[place].1
     }
 }
 
-fn arm(alarm: Alarm, ctx: &mut Ctx<'_>) {
-    ctx.set_timer(alarm.timer, alarm.due.since(ctx.now()));
+fn arm(timer: Timer, due: LocalTime, ctx: &mut Ctx<'_>) {
+    ctx.set_timer(timer, due.since(ctx.now()));
 }

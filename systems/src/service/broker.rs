@@ -16,6 +16,7 @@ use super::node::{Behaviour, Io, Job, NUMBERS_PER_START};
 use super::wire::{Answer, Note, Record, Request, RequestId, Status, Timer};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::enum_variant_names, reason = "these are the standard names")]
 pub(super) enum Guarantee {
     /// The message stays in memory, and is delivered in one call.
     AtMostOnce,

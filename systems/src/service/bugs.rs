@@ -6,7 +6,7 @@ orrery_protocols::easy_bugs! {
     Y1: "a task whose lease expired is issued again under a new key, so both results are applied",
         breaks ["Effect Once"] of "Gray and Cheriton 1989", found by ["service/broker", "service/chaos"];
     Y4: "a retry carries no idempotency key",
-        breaks ["Effect Once"] of "Birrell and Nelson 1984", found by ["service/flash-sale"];
+        breaks ["Effect Once"] of "Birrell and Nelson 1984", found by ["service/payment", "service/flash-sale"];
     Y5: "a caller retries without limit",
         breaks ["Retry Limit"] of "Bronson et al. 2021", found by ["service/retry-storm"];
     Y6: "a half-open circuit breaker lets all calls pass",
@@ -16,7 +16,7 @@ orrery_protocols::easy_bugs! {
     Y8: "a store checks the stock when it begins an order, and takes the item when it ends it",
         breaks ["Never Oversold"] of "O'Neil 1986", found by ["service/flash-sale"];
     Y9: "a broker forgets the packet ids in a crash, although publishers may still repeat them",
-        breaks ["Effect Once"] of "MQTT 3.1.1, section 4.3.3", found by ["service/broker", "service/chaos"];
+        breaks ["Effect Once"] of "MQTT 3.1.1, section 4.3.3", found by ["service/broker"];
     Y11: "a guard that cannot reach the authority trusts an expired answer",
         breaks ["Revocation"] of "RFC 7662, section 4", found by ["service/tokens"];
     Y12: "a guard forgets a nonce while its timestamp is still acceptable",
@@ -28,7 +28,7 @@ orrery_protocols::easy_bugs! {
     Y21: "a server checks the deadline when a request arrives, but not when it leaves the queue",
         breaks ["No Late Work"] of "Beyer et al. 2016, chapter 22", found by ["service/layers"];
     Y22: "a broker acknowledges a message before it is on disk",
-        breaks ["No Lost Write"] of "MQTT 3.1.1, section 4.3.2", found by ["service/broker", "service/chaos"];
+        breaks ["No Lost Write"] of "MQTT 3.1.1, section 4.3.2", found by ["service/broker"];
     Y23: "a rollout counts a silent device as healthy",
         breaks ["Halt on Failure"] of "Beyer et al. 2016, chapter 27", found by ["service/rollout"];
     Y24: "a server does not free its worker when a call fails",

@@ -328,8 +328,10 @@ fn check_cycles(
     if let Some(start) = path.iter().position(|earlier| *earlier == index) {
         let cycle = path[start..].iter().chain([&index]);
         let names: Vec<&str> = cycle.map(|index| &*parts[*index].address.name).collect();
-        let cycle = names.join(" -> ");
-        return Err(format!("the calls form the cycle {cycle}: remove one of these calls"));
+        let (cycle, last) = (names.join(" -> "), parts[path[path.len() - 1]].address.place());
+        return Err(format!(
+            "`calls` of {last} closes the cycle {cycle}: remove one of these calls"
+        ));
     }
     if !std::mem::replace(&mut is_checked[index], true) {
         path.push(index);

@@ -154,6 +154,7 @@ impl Facts for Note {
             | Self::Repeated { number }
             | Self::Redelivered { number } => format!("#{number}"),
             Self::BreakerOpened | Self::BreakerHalfOpen | Self::BreakerClosed => String::new(),
+            Self::Queued { length } => format!("{length}, the most so far"),
             Self::Scaled { before, servers } => format!("from {before} to {servers}"),
             Self::ColdStart { instances } | Self::Reclaimed { instances } => {
                 format!("now {instances}")

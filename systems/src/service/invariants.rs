@@ -254,7 +254,7 @@ fn freshness(
     for note in &step.notes {
         match (note, &member.state) {
             (&Note::Written { key, version }, _) => {
-                _ = replaced.insert((key, version - 1), step.time)
+                replaced.insert((key, version - 1), step.time);
             }
             (&Note::Hit { key, version, .. }, State::Cache(own)) => {
                 let Some((ttl, since)) = own.settings.ttl.zip(replaced.get(&(key, version))) else {

@@ -98,6 +98,7 @@ pub(super) struct Server {
     #[serde(skip)]
     pub(super) settings: Arc<Settings>,
     pub(super) queue: VecDeque<Job>,
+    longest_queue: u64,
     pub(super) busy: u64,
     tasks: Slab<Task>,
     pub(super) received: u64,
@@ -119,6 +120,7 @@ impl Server {
         Self {
             settings: Arc::clone(settings),
             queue: VecDeque::new(),
+            longest_queue: 0,
             busy: 0,
             tasks: Slab::new(0),
             received: 0,
@@ -218,6 +220,10 @@ impl Behaviour for Server {
             self.begin(job, false, io);
         } else if (self.queue.len() as u64) < self.settings.queue {
             self.queue.push_back(job);
+            if self.longest_queue < self.queue.len() as u64 {
+                self.longest_queue += 1;
+                io.note(Note::Queued { length: self.longest_queue });
+            }
         } else {
             io.reply(&job, Status::Refused);
         }

@@ -150,7 +150,8 @@ fn of_others(world: World<'_>) -> [Option<u128>; 4] {
             }
             State::Replayer(own) => *intrusions.get_or_insert(0) += own.accepted,
             State::Rollout(own) => {
-                (updated, devices) = (updated + own.updated, devices + own.settings.devices)
+                updated += own.updated;
+                devices += own.settings.devices;
             }
             _ => {}
         }

@@ -171,6 +171,10 @@ pub enum Note {
         before: u32,
         servers: u32,
     },
+    /// The queue of a server is longer than ever before.
+    Queued {
+        length: u64,
+    },
     /// A server dropped a request whose deadline had passed.
     Expired {
         number: u64,
