@@ -6,7 +6,7 @@ use orrery_harness::subject::Subject;
 
 use crate::error::{Problem, Problems};
 use crate::suggest::did_you_mean;
-use crate::tree::{Entry, Table};
+use crate::tree::{Entry, Table, Tree, Value};
 
 /// The parameters with all defaults filled in, if they are valid.
 pub(super) fn parameters(
@@ -63,10 +63,23 @@ fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> 
         let alone =
             Json::Object([(entry.key.clone(), entry.value.to_json())].into_iter().collect());
         if let Err(message) = subject.complete_parameters(&alone, nodes) {
-            found.push(explained(entry.value.problem(""), &message));
+            found.push(explained(culprit(&entry.value, &message).problem(""), &message));
         }
     }
     found
+}
+
+/// The part of a parameter that a message is about. In a list of named tables, this is the first table whose name the
+/// message quotes, or the value of its first quoted key.
+fn culprit<'t>(parameter: &'t Tree, message: &str) -> &'t Tree {
+    let Value::List(items) = &parameter.value else { return parameter };
+    let wrong = message.split_once(": ").map_or(message, |(wrong, _)| wrong);
+    let quoted = || wrong.split('`').skip(1).step_by(2);
+    let value = |item: &'t Tree, key: &str| Some(&item.as_table()?.get(key)?.value);
+    let named =
+        |name| items.iter().find(|item| value(item, "name").and_then(Tree::as_text) == Some(name));
+    let Some(item) = quoted().find_map(named) else { return parameter };
+    quoted().find_map(|words| value(item, words.split(' ').next()?)).unwrap_or(item)
 }
 
 /// Fills in `problem` from a message of the form `what is wrong: how to correct it`.
