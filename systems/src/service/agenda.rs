@@ -21,7 +21,7 @@ pub(super) struct Alarm {
 /// The time and the number of each entry of one kind.
 type Entries = BTreeSet<(LocalTime, u64)>;
 
-#[derive(Clone, Default, Serialize)]
+#[derive(Clone, Default)]
 pub(super) struct Agenda(Vec<(Timer, Entries)>);
 
 impl Agenda {

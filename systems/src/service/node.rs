@@ -79,6 +79,7 @@ enum Handover {
 /// The state that a node has whatever its kind.
 #[derive(Clone, Default, Serialize)]
 pub(super) struct Common {
+    #[serde(skip)]
     agenda: Agenda,
     #[serde(skip)]
     handovers: VecDeque<Handover>,

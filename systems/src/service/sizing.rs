@@ -14,8 +14,9 @@ use super::source::{self, Rate};
 
 /// The longest automatic warm-up, in requests.
 const WARM_UP_MAX: u128 = 200_000_000;
-/// The shortest automatic run after its warm-up, in requests.
-const REQUESTS_MIN: u64 = 2_000;
+/// The shortest automatic run after its warm-up. A request with a fan-out counts as several calls.
+const CALLS_MIN: u64 = 2_000;
+const REQUESTS_MIN: u64 = 60;
 const ONE: u128 = MILLION as u128;
 
 pub(super) fn complete(parts: &mut [Part]) -> Result<(), String> {
@@ -90,7 +91,9 @@ fn size(settings: &mut source::Settings, parts: &[Part], index: usize) -> Result
         };
         settings.warm_up = Some(warm_up(&pool, settings.rates[0].1, sources)?);
     }
-    settings.requests = settings.requests.or(settings.warm_up.max(Some(REQUESTS_MIN)));
+    let fan_out = parts[index].calls.first().map_or(1, |policy| policy.fan_out.into());
+    let least = REQUESTS_MIN.max(CALLS_MIN / fan_out);
+    settings.requests = settings.requests.or(settings.warm_up.max(Some(least)));
     Ok(())
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 
 /// Numbers are never used twice. The slab takes memory from its oldest entry to its newest.
@@ -54,6 +55,10 @@ impl<T> Slab<T> {
 
 impl<T: Serialize> Serialize for Slab<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.slots.iter().flatten().collect::<Vec<_>>().serialize(serializer)
+        let mut map = serializer.serialize_map(Some(self.len as usize))?;
+        for (number, slot) in (self.first..).zip(&self.slots) {
+            slot.iter().try_for_each(|entry| map.serialize_entry(&number, entry))?;
+        }
+        map.end()
     }
 }

@@ -86,27 +86,13 @@ impl From<Status> for Answer {
     }
 }
 
-/// `call` and `attempt` tell the caller which of its requests a reply answers.
+/// `call` and `attempt` tell the caller which of its requests a reply answers. `left` is the time until the deadline,
+/// so clocks need not agree. A `Purge` tells a cache that all versions below this one are obsolete.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
-    /// `left` is the time until the deadline. It is relative, so clocks need not agree.
-    Request {
-        request: Request,
-        call: u64,
-        attempt: u32,
-        left: Option<Duration>,
-    },
-    Reply {
-        id: RequestId,
-        answer: Answer,
-        call: u64,
-        attempt: u32,
-    },
-    /// From a store to its caches: all versions below this one are obsolete.
-    Purge {
-        key: u32,
-        version: u64,
-    },
+    Request { request: Request, call: u64, attempt: u32, left: Option<Duration> },
+    Reply { id: RequestId, answer: Answer, call: u64, attempt: u32 },
+    Purge { key: u32, version: u64 },
 }
 
 /// The kinds of entry in a node's [agenda](super::agenda).
@@ -145,95 +131,36 @@ pub enum Reason {
 }
 
 /// `number` is that of a request at its source.
+///
+/// - `Unserved`: a request of this source ended without success. `Finished`: it has stopped, and all have ended.
+/// - `Queued`: the queue is longer than ever before. `Expired`: a server dropped a request after its deadline.
+/// - `Written`: a write is on disk. `Repeated`: a store or a broker recognized an idempotency key.
+/// - `Admitted`: a guard passed on a request that had arrived `waited` ago.
+/// - `Wave`: a rollout updates more `devices`. Of the `updated` ones before them, `healthy` answered with success.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
-    /// A request of this source ended without success.
-    Unserved {
-        number: u64,
-        status: Status,
-    },
-    /// The source has stopped, and all its requests have ended.
-    Finished {
-        requests: u64,
-        succeeded: u64,
-    },
-    Retried {
-        number: u64,
-        attempt: u32,
-    },
-    Hedged {
-        number: u64,
-    },
+    Unserved { number: u64, status: Status },
+    Finished { requests: u64, succeeded: u64 },
+    Retried { number: u64, attempt: u32 },
+    Hedged { number: u64 },
     BreakerOpened,
     BreakerHalfOpen,
     BreakerClosed,
-    Scaled {
-        before: u32,
-        servers: u32,
-    },
-    /// The queue of a server is longer than ever before.
-    Queued {
-        length: u64,
-    },
-    /// A server dropped a request whose deadline had passed.
-    Expired {
-        number: u64,
-    },
-    ColdStart {
-        instances: u64,
-    },
-    Reclaimed {
-        instances: u64,
-    },
-    /// A write is on the disk of a store.
-    Written {
-        key: u32,
-        version: u64,
-    },
-    /// A store or a broker recognized a repetition.
-    Repeated {
-        number: u64,
-    },
-    SoldOut {
-        sold: u64,
-    },
-    Hit {
-        key: u32,
-        version: u64,
-        is_stale: bool,
-    },
-    Evicted {
-        key: u32,
-    },
-    Purged {
-        key: u32,
-        version: u64,
-    },
-    Redelivered {
-        number: u64,
-    },
-    /// A guard let a request pass that had arrived `waited` ago.
-    Admitted {
-        id: RequestId,
-        token: NodeId,
-        signed: WallTime,
-        waited: Duration,
-    },
-    Denied {
-        number: u64,
-        reason: Reason,
-    },
-    Revoked {
-        token: NodeId,
-    },
-    /// A rollout starts a wave. Of the `updated` devices of earlier waves, `healthy` have answered with success.
-    Wave {
-        devices: u64,
-        updated: u64,
-        healthy: u64,
-    },
-    Halted {
-        updated: u64,
-        failed: u64,
-    },
+    Scaled { before: u32, servers: u32 },
+    Queued { length: u64 },
+    Expired { number: u64 },
+    ColdStart { instances: u64 },
+    Reclaimed { instances: u64 },
+    Written { key: u32, version: u64 },
+    Repeated { number: u64 },
+    SoldOut { sold: u64 },
+    Hit { key: u32, version: u64, is_stale: bool },
+    Evicted { key: u32 },
+    Purged { key: u32, version: u64 },
+    Redelivered { number: u64 },
+    Admitted { id: RequestId, token: NodeId, signed: WallTime, waited: Duration },
+    Denied { number: u64, reason: Reason },
+    Revoked { token: NodeId },
+    Wave { devices: u64, updated: u64, healthy: u64 },
+    Halted { updated: u64, failed: u64 },
 }
