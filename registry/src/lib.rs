@@ -60,5 +60,6 @@ pub fn registry() -> Registry {
         .with(registered::<orrery_systems::store::shards::Shards>())
         .with(registered::<orrery_systems::store::durability::Durability>())
         .with(registered::<orrery_systems::store::records::Records>())
+        .with(registered::<orrery_systems::service::Service>())
         .with(orrery_process::subject())
 }

@@ -17,6 +17,7 @@ const BUILTIN: &[(&str, &str)] = &[
     ("ledger", include_str!("../answers/ledger.toml")),
     ("peers", include_str!("../answers/peers.toml")),
     ("store", include_str!("../answers/store.toml")),
+    ("service", include_str!("../answers/service.toml")),
 ];
 
 /// A table from a paper or a formula, with the settings that reproduce it.

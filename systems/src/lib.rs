@@ -9,4 +9,5 @@ pub mod ledger;
 pub mod peers;
 pub mod placement;
 mod prelude;
+pub mod service;
 pub mod store;

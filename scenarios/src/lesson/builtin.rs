@@ -74,4 +74,8 @@ pub const FAMILIES: &[Family] = &[
         title: "Broadcast, clocks and traitors",
         lessons: compiled_in!["broadcast/hold-back", "clocks/round-trip", "byzantine/who-lies",],
     },
+    Family {
+        title: "Services under load",
+        lessons: compiled_in!["service/lost-reply", "service/fail-fast", "service/metastable",],
+    },
 ];

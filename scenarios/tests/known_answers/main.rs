@@ -14,6 +14,7 @@ mod peers;
 mod queues;
 mod quorums;
 mod raft;
+mod service;
 mod split_votes;
 mod store;
 mod support;
