@@ -114,9 +114,10 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.is_slow(id))
     }
 
-    /// How often a node has started before.
+    /// How often a node has started before. If it crashed inside the last event, that event and its notes still belong to
+    /// the life that has just ended.
     pub fn incarnation(self, id: NodeId) -> u32 {
-        either!(self.world, world => world.incarnation(id))
+        either!(self.world, world => world.incarnation_in_event(id))
     }
 
     /// When a node last went down; `None` if it never did.

@@ -25,6 +25,8 @@ pub struct Site {
 pub(crate) struct Places {
     pub probes: Probes,
     pub sites: Sites,
+    /// The different probes that were reached since the world last observed a handler; `None` if it never did.
+    pub recent: Option<Vec<&'static str>>,
 }
 
 /// The sites that are switched on in a run.

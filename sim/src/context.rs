@@ -400,6 +400,11 @@ impl<P: Protocol> Context<'_, P> {
     /// Counts that the run reached this probe. A sweep reports the probes that no run reached.
     pub fn probe(&mut self, name: &'static str) {
         self.places.probes.hit(name);
+        if let Some(recent) = &mut self.places.recent
+            && !recent.contains(&name)
+        {
+            recent.push(name);
+        }
     }
 
     /// Whether this node should now take the rare path that its protocol allows here. Always false unless the plan

@@ -51,6 +51,9 @@ pub trait Registration: Send + Sync + 'static {
     const PROBES: &'static [&'static str];
     /// The sites at which its nodes can be made to take rare paths more often.
     const SITES: &'static [Site] = &[];
+    /// The moments at which a fault is most likely to reveal a bug, as [predicates](crate::predicate) with an event:
+    /// `note Voted`, `become leader`. Swarms with aimed faults prefer them to the moments that they derive.
+    const MOMENTS: &'static [&'static str] = &[];
     /// The kinds of operation that administrators invoke rather than clients, such as a change of servers or of the
     /// leader. Consistency checkers skip them.
     const ADMINISTRATIVE: &'static [&'static str] = &[];

@@ -45,6 +45,8 @@ impl Vocabulary {
             EventKind::Timer => ("timer", self.timers.to_vec()),
             EventKind::Note => ("note", self.notes.to_vec()),
             EventKind::Probe => ("probe", self.probes.to_vec()),
+            EventKind::Write => ("write", EventKind::WRITES.to_vec()),
+            EventKind::Become => ("role", self.roles.to_vec()),
             _ if kind.is_of_client() => {
                 ("operation", [self.operations, self.administrative].concat())
             }

@@ -84,6 +84,8 @@ families! {
     Buggify = "buggify", strikes: Strikes::EachTime;
     /// A connection breaks.
     Disconnect = "disconnect", group: Some(Group::Partition), drawn: count("disconnects", 0);
+    /// A swarm waits for a moment of the protocol, and aims a fault of another family at it.
+    Moment = "moment", is_borne: false, drawn: count("aimed", 0);
 }
 
 /// The node of examples.
@@ -291,4 +293,8 @@ actions! {
         /// The seed.
         seed: u64 as Seed = 1
     ) => None, event: Some(EventKind::Reseed), acts_later: true;
+
+    /// Marks a moment and changes nothing.
+    /// Other items can follow it, and act on the node at which its trigger matched.
+    "moment" Moment => Some(Family::Moment), is_told: false;
 }

@@ -53,7 +53,8 @@ pub struct CrashLimit {
     /// The places of the items.
     pub items: Range<usize>,
     /// These items crash no node while some node is recovering ([`Node::is_recovering`](crate::Node::is_recovering))
-    /// and at least this many nodes are recovering or down.
+    /// and at least this many nodes are recovering or down. If one of them has a predicate as its trigger, the times of
+    /// crashes are not known before the run, so the limit also holds while no node is recovering.
     pub nodes: u32,
 }
 

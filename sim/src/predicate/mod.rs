@@ -64,6 +64,7 @@ mod eval;
 mod expr;
 mod known;
 mod lex;
+mod narrow;
 mod parse;
 mod path;
 mod pattern;

@@ -94,9 +94,16 @@ kinds! {
     Disk = "disk",
     /// A clock changed its rate or jumped.
     Clock = "clock",
+    /// A node wrote to its journal. The event's name is one of [`EventKind::WRITES`].
+    Write = "write",
+    /// A handler changed the role of its node. The event's name is the new role.
+    Become = "become",
 }
 
 impl EventKind {
+    /// The names of writes: a node appends a record, truncates its journal, or replaces the journal as a whole.
+    pub const WRITES: [&'static str; 3] = ["append", "truncate", "checkpoint"];
+
     /// All of them.
     pub fn all() -> impl Iterator<Item = Self> {
         let events = ActionKind::ALL.iter().filter_map(|kind| kind.traits().event);

@@ -91,6 +91,9 @@ impl<N: Node> World<N> {
         id: NodeId,
         call: Call<N::Protocol>,
     ) -> Result<(), QueueError> {
+        if self.is_described {
+            self.observe(id);
+        }
         match self.purity {
             Some(copy) => self.call_twice(id, call, copy),
             None => self.call_once(id, call),
@@ -147,6 +150,9 @@ impl<N: Node> World<N> {
 
     /// Starts a node from its journal, and carries out the effects.
     pub(super) fn start(&mut self, id: NodeId) -> Result<(), QueueError> {
+        if self.is_described {
+            self.observe(id);
+        }
         let slot = &mut self.nodes[id.index()];
         slot.stream = Stream::new(StreamId::new(Domain::Node, id.0, slot.incarnation));
         let now = slot.clock.read(self.now);

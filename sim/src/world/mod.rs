@@ -155,6 +155,9 @@ pub struct World<N: Node> {
     is_tracing: bool,
     /// Whether outcomes are recorded, because tracing is on or a trigger is watched.
     is_described: bool,
+    /// The last event whose handler ran while outcomes were recorded, and the role of its node before it. A node that
+    /// starts had no role.
+    observed: (u64, Option<&'static str>),
     /// Copies a node. It is set if handlers are run twice.
     purity: Option<fn(&N) -> N>,
     impurity: Option<Impurity>,

@@ -1,5 +1,6 @@
 //! The progress of the plan.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -20,8 +21,12 @@ pub(super) struct PlanState<O> {
     places: Vec<u32>,
     /// For each item, whether it was carried out.
     done: Vec<Option<Done>>,
-    /// Items whose trigger has not fired.
+    /// Items whose trigger has not fired, in the order of the plan.
     watching: Vec<Watch>,
+    /// Items whose trigger cannot fire before a time, the latest first. They cost nothing until then.
+    sleeping: Vec<(SimTime, Watch)>,
+    /// Moments whose trigger has just fired, and the node at which it matched.
+    pub matched: Vec<(usize, Option<NodeId>)>,
     /// The future event after which an item happens, and the place of that item, in order.
     behind: BTreeSet<(u64, usize)>,
     /// Items that have triggered but find no node to act on, and until when they wait.
@@ -36,6 +41,8 @@ pub(super) struct Watch {
     pub occurrences: Occurrences,
     /// After this time it is dropped.
     pub until: SimTime,
+    /// The node at which it matched.
+    pub node: Option<NodeId>,
 }
 
 /// The record that an item was carried out.
@@ -63,17 +70,22 @@ pub(super) enum Urgent {
 impl<O> PlanState<O> {
     pub(super) fn new(plan: Plan<O>) -> Self {
         let items = Arc::new(plan.items);
-        let watched =
-            items.iter().enumerate().filter(|(_, item)| matches!(item.trigger, Trigger::When(_)));
-        let watching = watched.map(|(place, item)| Watch {
-            item: place,
-            occurrences: Occurrences::default(),
-            until: item.within.map_or(SimTime::MAX, |within| SimTime::ZERO.saturating_add(within)),
+        let watched = items.iter().enumerate().filter_map(|(place, item)| {
+            let Trigger::When(predicate) = &item.trigger else { return None };
+            let end = |within| SimTime::ZERO.saturating_add(within);
+            let until = item.within.map_or(SimTime::MAX, end);
+            let watch =
+                Watch { item: place, occurrences: Occurrences::default(), until, node: None };
+            Some((predicate.earliest().min(until), watch))
         });
+        let mut sleeping: Vec<_> = watched.collect();
+        sleeping.sort_by_key(|(time, _)| Reverse(*time));
         let behind =
             items.iter().enumerate().filter_map(|(place, item)| Some((item.behind()?, place)));
         Self {
-            watching: watching.collect(),
+            watching: vec![],
+            sleeping,
+            matched: vec![],
             behind: behind.collect(),
             done: vec![None; items.len()],
             items,
@@ -116,13 +128,27 @@ impl<O> PlanState<O> {
     /// Whether any trigger is still watched.
     #[inline]
     pub(super) const fn is_watching(&self) -> bool {
-        !self.watching.is_empty()
+        !self.watching.is_empty() || !self.sleeping.is_empty()
+    }
+
+    /// Begins to watch the triggers that can fire from `now` on.
+    pub(super) fn wake(&mut self, now: SimTime) {
+        while let Some((_, watch)) = self.sleeping.pop_if(|(time, _)| *time <= now) {
+            let place = self.watching.partition_point(|other| other.item < watch.item);
+            self.watching.insert(place, watch);
+        }
+    }
+
+    /// The node at which the trigger of the moment at `place` matched.
+    pub(super) fn take_match(&mut self, place: usize) -> Option<NodeId> {
+        let found = self.matched.iter().position(|(item, _)| *item == place)?;
+        self.matched.swap_remove(found).1
     }
 
     /// Whether a trigger is watched, or an item waits for a node to act on.
     #[inline]
     pub(super) const fn is_expecting(&self) -> bool {
-        !self.watching.is_empty() || !self.waiting.is_empty()
+        self.is_watching() || !self.waiting.is_empty()
     }
 
     /// The place that the item at `place` uses as the address of its random draws.

@@ -185,6 +185,7 @@ impl<N: Node> World<N> {
             places: Places::default(),
             is_tracing: false,
             is_described: false,
+            observed: (0, None),
             purity: None,
             impurity: None,
             step: Step {

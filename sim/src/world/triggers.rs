@@ -1,7 +1,9 @@
 //! Describes events for predicates, and evaluates the triggers of the plan.
 
 use crate::client::HistoryKind;
+use crate::context::Effect;
 use crate::id::{NodeId, OperationId};
+use crate::journal::Change;
 use crate::node::{Node, Protocol};
 use crate::plan::{Action, ActionKind, Trigger};
 use crate::predicate::{EventFacts, EventKind, Former, Predicate, Scope};
@@ -44,7 +46,7 @@ pub fn facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)) 
     let step = &world.step;
     let node = step.handled_by;
     for outcome in &step.outcomes {
-        outcome_facts(outcome, visit);
+        outcome_facts(outcome, node, visit);
     }
     for operation in &step.ended {
         ending_facts(world, *operation, visit);
@@ -53,6 +55,22 @@ pub fn facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)) 
         let payload = || Value::of(note);
         let fact = EventFacts::new(EventKind::Note, N::Protocol::kind(note).name);
         visit(&EventFacts { node, payload: Some(&payload), ..fact });
+    }
+    handler_facts(world, visit);
+}
+
+/// The probes that the handler of the last step reached, and the new role of its node.
+fn handler_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)) {
+    let (event, before) = world.observed;
+    let Some(id) = world.step.handled_by.filter(|_| event == world.step.number) else { return };
+    let node = Some(id);
+    for probe in world.places.recent.iter().flatten() {
+        visit(&EventFacts { node, ..EventFacts::new(EventKind::Probe, probe) });
+    }
+    if let Some((before, role)) = before.zip(world.node(id).map(Node::role))
+        && before != role
+    {
+        visit(&EventFacts { node, ..EventFacts::new(EventKind::Become, role) });
     }
 }
 
@@ -125,7 +143,26 @@ fn deed_facts<N: Node>(world: &World<N>, deed: &Deed, visit: &mut dyn FnMut(&Eve
     }
 }
 
-fn outcome_facts<P: Protocol>(outcome: &Outcome<P>, visit: &mut dyn FnMut(&EventFacts<'_>)) {
+fn outcome_facts<P: Protocol>(
+    outcome: &Outcome<P>,
+    node: Option<NodeId>,
+    visit: &mut dyn FnMut(&EventFacts<'_>),
+) {
+    if let Outcome::Done(Effect::Write(change)) = outcome {
+        let [append, truncate, checkpoint] = EventKind::WRITES;
+        let name = match change {
+            Change::Append(_) => append,
+            Change::Truncate(_) => truncate,
+            Change::Checkpoint(_) => checkpoint,
+        };
+        let tree = || match change {
+            Change::Append(record) => Value::of(record),
+            Change::Truncate(keep) => Value::of(keep),
+            Change::Checkpoint(records) => Value::of(records),
+        };
+        let fact = EventFacts::new(EventKind::Write, name);
+        visit(&EventFacts { node, payload: Some(&tree), ..fact });
+    }
     let Outcome::Sent { message, kind, payload, passage } = outcome else { return };
     let tree = || Value::of(payload);
     let (from, to) = (Some(message.from), Some(message.to));
@@ -183,6 +220,13 @@ impl<N: Node> World<N> {
         self.is_described = self.is_tracing || self.plan.is_watching();
     }
 
+    /// Before a handler of `id` runs, prepares the facts that its effects do not show.
+    #[inline(never)]
+    pub(super) fn observe(&mut self, id: NodeId) {
+        self.observed = (self.step.number, self.node(id).map(Node::role));
+        self.places.recent.get_or_insert_default().clear();
+    }
+
     /// After a step, finds the triggers that fired and the waiting items that have found a node.
     #[inline(never)]
     pub(super) fn watch(&mut self) {
@@ -205,6 +249,7 @@ impl<N: Node> World<N> {
     /// look at its outcomes.
     fn watch_triggers(&mut self, is_before: bool) {
         let items = self.plan.items();
+        self.plan.wake(self.now);
         let mut watching = std::mem::take(self.plan.watching_mut());
         let now = self.now;
         watching.retain(|watch| now <= watch.until);
@@ -218,13 +263,18 @@ impl<N: Node> World<N> {
             };
             if inside.is_some() == is_before && self.is_hit(watch, predicate, is_before) {
                 fired.push((watch.item, inside));
+                if matches!(item.action, Action::Moment) {
+                    self.plan.matched.push((watch.item, watch.node));
+                }
             }
         }
         watching.retain(|watch| fired.iter().all(|(item, _)| *item != watch.item));
         *self.plan.watching_mut() = watching;
         for (item, inside) in fired {
             // A node can crash only inside its own event. Otherwise the crash happens after the event.
-            match inside.filter(|_| self.is_about_event(&items[item].action)) {
+            let may_crash =
+                |_: &u32| self.is_about_event(&items[item].action) && !self.must_spare(Some(item));
+            match inside.filter(may_crash) {
                 Some(after) => self.crash_inside = Some((item, after)),
                 None => self.interrupt(Urgent::Item(item)),
             }
@@ -244,11 +294,14 @@ impl<N: Node> World<N> {
 
     fn is_hit(&self, watch: &mut Watch, predicate: &Predicate, is_before: bool) -> bool {
         if predicate.event.is_none() {
+            watch.node = self.step.event.node();
             return watch.occurrences.after_event(predicate, self);
         }
         let mut fires = false;
         let mut visit = |fact: &EventFacts<'_>| {
-            fires |= watch.occurrences.after_fact(predicate, fact, self);
+            if watch.occurrences.after_fact(predicate, fact, self) {
+                (fires, watch.node) = (true, fact.node);
+            }
         };
         if is_before {
             event_facts(self, &mut visit);

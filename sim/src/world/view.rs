@@ -15,6 +15,7 @@ use crate::sequence::Sequence;
 use crate::step::Step;
 use crate::time::{Interval, LocalTime, SimTime, WallTime};
 
+use super::plan_state::Urgent;
 use super::{DiskCondition, Pending, Slot, World};
 
 impl<N: Node> World<N> {
@@ -73,6 +74,13 @@ impl<N: Node> World<N> {
     /// A node's restart count.
     pub fn incarnation(&self, id: NodeId) -> u32 {
         self.nodes[id.index()].incarnation
+    }
+
+    /// The restart count with which a node handled the last event, even if it crashed inside it.
+    pub(crate) fn incarnation_in_event(&self, id: NodeId) -> u32 {
+        let is_its_crash =
+            |urgent: &Urgent| matches!(urgent, Urgent::CrashedInside { node, .. } if *node == id);
+        self.incarnation(id) - u32::from(self.urgent.iter().any(is_its_crash))
     }
 
     /// When a node last went down.

@@ -127,8 +127,7 @@ fn offer(text: impl Into<String>, about: &'static str) -> Offer {
 fn all(tokens: &[&str], known: &Known<'_>) -> Vec<Offer> {
     match next(tokens) {
         Next::Beginning => {
-            let kinds = EventKind::all().filter(|kind| *kind != EventKind::Probe);
-            let kinds = kinds.map(|kind| offer(kind.word(), about(kind)));
+            let kinds = EventKind::all().map(|kind| offer(kind.word(), about(kind)));
             kinds.chain(conditions(known)).collect()
         }
         Next::Name(kind) if kind.is_of_node() => nodes(known),
@@ -276,6 +275,8 @@ fn about(kind: EventKind) -> &'static str {
         EventKind::Sync => "a disk has written",
         EventKind::Disk => "a disk fails, or is whole again",
         EventKind::Clock => "a clock changes its rate, or jumps",
+        EventKind::Write => "a node writes to its journal",
+        EventKind::Become => "a node changes its role",
         EventKind::Deed(kind) => kind.declaration().about[0].trim(),
     }
 }

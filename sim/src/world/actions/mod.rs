@@ -167,6 +167,7 @@ impl<N: Node> World<N> {
             Action::Disconnect(cut) => self.do_disconnect(item, cut)?,
             Action::Disturb(disturbance) => self.do_disturb(item, disturbance),
             Action::Calm => Some(self.do_calm()?),
+            Action::Moment => Some(self.do_moment(item)),
             Action::Delay { message, by } => Some(self.do_delay(*message, *by)?),
             Action::ClockJump { node, by } => {
                 self.resolve(node).map(|id| self.do_clock_jump(id, *by))
@@ -201,6 +202,16 @@ impl<N: Node> World<N> {
         let deed = Deed { item, ..deed };
         self.count(action.family(), &deed);
         self.conclude(item, deed).map(Some)
+    }
+
+    fn do_moment(&mut self, item: Option<usize>) -> Deed {
+        let items = self.plan.items();
+        let event = item.and_then(|place| match &items[place].trigger {
+            Trigger::When(predicate) => predicate.event.as_ref(),
+            Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => None,
+        });
+        let node = item.and_then(|place| self.plan.take_match(place));
+        Deed { detail: event.map(ToString::to_string).unwrap_or_default(), ..deed("moment", node) }
     }
 
     /// Records an action of the plan or an intervention.

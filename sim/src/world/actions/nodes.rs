@@ -3,6 +3,7 @@
 use crate::id::NodeId;
 use crate::ledger::Family;
 use crate::node::Node;
+use crate::plan::{Item, Trigger};
 use crate::queue::QueueError;
 use crate::step::Deed;
 
@@ -33,9 +34,12 @@ impl<N: Node> World<N> {
         let limit = limit.filter(|limit| item.is_some_and(|item| limit.items.contains(&item)));
         let recovers = |slot: &Slot<N>| slot.node.as_ref().is_some_and(Node::is_recovering);
         let is_away = |slot: &&Slot<N>| slot.node.is_none() || recovers(slot);
+        let is_aimed = |item: &Item<_>| matches!(item.trigger, Trigger::When(_));
         limit.is_some_and(|limit| {
-            self.nodes.iter().any(recovers)
-                && limit.nodes as usize <= self.nodes.iter().filter(is_away).count()
+            let items = self.plan.items();
+            let drawn = items.get(limit.items.clone()).unwrap_or_default();
+            limit.nodes as usize <= self.nodes.iter().filter(is_away).count()
+                && (self.nodes.iter().any(recovers) || drawn.iter().any(is_aimed))
         })
     }
 
