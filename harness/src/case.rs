@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Item, Plan};
+use orrery_sim::plan::{Action, Item, Plan, Trigger};
 use orrery_sim::registration::Workload;
 use orrery_sim::{
     Bandwidth, Clock, Disk, Duration, Law, Links, NodeId, Predicate, Probability, SimTime,
@@ -250,6 +250,19 @@ impl Swarm {
         Family::TornWrite,
         Family::ReorderedWrites,
     ];
+
+    /// The largest number of aimed faults: those that wait for a moment of the protocol instead of a time. It is the
+    /// count of [`Family::Moment`].
+    pub fn aimed(&self) -> u32 {
+        self.counts.get(&Family::Moment).copied().unwrap_or(0)
+    }
+
+    /// The plan item that makes a swarm aim its faults at `moment`, which must have an event. It is a moment without a
+    /// name, and the swarm takes it out of the plan. If a plan has no such items, the swarm aims at the moments that
+    /// the protocol [names](orrery_sim::Registration::MOMENTS) and at those that it derives.
+    pub const fn aim_at(moment: Predicate) -> Item<Json> {
+        Item { name: None, trigger: Trigger::When(moment), within: None, action: Action::Moment }
+    }
 
     /// A swarm with no faults between these times.
     pub fn new(from: SimTime, until: SimTime) -> Self {

@@ -64,6 +64,10 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn probes(&self) -> &'static [&'static str];
     /// As [`Registration::SITES`].
     fn sites(&self) -> &'static [Site];
+    /// As [`Registration::MOMENTS`].
+    fn moments(&self) -> &'static [&'static str] {
+        &[]
+    }
     /// As [`Registration::VOCABULARY`], completed by the names that other constants declare.
     fn vocabulary(&self) -> Option<Vocabulary> {
         None
@@ -217,6 +221,9 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn sites(&self) -> &'static [Site] {
         R::SITES
     }
+    fn moments(&self) -> &'static [&'static str] {
+        R::MOMENTS
+    }
     fn vocabulary(&self) -> Option<Vocabulary> {
         let (administrative, probes) = (R::ADMINISTRATIVE, R::PROBES);
         R::VOCABULARY.map(|declared| Vocabulary { administrative, probes, ..declared })
@@ -307,6 +314,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn sites(&self) -> &'static [Site] {
         self.0.sites()
+    }
+    fn moments(&self) -> &'static [&'static str] {
+        self.0.moments()
     }
     fn vocabulary(&self) -> Option<Vocabulary> {
         self.0.vocabulary()

@@ -8,14 +8,12 @@
 
 use serde_json::Value as Json;
 
-use orrery_sim::plan::{Action, Disturbance, Item, LinkFault, MessageFilter, Target};
+use orrery_sim::plan::{Action, Disturbance, Item, LinkFault, MessageFilter, Target, Trigger};
 use orrery_sim::random::Draw;
 use orrery_sim::{Duration, Law, NodeId};
 
 use crate::runner::Runner;
 use crate::subject::CaseError;
-
-use super::behind;
 
 /// The smallest delay for one rank of priority, in milliseconds. It is doubled a random number of times, because delays
 /// only matter in relation to timeouts, which differ by protocol.
@@ -57,11 +55,15 @@ impl Priorities {
         let filter = MessageFilter { to: Some(Target::Node(node)), ..MessageFilter::default() };
         let longer = Duration::from_nanos(self.spacing.as_nanos().saturating_mul(ranks));
         let fault = LinkFault::Delay(Law::Constant(longer));
-        self.interventions.push(behind(event, Action::Disturb(Disturbance { filter, fault })));
+        let (trigger, action) =
+            (Trigger::Behind(event), Action::Disturb(Disturbance { filter, fault }));
+        self.interventions.push(Item { name: None, trigger, within: None, action });
     }
 
-    /// Runs to the end. Returns the number of events.
-    pub(super) fn follow(mut self, runner: &mut Runner) -> Result<u64, CaseError> {
+    /// Runs up to the last change of priorities.
+    pub(super) fn follow(mut self, runner: &mut Runner) -> Result<(), CaseError> {
+        // Those of a plan file come first.
+        self.interventions.splice(..0, runner.interventions().iter().cloned());
         runner.intervene(&self.interventions)?;
         for change in std::mem::take(&mut self.changes) {
             while runner.world().events() < change && runner.step() {}
@@ -74,7 +76,6 @@ impl Priorities {
                 runner.intervene(&self.interventions)?;
             }
         }
-        while runner.step() {}
-        Ok(runner.world().events())
+        Ok(())
     }
 }

@@ -92,6 +92,7 @@ pub struct PropertyTest<N: Testable> {
     place: &'static Location<'static>,
     viewer: Option<Viewer>,
     has_connections: bool,
+    aimed: u32,
 }
 
 /// A test of nodes with this configuration. By default it has three nodes, no clients, and all faults that a protocol
@@ -137,11 +138,15 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         place: Location::caller(),
         viewer: None,
         has_connections: false,
+        aimed: 0,
     }
 }
 
 /// How many connections break at random in a run at most.
 const DISCONNECTS: u32 = 4;
+
+/// How many faults are aimed in a test that names moments and no number.
+const AIMED: u32 = 50;
 
 /// Makes every link a connection.
 fn connect(links: &mut Links) {
@@ -216,6 +221,29 @@ impl<N: Testable> PropertyTest<N> {
     #[deprecated(note = "use `faults_for`")]
     pub const fn stormy_for(self, duration: Duration) -> Self {
         self.faults_for(duration)
+    }
+
+    /// Adds up to this many faults that wait for a moment instead of a time: a node writes a record, changes its role,
+    /// sends a message, and so on. They are of the kinds that [`faults`](Self::faults) allows. 50 suit five seconds.
+    pub const fn aimed(mut self, faults: u32) -> Self {
+        self.aimed = faults;
+        self
+    }
+
+    /// Aims the faults of [`aimed`](Self::aimed) at this moment, and at no derived ones. It is a
+    /// [predicate](orrery_sim::predicate) with an event, such as `note Voted`. Call it once for each moment.
+    ///
+    /// Panics if the text is not such a predicate.
+    #[track_caller]
+    pub fn aim_at(mut self, moment: &str) -> Self {
+        match crate::swarm::moment(moment) {
+            Ok(moment) => self.case.plan.items.push(Swarm::aim_at(moment)),
+            Err(error) => panic!("{error}"),
+        }
+        if self.aimed == 0 {
+            self.aimed = AIMED;
+        }
+        self
     }
 
     /// After the faults, keeps as many nodes down or partitioned for good as the fault model allows.
@@ -383,7 +411,7 @@ impl<N: Testable> PropertyTest<N> {
 
     /// The protocol in the form that the rest of this crate uses, and the case to run with each seed.
     pub fn built(self) -> (Arc<dyn Subject>, Case) {
-        let Self { mut claims, mut case, storm, has_connections, .. } = self;
+        let Self { mut claims, mut case, storm, has_connections, aimed, .. } = self;
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);
         let rest = case.checks.goals.iter().filter_map(|goal| goal.within).max();
@@ -398,6 +426,10 @@ impl<N: Testable> PropertyTest<N> {
             }
             // After what the test draws: it may have set other links.
             claims.drawn.push(Arc::new(|case, _| connect(&mut case.links)));
+        }
+        if 0 < aimed {
+            // After what the test draws: it may have set another swarm.
+            claims.drawn.push(Arc::new(move |case, _| crate::swarm::set_aimed(case, aimed)));
         }
         case.swarm = Some(swarm);
         (defined(Arc::new(Arc::new(claims))), case)

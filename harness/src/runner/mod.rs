@@ -468,11 +468,14 @@ impl Runner {
         });
     }
 
-    /// If a trigger of the scenario never fired, it is unknown what the run would have shown.
+    /// If a trigger of the scenario never fired, it is unknown what the run would have shown. A swarm may aim at moments
+    /// that never come.
     fn doubt_triggers(&mut self) {
+        let drawn = self.case.plan.crash_limit.as_ref().map_or(0..0, |limit| limit.items.clone());
         for place in self.world.undone_items() {
             let item = &self.case.plan.items[place];
             let why = match &item.trigger {
+                Trigger::When(_) if drawn.contains(&place) => continue,
                 Trigger::When(predicate) => format!("nothing matched `{predicate}`"),
                 Trigger::Behind(event) if self.world.events() < *event => {
                     format!("the run ended before event {event}")
@@ -556,14 +559,13 @@ fn reason(state: &GoalState, goal: &Goal, stop_at: SimTime) -> String {
     }
 }
 
-/// The name of the plan item that caused the last event.
+/// The name of the plan item that caused the last event, if a goal waits for it.
 fn done_item<'a>(world: &World<AnyNode>, case: &'a Case) -> Option<&'a str> {
     let Event::Deed(deed) = &world.last().event else { return None };
     let place = deed.item?;
-    if world.undone_items().contains(&place) {
-        return None;
-    }
-    case.plan.items[place].name.as_deref()
+    let name = case.plan.items[place].name.as_deref()?;
+    let is_awaited = case.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));
+    (is_awaited && !world.undone_items().contains(&place)).then_some(name)
 }
 
 /// Whether a predicate reads something that steps contain only while the world is tracing.
@@ -571,7 +573,13 @@ fn needs_tracing(predicate: &Predicate) -> bool {
     predicate.event.as_ref().is_some_and(|event| {
         matches!(
             event.kind,
-            EventKind::Send | EventKind::Drop | EventKind::Deliver | EventKind::Invoke
+            EventKind::Send
+                | EventKind::Drop
+                | EventKind::Deliver
+                | EventKind::Invoke
+                | EventKind::Probe
+                | EventKind::Write
+                | EventKind::Become
         )
     })
 }

@@ -12,7 +12,7 @@ use orrery_sim::{Bugs, Duration, NodeId, Panel, Setup};
 use crate::case::Case;
 use crate::definition::Definition;
 use crate::subject::CaseError;
-use crate::swarm::{self, Limits};
+use crate::swarm::{self, Limits, Names};
 
 pub(super) fn monitors(
     definition: &dyn Definition,
@@ -51,8 +51,9 @@ pub(super) fn drawn(
     }
     let model = definition.fault_model(nodes);
     let is_core = |set: &[NodeId]| definition.is_core(nodes, set);
-    let mut case =
-        swarm::draw(&case, &Limits { model, is_core: &is_core, sites: definition.sites() })?;
+    let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
+    let names = Names { moments: definition.moments(), vocabulary: definition.vocabulary() };
+    let mut case = swarm::draw_with(&case, &limits, &names)?;
     if let Some(host) = definition.host() {
         definition = host.prepare(&mut case).map_err(CaseError)?;
     }

@@ -2,7 +2,7 @@
 //! request.
 
 use orrery_sim::plan::{
-    Action, Cut, DiskFault, Item, LinkFault, Part, PartMut, Plan, Target, Trigger,
+    Action, Cut, DiskFault, Item, LinkFault, MessageFilter, Part, PartMut, Plan, Target, Trigger,
 };
 use orrery_sim::{Duration, Law, NodeId};
 use serde_json::Value as Json;
@@ -92,10 +92,18 @@ fn timed(
     let is_awaited = |name: &String| {
         witness.case.checks.goals.iter().any(|goal| goal.after.as_ref() == Some(name))
     };
-    let changes_later = item.action.kind().traits().acts_later;
+    // A release ends its hold even if that has kept nothing back.
+    let changes_later =
+        item.action.kind().traits().acts_later || matches!(item.action, Action::Release(Some(_)));
     let is_effective =
         happened.changed || changes_later || item.name.as_ref().is_some_and(is_awaited);
-    if effective && !is_effective {
+    // The explicit plan has no crash limit, so a crash that the limit prevented would happen in it.
+    let is_crash = matches!(item.action, Action::Crash { .. });
+    if !is_effective && (effective || is_crash) {
+        return None;
+    }
+    // The items that followed a moment get its time and its node.
+    if matches!(item.action, Action::Moment) && !item.name.as_ref().is_some_and(is_awaited) {
         return None;
     }
     // A crash inside an event needs its triggering event.
@@ -122,7 +130,8 @@ fn timed(
         Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(0) => happened.time,
     };
     let (name, trigger) = (item.name.clone(), Trigger::At(time));
-    Some(Item { name, trigger, within: None, action })
+    let within = item.within.filter(|_| !named_outright(action.targets()));
+    Some(Item { name, trigger, within, action })
 }
 
 /// The action with `resolve` applied to its targets.
@@ -135,11 +144,22 @@ pub(super) fn with_targets(
             PartMut::Node(node) | PartMut::DownNode(node) => *node = resolve(node),
             PartMut::Entry(node) => *node = node.as_ref().map(resolve),
             PartMut::Cut(cut) => *cut = cut_with(cut.clone(), resolve),
+            PartMut::Filter(filter) => filter_with(filter, resolve),
+            PartMut::Disturbance(disturbance) => filter_with(&mut disturbance.filter, resolve),
             // A flapping resolves its role again for each cut.
             _ => {}
         }
     }
     action
+}
+
+/// Resolves the nodes of other items. Roles stay, because the run records only one node of a filter.
+fn filter_with(filter: &mut MessageFilter, resolve: &impl Fn(&Target) -> Target) {
+    for target in filter.from.iter_mut().chain(&mut filter.to) {
+        if matches!(target, Target::Item(_)) {
+            *target = resolve(target);
+        }
+    }
 }
 
 fn cut_with(cut: Cut, resolve: &impl Fn(&Target) -> Target) -> Cut {
@@ -166,8 +186,8 @@ fn cut_with(cut: Cut, resolve: &impl Fn(&Target) -> Target) -> Cut {
     }
 }
 
-fn named_outright(targets: &[Target]) -> bool {
-    targets.iter().all(|target| !matches!(target, Target::Role(_)))
+fn named_outright<'a>(targets: impl IntoIterator<Item = &'a Target>) -> bool {
+    targets.into_iter().all(|target| !matches!(target, Target::Role(_)))
 }
 
 /// Whether an action makes random draws when it happens or while it lasts. Its place then matters, because it is the

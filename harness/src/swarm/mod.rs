@@ -1,7 +1,9 @@
 //! Swarm configurations (Groce et al. 2012, "Swarm testing"): faults drawn from the seed before the run, as data.
 
+mod aims;
 mod core;
 mod links;
+mod moments;
 mod outages;
 
 use orrery_sim::buggify::Site;
@@ -13,6 +15,9 @@ use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
 
 use crate::case::{Case, Swarm};
 use crate::subject::CaseError;
+
+use moments::Moments;
+pub(crate) use moments::{Names, moment};
 
 /// The purposes of random streams that belong to no single family. The numbers are part of the addresses of draws.
 mod purpose {
@@ -49,15 +54,29 @@ pub fn node_count(case: &Case) -> u32 {
 /// # Errors
 /// If the case demands more than the protocol claims to tolerate.
 pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
+    draw_with(case, limits, &Names::default())
+}
+
+/// [`draw`], for a protocol that declares names from which the moments of aimed faults follow.
+pub(crate) fn draw_with(
+    case: &Case,
+    limits: &Limits<'_>,
+    names: &Names,
+) -> Result<Case, CaseError> {
     let mut drawn = case.clone();
     let randomness = Randomness::new(case.seed);
     if let Some(swarm) = &case.swarm {
         let switches = stream(&randomness, purpose::SWITCHES).bits();
+        let chosen = moments::take_chosen(&mut drawn.plan);
         let (model, case) = (&limits.model, &mut drawn);
         let first = case.plan.items.len();
-        let mut faults = Faults { swarm, case, model, randomness: &randomness, switches };
+        let mut faults =
+            Faults { swarm, case, model, randomness: &randomness, switches, away: vec![] };
         faults.draw_all();
         faults.sites(limits.sites);
+        if 0 < swarm.aimed() {
+            faults.aim(&Moments::new(chosen, names)?);
+        }
         let items = first..drawn.plan.items.len();
         drawn.plan.crash_limit = Some(CrashLimit { items, nodes: model.down_at_most });
     }
@@ -70,6 +89,13 @@ pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
         (None, None) => {}
     }
     Ok(drawn)
+}
+
+/// Sets the number of aimed faults in the swarm of a case, if it has one.
+pub(crate) fn set_aimed(case: &mut Case, aimed: u32) {
+    if let Some(swarm) = &mut case.swarm {
+        swarm.counts.insert(Family::Moment, aimed);
+    }
 }
 
 fn stream(randomness: &Randomness, purpose: u32) -> Draw<'static> {
@@ -89,6 +115,8 @@ struct Faults<'a> {
     randomness: &'a Randomness,
     /// One bit for each family: whether it is on.
     switches: u64,
+    /// The periods in which a fault may take a node away.
+    away: Vec<(Family, SimTime, SimTime)>,
 }
 
 impl Faults<'_> {
@@ -121,10 +149,23 @@ impl Faults<'_> {
         // Families that release 0.1.0 did not have come last. The place of an item is the address of its draws, so
         // older seeds keep their runs.
         for family in Family::ALL.into_iter().filter(|family| !Swarm::COUNTED.contains(family)) {
-            if self.is_on(family) {
+            if family != Family::Moment && self.is_on(family) {
                 self.counted(family);
             }
         }
+    }
+
+    /// Reserves a period in which a fault of `family` takes a node away. Returns false if the fault model allows no
+    /// more such faults at that time.
+    fn reserve(&mut self, family: Family, start: SimTime, end: SimTime) -> bool {
+        let overlaps = |(own, from, to): &&(Family, SimTime, SimTime)| {
+            *own == family && *from <= end && start <= *to
+        };
+        let is_free = self.away.iter().filter(overlaps).count() < self.model.down_at_most as usize;
+        if is_free {
+            self.away.push((family, start, end));
+        }
+        is_free
     }
 
     /// Whether a family is on. Each is off in half of the runs. Its switch is drawn even if the protocol does not

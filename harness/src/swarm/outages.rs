@@ -27,18 +27,12 @@ impl Faults<'_> {
         let most = self.swarm.counts.get(&family).copied().unwrap_or(0);
         let draw = &mut self.stream(family);
         let count = draw.below(u64::from(most) + 1);
-        let mut busy: Vec<(SimTime, SimTime)> = Vec::new();
         for number in 1..=count {
             let (start, end) = self.interval(draw);
             let Some((begin, ending)) = self.fault(family, draw, end) else { continue };
             let end = if self.stays_down(family) { self.swarm.until } else { end };
-            if family.traits().takes_node_away {
-                // The fault model limits how many nodes are down at one time.
-                let at_once = busy.iter().filter(|(from, to)| *from <= end && start <= *to).count();
-                if self.model.down_at_most as usize <= at_once {
-                    continue;
-                }
-                busy.push((start, end));
+            if family.traits().takes_node_away && !self.reserve(family, start, end) {
+                continue;
             }
             self.push_fault(family, number, (start, end), begin, &ending);
         }
@@ -201,7 +195,7 @@ impl Faults<'_> {
     }
 }
 
-const fn mend(node: Target) -> Action<Json> {
+pub(super) const fn mend(node: Target) -> Action<Json> {
     Action::Disk { node, fault: DiskFault::Mend }
 }
 

@@ -1,53 +1,35 @@
 //! The hunt finds a failing run, which is plain data and the same each time.
 
-use crate::support::{Registered, case};
+use crate::support::{Registered, case, swarm};
+use orrery_harness::case::Swarm;
 use orrery_harness::hunt::{Hunt, HuntOptions, Strategy};
 use orrery_harness::{Case, RunOptions, Verdict, registered};
-use orrery_sim::plan::{Action, Item, Target, Trigger};
-use orrery_sim::{NodeId, SimTime};
 
-fn hunted(bug: &str, strategy: Strategy) -> (Case, Hunt) {
-    // Half of the operations are writes, so that most runs reach a third version.
-    let case = Case { bugs: vec![String::from(bug)], ..case(7) };
-    let options = HuntOptions { seed: 7, events: 200_000, strategy, progress: &|_, _| {} };
-    let hunt = registered::<Registered>().hunt(&case, &options).unwrap();
-    (case, hunt)
+fn hunted(case: &Case, strategy: Strategy) -> Hunt {
+    let options = HuntOptions { seed: 7, events: 20_000, strategy, progress: &|_, _| {} };
+    registered::<Registered>().hunt(case, &options).unwrap()
 }
 
 #[test]
-fn what_it_finds_is_a_run_like_any_other() {
-    for strategy in [Strategy::Random, Strategy::Guided, Strategy::Priorities(3)] {
-        let (_, hunt) = hunted("STALE", strategy);
-        let (case, report) = hunt.found.expect("stale reads are everywhere");
-        let again = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
-        assert_eq!((&again.digest, again.verdict), (&report.digest, Verdict::Fail));
-        if strategy == Strategy::Priorities(3) {
-            // All nodes but one get a delay, and up to two moments change the delays.
-            let nodes = case.nodes as usize;
-            assert!((nodes - 1..nodes + 2).contains(&case.interventions.len()));
-        }
-        let (_, same) = hunted("STALE", strategy);
-        assert_eq!((same.runs, same.events, same.states), (hunt.runs, hunt.events, hunt.states));
+fn what_it_finds_is_a_run_like_any_other_with_aimed_faults() {
+    let stale = Case { bugs: vec![String::from("STALE")], swarm: Some(swarm()), ..case(7) };
+    let hunt = hunted(&stale, Strategy::Priorities(3));
+    let (case, report) = hunt.found.expect("stale reads are everywhere");
+    let again = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
+    assert_eq!((&again.digest, again.verdict), (&report.digest, Verdict::Fail));
+    // Twelve for each of the seven outages that fit into the time of the faults.
+    assert_eq!(case.swarm.as_ref().map(Swarm::aimed), Some(84));
+    assert!(0 < report.ledger["moment"].planned);
+}
+
+#[test]
+fn all_strategies_make_the_same_search_and_spend_no_more_than_they_may() {
+    let right = case(7);
+    let hunt = hunted(&right, Strategy::Priorities(3));
+    assert!(hunt.found.is_none() && 2 < hunt.runs, "{hunt:?}");
+    assert!((20_000..25_000).contains(&hunt.events), "{}", hunt.events);
+    for alias in [Strategy::Guided, Strategy::Random] {
+        let same = hunted(&right, alias);
+        assert_eq!((same.runs, same.events), (hunt.runs, hunt.events));
     }
-}
-
-#[test]
-fn it_goes_on_from_moments_and_spends_no_more_than_it_may() {
-    let stop_at = SimTime::from_nanos(20_000_000_000);
-    let mut right = Case { bugs: vec![], stop_at, ..case(7) };
-    // After the first writes, only a crashed node gives this protocol new states.
-    right.plan.items.push(Item {
-        name: None,
-        trigger: Trigger::At(SimTime::from_nanos(1_000_000_000)),
-        within: None,
-        action: Action::Crash { node: Target::Node(NodeId(2)), after_effects: None },
-    });
-    let options =
-        |strategy| HuntOptions { seed: 7, events: 50_000, strategy, progress: &|_, _| {} };
-    let guided = registered::<Registered>().hunt(&right, &options(Strategy::Guided)).unwrap();
-    let random = registered::<Registered>().hunt(&right, &options(Strategy::Random)).unwrap();
-    assert!(guided.found.is_none() && random.found.is_none(), "{guided:?}");
-    // The guided search abandons runs that reach nothing new, and does not repeat the events before a moment.
-    assert!(random.runs < guided.runs, "{random:?} {guided:?}");
-    assert!((50_000..60_000).contains(&guided.events), "{}", guided.events);
 }

@@ -114,3 +114,19 @@ fn code_that_is_not_deterministic_is_named() {
     assert!(message.starts_with("this code is not deterministic"), "{message}");
     assert!(message.contains("on_operation(Operation"), "{message}");
 }
+
+#[test]
+fn faults_are_aimed_at_the_moments_of_a_test() {
+    let aimed = |moment: &str| {
+        let test = orrery_harness::sweep::<Office>(Config { first: 1, leaks: false })
+            .clients(2, Just(Operation::Take))
+            .swarm(strategies::swarms())
+            .aim_at(moment);
+        let (subject, case) = test.built();
+        let report = subject.run(&case, &orrery_harness::RunOptions::default()).unwrap();
+        report.ledger["moment"]
+    };
+    assert!(0 < aimed("complete Take").effective);
+    let never = aimed("note Sold");
+    assert!(0 < never.planned && never.effective == 0, "{never:?}");
+}

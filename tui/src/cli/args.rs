@@ -224,13 +224,13 @@ pub(super) struct Hunt {
     /// The maximum number of events in all runs together
     #[arg(long, value_name = "N", default_value = "10_000_000", value_parser = count)]
     pub events: u64,
-    /// Deliver messages in a random order of priorities of the nodes, which changes DEPTH - 1 times in a run
+    /// In runs that delay nodes by random priorities, change these DEPTH - 1 times
     #[arg(long, value_name = "DEPTH", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=100))]
     pub priorities: u32,
-    /// Instead of using priorities, continue from moments at which something new happened
+    /// Has no effect: every hunt aims faults at moments and uses priorities
     #[arg(long, conflicts_with_all = ["priorities", "random"])]
     pub guided: bool,
-    /// Instead of using priorities, make each run as a sweep does, for comparison
+    /// Has no effect: to compare, use `orrery sweep --stop-at-failure`
     #[arg(long, conflicts_with = "priorities")]
     pub random: bool,
     /// The plan file for the failing run [default: named after scenario and seed, in this folder]

@@ -1,11 +1,14 @@
 //! `orrery hunt`: searches for a failing run with fewer events than a sweep needs.
 
+use orrery_harness::Case;
+use orrery_harness::case::Swarm;
 use orrery_harness::hunt::{HuntOptions, Strategy};
+use orrery_scenarios::{Override, Token};
 use serde::Serialize;
 
 use super::args::Hunt;
 use super::output::{Output, Tone, bar};
-use super::resolve::resolve;
+use super::resolve::{Resolved, resolve};
 use super::story::grouped;
 use super::tui::save;
 use super::{Cli, CliError, Exit, environment};
@@ -28,18 +31,13 @@ struct Json<'a> {
 pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<Exit, CliError> {
     let resolved = resolve(cli, &arguments.which)?.repeatable()?.announced();
     let seed = resolved.case.seed;
-    let style = "{bar:30} {human_pos} of at most {human_len} events  {per_sec}  {msg}";
+    let style = "{bar:30} {human_pos} of at most {human_len} events  {per_sec}";
     let bar = bar(arguments.events, style, arguments.json || arguments.quiet);
-    let progress = |events: u64, states: usize| {
-        bar.set_position(events);
-        if 0 < states {
-            bar.set_message(format!("{states} abstract states"));
-        }
-    };
+    let progress = |events: u64, _| bar.set_position(events);
     let options = HuntOptions {
         seed,
         events: arguments.events,
-        strategy: strategy(arguments),
+        strategy: Strategy::Priorities(arguments.priorities),
         progress: &progress,
     };
     let started = std::time::Instant::now();
@@ -50,11 +48,12 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     let failure = hunted.found.as_ref().and_then(|(_, report)| report.violation.as_ref());
     let token = match &hunted.found {
         None => None,
-        // A run that started from the beginning and has no interventions is determined by its seed.
-        Some((case, _)) if case.interventions.is_empty() => Some(resolved.token(case.seed)),
+        Some((case, _)) if case.interventions == resolved.case.interventions => {
+            Some(token_of(&resolved, case))
+        }
         Some((case, _)) => {
             let mut case = case.clone();
-            case.token = resolved.token(case.seed);
+            case.token = token_of(&resolved, &case);
             let saved = save(&cli.catalogue, &case, arguments.out.as_deref());
             Some(saved.map_err(CliError::Input)?.token)
         }
@@ -98,10 +97,12 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     Ok(exit)
 }
 
-const fn strategy(arguments: &Hunt) -> Strategy {
-    match (arguments.guided, arguments.random) {
-        (true, _) => Strategy::Guided,
-        (_, true) => Strategy::Random,
-        _ => Strategy::Priorities(arguments.priorities),
+/// The token of a run of the hunt, without the delays of its priorities.
+fn token_of(resolved: &Resolved, case: &Case) -> String {
+    let mut overrides = resolved.overrides.clone();
+    if case.swarm != resolved.case.swarm {
+        let aimed = case.swarm.as_ref().map_or(0, Swarm::aimed);
+        overrides.push(Override { key: String::from("swarm.aimed"), value: aimed.to_string() });
     }
+    Token::of(&resolved.scenario, case.seed, &overrides, &resolved.bugs).to_string()
 }
