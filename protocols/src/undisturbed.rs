@@ -41,7 +41,7 @@ impl Quiet {
         match deed.word {
             "calm" if !self.has_odd_clocks => self.since = Some(step.time),
             "resume" | "restart" | "heal" | "release" => self.put_off(step.time),
-            "request" => {}
+            "request" | "moment" => {}
             _ => self.since = None,
         }
     }

@@ -181,6 +181,15 @@ impl Registration for Chain {
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
+    const MOMENTS: &'static [&'static str] = &[
+        "note Failed",
+        "note Configured",
+        "become joining",
+        "become tail",
+        "become head",
+        "note Processed",
+        "restart",
+    ];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
 

@@ -204,6 +204,14 @@ impl Registration for Commit {
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
+    const MOMENTS: &'static [&'static str] = &[
+        "note Voted",
+        "note Prepared",
+        "note Decided",
+        "become uncertain",
+        "write append",
+        "restart",
+    ];
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [buggify::Site] = super::sites::SITES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;

@@ -63,5 +63,15 @@ pub const P20: Bug = Bug {
     found_by: &["paxos/merely-accepted", "paxos/chaos"],
 };
 
+/// A leader uses a new configuration without phase 1.
+pub const P21: Bug = Bug {
+    id: "P21",
+    summary: "a leader proposes in the slots of a new configuration although its acceptors have promised and reported nothing",
+    breaks: &["Agreement", "P2c", "Integrity", "State Machine Safety"],
+    source: "Paxos Made Simple, §2.2: P2c needs the answers of a majority of the acceptors that decide the slot",
+    difficulty: Difficulty::Medium,
+    found_by: &["paxos/reconfiguration-chaos"],
+};
+
 /// All of them.
-pub const BUGS: &[Bug] = &[P11, P12, P13, P14, P18, P20];
+pub const BUGS: &[Bug] = &[P11, P12, P13, P14, P18, P20, P21];

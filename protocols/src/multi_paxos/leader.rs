@@ -5,7 +5,7 @@ use std::mem;
 
 use orrery_sim::{Context, NodeId};
 
-use super::bugs::{P11, P13};
+use super::bugs::{P11, P13, P21};
 use super::message::{Command, Message, PValue, Snapshot};
 use super::numbers::{Ballot, Slot};
 use super::role::{Commander, Leadership, Role, Scout, pmax};
@@ -209,7 +209,7 @@ impl Server {
         let is_promised = self.is_phase_1(members, &leadership.promises, ctx);
         let fills_window = self.replica.configurations.governing_from(slot).nth(1).is_some();
         let Role::Leader(leadership) = &mut self.role else { return None };
-        if !is_promised {
+        if !is_promised && !ctx.bug(&P21) {
             return None;
         }
         let pvalue = leadership.pvalues.remove(&slot);
@@ -437,6 +437,7 @@ impl Server {
             return false;
         }
         self.promise(ballot, ctx);
+        self.asked_since = None;
         if !matches!(self.role, Role::Follower { leader: Some(leader) } if leader == from) {
             self.step_down(ballot, Some(from), ctx);
         }

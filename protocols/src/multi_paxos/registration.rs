@@ -182,6 +182,17 @@ impl Registration for MultiPaxos {
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
+    const MOMENTS: &'static [&'static str] = &[
+        "become candidate",
+        "become leader",
+        "note Chosen",
+        "write checkpoint",
+        "send P1a",
+        "send P1b",
+        "send P2b",
+        "deliver P2a",
+        "restart",
+    ];
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [Site] = sites::SITES;
     const ADMINISTRATIVE: &'static [&'static str] = Administration::NAMES;

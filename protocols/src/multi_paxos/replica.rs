@@ -15,6 +15,10 @@ use super::server::{MultiPaxos, Note, Reads, Server};
 use super::sites::EARLY_SNAPSHOT;
 use super::variants;
 
+/// After this many election timeouts without a leader, the members would have elected one if they knew that they are
+/// members.
+const SILENT_TIMEOUTS: u64 = 2;
+
 /// Requests and decisions.
 impl Server {
     /// ⟨request, c⟩: a leader finds a slot for the command, and all other processes redirect the client to the leader.
@@ -25,7 +29,10 @@ impl Server {
         ctx: &mut Context<'_, MultiPaxos>,
     ) {
         let leadership = match &mut self.role {
-            Role::Follower { leader } => return ctx.redirect(id, *leader),
+            Role::Follower { leader } => {
+                ctx.redirect(id, *leader);
+                return self.look_for_configuration(ctx);
+            }
             Role::Candidate(_) => return ctx.redirect(id, None),
             Role::Leader(leadership) => leadership,
         };
@@ -146,6 +153,23 @@ impl Server {
         self.restart_election_timer(ctx);
     }
 
+    /// A process that is no member waits for no election timeout. But it may have become a member without knowing it,
+    /// because the last announcement of a retiring leader can be lost, and then nobody would ever lead again. So a
+    /// process that clients keep asking while no leader is heard asks all others for their decisions.
+    fn look_for_configuration(&mut self, ctx: &mut Context<'_, MultiPaxos>) {
+        if self.may_lead(ctx) {
+            return;
+        }
+        let since = *self.asked_since.get_or_insert_with(|| ctx.now());
+        if ctx.now().since(since) < self.settings.election_timeout.max * SILENT_TIMEOUTS {
+            return;
+        }
+        self.asked_since = None;
+        // Clients then try the other processes, and each of them asks in turn.
+        self.role = Role::Follower { leader: None };
+        ctx.broadcast(&Message::CatchUp { slot_out: self.replica.slot_out });
+    }
+
     /// A leader that the configuration has removed completes the slots before that point, informs all others, and steps
     /// down.
     fn retire_if_removed(&mut self, ctx: &mut Context<'_, MultiPaxos>) {
@@ -251,8 +275,13 @@ impl Server {
         if snapshot.slot_out <= self.replica.slot_out {
             return;
         }
+        let was_member = self.may_lead(ctx);
         self.adopt(snapshot, ctx);
         self.checkpoint(snapshot, ctx);
+        if !was_member {
+            // The snapshot may contain the configuration that makes it one.
+            self.restart_election_timer(ctx);
+        }
         self.perform(ctx);
     }
 

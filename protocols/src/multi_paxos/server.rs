@@ -261,6 +261,9 @@ pub struct Server {
     recorded: Slot,
     /// Its settings.
     pub(super) settings: Settings,
+    /// Since when clients have asked it in vain, while it is no member and has heard no leader.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) asked_since: Option<LocalTime>,
 }
 
 impl Node for Server {
@@ -411,6 +414,7 @@ impl Server {
             own_promise: None,
             recorded: Slot::FIRST,
             settings: start.config.clone(),
+            asked_since: None,
         }
     }
 

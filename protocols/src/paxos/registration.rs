@@ -135,6 +135,14 @@ impl Registration for Paxos {
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
+    const MOMENTS: &'static [&'static str] = &[
+        "note Began",
+        "note Promised",
+        "note Proposed",
+        "note Accepted",
+        "note Learned",
+        "restart",
+    ];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
 

@@ -250,6 +250,18 @@ impl Registration for Raft {
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
     const ADMINISTRATIVE: &'static [&'static str] = administration::Request::NAMES;
+    const MOMENTS: &'static [&'static str] = &[
+        "become candidate",
+        "become leader",
+        "note Voted",
+        "note Committed on leader",
+        "write checkpoint",
+        "send RequestVote",
+        "send RequestVoteResponse",
+        "send AppendEntriesResponse",
+        "deliver AppendEntries",
+        "restart",
+    ];
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [Site] = sites::SITES;
     const SUMMARIZE: Option<Summarize<Server>> = Some(invariants::summarize);

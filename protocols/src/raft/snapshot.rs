@@ -9,7 +9,7 @@ use orrery_sim::{Context, NodeId};
 
 use crate::kv::{Piece, Store};
 
-use super::bugs::{R28, R29, R30, R31};
+use super::bugs::{R28, R29, R30, R31, R41};
 use super::configuration::Configuration;
 use super::log::Log;
 use super::message::{InstallSnapshot, InstallSnapshotResponse, Message};
@@ -89,7 +89,8 @@ impl Server {
 
     /// Replaces the journal, atomically, by records that add up to the same: what the snapshot stands for is not in it.
     fn rewrite_journal(&mut self, ctx: &mut Context<'_, Raft>) {
-        let vote = Record::Vote { term: self.current_term, voted_for: self.voted_for };
+        let voted_for = self.voted_for.filter(|_| !ctx.bug(&R41));
+        let vote = Record::Vote { term: self.current_term, voted_for };
         let snapshot = self.snapshot.iter().cloned().map(Record::Snapshot);
         let mut index = self.log.base_index();
         let entries = self.log.slice(index.next(), u32::MAX).map(|entry| {

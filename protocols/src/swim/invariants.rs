@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::step::Event;
 use orrery_sim::{Duration, LocalTime, Monitor, NodeId, Step, Violation, WorldRef};
 
 use super::lifeguard::suspicion_timeout;
@@ -216,7 +217,9 @@ impl Monitor<Member> for NoHastyConfirmation {
             }
             let Note::Confirms { member, by, .. } = note else { continue };
             let since = self.since.remove(&(observer, *member));
-            let (Some(since), true) = (since, *by == observer) else { continue };
+            // A message can bring back what the observer itself confirmed before a crash.
+            let is_own = *by == observer && !matches!(step.event, Event::Arrive { .. });
+            let (Some(since), true) = (since, is_own) else { continue };
             let waited = world.clock(observer).since(since);
             if waited < self.least {
                 return Err(Violation {

@@ -134,6 +134,8 @@ impl Registration for Swim {
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
+    const MOMENTS: &'static [&'static str] =
+        &["note ProbeFailed", "note Suspects", "note Confirms", "note Incarnates", "restart"];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
 

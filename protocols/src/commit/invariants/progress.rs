@@ -108,7 +108,7 @@ impl EverybodyDecides {
     /// Records an action of the plan.
     fn notice(&mut self, word: &str, now: SimTime) {
         match word {
-            "request" | "reseed" => return,
+            "request" | "reseed" | "moment" => return,
             "calm" => self.weather = Weather::Calm,
             // The world shows which nodes are down or paused and which links are closed.
             "crash" | "restart" | "pause" | "resume" | "cut" | "clog" | "heal" | "release" => {}

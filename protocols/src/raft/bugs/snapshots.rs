@@ -21,3 +21,13 @@ pub const R29: Bug = Bug {
     difficulty: Difficulty::Medium,
     found_by: &["raft/snapshot-conflict", "raft/snapshot-chaos"],
 };
+
+/// A snapshot rewrites the journal without the vote (figure 2, persistent state).
+pub const R41: Bug = Bug {
+    id: "R41",
+    summary: "a server that rewrites its journal for a snapshot keeps its term and leaves out its vote",
+    breaks: &["One Vote per Term", "Election Safety"],
+    source: "Raft, figure 2: votedFor is persistent state",
+    difficulty: Difficulty::Medium,
+    found_by: &["raft/election-chaos"],
+};
