@@ -4,6 +4,7 @@
 use crate::command::{CHECKER, COMMAND};
 use crate::error::{Place, Problem, Problems};
 use crate::overrides::Override;
+use crate::read::ONE_SEED;
 use crate::suggest::did_you_mean;
 use crate::tree::{Entry, Table, Tree, Value};
 
@@ -12,7 +13,7 @@ pub(crate) const COMPARE: &str = "compare";
 /// The key of the protocol, and of the override that replaces it.
 pub(crate) const PROTOCOL: &str = "protocol";
 /// Keys that belong to the comparison as a whole.
-const COMMON: [&str; 5] = ["format", "title", "about", "seed", COMPARE];
+const COMMON: [&str; 6] = ["format", "title", "about", "seed", ONE_SEED, COMPARE];
 /// The keys that do not apply to another protocol.
 const OF_PROTOCOL: [&str; 3] = ["parameters", COMMAND, CHECKER];
 

@@ -96,6 +96,11 @@ impl Scenario {
         self.header.seed
     }
 
+    /// Whether only the run of the default seed must have the expected verdict.
+    pub const fn is_about_one_seed(&self) -> bool {
+        self.header.is_about_one_seed
+    }
+
     /// The text of the file, without a byte-order mark and with line feeds only.
     pub fn text(&self) -> &str {
         &self.text

@@ -98,6 +98,7 @@ fn properties(protocols: &[&str]) -> Json {
         "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process`." },
         "nodes": whole("How many nodes: n1 to nN."),
         "seed": whole("The seed of runs that name none. All that is random follows from it."),
+        "one_seed": flag("Whether only the run of `seed` must have the expected verdict."),
         "stop_at": described("duration", "The end of the run, in simulated time."),
         "event_budget": whole("More events than this make the verdict unknown."),
         "knobs": {
@@ -276,6 +277,7 @@ fn swarm() -> Json {
             "description": "How long a single fault lasts at most, or a range from the shortest to the longest.",
             "anyOf": [reference("duration"), reference("range")],
         },
+        "moments": list(reference("predicate"), "The events at which faults are aimed; the protocol's and derived ones where absent."),
         "swizzles": whole("At most so many times are the links of some nodes clogged one by one, and freed in another order."),
         "service": described("duration", "A slow node takes at most so long for an event, on average."),
         "delay": described("duration", "Messages travel at most so much longer, on average, while it is bad."),

@@ -11,6 +11,7 @@ use crate::catalogue::Catalogue;
 use crate::error::ScenarioErrors;
 use crate::overrides::Override;
 use crate::plan_file::PlanFile;
+use crate::read::ONE_SEED;
 use crate::scenario::Scenario;
 use crate::text::saved;
 
@@ -137,7 +138,10 @@ fn fingerprint(scenario: &Scenario) -> String {
     text_digits(scenario.text(), scenario.plan_file().map(PlanFile::text)) + &engine_digits()
 }
 
+/// The line `one_seed = true` changes no run, so a scenario that gains it keeps its tokens.
 fn text_digits(scenario: &str, plan: Option<&str>) -> String {
+    let is_of_runs = |line: &&str| line.trim_end().strip_prefix(ONE_SEED) != Some(" = true");
+    let scenario: &str = &scenario.split_inclusive('\n').filter(is_of_runs).collect::<String>();
     match plan {
         None => digits(scenario, TEXT_DIGITS),
         // A scenario's text contains no null byte, so the two parts remain distinguishable.

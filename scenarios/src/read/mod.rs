@@ -39,6 +39,8 @@ pub(crate) use predicate::in_words_of;
 
 /// The default limit on the events of a run. This many take some minutes.
 pub(crate) const EVENT_BUDGET: u64 = 5_000_000;
+/// The key by which a scenario says that only its own seed must have the expected verdict.
+pub(crate) const ONE_SEED: &str = "one_seed";
 /// More nodes than this are a mistake.
 const NODES_MAX: u32 = 100_000;
 
@@ -49,6 +51,7 @@ pub(crate) struct Header {
     pub about: String,
     pub protocol: String,
     pub seed: u64,
+    pub is_about_one_seed: bool,
 }
 
 /// What the parts of a document need to know about each other.
@@ -182,7 +185,14 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
     let about = line("about", None);
     let protocol = line("protocol", Some("name the protocol: `protocol = \"raft\"`"));
     let seed = fields.get("seed").and_then(|tree| whole(tree, 0, problems));
-    Header { title, about, protocol, seed: seed.unwrap_or(1) }
+    let one_seed = fields.get(ONE_SEED).and_then(|tree| boolean(tree, problems));
+    Header {
+        title,
+        about,
+        protocol,
+        seed: seed.unwrap_or(1),
+        is_about_one_seed: one_seed == Some(true),
+    }
 }
 
 fn missing(key: &str, help: &str) -> Problem {
@@ -201,7 +211,7 @@ pub(crate) fn case(
 ) -> Option<Case> {
     let header = header(document, problems);
     let mut fields = Fields::of(document, SCENARIO, problems)?;
-    for key in ["format", "title", "about", "protocol", "seed", "knobs"] {
+    for key in ["format", "title", "about", "protocol", "seed", ONE_SEED, "knobs"] {
         fields.get(key);
     }
     // A protocol that takes a command has it among its parameters by now.
@@ -251,6 +261,7 @@ pub(crate) fn case(
     order::check(&written, stop_at, problems);
     let mut items: Vec<Item<Json>> = written.into_iter().map(|(item, _)| item).collect();
     let interventions = items.split_off(own);
+    items.extend(swarm::moments(fields.get("swarm"), &around, problems));
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
     let checks = checks::checks(fields.get("check"), &around, problems);

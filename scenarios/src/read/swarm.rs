@@ -1,14 +1,24 @@
 //! Reads `swarm` and `liveness`: the faults that are drawn from the seed, and what must still work after them.
 
+use serde_json::Value as Json;
+
 use orrery_harness::case::{Liveness, Swarm};
 use orrery_sim::ledger::{Drawn, Family};
+use orrery_sim::plan::Item;
 use orrery_sim::{Duration, DurationRange, SimTime};
 
 use crate::error::Problems;
 use crate::tree::{Tree, Value};
 
-use super::fields::{Fields, boolean, drift, duration, duration_range, probability, time, whole};
+use super::Surroundings;
+use super::fields::{
+    Fields, boolean, drift, duration, duration_range, list, probability, time, whole,
+};
 use super::links::bandwidth;
+use super::predicate::predicate;
+
+/// The largest number of aimed faults. Each is up to four items of the plan, which the engine searches by name.
+const AIMED_MOST: u32 = 5_000;
 
 /// Reads `swarm`. Without `until`, its faults end after two thirds of the run.
 pub(super) fn swarm(
@@ -65,6 +75,7 @@ pub(super) fn swarm(
     if let Some(tree) = fields.get("nodes") {
         swarm.nodes_at_least = least_nodes(tree, nodes, problems);
     }
+    check_aimed(&mut fields, &swarm, problems);
     fields.finish(problems);
     if until <= from || end < until {
         let message =
@@ -73,6 +84,41 @@ pub(super) fn swarm(
         problems.push(until_tree.unwrap_or(tree).problem(message).help(help));
     }
     Some(swarm)
+}
+
+/// Reports a number of aimed faults that is too large, or missing beside `moments`.
+fn check_aimed(fields: &mut Fields<'_>, swarm: &Swarm, problems: &mut Problems) {
+    match (fields.get("aimed"), fields.get("moments")) {
+        (Some(tree), _) if AIMED_MOST < swarm.aimed() => {
+            let message = format!("{} aimed faults are more than a run can hold", swarm.aimed());
+            problems.push(tree.problem(message).help(format!("write at most {AIMED_MOST}")));
+        }
+        (None, Some(tree)) => {
+            let help = "say how many faults a run has at most: `aimed = 50`";
+            problems.push(tree.problem("no faults are aimed at these moments").help(help));
+        }
+        _ => {}
+    }
+}
+
+/// Reads `moments` of the swarm `tree`, as the plan items that make it aim at them.
+pub(super) fn moments(
+    tree: Option<&Tree>,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Vec<Item<Json>> {
+    let Some(entry) = tree.and_then(|tree| tree.as_table()?.get("moments")) else { return vec![] };
+    let written = list(&entry.value, "`moments`", problems);
+    let read = |tree: &Tree| {
+        let moment = predicate(tree, around, problems)?;
+        if moment.event.is_none() {
+            let help = "begin with an event, as in `note Elected` or `become leader`";
+            problems
+                .push(tree.problem("a moment is an event at a node, not a condition").help(help));
+        }
+        Some(Swarm::aim_at(moment))
+    };
+    written.iter().filter_map(read).collect()
 }
 
 /// The longest outage, or a range from the shortest to the longest.

@@ -1,5 +1,6 @@
 //! Tests in one program: each program links everything.
 
+mod aimed;
 mod answers;
 mod broadcast_clocks_byzantine;
 mod catalogue;

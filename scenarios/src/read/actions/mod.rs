@@ -65,16 +65,17 @@ pub(super) fn has_node(word: &str, tree: &Tree) -> bool {
     };
     // The other keys are actions on one node.
     let Some(kind) = ActionKind::of_word(word) else { return true };
-    kind.example::<Json>().parts().into_iter().any(|part| match part {
-        Part::Node(_) | Part::DownNode(_) | Part::Entry(_) => true,
-        Part::Cut(_) => names(tree, &["isolate", "bridge"]),
-        Part::Flapping(_) => {
-            let inner = tree.as_table().and_then(|table| table.get("cut"));
-            inner.is_some_and(|entry| names(&entry.value, &["isolate", "bridge"]))
-        }
-        Part::Filter(_) | Part::Disturbance(_) => names(tree, &["from", "to"]),
-        _ => false,
-    })
+    kind == ActionKind::Moment
+        || kind.example::<Json>().parts().into_iter().any(|part| match part {
+            Part::Node(_) | Part::DownNode(_) | Part::Entry(_) => true,
+            Part::Cut(_) => names(tree, &["isolate", "bridge"]),
+            Part::Flapping(_) => {
+                let inner = tree.as_table().and_then(|table| table.get("cut"));
+                inner.is_some_and(|entry| names(&entry.value, &["isolate", "bridge"]))
+            }
+            Part::Filter(_) | Part::Disturbance(_) => names(tree, &["from", "to"]),
+            _ => false,
+        })
 }
 
 /// The error for a crash inside an event whose trigger does not allow it.

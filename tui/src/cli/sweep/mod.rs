@@ -87,6 +87,12 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     if !is_silent {
         output.flush()?;
         Output::aside(&report::pace(&report, before));
+        if resolved.scenario.is_about_one_seed() {
+            Output::aside(&format!(
+                "note: this scenario is about its seed {}; runs with other seeds may end differently without any bug",
+                resolved.scenario.default_seed()
+            ));
+        }
     }
     Ok(exit(&report))
 }

@@ -1,0 +1,171 @@
+//! Moments, the faults that swarms aim at them, and the scenarios that are about one seed.
+
+use orrery_harness::shrink::{ShrinkOptions, shrink};
+use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry, write_case};
+use orrery_sim::NodeId;
+use orrery_sim::plan::{Action, Trigger};
+
+const HEAD: &str = r#"format = 1
+title = "t"
+protocol = "raft"
+nodes = 3
+stop_at = "2s"
+parameters = { snapshot_after = 2 }
+link = { latency = { uniform = "1ms..5ms" } }
+disk = { sync = "1ms" }
+clients = { count = 1, keys = 1, think = "50ms", mix = { put = 1 } }
+"#;
+
+fn case_of(text: &str) -> Result<Case, String> {
+    let scenario = Scenario::from_text("x.toml", text).map_err(|errors| errors.plain())?;
+    scenario.case(&registry(), None, &[], &[]).map_err(|errors| errors.plain())
+}
+
+fn raft(rest: &str) -> Result<Case, String> {
+    case_of(&format!("{HEAD}{rest}\n"))
+}
+
+fn of_catalogue(name: &str, seed: u64, set: &[&str], bugs: &[&str]) -> Case {
+    let set: Vec<Override> = set.iter().map(|text| text.parse().unwrap()).collect();
+    let bugs: Vec<String> = bugs.iter().map(ToString::to_string).collect();
+    Catalogue::builtin().load(name).unwrap().case(&registry(), Some(seed), &set, &bugs).unwrap()
+}
+
+fn run(case: &Case) -> Report {
+    registry().get(&case.protocol).unwrap().run(case, &RunOptions::default()).unwrap()
+}
+
+#[test]
+fn derived_moments_coincide_with_the_notes_of_the_protocol() {
+    let event = |when: &str| {
+        let goal = format!("check = {{ goals = [{{ name = \"g\", when = '{when}' }}] }}");
+        run(&raft(&goal).unwrap()).goals[0].reached_at_event
+    };
+    for (derived, named) in [
+        ("become leader", "note Elected"),
+        ("become candidate", "note BecameCandidate"),
+        ("write append where payload = \"Vote\"", "note BecameCandidate"),
+        ("write checkpoint #3", "probe snapshot-taken #3"),
+    ] {
+        assert!(event(named).is_some(), "{named}");
+        assert_eq!(event(derived), event(named), "{derived}");
+    }
+    assert_eq!(event("become leader #2"), None, "a leader that stays changes no role");
+}
+
+#[test]
+fn a_moment_has_the_node_at_which_it_matched_and_waits_for_its_time() {
+    let case = raft(
+        r#"plan = [
+          { name = "m", when = "write checkpoint on n2 where time >= 1s", moment = true },
+          { after = "m + 1ms", crash = "m.node" },
+        ]"#,
+    );
+    let happened = registry().get("raft").unwrap().witness(&case.unwrap()).unwrap().happened;
+    assert_eq!([happened[&0].node, happened[&1].node], [Some(NodeId(2)); 2]);
+    assert!((1_000_000_000..1_200_000_000).contains(&happened[&0].time.as_nanos()));
+}
+
+#[test]
+fn a_swarm_aims_only_at_its_moments_and_keeps_to_the_fault_model() {
+    let swarm = r#"swarm = { until = "1500ms", outage = "400ms", crashes = 4, aimed = 60, moments = ["send AppendEntries", "probe lease-read"] }"#;
+    let (registry, mut crashes) = (registry(), 0);
+    for seed in 0..30 {
+        let case = Case { seed, ..raft(swarm).unwrap() };
+        let witness = registry.get("raft").unwrap().witness(&case).unwrap();
+        // Without leases the probe is never reached, which leaves no doubt.
+        assert_eq!(witness.report.verdict, Verdict::Pass, "{:?}", witness.report.violation);
+        let items = &witness.case.plan.items;
+        for item in items {
+            let Trigger::When(moment) = &item.trigger else { continue };
+            let name = moment.event.as_ref().and_then(|event| event.name.as_deref());
+            assert!(matches!(name, Some("AppendEntries" | "lease-read")), "{moment}");
+            assert_eq!(moment.to_string().parse().as_ref(), Ok(moment));
+        }
+        let mut deeds: Vec<_> = witness.happened.iter().filter(|(_, deed)| deed.changed).collect();
+        deeds.sort_by_key(|(_, deed)| deed.time);
+        let mut down = 0;
+        for (place, deed) in deeds {
+            match items[*place].action {
+                Action::Crash { .. } => (down, crashes) = (down + 1, crashes + 1),
+                Action::Restart(_) => down -= 1,
+                _ => {}
+            }
+            assert!(down <= 1 && deed.time.as_nanos() <= 1_500_000_000, "seed {seed}: {deed:?}");
+        }
+    }
+    assert!(50 < crashes, "{crashes}");
+}
+
+#[test]
+fn wrong_moments_are_refused() {
+    for (swarm, error) in [
+        ("moments = [\"restart\"]", "no faults are aimed at these moments"),
+        ("aimed = 9, moments = [\"time > 1s\"]", "a moment is an event"),
+        ("aimed = 9, moments = [\"become king\"]", "no role `king`"),
+        ("aimed = 9, moments = [\"write Vote\"]", "append, truncate, checkpoint"),
+        ("aimed = 1000000", "write at most 5000"),
+    ] {
+        let found = raft(&format!("swarm = {{ {swarm} }}")).unwrap_err();
+        assert!(found.contains(error), "{found}");
+    }
+}
+
+/// The monitors see the notes of an event inside which a node crashes as part of the life that ends.
+#[test]
+fn a_crash_inside_an_event_raises_no_false_alarm() {
+    for effects in 0..8 {
+        let plan = format!(
+            r#"plan = [
+              {{ name = "c", when = "deliver AppendEntries to n2 where leader_commit > to.commit_index #3", crash = {{ node = "n2", after_effects = {effects} }} }},
+              {{ after = "c + 10ms", restart = "n2" }},
+              {{ at = "1ms", fire = {{ node = "n1", timer = "Election" }} }},
+            ]"#
+        );
+        let report = run(&raft(&plan).unwrap());
+        assert_eq!(report.verdict, Verdict::Pass, "{effects}: {:?}", report.violation);
+    }
+}
+
+#[test]
+fn the_moments_that_protocols_name_are_valid() {
+    for name in [
+        "raft/chaos",
+        "paxos/chaos",
+        "paxos/synod-chaos",
+        "commit/chaos",
+        "swim/chaos",
+        "replication/chain-chaos",
+    ] {
+        let report = run(&of_catalogue(name, 0, &["swarm.aimed=200"], &[]));
+        assert_eq!(report.verdict, Verdict::Pass, "{name}: {:?}", report.violation);
+        assert!(0 < report.ledger["moment"].effective, "{name}");
+    }
+}
+
+#[test]
+fn aimed_faults_find_deep_bugs_and_shrink_to_ordinary_plans() {
+    let registry = registry();
+    for (name, bug) in [("raft/election-chaos", "R41"), ("paxos/reconfiguration-chaos", "P21")] {
+        let mut cases = (0..1_000).map(|seed| of_catalogue(name, seed, &[], &[bug]));
+        let case = cases.find(|case| run(case).verdict == Verdict::Fail).expect(bug);
+        let subject = registry.get(&case.protocol).unwrap();
+        let options = ShrinkOptions { runs: 100, ..ShrinkOptions::default() };
+        let shrunk = shrink(subject.as_ref(), &case, &options).unwrap();
+        assert!(shrunk.is_explicit && shrunk.has_control, "{bug}");
+        let text = write_case(&shrunk.case, "small.toml", "small", &[], &registry).unwrap();
+        assert!(!text.contains("moment"), "{text}");
+        assert_eq!(run(&case_of(&text).unwrap()).digest, shrunk.report.digest);
+    }
+}
+
+#[test]
+fn a_scenario_that_says_that_it_is_about_one_seed_keeps_its_tokens() {
+    let [plain, marked, denied] = ["", "one_seed = true\n", "one_seed = false\n"]
+        .map(|line| Scenario::from_text("x.toml", &format!("{line}{HEAD}")).unwrap());
+    assert!(
+        marked.is_about_one_seed() && !plain.is_about_one_seed() && !denied.is_about_one_seed()
+    );
+    assert_eq!(Token::of(&marked, 1, &[], &[]), Token::of(&plain, 1, &[], &[]));
+}
