@@ -108,10 +108,21 @@ pub(super) fn execute(
 /// The default consistency of all models.
 const LINEARIZABLE: &str = "linearizable";
 
+/// The most events of a passing run that has a story. Describing a run takes three times as long as making it.
+const LONGEST_STORY: u64 = 500_000;
+
+fn has_story(report: &Report) -> bool {
+    report.verdict != Verdict::Pass || report.events <= LONGEST_STORY
+}
+
 /// Makes the run again to describe it, because only now is it known which moments matter.
 fn moments(resolved: &Resolved, report: &Report) -> Result<Moments, CliError> {
     let header = Header::of(&resolved.case, resolved.case.nodes);
-    let moments = RefCell::new(Moments::new(header, report));
+    let moments = Moments::new(header, report);
+    if !has_story(report) {
+        return Ok(moments);
+    }
+    let moments = RefCell::new(moments);
     let wants = |event, mark: &_| moments.borrow().wants(event, mark);
     let mut hear = |row| moments.borrow_mut().add(&row);
     let told = resolved.subject.illustrate(&resolved.case, &wants, &mut hear)?;
@@ -180,6 +191,9 @@ fn tell(
     if report.verdict == Verdict::Pass {
         story::heading(header, output)?;
         story::events(moments, output)?;
+        if !has_story(report) {
+            output.line("  The story of a run this long is left out. The debugger shows it.")?;
+        }
         story::figure(moments, output)?;
         output.line("")?;
         story::verdict(report, output)?;
