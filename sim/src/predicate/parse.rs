@@ -241,10 +241,24 @@ impl<'t> Parser<'t> {
                 );
                 Err(error.help(format!("write `{place}` before it")))
             }
-            Token::Word(word) => Ok(word.to_string()),
+            Token::Word(_) => Ok(self.hyphenated(span)),
             Token::Text(text) => Ok(text),
             _ => Err(self.expected("a name")),
         }
+    }
+
+    /// The name that begins with the word at `span`. Names of probes and roles have hyphens: `log-conflict`.
+    fn hyphenated(&mut self, mut span: Range<usize>) -> String {
+        while self.at("-")
+            && let Token::Word(word) = *self.peek_second()
+            && self.text[span.end..].strip_prefix('-').is_some_and(|rest| rest.starts_with(word))
+        {
+            self.advance();
+            span.end = self.span().end;
+            self.advance();
+        }
+        self.event_name = Some(span.clone());
+        self.written(span).to_string()
     }
 
     /// Parses the node or client after one of `from`, `to`, `on` and `by`.
