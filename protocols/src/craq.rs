@@ -256,7 +256,8 @@ impl Registration for Craq {
         "CRAQ: a chain whose servers all answer queries (Terrace & Freedman 2009)";
     const VOCABULARY: Option<Vocabulary> = Chain::VOCABULARY;
     const BUGS: &'static [Bug] = &[Q11, Q12];
-    const PROBES: &'static [&'static str] = &["dirty", "answered-as-new-tail", "resent"];
+    const PROBES: &'static [&'static str] =
+        &["dirty", "answered-as-new-tail", "asked-again", "out-of-order", "resent"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {

@@ -157,7 +157,7 @@ impl Server {
     /// because the last announcement of a retiring leader can be lost, and then nobody would ever lead again. So a
     /// process that clients keep asking while no leader is heard asks all others for their decisions.
     fn look_for_configuration(&mut self, ctx: &mut Context<'_, MultiPaxos>) {
-        if self.may_lead(ctx) {
+        if self.replica.configurations.is_member_from(self.replica.slot_out, ctx.id()) {
             return;
         }
         let since = *self.asked_since.get_or_insert_with(|| ctx.now());
