@@ -221,7 +221,7 @@ fn keep_nodes(cut: &mut Cut, count: u32) {
 }
 
 /// Whether an action is a cut that closes no links any more.
-fn is_empty(action: &Action<Json>) -> bool {
+pub(super) fn is_empty(action: &Action<Json>) -> bool {
     action.parts().into_iter().any(|part| match part {
         Part::Cut(Cut::Groups(groups)) => groups.is_empty(),
         Part::Cut(Cut::OneWay(one, other) | Cut::Between(one, other)) => {

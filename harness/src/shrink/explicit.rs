@@ -8,6 +8,7 @@ use orrery_sim::{Duration, Law, NodeId};
 use serde_json::Value as Json;
 
 use super::Witness;
+use super::edit::{is_empty, without};
 use crate::case::{Case, Clients};
 
 /// Which parts of a run are made explicit.
@@ -48,10 +49,19 @@ pub(super) fn explicit(witness: &Witness, extent: Extent) -> Case {
         // Items without a time wait from the start, so they come first.
         items.sort_by_key(|(_, item)| time_of(item));
     } else {
-        case.plan.crash_limit = drawn.crash_limit;
+        case.plan.crash_limit.clone_from(&drawn.crash_limit);
     }
     let (places, items) = items.into_iter().unzip();
     case.plan = Plan { items, places, ..case.plan };
+    // A cut between the node of an item and only that same node has lost a side.
+    let is_emptied = |address: u32, item: &Item<Json>| {
+        let place = || (0..drawn.items.len()).find(|place| drawn.address(*place) == address);
+        is_empty(&item.action) && place().is_some_and(|place| !is_empty(&drawn.items[place].action))
+    };
+    let mut items = case.plan.items.iter().zip(&case.plan.places);
+    if items.any(|(item, address)| is_emptied(*address, item)) {
+        return without(&case, is_emptied);
+    }
     case
 }
 
@@ -164,6 +174,15 @@ fn filter_with(filter: &mut MessageFilter, resolve: &impl Fn(&Target) -> Target)
 
 fn cut_with(cut: Cut, resolve: &impl Fn(&Target) -> Target) -> Cut {
     let all = |targets: Vec<Target>| targets.iter().map(resolve).collect::<Vec<_>>();
+    // The node of another item may turn out to be on both sides. It stays on the side that names the item.
+    let sides = |one: Vec<Target>, other: Vec<Target>| {
+        let apart = |own: &[Target], opposite: &[Target]| {
+            let items = opposite.iter().filter(|target| matches!(target, Target::Item(_)));
+            let taken: Vec<Target> = items.map(resolve).collect();
+            own.iter().filter(|target| !taken.contains(target)).map(resolve).collect()
+        };
+        (apart(&one, &other), apart(&other, &one))
+    };
     match cut {
         Cut::Isolate(node) => Cut::Isolate(resolve(&node)),
         Cut::Bridge(node) => Cut::Bridge(resolve(&node)),
@@ -172,10 +191,12 @@ fn cut_with(cut: Cut, resolve: &impl Fn(&Target) -> Target) -> Cut {
             Cut::Groups(groups.into_iter().map(all).collect())
         }
         Cut::OneWay(from, to) if named_outright(&from) && named_outright(&to) => {
-            Cut::OneWay(all(from), all(to))
+            let (from, to) = sides(from, to);
+            Cut::OneWay(from, to)
         }
         Cut::Between(one, other) if named_outright(&one) && named_outright(&other) => {
-            Cut::Between(all(one), all(other))
+            let (one, other) = sides(one, other);
+            Cut::Between(one, other)
         }
         Cut::Groups(_)
         | Cut::OneWay(..)

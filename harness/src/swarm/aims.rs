@@ -162,7 +162,7 @@ impl Faults<'_> {
         };
         let lag = up_to(Duration::ZERO, tactic.lag);
         let length = up_to(self.swarm.outage_at_least, tactic.length);
-        let span = lag.saturating_add(length).saturating_add(INSTANT);
+        let span = lag.saturating_add(length).saturating_add(INSTANT * 2);
         let latest = self.swarm.until.since(SimTime::ZERO).saturating_sub(span);
         let (from, until) = (window.0, window.1.min(SimTime::ZERO.saturating_add(latest)));
         let over = until.saturating_add(span);
@@ -179,9 +179,9 @@ impl Faults<'_> {
         if tactic.family == Family::Crash && draw.below(2) == 0 && handle_at(&mut moment, node) {
             let after_effects = Some(draw.below(EFFECTS + 1) as u32);
             let crash = Action::Crash { node: Target::Node(node), after_effects };
-            self.wait(Some(name.clone()), moment, (from, until), crash);
+            self.wait(name.clone(), moment, (from, until), crash);
         } else {
-            self.wait(Some(mark.clone()), moment, (from, until), Action::Moment);
+            self.wait(mark.clone(), moment, (from, until), Action::Moment);
             let victim = match tactic.victim {
                 Victim::There => Target::Item(mark.clone()),
                 Victim::Leader => Target::Role(String::from(LEADER)),
@@ -193,22 +193,18 @@ impl Faults<'_> {
         let Some(repair) = self.repair(tactic.family, &name) else { return };
         if let Some((end, is_there)) = &tactic.end {
             let end = end.clone().and(follows(mark, *is_there));
-            self.wait(None, end, (from, over), repair.clone());
+            let item = format!("end-{number}");
+            self.wait(item.clone(), end, (from, until.saturating_add(length)), Action::Moment);
+            self.push(None, Trigger::After { item, delay: INSTANT }, repair.clone());
         }
         self.push(None, Trigger::After { item: name, delay: length }, repair);
     }
 
     /// Adds an item that waits for `moment` in `window`.
-    fn wait(
-        &mut self,
-        name: Option<String>,
-        moment: Predicate,
-        window: Window,
-        action: Action<Json>,
-    ) {
+    fn wait(&mut self, name: String, moment: Predicate, window: Window, action: Action<Json>) {
         let trigger = Trigger::When(moment.not_before(window.0));
         let within = Some(window.1.since(SimTime::ZERO));
-        self.case.plan.items.push(Item { name, trigger, within, action });
+        self.case.plan.items.push(Item { name: Some(name), trigger, within, action });
     }
 
     fn aimed_fault(
@@ -254,8 +250,10 @@ impl Faults<'_> {
         }
         let certain = self.node(draw);
         let is_in = |other: &NodeId| is_whole || *other == certain || draw.below(2) == 0;
-        let others = NodeId::all(self.case.nodes).filter(is_in).map(Target::Node).collect();
+        let others = NodeId::all(self.case.nodes).filter(is_in).map(Target::Node);
+        let others: Vec<Target> = others.filter(|other| *other != node).collect();
         match (sends, receives) {
+            _ if others.is_empty() => Cut::Isolate(node),
             (true, true) => Cut::Between(vec![node], others),
             (true, false) => Cut::OneWay(vec![node], others),
             (false, _) => Cut::OneWay(others, vec![node]),

@@ -17,7 +17,7 @@ use super::fields::{
 use super::links::bandwidth;
 use super::predicate::predicate;
 
-/// The largest number of aimed faults. Each is up to four items of the plan, which the engine searches by name.
+/// The largest number of aimed faults. Each is up to five items of the plan, which the engine searches by name.
 const AIMED_MOST: u32 = 5_000;
 
 /// Reads `swarm`. Without `until`, its faults end after two thirds of the run.
