@@ -182,6 +182,8 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "commit/chaos",
     "commit/decision-chaos",
     "commit/variants-chaos",
+    "commit/ballot-chaos",
+    "commit/no-timeouts",
     "commit/presumed-commit-chaos",
     "commit/three-phase-chaos",
     "commit/paxos-chaos",
