@@ -131,6 +131,9 @@ impl<'de> Deserialize<'de> for Probability {
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Probability, E> {
                 text.parse().map_err(E::custom)
             }
+            fn visit_u64<E: de::Error>(self, number: u64) -> Result<Probability, E> {
+                number.to_string().parse().map_err(E::custom)
+            }
             fn visit_i64<E: de::Error>(self, number: i64) -> Result<Probability, E> {
                 number.to_string().parse().map_err(E::custom)
             }
@@ -175,6 +178,15 @@ mod tests {
             assert!(text.parse::<Probability>().is_err(), "{text}");
         }
     }
+
+    #[test]
+    fn whole_numbers_are_read_from_json() {
+        let read = |json| serde_json::from_str::<Probability>(json).map_err(|it| it.to_string());
+        assert_eq!(read("0"), Ok(Probability::NEVER));
+        assert_eq!(read("1"), Ok(Probability::ALWAYS));
+        assert!(read("2").unwrap_err().starts_with("`2` is no probability"));
+    }
+
     #[test]
     fn exact_texts_read_back() {
         let odd = Probability::ratio(1, 3);
