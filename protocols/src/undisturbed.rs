@@ -5,6 +5,9 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
+use orrery_sim::plan::ActionKind::{
+    Calm, ClockRate, Heal, Moment, Release, Request, Restart, Resume,
+};
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Node, NodeId, Protocol, SimTime, Step, WorldRef};
 
@@ -37,11 +40,11 @@ impl Quiet {
     /// Takes notice of a step.
     pub(crate) fn remember<P: Protocol>(&mut self, step: &Step<P>) {
         let Event::Deed(deed) = &step.event else { return };
-        self.has_odd_clocks |= deed.word == "clock";
-        match deed.word {
-            "calm" if !self.has_odd_clocks => self.since = Some(step.time),
-            "resume" | "restart" | "heal" | "release" => self.put_off(step.time),
-            "request" | "moment" => {}
+        self.has_odd_clocks |= deed.kind() == Some(ClockRate);
+        match deed.kind() {
+            Some(Calm) if !self.has_odd_clocks => self.since = Some(step.time),
+            Some(Resume | Restart | Heal | Release) => self.put_off(step.time),
+            Some(Request | Moment) => {}
             _ => self.since = None,
         }
     }
@@ -81,7 +84,7 @@ impl Undisturbed {
         let Event::Deed(deed) = &step.event else { return };
         let Some(id) = deed.node else { return };
         self.last[id.index()] = step.time;
-        if deed.word == "clock" {
+        if deed.kind() == Some(ClockRate) {
             self.odd_clocks.insert(id);
         }
     }

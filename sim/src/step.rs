@@ -7,7 +7,7 @@ use crate::id::{ClientId, NodeId, OperationId};
 use crate::journal::{DiskError, Position};
 use crate::measure::Kind;
 use crate::node::Protocol;
-use crate::plan::MessageAddress;
+use crate::plan::{ActionKind, MessageAddress};
 use crate::time::SimTime;
 
 /// One event of a run and its consequences. Payloads and outcomes are recorded only while the world
@@ -157,6 +157,13 @@ pub struct Deed {
     pub detail: String,
     /// Whether it changed anything at once.
     pub changed: bool,
+}
+
+impl Deed {
+    /// The kind of its action. `None` if it only tells a node that a connection was made or broken.
+    pub fn kind(&self) -> Option<ActionKind> {
+        ActionKind::of_word(self.word)
+    }
 }
 
 /// What happened to an effect.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use orrery_sim::context::Effect;
 use orrery_sim::journal::{Change, Journal};
-use orrery_sim::plan::{Item, Part, Target};
+use orrery_sim::plan::{ActionKind, Item, Part, Target};
 use orrery_sim::predicate::{EventFacts, Occurrences};
 use orrery_sim::step::{Arrival, Deed, Event, Outcome};
 use orrery_sim::world::{DiskCondition, facts};
@@ -231,7 +231,7 @@ fn event<P: Protocol>(event: &Event<P>, cause: Option<u64>, words: &Words<'_, P>
 
 /// The word of a deed. A restart that fails gets a word of its own, because the node stays down.
 fn word(deed: &Deed) -> &'static str {
-    if deed.word == "restart" && !deed.changed { "refused" } else { deed.word }
+    if deed.kind() == Some(ActionKind::Restart) && !deed.changed { "refused" } else { deed.word }
 }
 
 /// An intervention in a few words: `crash n2 (after event 17)`.

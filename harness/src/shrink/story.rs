@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::plan::ActionKind;
+use orrery_sim::predicate::EventKind;
 use orrery_sim::step::Arrival;
 
 use crate::case::Case;
@@ -99,14 +101,20 @@ const fn is_input(mark: &Mark) -> bool {
     matches!(mark.kind, MarkKind::Fault(_) | MarkKind::Ask | MarkKind::GiveUp | MarkKind::Panic)
 }
 
+/// Whether other events of a story imply this fault: the next event shows a request's operation, and connections break
+/// as a consequence of other faults.
+fn is_implied(word: &str) -> bool {
+    ActionKind::of_word(word) == Some(ActionKind::Request)
+        || matches!(EventKind::of_word(word), Some(EventKind::Connected | EventKind::Disconnected))
+}
+
 /// `None` if the event is no part of the story.
 fn rank(row: &Row, mark: &Mark, is_cause: bool, is_last: bool) -> Option<Rank> {
     let has_effect = !row.sent.is_empty() || !row.notes.is_empty() || row.new_role.is_some();
     match row.kind {
         _ if is_last || row.violation.is_some() => Some(Rank::Failure),
         RowKind::Panic => Some(Rank::Failure),
-        // The next event shows the operation itself, and connections break as a consequence of other faults.
-        RowKind::Fault { word: "request" | "connected" | "disconnected", .. } => None,
+        RowKind::Fault { word, .. } if is_implied(word) => None,
         RowKind::Fault { .. } | RowKind::GiveUp { .. } | RowKind::Ask { attempt: 1, .. } => {
             Some(Rank::Input)
         }

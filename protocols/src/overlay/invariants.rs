@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
@@ -279,10 +280,11 @@ impl PeersDeliver {
     fn remember(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) {
         self.undisturbed.remember::<Peer>(step);
         if let Event::Deed(deed) = &step.event {
-            match deed.word {
-                "calm" => self.calm = Some(step.time),
+            use ActionKind::{Calm, Clog, Cut, Disturb, Drop, Flap, Hold};
+            match deed.kind() {
+                Some(Calm) => self.calm = Some(step.time),
                 // Something goes wrong again.
-                "cut" | "flap" | "clog" | "disturb" | "hold" | "drop" => self.calm = None,
+                Some(Cut | Flap | Clog | Disturb | Hold | Drop) => self.calm = None,
                 _ => {}
             }
         }

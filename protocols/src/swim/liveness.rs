@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
@@ -218,7 +219,8 @@ impl DenialsAreHeard {
     fn remember(&mut self, step: &Step<Swim>) {
         self.quiet.remember(step);
         if let Event::Deed(deed) = &step.event
-            && let ("restart", true, Some(id)) = (deed.word, deed.changed, deed.node)
+            && let (Some(ActionKind::Restart), true, Some(id)) =
+                (deed.kind(), deed.changed, deed.node)
         {
             // It has forgotten what it held of others.
             let own = self.doubts.range((id, NodeId(0))..=(id, NodeId(u32::MAX)));

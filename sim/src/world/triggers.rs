@@ -5,7 +5,7 @@ use crate::context::Effect;
 use crate::id::{NodeId, OperationId};
 use crate::journal::Change;
 use crate::node::{Node, Protocol};
-use crate::plan::{Action, ActionKind, Trigger};
+use crate::plan::{Action, Trigger};
 use crate::predicate::{EventFacts, EventKind, Former, Predicate, Scope};
 use crate::step::{Arrival, Deed, Event, Outcome};
 use crate::time::SimTime;
@@ -120,7 +120,7 @@ fn event_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)
 }
 
 fn deed_facts<N: Node>(world: &World<N>, deed: &Deed, visit: &mut dyn FnMut(&EventFacts<'_>)) {
-    let event = match ActionKind::of_word(deed.word) {
+    let event = match deed.kind() {
         Some(kind) => kind.traits().event,
         None => EventKind::of_word(deed.word),
     };

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::ledger::Family;
+use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
@@ -106,12 +107,15 @@ impl EverybodyDecides {
     }
 
     /// Records an action of the plan.
-    fn notice(&mut self, word: &str, now: SimTime) {
-        match word {
-            "request" | "reseed" | "moment" => return,
-            "calm" => self.weather = Weather::Calm,
+    fn notice(&mut self, kind: Option<ActionKind>, now: SimTime) {
+        use ActionKind::{
+            Calm, Clog, Crash, Cut, Heal, Moment, Pause, Release, Request, Reseed, Restart, Resume,
+        };
+        match kind {
+            Some(Request | Reseed | Moment) => return,
+            Some(Calm) => self.weather = Weather::Calm,
             // The world shows which nodes are down or paused and which links are closed.
-            "crash" | "restart" | "pause" | "resume" | "cut" | "clog" | "heal" | "release" => {}
+            Some(Crash | Restart | Pause | Resume | Cut | Clog | Heal | Release) => {}
             _ => self.weather = Weather::Foul,
         }
         self.disturbed = now;
@@ -209,7 +213,7 @@ impl Monitor<Site> for EverybodyDecides {
 
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         if let Event::Deed(deed) = &step.event {
-            self.notice(deed.word, step.time);
+            self.notice(deed.kind(), step.time);
         }
         let Some(id) = step.handled_by else { return Ok(()) };
         for note in &step.notes {

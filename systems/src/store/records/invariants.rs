@@ -1,6 +1,7 @@
 //! The invariants of the record store.
 
 use orrery_protocols::kit::{Facts, Invariant};
+use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
@@ -61,7 +62,7 @@ fn none_is_lost(acknowledged: &mut Vec<String>, step: &Step<Records>, world: Wor
 }
 
 fn is_wipe(step: &Step<Records>) -> bool {
-    matches!(&step.event, Event::Deed(deed) if deed.word == "wipe")
+    matches!(&step.event, Event::Deed(deed) if deed.kind() == Some(ActionKind::Wipe))
 }
 
 fn is_on_disk(node: NodeId, key: &str, world: World<'_>) -> bool {
