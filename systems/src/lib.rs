@@ -1,11 +1,20 @@
 //! The systems that introductions to distributed systems name. Each has invariants, planted bugs, and a statistic that
 //! theory predicts.
+//!
+//! - [`service`]: services under load, composed of balancers, queues, caches, brokers and other parts
+//! - [`store`]: databases that replicate, shard and repair their data
+//! - [`placement`]: keys on servers, by hashing
+//! - [`peers`]: distributed hash tables, and a swarm that shares a file
+//! - [`compute`]: a work queue, MapReduce and volunteer computing
+//! - [`learning`]: federated averaging and ring all-reduce
+//! - [`ledger`]: a ledger by proof of work
 
 #![forbid(unsafe_code)]
 
 pub mod compute;
 pub mod learning;
 pub mod ledger;
+mod numbers;
 pub mod peers;
 pub mod placement;
 mod prelude;

@@ -23,7 +23,6 @@ parameters! {
     /// The number of hosts that must return the same result.
     quorum: u32 = 2,
     /// The probability that a result is wrong.
-    #[serde(deserialize_with = "probability")]
     wrong: Probability = Probability::ratio(1, 10),
     /// How long a host needs for a unit.
     work: DurationRange = DurationRange::new(Duration::from_millis(100), Duration::from_millis(500)),
@@ -74,17 +73,17 @@ impl Registration for Voting {
     const BUGS: &'static [Bug] = &[Y14];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        fraction("accepted_wrong", "the share of accepted results that are wrong"),
-        fraction("copies", "copies that the server sent, per accepted unit"),
+        decimal("accepted_wrong", "the share of accepted results that are wrong"),
+        decimal("copies", "copies that the server sent, per accepted unit"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
-        within("quorum", parameters.quorum, 1..=100)?;
-        within("units", parameters.units, 1..=100_000)?;
-        within("work", parameters.work.max, TIMER)?;
-        within("deadline", parameters.deadline, TIMER)?;
+        check_range("quorum", parameters.quorum, 1..=100)?;
+        check_range("units", parameters.units, 1..=100_000)?;
+        check_range("work", parameters.work.max, TIMER)?;
+        check_range("deadline", parameters.deadline, TIMER)?;
         // A vote can need 2 quorum - 1 different hosts.
-        within("nodes", nodes, 2 * parameters.quorum..=10_000)?;
+        check_range("nodes", nodes, 2 * parameters.quorum..=10_000)?;
         Ok(shared(parameters, nodes))
     }
 

@@ -52,13 +52,13 @@ impl Registration for AllReduce {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
         count("steps", "the most chunks that a worker received"),
-        fraction("traffic", "the values that a worker sent on average, in gradients"),
+        decimal("traffic", "the values that a worker sent on average, in gradients"),
         time("completion", "the time until all workers have the sum"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
-        within("nodes", nodes, 2..=512)?;
-        within("length", parameters.length, 1..=10_000)?;
+        check_range("nodes", nodes, 2..=512)?;
+        check_range("length", parameters.length, 1..=10_000)?;
         Ok(shared(parameters, nodes))
     }
 
@@ -68,7 +68,7 @@ impl Registration for AllReduce {
 
     fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let workers = || world.up().map(|(_, worker)| worker);
-        let sent = workers().map(|worker| worker.values_sent).sum();
+        let sent: usize = workers().map(|worker| worker.values_sent).sum();
         let is_done = workers().filter(|own| own.is_done()).count() == world.node_count() as usize;
         vec![
             workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),

@@ -43,7 +43,6 @@ parameters! {
     /// The steps of gradient descent that a client takes in a round.
     steps: u32 = 5,
     /// The learning rate, from 0 to 1.
-    #[serde(deserialize_with = "probability")]
     rate: Probability = Probability::ratio(1, 10),
     /// Training ends after this many rounds if it has not converged before.
     rounds: u32 = 1_000_000,
@@ -124,20 +123,20 @@ impl Registration for FederatedAveraging {
     const BUGS: &'static [Bug] = &[Y10, Y62];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        fraction("fixed_point", "the model to which training converged"),
+        decimal("fixed_point", "the model to which training converged"),
         count("rounds", "rounds until the end of training"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
-        within("nodes", nodes, 2..=1_000)?;
-        within("steps", parameters.steps, 1..=100_000)?;
-        within("rounds", parameters.rounds, 1..=1_000_000)?;
+        check_range("nodes", nodes, 2..=1_000)?;
+        check_range("steps", parameters.steps, 1..=100_000)?;
+        check_range("rounds", parameters.rounds, 1..=1_000_000)?;
         if parameters.data.is_empty() {
             return Err("`data` is empty: describe the data of at least one client".into());
         }
         for data in &parameters.data {
-            within("optimum", data.optimum, Millionths(0)..=Millionths(100_000_000))?;
-            within("examples", data.examples, 1..=1_000_000_000)?;
+            check_range("optimum", data.optimum, Millionths(0)..=Millionths(100_000_000))?;
+            check_range("examples", data.examples, 1..=1_000_000_000)?;
             if !(MARGIN.into()..=(2 * ONE - MARGIN).into()).contains(&parameters.stride(data)) {
                 return Err(format!(
                     "training does not converge with this `rate` and the curvature {}: their product must be from 0.00005 to 1.99995",

@@ -52,9 +52,9 @@ impl Registration for Ledger {
     const BUGS: &'static [Bug] = &[C16, C17, Y64];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        fraction("forked", "the share of blocks that the finder of the next block had not seen"),
+        decimal("forked", "the share of blocks that the finder of the next block had not seen"),
         count("overtaken", "1 if the double spender's branch replaced the payment, otherwise 0"),
-        fraction("revenue", "the selfish miner's share of the blocks in the final chain"),
+        decimal("revenue", "the selfish miner's share of the blocks in the final chain"),
         count("deepest", "the most blocks that one reorganisation undid"),
         count("reversed", "confirmed payments that a reorganisation removed"),
     ];

@@ -48,21 +48,19 @@ parameters! {
     /// What `n1` does.
     pub(super) strategy: Strategy = Strategy::Honest,
     /// The attacker's share of the mining power. Honest miners have equal parts of the rest.
-    #[serde(deserialize_with = "probability")]
     share: Probability = Probability::ratio(3, 10),
     /// The probability that an honest miner prefers the attacker's block in a tie.
-    #[serde(deserialize_with = "probability")]
     pub(super) reach: Probability = Probability::NEVER,
 }
 
 impl Parameters {
     pub(super) fn check(&self, nodes: u32) -> Result<(), String> {
-        within("nodes", nodes, 2..=200)?;
-        within("interval", self.interval(), TIMER)?;
-        within("delay", self.delay(), Duration::ZERO..=self.interval() * 100)?;
-        within("blocks", self.blocks, 1..=100_000)?;
-        within("retarget", self.retarget, 0..=10_000)?;
-        within("confirmations", self.confirmations, 0..=1_000)?;
+        check_range("nodes", nodes, 2..=200)?;
+        check_range("interval", self.interval(), TIMER)?;
+        check_range("delay", self.delay(), Duration::ZERO..=self.interval() * 100)?;
+        check_range("blocks", self.blocks, 1..=100_000)?;
+        check_range("retarget", self.retarget, 0..=10_000)?;
+        check_range("confirmations", self.confirmations, 0..=1_000)?;
         let is_plain = self.delay() == Duration::ZERO && self.retarget == 0;
         if self.strategy != Strategy::Honest && !is_plain {
             return Err(

@@ -7,8 +7,6 @@ mod host;
 mod invariants;
 mod scheme;
 
-use std::ops::RangeInclusive;
-
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +14,8 @@ use orrery_protocols::kit::only_delays;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Millionths, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+
+use crate::numbers::{BILLION, check_range, decimal, ratio};
 
 use host::{Host, Message, Note, Record};
 use scheme::Scheme;
@@ -92,9 +92,7 @@ impl Registration for Placement {
         check_range("servers", servers, 1..=10_000)?;
         check_range("virtual", parameters.points, 1..=10_000_000 / servers)?;
         check_range("keys", parameters.keys, 1..=(1_000_000_000 / servers).min(1_000_000))?;
-        if !(1_000_000..=1_000_000_000).contains(&parameters.bound.0) {
-            return Err(format!("`bound` is {}: write a number from 1 to 1000", parameters.bound));
-        }
+        check_range("bound", parameters.bound, Millionths::ONE..=Millionths(1_000_000_000))?;
         Ok(vec![*parameters; nodes as usize])
     }
 
@@ -124,28 +122,8 @@ fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
         shares = scheme::arcs(&scheme::ring(parameters, controller.salt?, servers), servers);
     }
     let sum = |power| shares.iter().map(|share| u128::from(*share).pow(power)).sum::<u128>();
-    let square = sum(1).pow(2);
-    let variance = ((u128::from(servers) * sum(2) - square) * SCALE).checked_div(square)?;
+    let (square, scale) = (sum(1).pow(2), u128::from(BILLION));
+    let variance = ((u128::from(servers) * sum(2) - square) * scale).checked_div(square)?;
     let moved = ratio(received.iter().map(|own| own[1]).sum(), keys);
-    Some([(variance * SCALE).isqrt().try_into().ok(), variance.try_into().ok(), peak, moved])
-}
-
-/// Statistics have nine decimal places.
-const SCALE: u128 = 1_000_000_000;
-
-/// A statistic whose values come from [`ratio`].
-pub(crate) const fn decimal(name: &'static str, about: &'static str) -> Statistic {
-    Statistic { name, scale: SCALE as u64, unit: "", about }
-}
-
-/// The value of a [`decimal`] statistic; `None` if `whole` is 0.
-pub(crate) fn ratio(part: u64, whole: u64) -> Option<i64> {
-    (u128::from(part) * SCALE + u128::from(whole / 2)).checked_div(whole.into())?.try_into().ok()
-}
-
-/// Refuses a setting that is out of its range.
-pub(crate) fn check_range(key: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), String> {
-    let error =
-        format!("`{key}` is {value}: write a number from {} to {}", range.start(), range.end());
-    if range.contains(&value) { Ok(()) } else { Err(error) }
+    Some([(variance * scale).isqrt().try_into().ok(), variance.try_into().ok(), peak, moved])
 }

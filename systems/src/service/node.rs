@@ -23,6 +23,7 @@ use super::server::Server;
 use super::source::Source;
 use super::wire::{Answer, Message, Note, Record, Request, Status, Timer};
 use super::{Ctx, Service};
+use crate::numbers::happens;
 
 /// The numbers of requests and calls begin at a multiple of this after each restart, so that none is used twice.
 pub(super) const NUMBERS_PER_START: u64 = 10_000_000_000;
@@ -112,8 +113,7 @@ impl Io<'_, '_> {
     }
 
     pub(super) fn chance(&mut self, probability: Probability) -> bool {
-        probability == Probability::ALWAYS
-            || !probability.is_never() && probability.holds(self.ctx.below(1 << 32) as u32)
+        probability == Probability::ALWAYS || happens(probability, self.ctx)
     }
 
     pub(super) fn set(&mut self, timer: Timer, after: Duration, number: u64) -> Alarm {

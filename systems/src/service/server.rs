@@ -17,6 +17,7 @@ use super::node::{Behaviour, Io, Job};
 use super::slab::Slab;
 use super::store::{self, Store};
 use super::wire::{Answer, Note, Record, Status, Timer};
+use crate::numbers::BILLION;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Order {
@@ -76,7 +77,6 @@ impl Settings {
 
     /// The mean service time, if it is finite.
     pub(super) fn mean(&self) -> Option<Duration> {
-        const BILLION: u64 = 1_000_000_000;
         let share = self.slow.0.as_ppb();
         let usual = self.service.mean()?.checked_mul_ratio(BILLION - share, BILLION)?;
         Some(usual.saturating_add(self.slow.1.mean()?.checked_mul_ratio(share, BILLION)?))

@@ -13,39 +13,37 @@ use super::route::Route;
 use super::source::Source;
 use super::tally::{Tally, percentile};
 use super::wire::{Record, RequestId};
-
-const BILLION: u64 = 1_000_000_000;
-
-/// A statistic that is measured in billionths of its unit.
-const fn fine(name: &'static str, unit: &'static str, about: &'static str) -> Statistic {
-    Statistic { name, scale: BILLION, unit, about }
-}
+use crate::numbers::{decimal, decimal_in, ratio};
 
 pub(super) const ALL: &[Statistic] = &[
-    fine("latency", "s", "mean time from a successful request to its reply, at the source"),
-    fine("p99", "s", "99 % of the successful requests took no longer"),
-    fine("sojourn", "s", "mean time of a successful request at its first server, queue included"),
-    fine("elapsed", "s", "time from the first request of a source to its last reply"),
-    fine("succeeded", "", "share of requests that succeeded"),
-    fine("refused", "", "share of requests that a queue, limiter or breaker turned away"),
-    fine("slow_share", "", "share of requests that took longer than `slow_after`"),
-    fine("hit_ratio", "", "share of reads that a cache answered from a copy"),
-    fine("cold", "", "share of requests that started an instance of a function"),
+    decimal_in("latency", "s", "mean time from a successful request to its reply, at the source"),
+    decimal_in("p99", "s", "99 % of the successful requests took no longer"),
+    decimal_in(
+        "sojourn",
+        "s",
+        "mean time of a successful request at its first server, queue included",
+    ),
+    decimal_in("elapsed", "s", "time from the first request of a source to its last reply"),
+    decimal("succeeded", "share of requests that succeeded"),
+    decimal("refused", "share of requests that a queue, limiter or breaker turned away"),
+    decimal("slow_share", "share of requests that took longer than `slow_after`"),
+    decimal("hit_ratio", "share of reads that a cache answered from a copy"),
+    decimal("cold", "share of requests that started an instance of a function"),
     count(
         "recovered",
         "1 if the last request before the end of the load succeeded without a retry",
     ),
-    fine("extra", "", "retries and hedges per call"),
+    decimal("extra", "retries and hedges per call"),
     count("peak_servers", "the most servers that an autoscaler used"),
-    fine("moved", "GB", "data that went over all links"),
-    fine("cost", "", "the price of that data"),
+    decimal_in("moved", "GB", "data that went over all links"),
+    decimal("cost", "the price of that data"),
     count("applied", "writes that took effect at stores"),
     count("duplicates", "those of them that had taken effect before"),
     count("lost", "writes that succeeded for their source and are at no store"),
-    fine("wasted", "", "share of the servers' jobs that ended after their deadline"),
+    decimal("wasted", "share of the servers' jobs that ended after their deadline"),
     count("worst_window", "the most requests that a token bucket admitted in one window"),
     count("intrusions", "successful requests with a stolen token, and successful replays"),
-    fine("updated", "", "share of the fleet that a rollout sent its update to"),
+    decimal("updated", "share of the fleet that a rollout sent its update to"),
 ];
 
 /// The values of [`ALL`].
@@ -53,11 +51,6 @@ pub(super) fn measure(world: World<'_>) -> Vec<Option<i64>> {
     let values = of_requests(world).into_iter().chain(of_routes(world));
     let values = values.chain(of_stores(world)).chain(of_others(world));
     values.map(|value| i64::try_from(value?).ok()).collect()
-}
-
-/// `part / whole` in billionths, rounded to the nearest.
-fn share(part: u128, whole: u128) -> Option<u128> {
-    (part * u128::from(BILLION) + whole / 2).checked_div(whole)
 }
 
 fn has(world: World<'_>, kind: Kind) -> bool {
@@ -82,12 +75,12 @@ fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
         percentile(&tallies, 99).map(u128::from),
         sum(|own| own.sojourn).checked_div(ok),
         tallies.iter().filter_map(|own| own.elapsed()).max().map(|time| time.as_nanos().into()),
-        share(ok, requests),
-        share(sum(|own| own.refused.into()), requests),
-        share(sum(|own| own.slow.into()), requests).filter(|_| has_limit),
-        share(sum(|own| own.hits.into()), sum(|own| own.reads.into()))
+        ratio(ok, requests),
+        ratio(sum(|own| own.refused.into()), requests),
+        ratio(sum(|own| own.slow.into()), requests).filter(|_| has_limit),
+        ratio(sum(|own| own.hits.into()), sum(|own| own.reads.into()))
             .filter(|_| has(world, Kind::Cache)),
-        share(sum(|own| own.cold.into()), requests).filter(|_| has(world, Kind::Function)),
+        ratio(sum(|own| own.cold.into()), requests).filter(|_| has(world, Kind::Function)),
         measured().filter_map(|source| source.is_healthy).min().map(u128::from),
     ]
 }
@@ -97,7 +90,7 @@ fn of_routes(world: World<'_>) -> [Option<u128>; 4] {
     let sum = |of: fn(&Route) -> u128| routes().map(of).sum::<u128>();
     let bytes = Some(sum(Route::bytes)).filter(|bytes| 0 < *bytes);
     [
-        share(sum(|own| own.extra.into()), sum(|own| own.calls.into())),
+        ratio(sum(|own| own.extra.into()), sum(|own| own.calls.into())),
         routes().flat_map(|own| &own.autoscaler).map(|own| own.peak.into()).max(),
         bytes,
         bytes.map(|_| sum(Route::cost)),
@@ -157,9 +150,9 @@ fn of_others(world: World<'_>) -> [Option<u128>; 4] {
         }
     }
     [
-        share(wasted.into(), worked.into()),
+        ratio(wasted, worked),
         worst_window.map(u128::from),
         intrusions.map(u128::from),
-        share(updated.into(), devices.into()),
+        ratio(updated, devices),
     ]
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{Facts, Invariant, count};
+use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::registration::{NoteEntry, Statistic};
 use orrery_sim::{
@@ -18,7 +18,8 @@ use orrery_sim::{
     Registration, Sketch, Start, Step, Vocabulary, WorldRef,
 };
 
-use super::{BILLION, bugs::Y48, check_range};
+use super::bugs::Y48;
+use crate::numbers::{BILLION, check_range, decimal_in};
 
 const MASTER: NodeId = NodeId(1);
 
@@ -226,11 +227,8 @@ impl Registration for Durability {
     });
     const BUGS: &'static [Bug] = &[Y48];
     const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        scale: BILLION,
-        unit: "s",
-        ..count("lifetime", "time until no copy is left")
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[decimal_in("lifetime", "s", "time until no copy is left")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_range("copies", nodes.saturating_sub(1), 1..=100)?;

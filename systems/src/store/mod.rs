@@ -10,34 +10,11 @@ pub mod replica_set;
 pub mod ring;
 pub mod shards;
 
-use std::ops::RangeInclusive;
-
-use orrery_protocols::kit::{check_durations, count};
+use orrery_protocols::kit::check_durations;
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
-use orrery_sim::registration::{FaultModel, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Workload};
 use orrery_sim::{Duration, NodeId};
-
-/// The scale of fractions.
-const BILLION: u64 = 1_000_000_000;
-
-/// A statistic between 0 and 1.
-const fn share(name: &'static str, about: &'static str) -> Statistic {
-    Statistic { scale: BILLION, ..count(name, about) }
-}
-
-/// The value of a [`share`]; `None` if `whole` is 0.
-fn fraction(part: usize, whole: usize) -> Option<i64> {
-    (part as u128 * u128::from(BILLION)).checked_div(whole as u128)?.try_into().ok()
-}
-
-/// Refuses a setting outside of `range`.
-fn check_range(key: &str, value: u32, range: RangeInclusive<u32>) -> Result<(), String> {
-    if range.contains(&value) {
-        return Ok(());
-    }
-    Err(format!("`{key}` is {value}: write {} to {}", range.start(), range.end()))
-}
 
 /// Refuses periods of timers that would flood a run or overflow a clock.
 fn check_periods(periods: &[(&str, Duration)]) -> Result<(), String> {

@@ -18,7 +18,8 @@ use orrery_sim::{
     WorldRef,
 };
 
-use super::{bugs::Y47, check_range, fraction, share};
+use super::bugs::Y47;
+use crate::numbers::{check_range, decimal, ratio_down};
 
 const CLIENT: NodeId = NodeId(1);
 
@@ -199,7 +200,7 @@ impl Registration for QuorumAge {
     const BUGS: &'static [Bug] = &[Y47];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] =
-        &[share("stale", "reads that returned none of the last `age` writes")];
+        &[decimal("stale", "reads that returned none of the last `age` writes")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_range("reads", parameters.reads, 1..=nodes)?;
@@ -218,7 +219,7 @@ impl Registration for QuorumAge {
     }
 
     fn statistics(world: WorldRef<'_, Replica>, _: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        vec![world.node(CLIENT).and_then(|it| fraction(it.stale as usize, it.reads as usize))]
+        vec![world.node(CLIENT).and_then(|it| ratio_down(it.stale as usize, it.reads as usize))]
     }
 }
 

@@ -9,7 +9,7 @@ use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::registration::{NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, Registration, Vocabulary, WorldRef};
 
-use super::{fraction, share};
+use crate::numbers::{decimal, ratio_down};
 
 /// The registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,8 +25,8 @@ impl Registration for Ring {
     const BUGS: &'static [Bug] = &[];
     const PROBES: &'static [&'static str] = Dynamo::PROBES;
     const STATISTICS: &'static [Statistic] = &[
-        share("stale", "reads that missed a write which was acknowledged before they began"),
-        share("succeeded", "operations that succeeded, of those that ended"),
+        decimal("stale", "reads that missed a write which was acknowledged before they began"),
+        decimal("succeeded", "operations that succeeded, of those that ended"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
@@ -41,7 +41,7 @@ impl Registration for Ring {
         let ends =
             || world.history().iter().filter(|it| !matches!(it.what, HistoryKind::Invoke(_)));
         let served = ends().filter(|entry| matches!(entry.what, HistoryKind::Ok(_)));
-        vec![stale(notes), fraction(served.count(), ends().count())]
+        vec![stale(notes), ratio_down(served.count(), ends().count())]
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
@@ -102,5 +102,5 @@ fn stale(notes: &[NoteEntry<Dynamo>]) -> Option<i64> {
             }
         }
     }
-    fraction(stale, reads)
+    ratio_down(stale, reads)
 }

@@ -46,7 +46,6 @@ parameters! {
     /// A worker runs at most this many map tasks at a time, and as many reduce tasks.
     slots: u32 = 1,
     /// The probability that an execution of a task is slow. A normal one takes one second.
-    #[serde(deserialize_with = "probability")]
     stragglers: Probability = Probability::NEVER,
     /// The seconds that a slow execution takes.
     slowdown: Millionths = Millionths(10_000_000),
@@ -143,19 +142,19 @@ impl Registration for MapReduce {
     const BUGS: &'static [Bug] = &[Y2, Y3];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        Statistic { unit: "s", ..fraction("makespan", "the time until the output is complete") },
+        decimal_in("makespan", "s", "the time until the output is complete"),
         count("backup_tasks", "backup executions that the master started"),
         count("reruns", "completed map tasks whose output was lost"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
-        within("nodes", nodes, 2..=500)?;
-        within("maps", parameters.maps, 1..=500)?;
-        within("reduces", parameters.reduces, 1..=WORDS.len() as u32)?;
-        within("slots", parameters.slots, 1..=1_000)?;
-        within("slowdown", parameters.slowdown, Millionths::ONE..=Millionths(100_000_000))?;
-        within("patience", parameters.patience, Millionths::ONE..=Millionths(100_000_000))?;
-        within("backups", parameters.backups(), 0..=nodes - 2)
+        check_range("nodes", nodes, 2..=500)?;
+        check_range("maps", parameters.maps, 1..=500)?;
+        check_range("reduces", parameters.reduces, 1..=WORDS.len() as u32)?;
+        check_range("slots", parameters.slots, 1..=1_000)?;
+        check_range("slowdown", parameters.slowdown, Millionths::ONE..=Millionths(100_000_000))?;
+        check_range("patience", parameters.patience, Millionths::ONE..=Millionths(100_000_000))?;
+        check_range("backups", parameters.backups(), 0..=nodes - 2)
             .map_err(|error| format!("{error}, or use more `nodes`: each needs another worker"))?;
         Ok(shared(parameters, nodes))
     }

@@ -35,7 +35,6 @@ parameters! {
     /// The number of leases after which a job is parked as a dead letter.
     attempts: u32 = 3,
     /// The probability that a worker fails at a job and does not report it.
-    #[serde(deserialize_with = "probability")]
     failure: Probability = Probability::NEVER,
 }
 
@@ -55,17 +54,17 @@ impl Registration for WorkQueue {
     const BUGS: &'static [Bug] = &[Y60, Y61];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        fraction("deliveries", "leases per job"),
-        fraction("parked", "the share of jobs that end as dead letters"),
+        decimal("deliveries", "leases per job"),
+        decimal("parked", "the share of jobs that end as dead letters"),
         count("fenced", "reads and writes that the store refused for their token"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
-        within("nodes", nodes, 3..=1_000)?;
-        within("jobs", parameters.jobs, 1..=10_000)?;
-        within("attempts", parameters.attempts, 1..=100)?;
-        within("work", parameters.work.max, TIMER)?;
-        within("lease", parameters.lease, TIMER)?;
+        check_range("nodes", nodes, 3..=1_000)?;
+        check_range("jobs", parameters.jobs, 1..=10_000)?;
+        check_range("attempts", parameters.attempts, 1..=100)?;
+        check_range("work", parameters.work.max, TIMER)?;
+        check_range("lease", parameters.lease, TIMER)?;
         Ok(shared(parameters, nodes))
     }
 

@@ -16,7 +16,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Context, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
 
-use crate::placement::{check_range, decimal, ratio};
+use crate::numbers::{check_range, decimal, ratio};
 use peer::{Message, Note, Peer, Timer};
 
 type Ctx<'a> = Context<'a, Dht>;

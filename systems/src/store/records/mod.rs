@@ -28,7 +28,8 @@ use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef,
 };
 
-use super::{bugs, check_periods, check_range, crash_recovery, fraction, kinds, share};
+use super::{bugs, check_periods, crash_recovery, kinds};
+use crate::numbers::{check_range, decimal, ratio_down};
 use server::Server;
 use wire::{Message, Note, Operation, Purpose, Record, Timer};
 
@@ -133,7 +134,7 @@ impl Registration for Records {
         count("exported", "copies that were stored outside of their region"),
         count("hints", "copies that stand-ins stored"),
         count("backups", "copies that archives stored"),
-        share("recopied", "copies that repairs made, per record"),
+        decimal("recopied", "copies that repairs made, per record"),
         time("repair_time", "time from the first server that was declared dead to the last repair"),
         count("missing", "copies that the live servers lack at the end"),
     ];
@@ -184,7 +185,7 @@ impl Registration for Records {
             number(kept.iter().filter(|copy| !copy.1).count()),
             number(made(Purpose::Hint).count()),
             number(made(Purpose::Backup).count()),
-            fraction(made(Purpose::Repair).count(), records.len()),
+            ratio_down(made(Purpose::Repair).count(), records.len()),
             repair_time.and_then(|time| time.as_nanos().try_into().ok()),
             number(missing.sum()),
         ]

@@ -17,7 +17,8 @@ use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Vocabulary, Wor
 
 use super::oplog::invariants::{self, Replica};
 use super::oplog::{self, Host, Message, Record, Timer};
-use super::{bugs, check_periods, check_range, crash_recovery};
+use super::{bugs, check_periods, crash_recovery};
+use crate::numbers::check_range;
 use member::{Member, Note};
 
 /// The protocol and its registration.

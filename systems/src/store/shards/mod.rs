@@ -32,7 +32,8 @@ use orrery_sim::{
 };
 
 use super::oplog::{self, Host, invariants};
-use super::{bugs, check_periods, check_range, crash_recovery, kinds};
+use super::{bugs, check_periods, crash_recovery, kinds};
+use crate::numbers::check_range;
 use server::Server;
 use wire::{Append, Command, Message, Note, Operation, Output, Read, Step, Timer, Version};
 
