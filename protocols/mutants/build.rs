@@ -50,6 +50,10 @@ impl Copy {
                 // It calls rules, which are not constant in the copy.
                 source = source.replace("const fn", "fn");
             }
+            if name == "permutation.rs" {
+                // Its loops end only for valid arguments.
+                source = source.replace("loop {", "loop { crate::switch::step();");
+            }
             let source = source.replace("crate::", "crate::protocols::");
             fs::write(self.to.join(name), source)?;
         }

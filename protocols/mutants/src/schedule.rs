@@ -34,10 +34,9 @@ impl<'a> Schedule<'a> {
         catalogue: &Path,
     ) -> Result<Self, Box<dyn Error>> {
         let subject = registry.get(protocol).ok_or("the protocol is not registered")?;
-        let mut sources = vec![];
+        let (real, mut sources) = (orrery_scenarios::registry(), vec![]);
         for (name, text) in files(catalogue)? {
             let scenario = Scenario::from_text(&name, &text).map_err(|errors| errors.plain())?;
-            // Comparisons of several protocols show costs, and have no faults of their own.
             if scenario.protocol() != protocol {
                 continue;
             }
@@ -45,8 +44,9 @@ impl<'a> Schedule<'a> {
             let parts = parts.map(|value| vec![Override { key: "compare".into(), value }]);
             let parts: Vec<_> = parts.collect();
             for set in if parts.is_empty() { vec![vec![]] } else { parts } {
-                let own = scenario.case(registry, None, &set, &[]).map_err(|e| e.plain())?;
-                if own.expect == Verdict::Pass {
+                // A part may name a protocol that has no mutants.
+                let own = scenario.case(&real, None, &set, &[]).map_err(|e| e.plain())?;
+                if own.protocol == protocol && own.expect == Verdict::Pass {
                     let events = subject.run(&own, &RunOptions::default())?.events;
                     sources.push(Source { scenario: scenario.clone(), set, own, events, runs: 0 });
                 }

@@ -6,6 +6,10 @@ use orrery_harness::{Case, Registry, Report, RunOptions, Verdict};
 
 use crate::switch;
 
+/// A mutant is detected if a run has so many times the events of the correct one, and a thousand more. Most such runs are
+/// storms of messages, which would take minutes to use up a scenario's own budget.
+const STORM: u64 = 10;
+
 /// What became of a mutant. A search only moves it down this list.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fate {
@@ -70,7 +74,7 @@ pub(crate) fn decide(
     trials: &mut [Trial],
     progress: impl Fn(u64, usize),
 ) -> Result<(), String> {
-    for (number, case) in (1..).zip(cases) {
+    for (number, mut case) in (1..).zip(cases) {
         let is_open = |trial: &&mut Trial| number <= trial.runs && !trial.fate.is_detected();
         let mut open: Vec<_> = trials.iter_mut().filter(is_open).collect();
         if open.is_empty() {
@@ -79,11 +83,12 @@ pub(crate) fn decide(
         progress(number, open.len());
         let correct = passed(run(registry, &case, None))
             .map_err(|by| format!("{} does not pass without a mutant: {by}", case.token))?;
+        case.event_budget = case.event_budget.min(STORM * correct.events + 1000);
         let mattered = switch::mattered();
         open.retain(|trial| mattered[trial.id]);
         open.into_par_iter().for_each(|trial| {
             let fate = match passed(run(registry, &case, Some(trial.id))) {
-                Ok(digest) if digest == correct => Fate::Silent,
+                Ok(report) if report.digest == correct.digest => Fate::Silent,
                 Ok(_) => Fate::Survived,
                 Err(by) => Fate::Detected { run: number, token: case.token.clone(), by },
             };
@@ -98,11 +103,11 @@ fn run(registry: &Registry, case: &Case, mutant: Option<usize>) -> Option<Report
     switch::with(mutant, || subject.run(case, &RunOptions::default()))?.ok()
 }
 
-/// The digest of a run that passed, or what kept it from passing.
-fn passed(report: Option<Report>) -> Result<String, String> {
+/// The report of a run that passed, or what kept it from passing.
+fn passed(report: Option<Report>) -> Result<Report, String> {
     match report {
         None => Err(String::from("error")),
-        Some(report) if report.verdict == Verdict::Pass => Ok(report.digest),
+        Some(report) if report.verdict == Verdict::Pass => Ok(report),
         Some(report) => Err(report.violation.map_or(report.verdict.to_string(), |f| f.found_by)),
     }
 }

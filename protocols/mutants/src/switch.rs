@@ -5,15 +5,15 @@ use std::panic::{AssertUnwindSafe, catch_unwind, set_hook, take_hook};
 
 use crate::MUTANTS;
 
-/// A run that reads more switches is in an endless loop. The longest correct runs read about a million.
-const MOST_READS: u32 = 30_000_000;
+/// A run that passes more switches is in an endless loop.
+const MOST_STEPS: u32 = 10_000_000;
 /// A run whose stack grows by more bytes is in an endless recursion.
 const MOST_STACK: usize = 1 << 20;
 
 // A run has one thread, and `with` resets all of this before each run.
 std::thread_local! {
     static ACTIVE: Cell<Option<usize>> = const { Cell::new(None) };
-    static READS: Cell<u32> = const { Cell::new(0) };
+    static STEPS: Cell<u32> = const { Cell::new(0) };
     static STACK: Cell<usize> = const { Cell::new(0) };
     static MATTERED: RefCell<Vec<bool>> = RefCell::new(vec![false; MUTANTS.len()]);
 }
@@ -21,7 +21,7 @@ std::thread_local! {
 /// Calls `run` with one mutant, or with none. Returns `None` after a panic that the harness has not caught.
 pub(crate) fn with<T>(mutant: Option<usize>, run: impl FnOnce() -> T) -> Option<T> {
     ACTIVE.set(mutant);
-    READS.set(0);
+    STEPS.set(0);
     STACK.set(stack_address());
     MATTERED.set(vec![false; MUTANTS.len()]);
     let result = catch_unwind(AssertUnwindSafe(run)).ok();
@@ -52,9 +52,17 @@ pub(crate) fn is_on(id: usize) -> bool {
         MATTERED.with_borrow_mut(|mattered| mattered[id] = true);
         return false;
     };
-    let reads = READS.replace(READS.get() + 1);
-    assert!(reads < MOST_READS && STACK.get().abs_diff(stack_address()) < MOST_STACK, "endless");
+    step();
     active == id
+}
+
+/// Ends a run that is in an endless loop or recursion.
+pub(crate) fn step() {
+    if ACTIVE.get().is_none() {
+        return;
+    }
+    let steps = STEPS.replace(STEPS.get() + 1);
+    assert!(steps < MOST_STEPS && STACK.get().abs_diff(stack_address()) < MOST_STACK, "endless");
 }
 
 /// A statement that the mutant leaves out.

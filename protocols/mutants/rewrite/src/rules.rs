@@ -9,9 +9,14 @@ use crate::Mutant;
 use crate::planted::{Planted, decisive, is_of_bug};
 use crate::text::Text;
 
-/// Functions that display, parse or forge data. They are no rules.
+/// Functions that display, parse or forge data, check parameters, or state the fault model. They are no rules.
 const NO_RULES: &[&str] = &[
+    "can_block",
     "check",
+    "drift_ppb",
+    "sets",
+    "sum",
+    "tolerates",
     "deserialize",
     "epoch",
     "expecting",
