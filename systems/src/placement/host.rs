@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use orrery_sim::figure::Tone;
+use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, Sketch, Start};
 
 use super::{CONTROLLER, Parameters, Placement, scheme::owners};
@@ -134,16 +134,23 @@ impl Node for Host {
         // A server with a third of all keys fills the column.
         let bar = "#".repeat((self.keys.len() * 90).div_ceil(self.parameters.keys as usize));
         let sketch = Sketch::new().column("keys", self.keys.len()).column("new", self.received[1]);
+        let sketch = sketch.curve("most keys", Combine::Highest, self.keys.len());
         Some(sketch.column("load", Tone::Good.on(format!("{bar:.30}"))))
     }
 
     fn label(data: Labelled<'_, Placement>) -> Option<String> {
         use Message::{Move, Moved, Store, Stored};
-        let Labelled::Message(message @ (Move(own) | Store(own) | Stored(own) | Moved(own))) = data
-        else {
-            return None;
+        let (kind, own) = match data {
+            Labelled::Message(it @ (Move(own) | Store(own) | Stored(own) | Moved(own))) => {
+                (Kind::of(it), own)
+            }
+            Labelled::Record(it @ (Record::Stored(own) | Record::Dropped(own))) => {
+                (Kind::of(it), own)
+            }
+            Labelled::Record(Record::Epoch { epoch, .. }) => return Some(format!("Epoch {epoch}")),
+            _ => return None,
         };
-        Some(format!("{} {} keys, {} to {}", Kind::of(message), own.keys.len(), own.from, own.to))
+        Some(format!("{kind} {} keys, {} to {}", own.keys.len(), own.from, own.to))
     }
 }
 

@@ -6,7 +6,7 @@
 use serde::Serialize;
 
 use orrery_protocols::figure::listed;
-use orrery_sim::figure::{Cell, Tone};
+use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::{NodeId, Sketch};
 
 use super::calls::Calls;
@@ -155,6 +155,7 @@ impl Chord {
         fingers.dedup();
         let before = Some(self.predecessor.node).filter(|node| *node != self.me.node);
         let sketch = Sketch::new().column("id", self.me.id).column("pred", Cell::or_dash(before));
+        let sketch = sketch.curve("fingers", Combine::Sum, fingers.len());
         let after = listed(Tone::Plain, self.successors.iter().map(|own| own.node));
         let sketch =
             sketch.column("successors", after).column("fingers", listed(Tone::Plain, fingers));

@@ -6,7 +6,7 @@
 use serde::Serialize;
 
 use orrery_protocols::figure::listed;
-use orrery_sim::figure::Tone;
+use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::{NodeId, Sketch};
 
 use super::calls::Calls;
@@ -134,7 +134,8 @@ impl Kademlia {
     pub(super) fn sketch(&self) -> Sketch {
         let id = format!("{:01$b}", self.me.id, self.bits as usize);
         let columns = ["far half", "quarter", "eighth", "nearer"].into_iter().zip(1..);
-        columns.fold(Sketch::new().column("id", format!("{id:.8}")), |sketch, (heading, depth)| {
+        let sketch = Sketch::new().curve("contacts", Combine::Sum, self.contacts.len());
+        columns.fold(sketch.column("id", format!("{id:.8}")), |sketch, (heading, depth)| {
             let is_in = |own: &&Contact| (self.bits - self.bucket_of(own)).min(4) == depth;
             let nodes = self.contacts.iter().filter(is_in).map(|own| own.node);
             sketch.column(heading, listed(Tone::Plain, nodes))
