@@ -1,10 +1,11 @@
 //! Measures how many small mistakes in a protocol its sweeps detect. `cargo mutate --help` shows the options.
 
+#![expect(clippy::disallowed_macros, reason = "the protocols have no argument for the switch")]
+
 mod page;
 mod reasons;
 mod schedule;
 mod search;
-#[expect(clippy::disallowed_macros, reason = "the protocols have no argument for the switch")]
 mod switch;
 
 /// The rewritten copy of the protocols, from `build.rs`.

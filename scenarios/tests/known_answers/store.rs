@@ -6,7 +6,7 @@ use orrery_scenarios::{Catalogue, registry};
 use crate::support::{agrees, measure};
 
 fn stat(name: &str, settings: &[&str], runs: u64, statistic: &str) -> Summary {
-    measure(&format!("store/{name}"), settings, None, runs).stats[statistic].clone()
+    measure(&format!("store/{name}"), settings, None, runs).stats[statistic]
 }
 
 #[test]

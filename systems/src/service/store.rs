@@ -111,8 +111,8 @@ impl Store {
 
     pub(super) fn summary(&self) -> String {
         match (self.settings.stock, self.writes - self.applied.len() as u64) {
-            (UNLIMITED, 0) => format!("{} writes", self.writes),
-            (UNLIMITED, repeated) => format!("{} writes, {repeated} twice", self.writes),
+            (UNLIMITED, 0) => format!("writes: {}", self.writes),
+            (UNLIMITED, repeated) => format!("writes: {}, {repeated} twice", self.writes),
             (stock, _) => format!("sold {} of {stock}", self.writes),
         }
     }

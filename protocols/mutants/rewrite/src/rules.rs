@@ -123,7 +123,7 @@ impl<'a> Rules<'a> {
             }
             Expr::Closure(closure) => self.in_closure(|rules| rules.visit_expr(&closure.body)),
             Expr::Binary(binary) if decisive(binary.op).is_some() => {
-                self.condition(expression, &[])
+                self.condition(expression, &[]);
             }
             Expr::Binary(binary) => self.binary(binary),
             Expr::MethodCall(call) => self.call(call),
@@ -266,7 +266,7 @@ impl Visit<'_> for Rules<'_> {
     fn visit_item(&mut self, item: &syn::Item) {
         match item {
             syn::Item::Fn(function) => {
-                self.function(&function.attrs, &function.sig, &function.block)
+                self.function(&function.attrs, &function.sig, &function.block);
             }
             syn::Item::Impl(functions) => {
                 for item in &functions.items {

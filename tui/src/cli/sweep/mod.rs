@@ -8,7 +8,7 @@ mod surroundings;
 use indicatif::ProgressBar;
 use orrery_harness::Verdict;
 use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepReport};
-use orrery_scenarios::Token;
+use orrery_scenarios::{Scenario, Token};
 
 use super::args::{ShardChoice, Sweep, Which};
 use super::output::{Output, bar};
@@ -87,14 +87,18 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     if !is_silent {
         output.flush()?;
         Output::aside(&report::pace(&report, before));
-        if resolved.scenario.is_about_one_seed() {
-            Output::aside(&format!(
-                "note: this scenario is about its seed {}; runs with other seeds may end differently without any bug",
-                resolved.scenario.default_seed()
-            ));
-        }
+        note_one_seed(&resolved.scenario);
     }
     Ok(exit(&report))
+}
+
+fn note_one_seed(scenario: &Scenario) {
+    if scenario.is_about_one_seed() {
+        Output::aside(&format!(
+            "note: this scenario is about its seed {}; runs with other seeds may end differently without any bug",
+            scenario.default_seed()
+        ));
+    }
 }
 
 /// The part of the work that is meant.
