@@ -1,5 +1,5 @@
 //! What a step back costs after 100 000 events of nodes that are copied by replay.
-//! Run with `cargo bench -p libraries --profile test`: property tests open the debugger in that profile.
+//! Run with `cargo bench --workspace --profile test --bench step_back`: property tests open the debugger in that profile.
 
 use divan::Bencher;
 use libraries::store::Operation;
@@ -26,5 +26,9 @@ where
     session.advance(EVENTS);
     assert_eq!(session.events(), EVENTS);
     session.seek(EVENTS).expect("an event");
-    bencher.bench_local(|| session.seek(session.cursor() - 1));
+    bencher.bench_local(|| {
+        session.seek(session.cursor() - 1).expect("an event");
+        // The debugger shows the rows before the cursor.
+        session.row(session.cursor() - 50)
+    });
 }

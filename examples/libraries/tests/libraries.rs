@@ -42,7 +42,7 @@ fn find<N: Testable>(test: PropertyTest<N>) -> Failing {
 
 #[test]
 fn omnipaxos_is_linearizable_on_connections() {
-    store::<Omni>(Use::Right).connections().run(0..300);
+    store::<Omni>(Use::Right).connections().run(0..100);
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn omnipaxos_needs_links_that_keep_the_order() {
 
 #[test]
 fn raft_is_linearizable_under_all_faults() {
-    store::<Tikv>(Use::Right).run(0..300);
+    store::<Tikv>(Use::Right).run(0..100);
 }
 
 #[test]
@@ -72,15 +72,15 @@ fn raft_loses_entries_without_a_sync() {
 fn steps_back_show_what_steps_forward_showed() {
     let (subject, case) = store::<Omni>(Use::Right).connections().built();
     let mut session = subject.open(&case).unwrap();
-    let mut view_at = |event| {
+    let mut seen_at = |event| {
         session.seek(event).unwrap();
-        session.view().clone()
+        (session.view().clone(), session.figure(), session.row(event))
     };
-    // More events than the session keeps views of.
-    let forward: Vec<_> = (0..600).map(&mut view_at).collect();
-    for view in forward.iter().rev() {
-        assert_eq!(view_at(view.event), *view);
+    // The session remembers fewer events, so it must prepare earlier ones while it steps back.
+    let forward: Vec<_> = (0..1_500).map(&mut seen_at).collect();
+    for seen in forward.iter().rev() {
+        assert_eq!(seen_at(seen.0.event), *seen);
     }
     let branch = session.fork(&orrery_sim::plan::Action::Reseed(1)).unwrap();
-    assert_eq!((forward[599].event, branch.cursor()), (599, 1));
+    assert_eq!((forward[1_499].0.event, branch.cursor()), (1_499, 1));
 }

@@ -2,12 +2,13 @@
 //! can also be continued differently.
 
 mod checkpoints;
+mod memory;
 mod rows;
+mod sight;
 mod traveller;
 mod view;
 
-use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -18,30 +19,25 @@ use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
 
 use crate::case::Case;
 use crate::definition::Definition;
-use crate::describe::Words;
 use crate::explore::{self, Exploration, ExploreOptions};
-use crate::figure::{Curve, Figure, NodeFigure, Sampler};
+use crate::figure::{Curve, Figure, Sampler};
 use crate::history::{self, Record};
 use crate::lookout::{Lookout, Walker};
-use crate::marks::{Mark, MarkKind};
+use crate::marks::Mark;
 use crate::motif::Motif;
 use crate::report::Report;
 use crate::session::{Header, Row, Session, SessionError, WorldView};
 use crate::subject::CaseError;
 
 use checkpoints::{Checkpoints, Moment};
+use memory::{Description, Memory};
 use rows::Rows;
+use sight::Sight;
 use traveller::Traveller;
 
 pub(crate) use traveller::tell;
 pub use view::view;
 pub(crate) use view::{node_view, operations};
-
-/// If the cursor moves by at most this many events, the unchanged parts of the view are reused.
-const FEW: u64 = 16;
-
-/// The number of views that are kept on each side of the cursor, if going back replays the nodes.
-const REMEMBERED: u64 = 256;
 
 /// A run of a registered protocol that can be walked through.
 pub struct LiveSession {
@@ -52,14 +48,13 @@ pub struct LiveSession {
     report: Report,
     /// The first pass over the run, up to the last event made so far; `None` once it has reached the end.
     ahead: Option<Traveller>,
-    /// The run at the cursor, unless the cursor was moved to one of the `remembered` events.
+    /// The run at the cursor, unless the cursor was moved to an event in `memory`.
     current: Traveller,
     /// Whether a copy of a node replays all its calls, so that checkpoints save no time.
     is_replayed: bool,
-    remembered: BTreeMap<u64, (WorldView, Figure)>,
-    view: WorldView,
-    /// The figure at the cursor, once it was asked for.
-    figure: OnceCell<Figure>,
+    memory: Memory,
+    /// What is seen at the cursor.
+    sight: Sight,
     has_labels: bool,
     sampler: Sampler,
     kept: RefCell<Kept>,
@@ -95,8 +90,7 @@ impl LiveSession {
         Self {
             definition,
             header: Header::of(&case, first.runner.world().node_count()),
-            view: view(first.runner.world()),
-            figure: OnceCell::new(),
+            sight: Sight::of(&first, false),
             has_labels: false,
             sampler: Sampler::new(case.nodes),
             case,
@@ -105,7 +99,7 @@ impl LiveSession {
             ahead: Some(first.clone()),
             current: first,
             is_replayed: false,
-            remembered: BTreeMap::new(),
+            memory: Memory::default(),
             kept: RefCell::new(kept),
         }
     }
@@ -121,30 +115,8 @@ impl LiveSession {
         Ok(traveller)
     }
 
-    /// The nodes that the events between two positions affect; `None` if the events may affect other nodes too, or if
-    /// there are many events.
-    fn touched(&self, one: u64, other: u64) -> Option<BTreeSet<NodeId>> {
-        let (first, last) = (one.min(other), one.max(other));
-        if FEW < last - first {
-            return None;
-        }
-        let mut touched = BTreeSet::new();
-        for mark in self.marks.range(first as usize..last as usize) {
-            match mark.kind {
-                MarkKind::Fault(_) | MarkKind::Panic => return None,
-                MarkKind::Start
-                | MarkKind::Arrive(_)
-                | MarkKind::Timer
-                | MarkKind::Synced
-                | MarkKind::Ask
-                | MarkKind::GiveUp => touched.extend(mark.node),
-            }
-        }
-        Some(touched)
-    }
-
-    /// Moves the run and the cursor to `event`.
-    fn travel(&mut self, event: u64) -> Result<(), SessionError> {
+    /// Moves the run towards `event`. It stops earlier only if it ends.
+    fn move_run(&mut self, event: u64) -> Result<(), SessionError> {
         let at = self.current.event();
         let near = self.kept.get_mut().checkpoints.before(event).map_or(0, |near| near.event());
         // When moving forwards, the world at the cursor may be nearer than any checkpoint.
@@ -155,39 +127,38 @@ impl LiveSession {
         while self.current.event() < event && self.current.step().is_some() {
             self.kept.get_mut().checkpoints.pass(&self.current, event);
         }
-        self.look(self.touched(self.cursor(), self.current.event()));
+        Ok(())
+    }
+
+    /// Moves the run and the cursor to `event`.
+    fn travel(&mut self, event: u64) -> Result<(), SessionError> {
+        if self.is_replayed {
+            let (at, first) = (self.current.event(), event.saturating_sub(memory::SPAN));
+            self.move_run(if at <= event { first.max(at) } else { first })?;
+            let how = Description { marks: &self.marks, has_labels: self.has_labels };
+            self.memory.record(&mut self.current, event, how);
+        } else {
+            self.move_run(event)?;
+        }
+        self.sight.follow(&self.current, &self.marks, self.has_labels);
         match self.current.event() {
             at if at == event => Ok(()),
             at => Err(SessionError(format!("made once more, the run ends at event {at}"))),
         }
     }
 
-    /// Moves to `event` and keeps the last views on the way, so that one replay serves many steps back.
-    fn travel_remembering(&mut self, event: u64) -> Result<(), SessionError> {
-        let (at, first) = (self.current.event(), event.saturating_sub(REMEMBERED));
-        self.remembered.retain(|kept, _| kept.abs_diff(event) <= REMEMBERED);
-        let first = if at <= event { first.max(at) } else { first };
-        for passed in first..=event {
-            self.travel(passed)?;
-            self.remembered.insert(passed, (self.view.clone(), self.figure()));
+    /// Moves the cursor to `event` if that is remembered. Returns whether it is.
+    fn recall(&mut self, event: u64) -> bool {
+        self.memory.keep_near(event);
+        let Some(sight) = self.memory.sight(event) else { return false };
+        let left = std::mem::replace(&mut self.sight, sight.clone());
+        if event < left.view.event {
+            let mut memory = std::mem::take(&mut self.memory);
+            let how = Description { marks: &self.marks, has_labels: self.has_labels };
+            memory.prepare(event, || self.nearest(&self.kept.borrow(), 0).ok(), how);
+            self.memory = memory;
         }
-        Ok(())
-    }
-
-    /// Updates view and figure, in which only the nodes `touched` have changed. `None` stands for all nodes.
-    fn look(&mut self, touched: Option<BTreeSet<NodeId>>) {
-        let world = self.current.runner.world();
-        let words = Words::new(world, self.has_labels);
-        let Some(touched) = touched else {
-            (self.view, self.figure) = (view::view_in(world, &words), OnceCell::new());
-            return;
-        };
-        self.view = view::view_again(world, std::mem::take(&mut self.view), &touched, &words);
-        if let Some(figure) = self.figure.get_mut() {
-            for id in touched {
-                figure.nodes[id.index()] = Rc::new(NodeFigure::of(world, id));
-            }
-        }
+        true
     }
 
     /// Describes the window of `event`.
@@ -241,7 +212,7 @@ impl Session for LiveSession {
             return None;
         }
         let kept = &mut *self.kept.borrow_mut();
-        let mut row = kept.rows.get(event);
+        let mut row = kept.rows.get(event).or_else(|| self.memory.row(event));
         if row.is_none() {
             self.describe(kept, event).ok()?;
             row = kept.rows.get(event);
@@ -257,7 +228,7 @@ impl Session for LiveSession {
     }
 
     fn cursor(&self) -> u64 {
-        self.view.event
+        self.sight.view.event
     }
 
     fn seek(&mut self, event: u64) -> Result<(), SessionError> {
@@ -266,26 +237,21 @@ impl Session for LiveSession {
             return Ok(());
         }
         // Only the run itself knows whether it has ended.
-        if let Some((view, figure)) = self.remembered.get(&event).filter(|_| event < self.events())
-        {
-            (self.view, self.figure) = (view.clone(), figure.clone().into());
-            return Ok(());
-        }
-        if self.is_replayed { self.travel_remembering(event) } else { self.travel(event) }
+        if event < self.events() && self.recall(event) { Ok(()) } else { self.travel(event) }
     }
 
     fn view(&self) -> &WorldView {
-        &self.view
+        &self.sight.view
     }
 
     fn figure(&self) -> Figure {
-        self.figure.get_or_init(|| Figure::of(self.current.runner.world())).clone()
+        self.sight.figure(&self.current).clone()
     }
 
     fn use_labels(&mut self, has_labels: bool) {
         if std::mem::replace(&mut self.has_labels, has_labels) != has_labels {
             self.kept.get_mut().rows = Rows::default();
-            self.remembered.clear();
+            self.memory = Memory::default();
             // If the run cannot be repeated, the next move of the cursor says so.
             let _ = self.travel(self.cursor());
         }
