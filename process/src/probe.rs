@@ -19,33 +19,46 @@ const REQUESTS: usize = 1_000;
 
 /// Starts the program as the first of these nodes, and offers it turns.
 pub(crate) fn program(command: Command, names: &Names, config: &Json) -> Program {
-    let mut process = match command.start() {
-        Ok(process) => process,
-        Err(breach) => return Program::new(command, Mode::Broken(Output::of_breach(breach))),
-    };
-    let offer = Offer { journal: vec![], restarts: 0, config };
-    let (output, has_served) = initialize(&command, &mut process, names, Some(offer));
-    let mode = mode(&command, &mut process, names, output, has_served);
-    let program = Program::new(command, mode);
-    if !has_served {
+    let mut answer = offer_turns(&command, names, config);
+    // Some programs for Maelstrom exit at a key that they do not know. Unlike an accident, that happens every time.
+    if answer.has_exited && starts_without_offer(&command, names) {
+        answer = offer_turns(&command, names, config);
+        if answer.has_exited {
+            answer.mode = Mode::RealTime;
+        }
+    }
+    let program = Program::new(command, answer.mode);
+    if let Some(process) = answer.reusable {
         program.release(process);
     }
     program
 }
 
-/// What the `output` for `init` shows the program to be.
-fn mode(
-    command: &Command,
-    process: &mut Process,
-    names: &Names,
-    mut output: Output,
-    has_served: bool,
-) -> Mode {
+/// How a program has answered the offer of turns.
+struct Answer {
+    mode: Mode,
+    has_exited: bool,
+    reusable: Option<Process>,
+}
+
+fn offer_turns(command: &Command, names: &Names, config: &Json) -> Answer {
+    let broken =
+        |output, has_exited| Answer { mode: Mode::Broken(output), has_exited, reusable: None };
+    let mut process = match command.start() {
+        Ok(process) => process,
+        Err(breach) => return broken(Output::of_breach(breach), false),
+    };
+    let offer = Offer { journal: vec![], restarts: 0, config };
+    let (output, has_served) = initialize(command, &mut process, names, Some(offer));
     if output.breach.is_some() {
-        // Some programs for Maelstrom exit at a key that they do not know.
-        let is_strict = ends(process, Duration::ZERO) && starts_without_offer(command, names);
-        return if is_strict { Mode::RealTime } else { Mode::Broken(output) };
+        return broken(output, ends(&mut process, Duration::ZERO));
     }
+    let mode = mode(&mut process, output, has_served);
+    Answer { mode, has_exited: false, reusable: (!has_served).then_some(process) }
+}
+
+/// What the `output` for `init` shows the program to be.
+fn mode(process: &mut Process, mut output: Output, has_served: bool) -> Mode {
     let features = match output.lines.last().map(Line::read::<TurnEnd>) {
         Some(Ok(TurnEnd { turns: Some(1..), features, .. })) => features,
         Some(Err(breach)) => return Mode::Broken(Output::of_breach(breach)),
