@@ -81,6 +81,10 @@ fn statistics_agree_with_their_formulas_and_not_with_wrong_ones() {
         ),
         ("hedge", "after=0.6", "latency", 1.0 - exp(-0.6) / 2.0, 1.0 - exp(-0.6)),
         ("fan-out", "calls=7 slow=5%", "slow_share", 1.0 - 0.95_f64.powi(7), 0.05),
+        ("quorum", "replicas=4 quorum=2", "latency", 1.0 / 4.0 + 1.0 / 3.0, 1.0 / 4.0),
+        ("resend", "loss=20%", "extra", 1.0 / 0.64 - 1.0, 1.0 / 0.8 - 1.0),
+        ("resend", "loss=20%", "served", 1.0 / 0.8, 1.0 / 0.64),
+        ("retry-layers", "retries=1 failure=50%", "served", 2.0 - 0.5_f64.powi(7), 1.5),
         ("cold-start", "rate=30 keep_alive=0.04", "cold", exp(-1.2), 1.0 / 2.2),
         ("backlog", "slots=3 offered=2.5", "refused", erlang_b(3, 2.5), erlang_b(4, 2.5)),
     ] {
@@ -98,6 +102,7 @@ fn thresholds_are_exact() {
         ("retry-storm", "rate=0.255 retries=3", "recovered", 0.0),
         ("retry-storm", "rate=0.7 budget=40%", "recovered", 1.0),
         ("retry-storm", "rate=0.7 budget=45%", "recovered", 0.0),
+        ("retry-layers", "retries=2", "served", 27.0),
         ("bucket", "rate=7 burst=1", "worst_window", 8.0),
         ("bucket", "rate=1.5 burst=9 window=4", "worst_window", 15.0),
         ("flash-sale", "buyers=90 stock=37", "applied", 37.0),

@@ -36,7 +36,7 @@ pub(super) struct Settings {
     failure: Probability,
     silence: Probability,
     pub(super) drops_late: bool,
-    has_calls: bool,
+    pub(super) has_calls: bool,
     /// Whether a worker waits for the calls of its request.
     pub(super) is_blocking: bool,
     function: Option<function::Settings>,
