@@ -51,7 +51,7 @@ pub(crate) struct Arc {
 
 impl Arc {
     pub(crate) fn new(from: Node, to: Node, kind: Kind) -> Self {
-        debug_assert!(to < 1 << 29, "more nodes than a history can have");
+        assert!(to < 1 << 29, "more nodes than a history can have");
         Self { from, packed: to << 3 | kind as u32 }
     }
 

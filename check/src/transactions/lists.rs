@@ -469,7 +469,7 @@ impl Analysis<'_> {
             for (step, &Micro { key, action }) in (0..).zip(self.history.steps(txn)) {
                 let Action::Write(atom) = action else { continue };
                 let element = self.history.element(key, atom).expect("every write is numbered");
-                debug_assert_eq!(self.history.writer(element).step, step);
+                assert_eq!(self.history.writer(element).step, step);
                 self.torn(txn, step, key, atom);
                 let chain = &mut self.facts.chains[key as usize];
                 if self.positions[element as usize] == NOWHERE && chain.loose.last() != Some(&txn) {

@@ -80,7 +80,7 @@ impl Analysis<'_> {
         let writer = history.writer_of(key, atom);
         if let Some(later) = writer.filter(|writer| writer.txn == txn && writer.step > step) {
             let sentence = format!("{id} read {} in {name} before it wrote it itself", value(atom));
-            debug_assert!(later.txn == txn);
+            assert!(later.txn == txn);
             return self.direct("future-read", Rule::Pl2, sentence, &[txn]);
         }
         match known {

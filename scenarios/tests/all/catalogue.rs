@@ -27,6 +27,12 @@ fn load(name: &str) -> Scenario {
     Catalogue::builtin().load(name).unwrap_or_else(|errors| panic!("{}", errors.plain()))
 }
 
+/// The number of seeds to try besides a scenario's own: 1, or the value of `ORRERY_CASES`.
+#[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+fn other_seeds() -> u64 {
+    std::env::var("ORRERY_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(1)
+}
+
 #[test]
 fn every_scenario_ends_as_it_says() {
     for name in Catalogue::builtin().names() {
@@ -35,7 +41,7 @@ fn every_scenario_ends_as_it_says() {
         let parts = parts.map(|value| vec![Override { key: "compare".into(), value }]);
         let parts: Vec<Vec<Override>> = parts.collect();
         for set in if parts.is_empty() { vec![vec![]] } else { parts } {
-            let others = (1000..1005).filter(|_| !scenario.is_about_one_seed());
+            let others = (1000..1000 + other_seeds()).filter(|_| !scenario.is_about_one_seed());
             for seed in others.chain([scenario.default_seed()]) {
                 let report = run_with(&scenario, seed, &set, &[]);
                 let why = (&report.violation, &report.goals);

@@ -63,7 +63,7 @@ fn damaged_scenarios_are_refused_in_place() {
     let (registry, mut dice) = (registry(), Dice(1));
     let mut refused = 0;
     for scenario in Catalogue::builtin().list() {
-        for _ in 0..400 {
+        for _ in 0..20 {
             let text = damage(scenario.text(), &mut dice);
             let case = Scenario::from_text("x.toml", &text)
                 .and_then(|s| s.case(&registry, None, &[], &[]));

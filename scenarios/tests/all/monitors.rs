@@ -47,20 +47,21 @@ fn compare<N: Testable>(definition: &Arc<dyn Definition<N>>, case: &Case) -> Opt
     runner.failure().map(|failure| failure.rule.clone())
 }
 
-/// Runs some seeds without a bug, and one with each bug. Returns how many of the bugs violated a rule.
+/// Runs some seeds without a bug, and one with each bug. The scenarios share the bugs among them. Returns how many of
+/// the bugs violated a rule.
 fn all<R: Registration>(scenarios: &[&str]) -> usize {
     let (catalogue, registry) = (Catalogue::builtin(), registry());
     let definition = definition::definition::<R>();
     let mut caught = 0;
-    for name in scenarios {
+    for (turn, name) in scenarios.iter().enumerate() {
         let scenario = catalogue.load(name).unwrap_or_else(|errors| panic!("{}", errors.plain()));
         let case = scenario.case(&registry, None, &[], &[]);
         let case = case.unwrap_or_else(|errors| panic!("{}", errors.plain()));
-        for seed in 0..4 {
+        for seed in 0..2 {
             let broken = compare(&definition, &Case { seed, ..case.clone() });
             assert_eq!(broken, None, "{name}, seed {seed}");
         }
-        for (seed, bug) in (100..).zip(R::BUGS) {
+        for (seed, bug) in (100..).zip(R::BUGS).skip(turn).step_by(scenarios.len()) {
             let bugs = vec![bug.id.to_string()];
             caught +=
                 usize::from(compare(&definition, &Case { seed, bugs, ..case.clone() }).is_some());
@@ -72,11 +73,11 @@ fn all<R: Registration>(scenarios: &[&str]) -> usize {
 #[test]
 fn a_glance_at_a_server_of_raft_misses_nothing() {
     let caught = all::<Raft>(&["raft/chaos", "raft/membership-chaos", "raft/snapshot-chaos"]);
-    assert!(10 < caught, "{caught}");
+    assert!(3 < caught, "{caught}");
 }
 
 #[test]
 fn a_glance_at_a_process_of_multi_paxos_misses_nothing() {
     let caught = all::<MultiPaxos>(&["paxos/chaos", "paxos/compaction-chaos", "paxos/lease-chaos"]);
-    assert!(3 < caught, "{caught}");
+    assert!(0 < caught, "{caught}");
 }

@@ -42,16 +42,17 @@ fn splits(servers: u32, live: u32, latency: &str, others: &[&str], bug: Option<&
 
 #[test]
 fn the_first_election_is_split_as_often_as_the_dissertation_says() {
-    for (servers, live, expected) in SPLIT {
-        for (latency, probability) in LATENCIES.into_iter().zip(expected) {
-            let hits = splits(servers, live, latency, &[], None);
-            let p = two_sided(hits, RUNS, probability);
-            assert!(
-                LEVEL <= p,
-                "{servers} servers, {live} live, latency {latency}: {hits} of {RUNS} split, \
-                 expected {probability}, p = {p:e}"
-            );
-        }
+    // Each row is tried at one latency. `orrery answers` measures the whole table.
+    let columns = (0..LATENCIES.len()).rev().cycle();
+    for ((servers, live, expected), column) in SPLIT.into_iter().zip(columns) {
+        let (latency, probability) = (LATENCIES[column], expected[column]);
+        let hits = splits(servers, live, latency, &[], None);
+        let p = two_sided(hits, RUNS, probability);
+        assert!(
+            LEVEL <= p,
+            "{servers} servers, {live} live, latency {latency}: {hits} of {RUNS} split, \
+             expected {probability}, p = {p:e}"
+        );
     }
 }
 

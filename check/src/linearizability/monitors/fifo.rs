@@ -241,7 +241,7 @@ impl<V> Line<'_, V> {
                 self.placed.push(number);
             }
         }
-        debug_assert!(self.placed.len() <= self.steps.len());
+        assert!(self.placed.len() <= self.steps.len());
     }
 }
 

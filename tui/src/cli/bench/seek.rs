@@ -29,6 +29,8 @@ const BIT: u64 = 4_096;
 const SEEKS: u64 = 200;
 /// The number of places from which it steps back, and the number of steps from each.
 const WALKS: (u64, u64) = (40, 50);
+/// A short run gets fewer jumps and walks: at most one jump, and one step back, for so many events.
+const EVENTS_PER_MOVE: u64 = 25;
 const MIB: u64 = 1 << 20;
 
 /// Sorted times of one kind, in nanoseconds.
@@ -115,12 +117,13 @@ fn measure(registry: &Registry, arguments: &Bench) -> Result<Measured, CliError>
     let mut dice = Dice(arguments.seed);
     let events = session.events();
     let mut seeks = Vec::new();
-    for _ in 0..SEEKS {
+    let moves = events.div_ceil(EVENTS_PER_MOVE);
+    for _ in 0..SEEKS.min(moves) {
         seeks.push(go(&mut *session, dice.below(events + 1))?);
     }
     let (mut backs, mut ons) = (Vec::new(), Vec::new());
     let (walks, length) = WALKS;
-    for _ in 0..walks {
+    for _ in 0..walks.min(moves.div_ceil(length)) {
         go(&mut *session, dice.below(events + 1))?;
         let length = length.min(session.cursor());
         for _ in 0..length {
