@@ -99,6 +99,7 @@ pub mod picture;
 pub mod record;
 pub mod sessions;
 mod shown;
+mod sorting;
 pub mod subject;
 mod table;
 pub mod transactions;

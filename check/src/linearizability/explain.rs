@@ -4,6 +4,7 @@ use crate::finding::{Budget, Explanation, Stuck, WindowOperation};
 use crate::history::Outcome;
 use crate::model::{Model, Shortcut};
 use crate::picture::Around;
+use crate::sorting;
 
 use super::search::{Answer, OperationOf, Search};
 use super::sight::{self, Sight};
@@ -132,7 +133,7 @@ fn tell<M: Model>(
     // sentence mentions it.
     let is_missing = |other: &&OperationOf<M>| window.iter().all(|shown| shown.id != other.id);
     shown.extend(against.filter(is_missing));
-    shown.sort_by_key(|operation| operation.invoked.position);
+    sorting::sort_by_key(&mut shown, |operation| operation.invoked.position);
     let conflict = against.map(|other| (show(stuck), show(other)));
     let is_partial = window.iter().any(|operation| shrunk.window.words(operation).is_some());
     let mut sentence =

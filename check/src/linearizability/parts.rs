@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use crate::history::History;
 use crate::model::Model;
+use crate::sorting;
 
 use super::search::OperationOf;
 
@@ -61,7 +62,7 @@ pub(super) fn by_key<'a, M: Model>(
         whole(history)
     };
     // The sort is stable, so parts of equal size stay in the order of their names.
-    parts.sort_by_key(|part| part.operations.len());
+    sorting::sort_by_key(&mut parts, |part| part.operations.len());
     parts
 }
 
@@ -100,7 +101,7 @@ fn by_component<'a, M: Model>(
         part.push(operation);
     }
     let mut parts: Vec<_> = parts.into_values().collect();
-    parts.sort_by(|a, b| a.key.cmp(&b.key));
+    sorting::sort_by(&mut parts, |a, b| a.key.cmp(&b.key));
     parts
 }
 

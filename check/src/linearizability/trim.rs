@@ -4,6 +4,7 @@
 
 use crate::finding::Budget;
 use crate::model::Model;
+use crate::sorting;
 
 use super::search::{Answer, OperationOf, Search};
 use super::shrink::{Shrunk, seen_by};
@@ -46,7 +47,7 @@ pub(super) fn trim<M: Model>(
     let mut next: Vec<usize> = (0..operations.len()).filter(may_go).collect();
     // If the operation that they observed is missing, two equal operations may each seem necessary
     // only because of the other. So operations that many others may have observed are tried last.
-    next.sort_by_key(|&next| (twins[next].is_empty(), seen_by[next].len()));
+    sorting::sort_by_key(&mut next, |&next| (twins[next].is_empty(), seen_by[next].len()));
     let trimmer = Trimmer { model, operations: &operations, seen_by, twins, consistency, budget };
     let mut kept: Vec<usize> = (0..operations.len()).collect();
     let mut gone: Vec<usize> = Vec::new();

@@ -4,7 +4,6 @@
 //! refers to the operations of the history by their indexes and to the states of keys by numbers.
 
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::fmt;
 
 use crate::history::{History, Operation};
@@ -102,8 +101,9 @@ pub(super) fn judge<M: Model, T>(
     let mut states = States::new();
     states.number(model.initial());
     let object = Typed { model, operations, states: RefCell::new(states) };
-    let keys: BTreeSet<_> = operations.iter().filter_map(|o| model.key(&o.input)).collect();
-    let keys: Vec<_> = keys.into_iter().collect();
+    let mut keys: Vec<_> = operations.iter().filter_map(|o| model.key(&o.input)).collect();
+    keys.sort_unstable();
+    keys.dedup();
     let place = |o: &Operation<M::Input, _>| keys.binary_search(&model.key(&o.input)?).ok();
     let key_of = operations.iter().map(|o| place(o).expect("every key is listed") as u32);
     let whole = Whole {
