@@ -80,7 +80,7 @@ impl Outcome {
         }
     }
 
-    /// The outcome of a requirement that earned only so many `points`.
+    /// The outcome of a requirement that earned only this many `points`.
     pub(crate) fn lost(
         requirement: &Requirement,
         counts: Counts,

@@ -18,7 +18,7 @@ pub enum Verdict {
     Pass,
     /// A rule was broken, a goal missed, or a node panicked.
     Fail,
-    /// The run did not come to a verdict: a spent budget, a trigger that never fired, an undecided check.
+    /// The run reached no verdict: a spent budget, a trigger that never fired, an undecided check.
     Unknown,
     /// The run could not be made.
     Error,

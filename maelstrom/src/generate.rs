@@ -11,7 +11,7 @@ use crate::{Json, Test, Workload};
 
 /// The number of values in `lin-kv`. With few values, a `cas` often succeeds.
 const VALUES: u64 = 5;
-/// One in so many polls starts at the beginning of the logs.
+/// One in this many polls starts at the beginning of the logs.
 const REWIND: u64 = 10;
 
 impl Test {
@@ -71,7 +71,7 @@ impl Test {
         self.key_count.unwrap_or(default).max(1).into()
     }
 
-    /// Returns the first key of the generation that is in use after so many writes.
+    /// Returns the first key of the generation that is in use after this many writes.
     fn first_key(&self, writes: u64) -> u64 {
         let default = if self.workload.write_step().is_some() { 16 } else { 64 };
         let retired = writes / u64::from(self.max_writes_per_key.unwrap_or(default).max(1));

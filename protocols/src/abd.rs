@@ -21,7 +21,7 @@
 //!   The write may still be in progress, and a later read must not return an older value ("readers must write").
 //!
 //! **Kept:** both phases, the write-back, tags, majorities. **Ours:** many keys, each an independent register; the
-//! journal (in both papers a process that crashes stays away); phases are repeated to replicas that do not answer,
+//! journal (in both papers a process that crashes stays down); phases are repeated to replicas that do not answer,
 //! because our links lose messages; a process also sends to itself over the network, as "to all processors" says, so
 //! that *n* replicas cost *n* messages whichever process asks. **Left out:** bounded labels (ABD, section 5), changing
 //! quorums (LS, section 4), and the optimization that skips the second phase of a read if a majority agreed at once.
@@ -64,11 +64,11 @@ impl Protocol for Abd {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The one node that writes (ABD); others send their clients there. Where absent every node writes (LS).
+    /// The only node that writes (ABD). Other nodes redirect their clients to it. If absent, every node writes (LS).
     pub writer: Option<NodeId>,
-    /// How many nodes have a copy, the first ones. The others ask and keep nothing. All where absent.
+    /// The number of nodes that keep a copy, from `n1` on; all if absent. The others only make requests.
     pub replicas: Option<u32>,
-    /// After how long a silent replica is asked once more. Above a round trip, or every question is asked twice.
+    /// The timeout for asking a replica again. It should exceed a round trip, or every request is sent twice.
     pub resend: Duration,
 }
 

@@ -49,11 +49,11 @@ impl fmt::Display for TxId {
 pub struct Posting {
     /// Which, from 0.
     pub account: u32,
-    /// What is added to it; 0 where it is only read.
+    /// The amount to add; 0 if the account is only read.
     pub amount: i64,
 }
 
-/// How a transaction over all accounts is to end.
+/// The intended outcome of a transaction over all accounts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ending {
@@ -74,10 +74,10 @@ pub enum Operation {
         /// Each account once. The amounts add up to 0.
         postings: Vec<Posting>,
     },
-    /// A transaction over all accounts that comes to this, if nothing goes wrong: to see what that costs. In a scenario:
-    /// `{ Exchange = { ending = "commit" } }`.
+    /// A transaction over all accounts with this outcome, unless a fault occurs. It shows the
+    /// outcome's cost. In a scenario: `{ Exchange = { ending = "commit" } }`.
     Exchange {
-        /// `commit`: account 0 gives each other one 1. `abort`: it has not enough for that. `read-only`: all are read.
+        /// `commit`: account 0 pays 1 to each other one. `abort`: its balance is too low. `read-only`: all are read.
         ending: Ending,
     },
     /// Reads every account. In a scenario: `{ Audit = {} }`.

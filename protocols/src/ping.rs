@@ -37,8 +37,8 @@ pub struct Ping;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How long `n1` waits before it pings again whoever has not answered. Any positive time is
-    /// safe.
+    /// How long `n1` waits before it pings the nodes that have not answered again. Any positive
+    /// time is safe.
     pub resend: Duration,
 }
 
@@ -48,7 +48,7 @@ impl Default for Parameters {
     }
 }
 
-/// In the order of a run without faults.
+/// The messages, in the order of a run without faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// From `n1`: are you there?
@@ -237,7 +237,7 @@ pub const H1: Bug = Bug {
     found_by: &["ping/lossy"],
 };
 
-/// One Answer Each: of any node, `n1` counts one answer to a greeting at most.
+/// One Answer Each: `n1` counts at most one answer to a greeting from each node.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct OneAnswerEach {
     /// The restart count of `n1` to which this refers. After a crash, it starts a new greeting.

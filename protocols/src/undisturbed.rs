@@ -22,8 +22,8 @@ pub(crate) fn all_work<N: Node>(world: WorldRef<'_, N>) -> bool {
     NodeId::all(world.node_count()).all(works)
 }
 
-/// Since when nothing has gone wrong: the network is calm, and all that the plan still does is to make things whole, or
-/// to ask.
+/// The time since which there has been no fault. The network is calm, and the rest of the plan has
+/// only repairs and requests.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub(crate) struct Quiet {
     since: Option<SimTime>,

@@ -1,5 +1,5 @@
-//! The engine's cost per delivered message beside a bare queue: the same ring and a draw for each message, but no
-//! node, no digest, no streams. Run with `cargo bench -p orrery-sim`; the rows are to be read as ratios.
+//! The engine's cost per delivered message, compared with a bare queue. That has the same ring and a draw per
+//! message, but no node, digest or streams. Run `cargo bench -p orrery-sim`, and read the rows as ratios.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -71,7 +71,7 @@ fn engine(bencher: Bencher<'_, '_>) {
     deliver(bencher, &Law::Uniform(latency()));
 }
 
-/// The engine where no law draws: what is left without randomness.
+/// The engine with constant distributions: its cost without randomness.
 #[divan::bench(sample_count = 50)]
 fn engine_without_draws(bencher: Bencher<'_, '_>) {
     deliver(bencher, &Law::Constant(Duration::from_millis(5)));
@@ -86,14 +86,14 @@ fn deliver(bencher: Bencher<'_, '_>, law: &Law) {
     });
 }
 
-/// The floor: what anybody writes first, a heap of what is due and when, with a latency from one `ChaCha8`
-/// stream. Each message is shown to the outside, as a simulator must deliver it to somebody.
+/// The baseline: a plain heap of due messages, with latencies from one `ChaCha8` stream. Each
+/// message is passed to the outside, because a simulator must deliver it.
 #[divan::bench(sample_count = 50)]
 fn floor(bencher: Bencher<'_, '_>) {
     bare_heap(bencher, Rng::next_u64);
 }
 
-/// The floor with the eight words that belong to each message of the engine, whether or not a law asks for them.
+/// The baseline plus the eight random words that the engine assigns to each message, used or not.
 #[divan::bench(sample_count = 50)]
 fn floor_with_eight_words(bencher: Bencher<'_, '_>) {
     bare_heap(bencher, |rng| {

@@ -114,8 +114,8 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.is_slow(id))
     }
 
-    /// How often a node has started before. If it crashed inside the last event, that event and its notes still belong to
-    /// the life that has just ended.
+    /// How often a node has started before. If it crashed inside the last event, that event and its
+    /// notes still belong to the incarnation that has just ended.
     pub fn incarnation(self, id: NodeId) -> u32 {
         either!(self.world, world => world.incarnation_in_event(id))
     }

@@ -1,4 +1,4 @@
-//! What a directed link does to messages.
+//! The behaviour of a directed link.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,47 +7,47 @@ use crate::law::Law;
 use crate::probability::Probability;
 use crate::time::Duration;
 
-/// The laws of one directed link.
+/// The parameters of one directed link.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Link {
-    /// How long a message travels.
+    /// The distribution of message delays.
     pub latency: Law,
-    /// How likely a message is lost.
+    /// The probability that a message is lost.
     pub loss: Probability,
-    /// Losses that come in bursts, beside those.
+    /// Burst losses, in addition to `loss`.
     pub burst: Option<Burst>,
-    /// How likely a message is damaged. The receiver's checksum discards it, unless the protocol says how it is
-    /// [corrupted](crate::Node::corrupt).
+    /// The probability that a message is damaged. The receiver's checksum discards it, unless the
+    /// protocol defines how it is [corrupted](crate::Node::corrupt).
     pub corruption: Probability,
-    /// How likely a message arrives twice; the copy's delay is drawn by itself.
+    /// The probability that a message is duplicated. The copy's delay is drawn independently.
     pub duplicate: Probability,
-    /// How far messages overtake each other.
+    /// How far messages may be reordered.
     pub order: Order,
-    /// How much goes through; without it, everything at once.
+    /// The bandwidth; unlimited if `None`.
     pub bandwidth: Option<Bandwidth>,
 }
 
-/// Losses in bursts (Gilbert 1960, Elliott 1963): a link is good or bad, and before each message it may change.
+/// Burst losses (Gilbert 1960, Elliott 1963). A link is good or bad, and may change state before each message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Burst {
-    /// How likely a good link turns bad before a message.
+    /// The probability that a good link turns bad before a message.
     pub begin: Probability,
-    /// How likely a bad link turns good before a message: bursts are 1 / end messages long on average.
+    /// The probability that a bad link turns good before a message. The mean burst has 1 / `end` messages.
     pub end: Probability,
-    /// How likely a bad link loses a message.
+    /// The probability that a bad link loses a message.
     pub loss: Probability,
 }
 
-/// How far messages of one link overtake each other.
+/// How far the messages of one link may be reordered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Order {
-    /// As their latencies are drawn.
+    /// Messages arrive in any order that their latencies produce.
     #[default]
     Free,
-    /// A message arrives at most so long before one that was sent earlier.
+    /// A message arrives at most this long before one that was sent earlier.
     Window(Duration),
     /// Messages arrive in the order in which they were sent.
     Fifo,
@@ -68,13 +68,13 @@ impl Order {
     }
 }
 
-/// A link that takes time to put a message on the wire, one after the other.
+/// The capacity of a link that transmits one message at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Bandwidth {
-    /// Bytes, by the engine's measure, that go through in a second.
+    /// The rate in bytes per second, with message sizes as the engine measures them.
     pub bytes_per_second: u64,
-    /// A message that finds more bytes than this waiting before it is lost; without it none is.
+    /// A message is dropped if more than this many bytes are queued ahead of it; unlimited if `None`.
     pub queue: Option<u64>,
 }
 
@@ -98,7 +98,7 @@ impl Link {
     /// Checks that the parameters are valid.
     ///
     /// # Errors
-    /// If they are not: a message that says what is wrong and how to correct it.
+    /// Returns a message that says what is wrong and how to correct it.
     pub fn check(&self) -> Result<(), String> {
         self.bandwidth.map_or(Ok(()), |bandwidth| bandwidth.check())?;
         self.latency.check()
@@ -109,7 +109,7 @@ impl Bandwidth {
     /// Checks that the parameters are valid.
     ///
     /// # Errors
-    /// If they are not: a message that says what is wrong and how to correct it.
+    /// Returns a message that says what is wrong and how to correct it.
     pub fn check(&self) -> Result<(), String> {
         if self.bytes_per_second == 0 {
             return Err(String::from(

@@ -2,9 +2,9 @@
 
 use crate::predicate::EventKind;
 
-/// The names that a protocol declares ([`Registration::VOCABULARY`](crate::Registration::VOCABULARY)). Whoever uses
-/// another name gets an error that lists the existing ones. For an enum, `#[derive(strum::VariantNames)]` generates the
-/// list.
+/// The names that a protocol declares
+/// ([`Registration::VOCABULARY`](crate::Registration::VOCABULARY)). Any other name causes an error
+/// that lists the existing ones. For an enum, `#[derive(strum::VariantNames)]` generates the list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Vocabulary {
     /// The values that [`Node::role`](crate::Node::role) can return.

@@ -76,7 +76,7 @@ fn completed<'r>(
         }
         (RecordKind::Ok, Value::Bool(_)) => (record.kind, argument, Some(answer)),
         (RecordKind::Ok, Value::Nil) => {
-            // An argument that is true or false would be taken for a result.
+            // An argument that is true or false would be mistaken for a result.
             let is_told = !matches!(argument, Value::Bool(_));
             (record.kind, argument, (!is_told).then_some(answer))
         }

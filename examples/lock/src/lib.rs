@@ -1,5 +1,5 @@
-//! A lock that one node holds at a time. Who wants it asks all for their votes and needs a majority; a vote lasts for a while, a lease, so that the
-//! lock comes back from a node that is gone (Gray and Cheriton 1989, "Leases").
+//! A distributed lock. A node acquires it with the votes of a majority. Each vote is a lease that
+//! expires, so the lock is freed if its holder fails (Gray and Cheriton 1989, "Leases").
 
 #![forbid(unsafe_code)]
 
@@ -14,44 +14,44 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Locking;
 
-/// What a node is told at its start.
+/// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Config {
     /// How long a vote lasts.
     pub lease: Duration,
-    /// Whether a node that comes back waits for a lease before it votes: it has forgotten whom it voted for.
+    /// Whether a restarted node waits for one lease before it votes, because it has forgotten its last vote.
     pub waits: bool,
 }
 
-/// One try to get the lock: the how many-th of which life of the node, so that an answer to an old one is never taken for one to a new one.
+/// An attempt to get the lock: the node's restart count and a counter. It identifies replies to old attempts.
 type Round = (u32, u64);
 
-/// What nodes tell each other.
+/// The messages between nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Message {
-    /// Vote for me?
+    /// Requests a vote.
     Ask(Round),
-    /// You have my vote.
+    /// Grants a vote.
     Vote(Round),
-    /// I need your vote no more.
+    /// Releases a vote.
     Free(Round),
 }
 
-/// What a node waits for.
+/// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum Timer {
-    /// The votes do not come.
+    /// The attempt timed out without a majority.
     Vain,
-    /// The lease is over.
+    /// The lease has expired.
     Over,
 }
 
-/// What clients ask.
+/// The operations of clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Op {
-    /// The lock.
+    /// Acquires the lock.
     Acquire,
-    /// To give it back.
+    /// Releases the lock.
     Release,
 }
 
@@ -70,23 +70,23 @@ impl Protocol for Locking {
 pub struct Lock {
     config: Config,
     round: Round,
-    /// Whom it voted for, in which round, and until when that counts by its own clock.
+    /// The node and round that this node voted for, and when the vote expires by the local clock.
     vote: Option<(NodeId, Round, LocalTime)>,
-    /// Before that it votes for nobody.
+    /// The node grants no vote before this time.
     deaf_until: LocalTime,
-    /// The client that wants the lock, since when, and who voted so far.
+    /// The pending `Acquire`, its start time, and the voters so far.
     asking: Option<(OperationId, LocalTime, BTreeSet<NodeId>)>,
-    /// The client for which it holds the lock.
+    /// The client for which this node holds the lock.
     holder: Option<ClientId>,
 }
 
 impl Lock {
-    /// Whether it has the lock.
+    /// Whether this node holds the lock.
     pub const fn holds(&self) -> bool {
         self.holder.is_some()
     }
 
-    /// Votes for `node`, unless its vote is another's.
+    /// Votes for `node`, unless this node is still bound by another vote.
     fn votes(&mut self, node: NodeId, round: Round, now: LocalTime) -> bool {
         let is_given =
             self.vote.is_some_and(|(to, last, until)| now < until && (to != node || round < last));
@@ -97,7 +97,7 @@ impl Lock {
         true
     }
 
-    /// Counts a vote for the lock. With a majority of them, the node has it, for a lease from when it asked; a hundredth less, as clocks may be wrong.
+    /// Counts a vote. A majority grants the lock for one lease from the time of the request, less 1% for clock drift.
     fn count(&mut self, voter: NodeId, ctx: &mut Context<'_, Locking>) {
         let Some((operation, since, voters)) = &mut self.asking else { return };
         voters.insert(voter);
@@ -116,7 +116,7 @@ impl Lock {
         ctx.complete(operation, ());
     }
 
-    /// Gives all votes back.
+    /// Releases all votes.
     fn free(&mut self, ctx: &mut Context<'_, Locking>) {
         self.vote = self.vote.filter(|(node, _, _)| *node != ctx.id());
         ctx.broadcast(&Message::Free(self.round));

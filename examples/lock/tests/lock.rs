@@ -1,10 +1,10 @@
-//! What the lock claims.
+//! The properties of the lock.
 
 use lock::{Config, Lock, Op};
 use orrery::harness::Verdict;
 use orrery::prelude::*;
 
-/// Three nodes, two clients, and all faults but two: the lock writes nothing to its disk, and no lease survives a pause.
+/// Three nodes, two clients, and all faults except disk faults (no disk is used) and pauses (they break leases).
 fn claims(waits: bool) -> PropertyTest<Lock> {
     orrery::sweep::<Lock>(Config { lease: ms(300), waits })
         .nodes(3)
@@ -20,7 +20,7 @@ fn one_holder() {
     claims(true).run(0..1_000);
 }
 
-/// Fails, so that one sees how that looks: `cargo test -p lock -- --ignored`.
+/// Fails on purpose, to show a failure report: `cargo test -p lock -- --ignored`.
 #[test]
 #[ignore = "fails on purpose"]
 fn forgetful() {
@@ -36,7 +36,7 @@ fn a_node_that_forgot_its_vote_gives_it_twice() {
     assert!(failing.size[1].total() <= 6, "{story}");
 }
 
-/// Kleppmann 2016, "How to do distributed locking": a process that stands still believes in its lease when it goes on.
+/// A paused process resumes and still trusts its lease (Kleppmann 2016, "How to do distributed locking").
 #[test]
 fn no_lease_survives_a_pause() {
     let paused = claims(true).faults(faults::none().and(Pause).down_at_most(1));
@@ -44,7 +44,7 @@ fn no_lease_survives_a_pause() {
     assert!(failing.summary().starts_with("one holder"), "{failing}");
 }
 
-/// To clients it is a mutex as long as nobody loses it.
+/// Clients see a mutex as long as no holder loses the lock.
 #[test]
 fn without_faults_it_is_a_mutex() {
     let long = orrery::sweep::<Lock>(Config { lease: secs(3_600), waits: true })
@@ -61,7 +61,7 @@ fn without_faults_it_is_a_mutex() {
     assert!(failing.summary().starts_with("linearizability"), "{failing}");
 }
 
-/// `UPDATE_DOCS=1` writes the story into the page anew.
+/// `UPDATE_DOCS=1` rewrites the story in the page.
 #[test]
 fn the_page_tells_the_story_as_it_is() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/testing.md");

@@ -1,8 +1,8 @@
 //! A protocol to start from: a node that hears something new writes it to disk and tells everybody.
 //!
-//! A node is a state machine. It gets an event (a message, a timer, an operation of a client), changes its state
-//! and says what is to be done (`ctx.append`, `ctx.send`, `ctx.set_timer`, `ctx.complete`). It has no clock, no
-//! thread and no random source of its own, so that a run can be repeated event by event.
+//! A node is a state machine. It handles an event (a message, a timer, a client operation), changes
+//! its state and requests effects (`ctx.append`, `ctx.send`, `ctx.set_timer`, `ctx.complete`). It
+//! has no clock, thread or random source of its own, so a run can be replayed event by event.
 
 use std::collections::BTreeSet;
 
@@ -33,14 +33,14 @@ impl Default for Parameters {
     }
 }
 
-/// What nodes send each other. A message may be lost, doubled, delayed and overtaken.
+/// The messages between nodes. They may be lost, duplicated, delayed and reordered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
     /// What have you heard?
     Ask,
     /// Have you heard?
     Rumor {
-        /// What there is to be heard.
+        /// The text of the rumor.
         text: String,
     },
 }
@@ -50,26 +50,26 @@ pub enum Message {
 pub enum Note {
     /// A node heard something for the first time.
     Heard {
-        /// What it heard.
+        /// The text of the rumor.
         text: String,
     },
 }
 
-/// What clients ask: `operation = { Tell = { text = "hello" } }` in a scenario.
+/// Client operations: `operation = { Tell = { text = "hello" } }` in a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
     /// Tell this to everybody.
     Tell {
-        /// What to tell.
+        /// The text of the rumor.
         text: String,
     },
 }
 
-/// What clients get.
+/// The replies to clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Output {
-    /// This node has it on disk, and it is on its way to the others.
+    /// The rumor is on this node's disk and on its way to the others.
     Told,
 }
 
@@ -93,7 +93,7 @@ pub struct Gossip {
 impl Node for Gossip {
     type Protocol = Rumors;
 
-    /// The node starts, or starts again after a crash with what `start.journal` kept.
+    /// Starts the node. After a crash, `start.journal` has the records that survived.
     fn on_start(start: Start<'_, Rumors>, ctx: &mut Context<'_, Rumors>) -> Self {
         ctx.broadcast(&Message::Ask);
         for text in start.journal.records() {
@@ -129,7 +129,7 @@ impl Node for Gossip {
 }
 
 impl Gossip {
-    /// Only news is passed on: otherwise one rumor would go round for ever.
+    /// Passes on only new rumors. Otherwise a rumor would circulate forever.
     fn hear(&mut self, text: String, tell: bool, ctx: &mut Context<'_, Rumors>) {
         if !self.heard.insert(text.clone()) && !ctx.bug(&B1) {
             return;
@@ -143,7 +143,7 @@ impl Gossip {
     }
 }
 
-/// A planted bug: one wrong condition, switched on by `--bug B1`, that the monitor below catches.
+/// A planted bug: one wrong condition that `--bug B1` switches on. The monitor below catches it.
 pub const B1: Bug = Bug {
     id: "B1",
     summary: "a node takes everything for news",
@@ -153,8 +153,8 @@ pub const B1: Bug = Bug {
     found_by: &[],
 };
 
-/// An invariant, judged after every event: between two starts, a node hears something for the first
-/// time once.
+/// An invariant, checked after every event: between two restarts, a node treats each rumor as new
+/// at most once.
 #[derive(Clone, Debug, Default, Serialize)]
 struct NewsOnce {
     heard: BTreeSet<(NodeId, u32, String)>,

@@ -1,4 +1,4 @@
-//! What docs/first-protocol.md tells its readers to do works, step by step.
+//! Checks that the steps in docs/first-protocol.md work.
 
 #[path = "../../../scenarios/starters/protocol/src/protocol.rs"]
 mod starter;
@@ -11,7 +11,7 @@ use starter::{Gossip, Operation, Parameters};
 
 const PAGE: &str = include_str!("../../../docs/first-protocol.md");
 
-/// The fenced blocks of the page that are in this language.
+/// The page's fenced code blocks in this language.
 fn blocks(language: &str) -> Vec<&'static str> {
     let inside = PAGE.split("```").skip(1).step_by(2);
     inside.filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n')).collect()

@@ -30,7 +30,7 @@ const ORDERS: [&str; 2] = ["breadth", "depth"];
 /// Each measurement is taken this often, in turn with the others; the fastest counts.
 const ROUNDS: usize = 3;
 
-/// What one measurement came to.
+/// The result of one measurement.
 #[derive(Clone, Copy)]
 struct Measured {
     states: u64,

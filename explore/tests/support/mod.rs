@@ -43,7 +43,7 @@ pub(crate) struct Machine {
     /// The rules of each process.
     pub(crate) rules: Vec<Vec<Rule>>,
     pub(crate) queries: Vec<Query>,
-    /// Whether processes that have the same rules are taken for interchangeable. They are if all have.
+    /// Whether processes with the same rules count as interchangeable. This is right if all have the same rules.
     pub(crate) is_symmetric: bool,
     /// States with more processes than this at the last place are outside of the boundary.
     pub(crate) crowd: usize,

@@ -8,11 +8,11 @@ use orrery_sim::{Node, SimTime, World};
 
 use super::Figure;
 
-/// The most samples of a run. When it has so many, every second one is dropped.
+/// The maximum number of samples of a run. When it is reached, every second one is dropped.
 const SAMPLES: u64 = 512;
 /// The most curves of a run.
 const CURVES: usize = 24;
-/// The rate at a moment is the mean over one of so many parts of the run.
+/// The rate at a moment is the mean over a window. The run is this many windows long.
 const RATE_PARTS: u64 = 50;
 
 /// One sample of a curve.

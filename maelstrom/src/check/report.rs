@@ -4,7 +4,7 @@ use crate::json::{brief, entries, kind};
 use crate::template::FILL;
 use crate::{Finding, Json, Operation, Outcome, Violation};
 
-/// How many operations a violation names beside the wrong one.
+/// How many operations a violation names besides the wrong one.
 const NAMED: usize = 5;
 
 /// Returns a violation that says `what` is wrong with a reply, which contradicts the `others`.

@@ -6,8 +6,8 @@ use orrery_harness::{Case, Registry, Report, RunOptions, Verdict};
 
 use crate::switch;
 
-/// A mutant is detected if a run has so many times the events of the correct one, and a thousand more. Most such runs are
-/// storms of messages, which would take minutes to use up a scenario's own budget.
+/// A mutant is detected if a run has this many times the events of the correct one, and a thousand more.
+/// Most such runs are storms of messages, which would take minutes to use up a scenario's own budget.
 const STORM: u64 = 10;
 
 /// What became of a mutant. A search only moves it down this list.

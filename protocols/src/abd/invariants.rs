@@ -17,7 +17,7 @@ use crate::quorum::majority;
 
 use super::{Abd, Note, Process, Record, Tag};
 
-/// All of them, for a run of `nodes` processes of which the first `replicas` have copies.
+/// All monitors, for a run of `nodes` processes of which the first `replicas` have copies.
 pub(super) fn all(nodes: u32, replicas: u32) -> Vec<Box<dyn Monitor<Process>>> {
     vec![
         Box::new(TagsIncrease::new(nodes)),
@@ -147,7 +147,7 @@ impl Monitor<Process> for OneValuePerTag {
 /// of them.
 #[derive(Clone, Debug, Serialize)]
 pub struct MajorityHolds {
-    /// How many there are.
+    /// The number of replicas.
     pub replicas: u32,
 }
 

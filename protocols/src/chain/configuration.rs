@@ -1,4 +1,4 @@
-//! Configurations: which servers make the chain, in which order.
+//! Configurations: which servers form the chain, and in which order.
 
 use serde::Serialize;
 

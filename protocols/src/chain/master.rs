@@ -92,8 +92,8 @@ impl Master {
         }
     }
 
-    /// Records a sign of life. The server's lease starts when the server requested it, so it ends before `suspicion`
-    /// has passed.
+    /// Records a heartbeat. The server's lease starts when the server requested it, so it ends
+    /// before `suspicion` has passed.
     fn hear(&mut self, server: NodeId, ctx: &mut Context<'_, Chain>) {
         self.alive.insert(server);
         self.heard.insert(server, ctx.now());

@@ -14,9 +14,9 @@ use super::configuration::{Configuration, Epoch, Place};
 /// A message: first those of clients and servers, in the order of a run without faults, then those of the master.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    /// From a client to the head: change something.
+    /// From a client to the head: an update.
     Request(Update),
-    /// From a server to its successor: an update for the end of your `Hist`.
+    /// From a server to its successor: an update to append to `Hist`.
     Forward {
         /// The link from the sender to the receiver.
         link: Epoch,
@@ -41,9 +41,9 @@ pub enum Message {
         /// The outcome.
         reply: kv::Reply,
     },
-    /// From a client to the tail, in CRAQ to any server: how are things?
+    /// From a client to the tail, or in CRAQ to any server: a query.
     Query(Query),
-    /// CRAQ: from a server to the tail: which version of this key is committed?
+    /// CRAQ: from a server to the tail. Asks for the committed version of this key.
     VersionQuery {
         /// For this query.
         id: OperationId,
@@ -59,7 +59,7 @@ pub enum Message {
         /// The place of the update that made the version; `p0` for a key that was never written.
         version: Place,
     },
-    /// From a server to the master: I am here.
+    /// From a server to the master: a heartbeat.
     Alive {
         /// The latest configuration that the sender has, `e0` after a crash.
         number: Epoch,
@@ -68,14 +68,14 @@ pub enum Message {
         /// The end of its `Hist`, if it is in the chain or has joined; `p0` if not.
         received: Place,
     },
-    /// From the master to a server that is alive: you are not replaced before your lease has run out.
+    /// From the master to a live server: a promise not to replace it before its lease expires.
     Lease {
         /// The configuration in which it may be used.
         number: Epoch,
         /// What `Alive` said.
         sent: LocalTime,
     },
-    /// From the master: the chain is this now.
+    /// From the master: the new configuration.
     Configured {
         /// The chain.
         configuration: Configuration,
@@ -87,7 +87,7 @@ pub enum Message {
         /// The latest that the client has.
         number: Epoch,
     },
-    /// From the tail to a server that joins: the updates of the past.
+    /// From the tail to a server that joins: the earlier updates.
     Transfer(Box<Transfer>),
     /// From the tail to the master: it is no longer the tail, and the joining server has all updates that it has
     /// answered.
@@ -117,7 +117,7 @@ pub struct Query {
     pub client: NodeId,
 }
 
-/// `Hist` in its short form: what it comes to.
+/// `Hist` in compact form: the resulting state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Transfer {
     /// The link from the sender to the receiver.

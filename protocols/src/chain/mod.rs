@@ -142,7 +142,7 @@ pub struct Settings {
     pub servers: u32,
     /// The intended length of the chain.
     pub length: u32,
-    /// The interval between a server's signs of life.
+    /// The interval between a server's heartbeats.
     pub heartbeat: Duration,
     /// How long a server may answer queries after it requested a lease.
     pub lease: Duration,
@@ -170,14 +170,14 @@ impl Settings {
 /// A record of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
-    /// Of a server: it processed an update, which follows those in earlier records.
+    /// A server processed an update, which follows those in earlier records.
     Processed {
         /// The update.
         update: message::Update,
     },
-    /// Of a server: it received the state from a tail.
+    /// A server received the state from a tail.
     Transferred(message::Transfer),
-    /// Of a server: it is no longer the tail of this configuration.
+    /// A server is no longer the tail of this configuration.
     HandedOver {
         /// The number.
         number: Epoch,
@@ -189,7 +189,7 @@ pub enum Record {
 /// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// A server: its next sign of life is due.
+    /// A server: its next heartbeat is due.
     Heartbeat,
     /// A server: updates were not acknowledged in time.
     Retransmit,

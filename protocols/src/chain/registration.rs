@@ -33,22 +33,22 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How many servers make the chain: t of the paper. `n2` is the first head.
+    /// The number of servers in the chain: t in the paper. `n2` is the first head.
     pub servers: u32,
-    /// How many servers stand by. The nodes behind them are clients.
+    /// The number of spare servers. The remaining nodes are clients.
     pub spares: u32,
     /// How often a server tells the master that it is alive, and asks for a lease.
     pub heartbeat: Duration,
-    /// How long a server may answer queries after it asked. Well above the heartbeat, or it has none at times.
+    /// How long a lease to answer queries lasts, from its request. It should be well above `heartbeat`, to avoid gaps.
     pub lease: Duration,
-    /// How long the master hears nothing from a server until it takes it out of the chain. Longer than the lease, by as much as
-    /// clocks may drift: 3 to 2 bears 20 % each way.
+    /// The master removes a server that is silent for this long. It must exceed `lease` by the
+    /// clock drift: a ratio of 3 to 2 tolerates 20 % each way.
     pub suspicion: Duration,
-    /// How long a server waits for an acknowledgement until it sends again. Longer than the way to the tail and back.
+    /// How long a server waits for an acknowledgement before it resends. It should exceed a round trip to the tail.
     pub retransmit: Duration,
     /// How long the head takes for an update; 50 ms in §4 of the paper.
     pub update_service: Duration,
-    /// How long every other server takes to install what an update came to; 20 ms in §4 of the paper.
+    /// How long every other server takes to install the result of an update; 20 ms in §4 of the paper.
     pub install_service: Duration,
     /// How long a query takes; 5 ms in §4 of the paper.
     pub query_service: Duration,

@@ -45,7 +45,7 @@ pub struct Server {
     pub(super) early: BTreeMap<Place, Update>,
     /// The requests that wait for service.
     pub(super) inbox: VecDeque<Work>,
-    /// CRAQ: the versions of each key that are still wanted.
+    /// CRAQ: the versions of each key that are still needed.
     pub(crate) versions: Option<Versions>,
     /// The settings of the chain.
     pub(crate) settings: Settings,
@@ -290,7 +290,7 @@ impl Server {
 
 /// Dispatch.
 impl Server {
-    /// Sends a sign of life, and schedules the next.
+    /// Sends a heartbeat, and schedules the next.
     pub(super) fn heartbeat(&mut self, ctx: &mut Context<'_, Chain>) {
         self.report(ctx);
         ctx.set_timer(Timer::Heartbeat, self.settings.heartbeat);

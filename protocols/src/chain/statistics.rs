@@ -1,4 +1,4 @@
-//! What a run of a chain is measured by (§4).
+//! The statistics of a run of a chain (§4).
 
 use orrery_sim::WorldRef;
 use orrery_sim::registration::{NoteEntry, Statistic};

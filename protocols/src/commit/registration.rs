@@ -44,22 +44,22 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Which protocol: `two-phase` (or `basic`), `presumed-abort`, `presumed-commit`, `initiated-two-phase`, `linear`, `decentralised`,
-    /// `three-phase`, `paxos-commit` or `faster-paxos-commit`.
+    /// The protocol: `two-phase` (or `basic`), `presumed-abort`, `presumed-commit`, `initiated-two-phase`,
+    /// `linear`, `decentralised`, `three-phase`, `paxos-commit` or `faster-paxos-commit`.
     pub variant: Form,
-    /// How many nodes coordinate; each what its clients ask. In Paxos Commit all acceptors do.
+    /// The number of coordinators. Each handles its own clients' requests. In Paxos Commit all acceptors coordinate.
     pub coordinators: u32,
-    /// How many participants there are; as many as there are nodes for, where absent.
+    /// The number of participants; if absent, as many as the nodes allow.
     pub participants: Option<u32>,
-    /// Paxos Commit: how many acceptors may fail, of twice as many and one.
+    /// Paxos Commit: the number F of acceptors that may fail, out of 2F + 1.
     pub faults: u32,
     /// Paxos Commit and `initiated-two-phase`: whether acceptors, leaders and coordinators are on the nodes of participants.
     pub co_located: bool,
-    /// How many accounts there are; two for each participant, where absent. They go round.
+    /// The number of accounts, assigned round-robin; two per participant if absent.
     pub accounts: Option<u32>,
-    /// What is on each account at the start.
+    /// The initial balance of each account.
     pub balance: i64,
-    /// Whether those who only read leave when they vote.
+    /// Whether read-only participants leave the protocol when they vote.
     pub read_only: bool,
     /// Whether uncertain participants ask each other.
     pub cooperative: bool,
@@ -67,20 +67,20 @@ pub struct Parameters {
     pub termination: TerminationRule,
     /// What an uncertain participant does by itself in the end, such as `{ after = "5s", outcome = "abort" }`. It breaks atomicity.
     pub heuristic: Option<Heuristic>,
-    /// After how many records a participant's journal is replaced by what it adds up to; 0 is never.
+    /// A participant replaces its journal by a checkpoint after this many records; never if 0.
     pub checkpoint: u32,
-    /// How long a coordinator waits until the work is done. Any is safe; it ends deadlocks.
+    /// How long a coordinator waits for the work to finish. This ends deadlocks. Any value is safe.
     pub work_timeout: Duration,
-    /// How long it waits for votes. Any is safe.
+    /// How long a coordinator waits for votes. Any value is safe.
     pub vote_timeout: Duration,
-    /// How long a participant keeps work that it is not asked to vote on. Any is safe.
+    /// How long a participant keeps work without a request to vote. Any value is safe.
     pub idle: Duration,
-    /// How long a participant is uncertain until it asks. Any is safe, but in three-phase commit: there the coordinator must have been
-    /// silent for longer than it waits for votes.
+    /// How long an uncertain participant waits before it asks. Any value is safe, except in three-phase
+    /// commit: there the coordinator must have been silent for longer than it waits for votes.
     pub inquiry: Duration,
-    /// How long a coordinator waits for acknowledgements. Any is safe.
+    /// How long a coordinator waits for acknowledgements. Any value is safe.
     pub resend: Duration,
-    /// Three-phase commit: within this time whoever is up has answered. Two delays and a forced write, or more.
+    /// Three-phase commit: every live node answers within this time. At least two message delays and a forced write.
     pub round: Duration,
 }
 

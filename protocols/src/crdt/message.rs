@@ -14,7 +14,7 @@ use super::state::State;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
-    /// Of a counter: adds a number, or takes it away if it is negative.
+    /// For a counter: adds a number, which may be negative.
     Increment {
         /// How much.
         by: i64,
@@ -24,7 +24,7 @@ pub enum Operation {
         /// What.
         element: String,
     },
-    /// Of a set: nothing happens where it is not there.
+    /// For a set: removes an element, if it is present.
     Remove {
         /// What.
         element: String,
@@ -34,14 +34,14 @@ pub enum Operation {
         /// What.
         value: String,
     },
-    /// Of a sequence: a letter behind so many others, or behind all.
+    /// For a sequence: inserts a letter at a position, or at the end.
     Insert {
         /// How many are before it.
         at: u32,
         /// Which.
         letter: char,
     },
-    /// Of a sequence: the letter at a place, if there is one.
+    /// For a sequence: deletes the letter at a position, if there is one.
     Delete {
         /// How many are before it.
         at: u32,

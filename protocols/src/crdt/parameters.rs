@@ -15,7 +15,7 @@ pub enum Kind {
     PnCounter,
     /// A set that only grows.
     GSet,
-    /// A set out of which what is removed stays removed.
+    /// A set in which a removed element stays removed.
     #[serde(rename = "2p-set")]
     TwoPhaseSet,
     /// A set in which an addition wins over a removal that did not know of it.
@@ -61,13 +61,13 @@ pub enum Exchange {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Which type: `g-counter`, `pn-counter`, `g-set`, `2p-set`, `or-set`, `lww`, `mv` or `rga`.
+    /// The data type: `g-counter`, `pn-counter`, `g-set`, `2p-set`, `or-set`, `lww`, `mv` or `rga`.
     pub kind: Kind,
     /// What replicas send each other: `state`, `delta` or `op`.
     pub exchange: Exchange,
-    /// How often a replica sends to another, drawn at random.
+    /// How often a replica sends to a random other replica.
     pub period: Duration,
-    /// How many deltas a replica keeps for those who have not acknowledged them; whoever needs older ones gets the whole state.
+    /// The number of unacknowledged deltas that a replica keeps. A peer that needs older ones gets the whole state.
     pub window: u64,
     /// The unit of the last-writer-wins register's timestamps: writes of one tick are ordered by replica.
     pub tick: Duration,

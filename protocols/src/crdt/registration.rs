@@ -30,7 +30,7 @@ impl Protocol for Crdt {
     type Output = Output;
 }
 
-/// Whatever happens to messages, clocks and memory. There are no disks.
+/// All faults of messages, clocks and memory. There are no disks.
 const FAMILIES: [Family; 16] = [
     Family::Crash,
     Family::Restart,
@@ -50,7 +50,7 @@ const FAMILIES: [Family; 16] = [
     Family::ClockJump,
 ];
 
-/// What a workload may name.
+/// The kinds of operations that a workload may name.
 const KINDS: [&str; 8] =
     ["increment", "decrement", "add", "remove", "write", "insert", "delete", "read"];
 
@@ -152,7 +152,7 @@ impl Registration for Crdt {
     }
 }
 
-/// One operation. `keys` is how many elements a set's operations spread over, and how long a text they work on.
+/// Draws one operation. `keys` is the number of elements for a set, and the length for a text.
 fn operation(kind: &str, value: String, keys: u64, draw: &mut Draw<'_>) -> Operation {
     let place = draw.below(keys) as u32;
     let element = format!("e{}", place + 1);

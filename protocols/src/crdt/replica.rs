@@ -170,7 +170,7 @@ impl Replica {
         Prepared::Update(update)
     }
 
-    /// What the wall clock shows, in ticks.
+    /// The reading of the wall clock, in ticks.
     fn tick(&self, ctx: &Context<'_, Crdt>) -> u64 {
         ctx.wall_clock().as_nanos().max(0).cast_unsigned() / self.settings.tick.as_nanos()
     }
@@ -246,7 +246,7 @@ impl Replica {
         }
     }
 
-    /// The least upper bound of what is here and what has come.
+    /// Joins the received state into the local one.
     fn merge(&mut self, state: &State, known: &Versions, ctx: &Context<'_, Crdt>) {
         if ctx.bug(&G10) {
             variants::add_counts(&mut self.state, state);

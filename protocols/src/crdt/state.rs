@@ -48,7 +48,7 @@ pub enum State {
     },
 }
 
-/// A write of the register in which the last one wins: ordered by time, then by replica.
+/// A write to the last-writer-wins register. Writes are ordered by time, then by replica.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Written {
     /// When, in ticks.

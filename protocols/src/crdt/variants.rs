@@ -1,4 +1,4 @@
-//! Wrong code that is longer than a condition.
+//! The code of planted bugs that need more than a condition.
 
 use super::state::State;
 
@@ -26,7 +26,7 @@ pub(super) fn remove_unseen(state: &mut State) {
     }
 }
 
-/// G15: of two writes of one tick, the one that is here stays.
+/// G15: if two writes have the same tick, the local one stays.
 pub(super) fn keep_own_of_a_tie(own: &mut State, other: &State) {
     let is_tie = match (&*own, other) {
         (State::Last(Some(mine)), State::Last(Some(theirs))) => mine.time == theirs.time,

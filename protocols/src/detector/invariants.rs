@@ -27,7 +27,7 @@ const NOTHING: Duration = Duration::from_micros(1);
 /// The rule that is broken, and how.
 type Finding = (&'static str, String);
 
-/// All of them, for a run of `nodes` processes.
+/// All monitors, for a run of `nodes` processes.
 pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
     vec![Box::new(DueSuspicion::new(settings, nodes))]
 }

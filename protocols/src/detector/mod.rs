@@ -34,8 +34,8 @@
 //!
 //! # Kept
 //!
-//! Fixed timeouts, with a growth after mistakes; φ from a window of intervals under a normal law (the paper) or an
-//! exponential one (Cassandra).
+//! Fixed timeouts, which may grow after mistakes; φ from a window of intervals under a normal
+//! distribution (the paper) or an exponential one (Cassandra).
 //!
 //! # Ours
 //!

@@ -21,11 +21,11 @@ pub struct Detector;
 pub enum Kind {
     /// A fixed time (Chandra & Toueg, figure 10).
     Heartbeat,
-    /// What earlier intervals make unlikely (Hayashibara et al.).
+    /// A timeout estimated from earlier intervals (Hayashibara et al.).
     Phi,
 }
 
-/// What intervals between heartbeats are taken for.
+/// The assumed distribution of the intervals between heartbeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Law {
@@ -82,7 +82,7 @@ pub enum Note {
     Suspects {
         /// The peer.
         peer: NodeId,
-        /// For how long it has said nothing.
+        /// How long it has been silent.
         silence: Duration,
         /// φ of that, if it is computed.
         level: Option<Level>,
@@ -91,7 +91,7 @@ pub enum Note {
     Trusts {
         /// The peer.
         peer: NodeId,
-        /// For how long it had said nothing.
+        /// How long it had been silent.
         silence: Duration,
         /// Whether the process had been up all the time, so that the suspicion was a mistake.
         was_mistaken: bool,

@@ -14,7 +14,7 @@ use super::{bugs, invariants, statistics};
 
 /// Situations that a sweep should reach if its faults make them possible.
 const PROBES: &[&str] = &[
-    // A heartbeat came that was not the newest one.
+    // A heartbeat arrived that was not the newest one.
     "old-heartbeat",
     // An interval was too long to be jitter.
     "outage",
@@ -22,34 +22,36 @@ const PROBES: &[&str] = &[
     "own-pause",
 ];
 
-/// The highest threshold: the table of the normal law ends a little above.
+/// The highest threshold. The table of the normal distribution ends slightly above it.
 const MOST: u32 = 20;
 
 /// What a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// What makes a silence too long: a fixed time (`heartbeat`), or what earlier heartbeats make unlikely (`phi`).
+    /// The detector: a fixed timeout (`heartbeat`), or one estimated from earlier heartbeats (`phi`).
     pub kind: Kind,
     /// Time between two heartbeats of a process.
     pub interval: Duration,
-    /// Whether all send together, from the first interval on. Otherwise each begins at a random moment of an interval.
+    /// Whether all processes send at the same times. Otherwise each starts at a random offset within an interval.
     pub aligned: bool,
-    /// `heartbeat`: a process that is silent for longer is suspected. More than `interval`.
+    /// `heartbeat`: a process that is silent for longer is suspected. It must exceed `interval`.
     pub timeout: Duration,
-    /// `heartbeat`: after each mistake about a process the timeout for it is longer by this (Chandra & Toueg, figure 10). 0 keeps it fixed.
+    /// `heartbeat`: a process's timeout grows by this after each wrong suspicion (Chandra & Toueg, figure 10). 0 keeps
+    /// it fixed.
     pub growth: Duration,
     /// `phi`: Φ, the level at which a process is suspected, from 1 to 20: if intervals are as assumed, one suspicion in 10^Φ is wrong.
     pub threshold: u32,
-    /// `phi`: of what law intervals are taken to be: `normal` (the paper) or `exponential` (Cassandra).
+    /// `phi`: the assumed distribution of intervals: `normal` (the paper) or `exponential` (Cassandra).
     pub law: Law,
-    /// `phi`: WS, how many intervals are remembered; at least 2.
+    /// `phi`: WS, the number of intervals in the window; at least 2.
     pub window: u32,
-    /// `phi`: the deviation of the normal law is taken to be no less than this.
+    /// `phi`: the lower bound on the standard deviation of the normal distribution.
     pub least_deviation: Duration,
-    /// `phi`: an interval longer than this was an outage and stays out of the window.
+    /// `phi`: a longer interval counts as an outage and is not added to the window.
     pub outage: Duration,
-    /// A process whose own heartbeat is so late stood still itself: it suspects nobody for it, and takes nothing from the intervals of that time.
+    /// A process whose own heartbeat is this late was paused. It suspects nobody because of the pause, and ignores the
+    /// intervals of that time.
     pub own_pause: Duration,
 }
 

@@ -36,7 +36,7 @@ pub(super) const STATISTICS: &[Statistic] = &[
     },
 ];
 
-/// Rates are counted in parts of this.
+/// The denominator of rates.
 const PARTS: u64 = 1_000_000_000;
 
 /// The values of a run that ended.

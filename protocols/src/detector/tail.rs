@@ -1,13 +1,13 @@
 //! How unlikely it is that a normal variable lies far above its mean: the common logarithm of the tail, in fixed point.
 
-/// Millionths: levels and deviations are counted in them.
+/// Levels and deviations are counted in millionths.
 pub(super) const MILLION: u64 = 1_000_000;
 /// Cells of the table to one standard deviation.
 const PER_SIGMA: u64 = 32;
 
-/// -log10 of the probability to lie more than `i / 32` standard deviations above the mean, in millionths: to ten
-/// deviations, where it is 10^-23. It bends by less than 0.44 per squared deviation, so that straight lines between its
-/// entries are off by less than 0.00006.
+/// -log10 of the probability to lie more than `i / 32` standard deviations above the mean, in
+/// millionths. The table ends at ten deviations, where the probability is 10^-23. Its second
+/// derivative is below 0.44, so linear interpolation has an error below 0.00006.
 #[rustfmt::skip]
 const TAIL: [u32; 321] = [
     301_030, 311_994, 323_231, 334_744, 346_535, 358_607, 370_963, 383_606, 396_538, 409_761,
@@ -45,8 +45,8 @@ const TAIL: [u32; 321] = [
     23_118_053,
 ];
 
-/// -log10 of the probability to lie more than so many millionths of a standard deviation above the mean, in millionths.
-/// Beyond the table it is the table's end.
+/// -log10 of the probability to lie more than this many millionths of a standard deviation above
+/// the mean, in millionths. Beyond the table it is the table's end.
 pub(super) fn level(deviations: u64) -> u64 {
     let scaled = deviations.saturating_mul(PER_SIGMA);
     let (cell, within) = ((scaled / MILLION) as usize, scaled % MILLION);
@@ -56,8 +56,8 @@ pub(super) fn level(deviations: u64) -> u64 {
     }
 }
 
-/// The other way round: the least millionths of a standard deviation at which [`level`] is at least `wanted`, or the
-/// table's end.
+/// The inverse of [`level`]: the fewest millionths of a standard deviation at which it is at least
+/// `wanted`, or the table's end.
 pub(super) fn deviations(wanted: u64) -> u64 {
     let cell = TAIL.partition_point(|entry| u64::from(*entry) < wanted);
     let Some(far) = TAIL.get(cell).map(|far| u64::from(*far)) else {

@@ -23,7 +23,7 @@ use super::ring;
 use super::server::{Dynamo, Note, Server, Settings};
 use super::store::{Actor, Name, Siblings, is_deleted, names};
 
-/// All of them, for a run of `nodes` nodes.
+/// All monitors, for a run of `nodes` nodes.
 pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
     let mut monitors: Vec<Box<dyn Monitor<Server>>> =
         vec![Box::new(Versions::default()), Box::new(ReplicasConverge::new(settings, nodes))];
@@ -84,7 +84,7 @@ pub struct Versions {
 }
 
 impl Versions {
-    /// A key of a node has changed: looks at it. What is wrong, by which rule.
+    /// Checks a key that has changed at a node. Returns the violated rule and the reason.
     fn look_at(
         &mut self,
         id: NodeId,
@@ -258,7 +258,7 @@ impl Monitor<Server> for StrictQuorumsMeet {
 pub struct ReplicasConverge {
     bound: Duration,
     n: u32,
-    /// Put off by every write.
+    /// Every write postpones it.
     quiet: Quiet,
 }
 

@@ -21,7 +21,7 @@ const PROBES: &[&str] = &[
     "read-repair",
     // A node was asked to stand in for an owner that did not answer.
     "stand-in",
-    // A hint was handed over, and one was too old for that.
+    // A hint was handed over, or was too old for that.
     "handed-over",
     "hint-expired",
     // Two owners had different keys.
@@ -40,21 +40,22 @@ pub struct Parameters {
     pub n: u32,
     /// R: how many owners answer a read. If R + W > N, a read sees every write that was acknowledged before.
     pub r: u32,
-    /// W: how many owners have a write before it is acknowledged.
+    /// W: how many owners must store a write before it is acknowledged.
     pub w: u32,
-    /// Whether who stands in for an owner counts like it: then a write succeeds as long as W nodes are up, and reads may miss it.
+    /// Whether a stand-in counts as an owner. If so, a write succeeds as long as W nodes are up, and reads may miss it.
     pub sloppy: bool,
-    /// How long owners may take to answer, and then who stands in for them.
+    /// How long the coordinator waits for the owners, and then for their stand-ins.
     pub timeout: Duration,
-    /// How often a node tries to hand over what it keeps for others.
+    /// How often a node tries to hand over its hints.
     pub handoff: Duration,
-    /// How long it keeps that. Well below `grace`.
+    /// How long a node keeps a hint. It should be well below `grace`.
     pub hint_life: Duration,
     /// How often a node compares its keys with another, each in turn.
     pub anti_entropy: Duration,
     /// Whether a reader repairs the owners that are out of date.
     pub read_repair: bool,
-    /// How long tombstones are kept at least. Longer than any message or hint may be under way, or what was deleted comes back.
+    /// The minimum time that tombstones are kept. It must exceed the lifetime of any message or hint, or deleted values
+    /// reappear.
     pub grace: Duration,
 }
 
@@ -221,7 +222,7 @@ impl Registration for Dynamo {
         }
     }
 
-    /// All owners are to agree in the end.
+    /// All owners must agree eventually.
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() == nodes as usize
     }

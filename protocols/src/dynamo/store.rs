@@ -53,7 +53,7 @@ pub enum Record {
         /// When they came, by this node's clock.
         since: LocalTime,
     },
-    /// This node has numbered so many writes.
+    /// This node has numbered this many writes.
     Counted(u64),
 }
 

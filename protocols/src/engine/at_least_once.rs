@@ -1,11 +1,11 @@
 //! At-least-once delivery: a sender repeats each message until it is acknowledged, so that the receiver gets
 //! it once or more.
 //!
-//! **Sources:** Bartlett, Scantlebury and Wilkinson, *A note on reliable full-duplex transmission over half-duplex
-//! links*, CACM 12(5), 1969 (stop and wait); Saltzer, Reed and Clark, *End-to-end arguments in system design*, 1984.
-//! The means are those of geometric laws: with a loss of *p* each way, an attempt succeeds with probability
-//! *s* = (1 − *p*)², so that a message is sent 1 / *s* times and delivered 1 / (1 − *p*) times. With *r* retries at
-//! most and *f* = 1 − *s*, it is sent (1 − *f*^(*r*+1)) / (1 − *f*) times.
+//! **Sources:** Bartlett, Scantlebury and Wilkinson, *A note on reliable full-duplex transmission over
+//! half-duplex links*, CACM 12(5), 1969 (stop and wait); Saltzer, Reed and Clark, *End-to-end arguments in
+//! system design*, 1984. The means are those of geometric distributions: with a loss of *p* each way, an attempt
+//! succeeds with probability *s* = (1 − *p*)², so that a message is sent 1 / *s* times and delivered 1 / (1 −
+//! *p*) times. With *r* retries at most and *f* = 1 − *s*, it is sent (1 − *f*^(*r*+1)) / (1 − *f*) times.
 //!
 //! **Kept:** one message at a time, numbered; a retry when a timer is due. **Ours:** a limit on retries. **Left out:**
 //! backoff, windows, removing duplicates at the receiver.
@@ -61,10 +61,10 @@ pub struct AtLeastOnce;
 pub struct Parameters {
     /// How many messages are sent, one after the other.
     pub messages: u64,
-    /// How often a message is sent again before the sender gives it up; without end where absent.
+    /// The maximum number of retries of a message; unlimited if absent.
     pub retries: Option<u32>,
-    /// How long the sender waits for an acknowledgement. Longer than the way there and back, or messages are sent
-    /// again for nothing.
+    /// How long the sender waits for an acknowledgement. It should exceed a round trip, or messages
+    /// are resent needlessly.
     pub resend: Duration,
 }
 
@@ -74,7 +74,7 @@ impl Default for Parameters {
     }
 }
 
-/// In the order of a run without faults.
+/// The messages, in the order of a run without faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// From the sender.
@@ -96,7 +96,7 @@ pub struct Resend;
 /// The notes that nodes report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Note {
-    /// The sender gave a message up: its retries are spent.
+    /// The sender gave up on a message after its last retry.
     GaveUp {
         /// The number.
         number: u64,

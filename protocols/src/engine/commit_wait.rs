@@ -30,7 +30,7 @@ use super::mean;
 
 /// The server that begins the first transaction.
 const FIRST: NodeId = NodeId(1);
-/// The finest step of a clock: `TT.after` asks for a moment that is over.
+/// The smallest step of a clock. `TT.after` requires a time that is strictly in the past.
 const TICK: Duration = Duration::from_nanos(1);
 /// The drift bound for real machines, in parts per billion (section 3 of the paper).
 const DRIFT_PPB: u64 = 200_000;
@@ -56,7 +56,7 @@ impl Default for Parameters {
 /// What servers say to each other.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    /// To the next server: the transaction before has committed, and this one is to begin.
+    /// To the next server: the previous transaction has committed, so this one can begin.
     Begin {
         /// Its number, from 1.
         transaction: u64,
@@ -103,7 +103,7 @@ struct Waiting {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Server {
     transactions: u64,
-    /// The last transaction that began here: a message that comes twice begins nothing.
+    /// The last transaction that began here, so that duplicated messages are ignored.
     last: u64,
     waiting: Option<Waiting>,
 }

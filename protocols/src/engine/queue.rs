@@ -46,17 +46,17 @@ pub struct Queue;
 pub struct Parameters {
     /// How many jobs arrive.
     pub jobs: u64,
-    /// How much of their time the servers work, above 0 and below 1: ρ. The mean time between arrivals is the
+    /// The utilisation ρ of the servers, above 0 and below 1. The mean time between arrivals is the
     /// mean service time divided by ρ and by the number of servers.
     pub utilisation: Probability,
-    /// The law of the times between arrivals. Only its shape counts: it is stretched to the mean that
-    /// `utilisation` asks for.
+    /// The distribution of the times between arrivals. Only its shape matters: it is scaled to the
+    /// mean that `utilisation` requires.
     pub arrival: Times,
-    /// The law of service times. A word stands for a mean of 1 s, so that waits in seconds are in units of
-    /// the mean service time.
+    /// The distribution of service times. One given by name has a mean of 1 s, so waits in seconds
+    /// are in units of the mean service time.
     pub service: Times,
-    /// The share of the jobs, the first ones, that the means leave out: they found the queue emptier
-    /// than it is in the long run.
+    /// The initial share of jobs that the means exclude, because the queue has not reached its
+    /// steady state.
     pub warm_up: Probability,
     /// A job that waits longer than this counts in the statistic `late`.
     pub threshold: Duration,
@@ -100,10 +100,10 @@ pub struct Settings {
     threshold: Duration,
 }
 
-/// The messages in the order of a job's life.
+/// The messages, in the order in which a job causes them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    /// From the dispatcher: work on this.
+    /// From the dispatcher: a job to serve.
     Serve {
         /// Which one, from 1.
         job: u64,
@@ -118,7 +118,7 @@ pub enum Message {
 /// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// The dispatcher: the next job comes.
+    /// The dispatcher: the next job arrives.
     Arrival,
     /// A server: its job is done.
     Service,
@@ -296,7 +296,7 @@ impl Dispatcher {
         ctx.set_timer(Timer::Arrival, after.unwrap_or(Duration::MAX));
     }
 
-    /// A job comes: to a server that is free, or to the end of the line.
+    /// A job arrives. It goes to a free server, or to the end of the line.
     fn arrive(&mut self, ctx: &mut Context<'_, Queue>) {
         self.measure_area(ctx.now());
         self.arrived += 1;

@@ -42,9 +42,9 @@ pub struct QuorumWait;
 pub struct Parameters {
     /// How many answers a round needs, the coordinator's own included.
     pub quorum: u32,
-    /// How many of these the coordinator gives itself, at once: 0, or 1 where it is a replica too.
+    /// How many of these answers are the coordinator's own, given at once: 1 if it is also a replica, otherwise 0.
     pub own: u32,
-    /// How many rounds it makes, one after the other.
+    /// The number of rounds, which run one after the other.
     pub rounds: u64,
 }
 

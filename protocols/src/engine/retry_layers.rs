@@ -38,7 +38,7 @@ pub struct RetryLayers;
 pub struct Parameters {
     /// How often each layer retries a call that failed.
     pub retries: u32,
-    /// How likely the last node fails a call.
+    /// The probability that the last node fails a call.
     pub failure: Probability,
     /// How many requests `n1` makes, one after the other.
     pub requests: u64,

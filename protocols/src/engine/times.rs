@@ -5,17 +5,17 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Duration, DurationRange, Law};
 
-/// The mean of the laws that a word stands for: one unit of time.
+/// The mean of the distributions that are given by name: one unit of time.
 const UNIT: Duration = Duration::from_secs(1);
 
-/// A law of the times between arrivals, or of service.
+/// A distribution of the times between arrivals, or of service times.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(
     untagged,
     expecting = "this is no law of times: write `exponential`, `constant` or `uniform`, or a law such as `{ exponential = \"2s\" }`"
 )]
 pub enum Times {
-    /// The law of that shape with a mean of one second.
+    /// The distribution of that shape with a mean of one second.
     Shape(Shape),
     /// Always this time.
     Always(Duration),
@@ -23,13 +23,13 @@ pub enum Times {
     Law(Law),
 }
 
-/// The shape of a law, of which the mean is known from elsewhere.
+/// The shape of a distribution whose mean is set elsewhere.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Shape {
-    /// Without memory: M in Kendall's notation.
+    /// Memoryless: M in Kendall's notation.
     Exponential,
-    /// Always the same: D in Kendall's notation.
+    /// Constant: D in Kendall's notation.
     Constant,
     /// Uniform from zero to twice the mean.
     Uniform,

@@ -1,4 +1,4 @@
-//! Planted bugs of what makes Fast Paxos other than Paxos.
+//! Planted bugs in the rules in which Fast Paxos differs from Paxos.
 
 use orrery_sim::{Bug, Difficulty};
 

@@ -15,7 +15,7 @@ use super::message::Vote;
 use super::process::{FastPaxos, Note, Operation, Output, Process, Record};
 use super::round::{Round, Sizes};
 
-/// All of them, for a run of `nodes` processes with quorums of these sizes.
+/// All monitors, for a run of `nodes` processes with quorums of these sizes.
 pub fn all(nodes: u32, sizes: Sizes) -> Vec<Box<dyn Monitor<Process>>> {
     vec![
         Box::new(RoundsKept { ghost: Ghost::new(nodes, sizes) }),
@@ -63,7 +63,7 @@ impl Ghost {
         Self { sizes, read, rnd, votes: BTreeMap::new(), chosen: vec![], odd: None }
     }
 
-    /// Takes note of what the last event made durable. Returns what was chosen by it.
+    /// Records what the last event made durable. Returns the values that this chose.
     fn after(&mut self, step: &Step<FastPaxos>, world: WorldRef<'_, Process>) -> &[Chosen] {
         let before = self.chosen.len();
         let Some(id) = step.event.node() else { return &[] };

@@ -20,7 +20,7 @@ pub struct Learner {
 }
 
 impl Process {
-    /// Phase 2b arrives: counts votes, round by round. How many are a quorum hangs on the round.
+    /// Handles phase 2b: counts the votes of each round. The quorum size depends on the round.
     pub(super) fn handle_phase_2b(
         &mut self,
         from: NodeId,

@@ -32,7 +32,7 @@ pub enum Message {
     Phase2a {
         /// The round.
         round: Round,
-        /// The value; `None` is the paper's *any*: whatever a proposer sends you.
+        /// The value; `None` is the paper's *any*: acceptors may vote for any proposed value.
         value: Option<String>,
     },
     /// From a proposer to the acceptors: a proposed value.

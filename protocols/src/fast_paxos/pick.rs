@@ -23,9 +23,9 @@ pub(super) enum Pick {
 ///
 /// - Nobody voted: free.
 /// - *V* is a single value: that one.
-/// - Otherwise *k* was fast, and a value may have been chosen only if it satisfies O4(*v*): there is
-///   a quorum *R* of *k* of which every acceptor in *Q* has voted for *v* in *k*. At most one value
-///   does, since two fast quorums and *Q* have an acceptor in common. If none does: free.
+/// - Otherwise *k* was fast, and a value may have been chosen only if it satisfies O4(*v*): there is a
+///   quorum *R* of *k* of which every acceptor in *Q* has voted for *v* in *k*. At most one value does,
+///   since two fast quorums and *Q* have an acceptor in common. If none does, any value may be picked.
 pub(super) fn pick(
     reports: &[(NodeId, Option<Vote>)],
     sizes: Sizes,

@@ -35,7 +35,7 @@ impl Protocol for FastPaxos {
 )]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
-    /// Propose this value and tell me which one was chosen.
+    /// Proposes this value and returns the chosen one.
     Propose {
         /// The client's wish.
         value: String,
@@ -62,7 +62,7 @@ pub struct Settings {
     /// How long a proposer waits for a choice, and a coordinator for a quorum, before it begins a
     /// classic round, drawn each time.
     pub timeout: DurationRange,
-    /// Whether a coordinator that sees a collision goes on in the next round at once (§3.2.1).
+    /// Whether a coordinator that sees a collision starts the next round at once (§3.2.1).
     pub recovery: bool,
 }
 
@@ -79,7 +79,7 @@ pub enum Record {
         /// That round.
         round: Round,
     },
-    /// As an acceptor: its last vote, `vrnd` and `vval`. To vote is to take part.
+    /// As an acceptor: its last vote, `vrnd` and `vval`. Voting implies joining the round.
     Voted {
         /// That vote.
         vote: Vote,
@@ -89,7 +89,7 @@ pub enum Record {
 /// The timers of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// Nothing was chosen for too long: time for a classic round.
+    /// No value was chosen in time, so a classic round begins.
     Recover,
 }
 

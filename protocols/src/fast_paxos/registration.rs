@@ -1,4 +1,4 @@
-//! The registration of Fast Paxos, and what its runs are measured by.
+//! The registration of Fast Paxos, and its statistics.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ use super::{bugs, invariants};
 const PROBES: &[&str] = &[
     // No value could get a fast quorum any more.
     "collision",
-    // A request of a round came when its acceptor took part in a higher one.
+    // A round's request reached an acceptor that had joined a higher round.
     "late-phase-2a",
     // Of several values, one might have been chosen, because O4 held for it.
     "o4",
@@ -56,18 +56,18 @@ const STATISTICS: &[Statistic] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// *F*: how many acceptors may fail without stopping progress: a classic quorum is all but so many.
-    /// The most that is safe where absent, which makes majorities.
+    /// *F*: how many acceptors may fail without stopping progress. A classic quorum has *n* − *F*.
+    /// If absent, it is the largest safe value, which gives majorities.
     pub f: Option<u32>,
-    /// *E*: how many may fail without stopping fast rounds: a fast quorum is all but so many. The most that
-    /// is safe with *F* where absent. Safe are *n* > 2*F* and *n* > 2*E* + *F*.
+    /// *E*: how many may fail without stopping fast rounds. A fast quorum has *n* − *E*. If absent,
+    /// it is the largest safe value for *F*. Safety requires *n* > 2*F* and *n* > 2*E* + *F*.
     pub e: Option<u32>,
-    /// Who begins a fast round at the start.
+    /// The node that begins a fast round at the start.
     pub coordinator: NodeId,
-    /// How long a proposer waits until it begins a classic round. Any is safe.
+    /// How long a proposer waits before it begins a classic round. Any value is safe.
     pub timeout: DurationRange,
-    /// Whether the coordinator of a round that collided goes on at once, by the votes that it has seen. Without, the
-    /// proposers' timeouts make up for it.
+    /// Whether the coordinator recovers from a collision at once, using the votes that it has seen.
+    /// Otherwise recovery waits for a proposer's timeout.
     pub recovery: bool,
 }
 

@@ -67,14 +67,14 @@ impl fmt::Display for Round {
 pub struct Sizes {
     /// *n*: all acceptors.
     pub acceptors: usize,
-    /// *F*: so many may fail, and there is progress.
+    /// *F*: the number of failures that still allow progress.
     pub f: usize,
-    /// *E*: so many may fail, and fast rounds still succeed.
+    /// *E*: the number of failures that still allow fast rounds.
     pub e: usize,
 }
 
 impl Sizes {
-    /// With the most failures that *n* acceptors bear, and then the most with which they stay fast.
+    /// The largest *F* that *n* acceptors tolerate, and then the largest *E*.
     pub const fn best(acceptors: usize) -> Self {
         let f = acceptors.saturating_sub(1) / 2;
         Self { acceptors, f, e: (acceptors - f).saturating_sub(1) / 2 }

@@ -73,7 +73,7 @@ impl Configuration {
         Event { process, from: process, content: Content::Null { leader } }
     }
 
-    /// The event that `process` is due: its oldest message, or nothing.
+    /// The event that is due for `process`: its oldest message, or nothing.
     pub fn due(&self, process: NodeId) -> Event {
         let oldest = self.buffer.iter().find(|envelope| envelope.to == process);
         oldest.map_or_else(|| self.null(process), Event::receipt)
@@ -85,7 +85,7 @@ impl Configuration {
         self.buffer.iter().map(Event::receipt).chain(ids.map(|id| self.null(id))).collect()
     }
 
-    /// Takes what is received out of the buffer.
+    /// Removes the received message from the buffer.
     pub fn remove(&mut self, event: &Event) {
         let place = self.buffer.iter().position(|envelope| Event::receipt(envelope) == *event);
         if let Some(place) = place {

@@ -29,13 +29,13 @@ pub struct Flp;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The bits that `n1`, `n2` and `n3` begin with. They must differ, or all is decided from the
-    /// start.
+    /// The input bits of `n1`, `n2` and `n3`. They must not all be equal, or the decision is fixed
+    /// from the start.
     pub inputs: [u8; PROCESSES],
-    /// For how many steps the scheduler works against a decision. From then on it is fair, and
+    /// The number of steps for which the scheduler prevents a decision. After that it is fair, and
     /// failure detectors name `n1`.
     pub steps: u64,
-    /// Whether failure detectors can be relied upon from the start: all are told that `n1` leads.
+    /// Whether failure detectors are reliable from the start. They then name `n1` as the leader.
     pub detector: bool,
 }
 
@@ -179,7 +179,7 @@ fn scheduler<'a>(step: &Step<Flp>, world: WorldRef<'a, Member>) -> Option<&'a Sc
 /// actual states of the processes. Two schedules prove this after each step.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Bivalent {
-    /// After how many steps it looked, and found that.
+    /// The number of steps after which the monitor proved bivalence.
     pub proofs: u64,
 }
 

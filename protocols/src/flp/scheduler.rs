@@ -25,7 +25,7 @@ pub struct Scheduler {
     pub is_adversary: bool,
     /// How many steps it has let happen.
     pub steps: u64,
-    /// How many it is to keep them undecided for.
+    /// The number of steps for which it prevents a decision.
     until: u64,
     /// The process whose turn it is. Each process in turn receives its oldest waiting message.
     turn: usize,
@@ -40,7 +40,7 @@ pub struct Scheduler {
 }
 
 impl Scheduler {
-    /// One that works against a decision for so many steps.
+    /// A scheduler that prevents a decision for this many steps.
     pub fn new(configuration: Configuration, until: u64) -> Self {
         Self {
             configuration,

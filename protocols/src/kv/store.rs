@@ -183,7 +183,7 @@ impl Store {
         store
     }
 
-    /// The values alone: what a snapshot has that forgets the sessions.
+    /// The values alone, as in a snapshot that omits the sessions.
     #[must_use]
     pub(crate) fn without_sessions(&self) -> Self {
         Self { values: self.values.clone(), ..Self::default() }

@@ -53,7 +53,7 @@ fn operation(
     (client, number): (ClientId, u64),
     draw: &mut Draw<'_>,
 ) -> Operation {
-    // As long as most: a text that grows while it is written is moved twice.
+    // Room for most values, because a string that grows while it is written is reallocated twice.
     let mut value = String::with_capacity(16);
     write!(value, "{client}.{number}").expect("writing to a string cannot fail");
     match kind {
@@ -61,8 +61,8 @@ fn operation(
         "get" => Operation::Get { key },
         "append" => Operation::Append { key, value: value + ";" },
         "delete" => Operation::Delete { key },
-        // Expects what this client wrote a little earlier, or nothing: right often enough to swap
-        // at times.
+        // Expects what this client wrote a little earlier, or nothing, so that some swaps
+        // succeed.
         "cas" => {
             let back = draw.below(3) + 1;
             let expected = number.checked_sub(back).filter(|earlier| 0 < *earlier);

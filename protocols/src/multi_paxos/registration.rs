@@ -54,31 +54,31 @@ pub enum ReadBy {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How long a process hears from no leader until it sends a scout, drawn anew each time. Any is safe; one that is not well
-    /// above the latency makes processes preempt each other.
+    /// How long a process waits for a leader before it sends a scout, drawn each time. Any value is
+    /// safe, but processes preempt each other unless it is well above the latency.
     pub election_timeout: DurationRange,
-    /// How often a leader is heard, and how long it waits before it asks again. Well below the election timeout.
+    /// The interval of a leader's heartbeats and retries. It should be well below the election timeout.
     pub heartbeat: Duration,
     /// How many commands one message carries at most.
     pub max_commands: u32,
-    /// How many slots a leader may be ahead of what it has performed: α, PMMC's WINDOW. A new configuration takes effect so many slots
-    /// after the one that it was chosen in.
+    /// How many slots a leader may be ahead of what it has performed: α, PMMC's WINDOW. A new
+    /// configuration takes effect this many slots after the one in which it was chosen.
     pub alpha: u32,
     /// Which sets of acceptors are quorums: `"majority"`, `{ sizes = { phase_1 = 5, phase_2 = 2 } }`,
     /// `{ grid = { rows = 2, columns = 3 } }`, `{ weights = { weights = [2, 1, 1], phase_1 = 3, phase_2 = 2 } }`, or any sets that meet:
     /// `{ sets = { phase_1 = [["n1", "n2"], ["n2", "n3"]], phase_2 = [["n2"], ["n1", "n3"]] } }`.
     pub quorums: Quorums,
-    /// How many processes are acceptors at first, the first ones; the others learn. All where absent.
+    /// The initial number of acceptors, from `n1` on; all processes if absent. The others are learners.
     pub acceptors: Option<u32>,
     /// How reads are served.
     pub reads: ReadBy,
-    /// For how long an acceptor that heard a leader promises nothing to anybody else. No leases where absent.
+    /// How long an acceptor makes no promise to others after it hears from a leader. No leases if absent.
     pub lease: Option<Duration>,
-    /// How far the rate of a clock may be off, in millionths, for leases to be safe.
+    /// The largest clock drift under which leases are safe, in parts per million.
     pub drift_bound_ppm: u32,
-    /// After how many slots a process writes a snapshot and forgets them. Never where absent.
+    /// A process writes a snapshot and discards its slots after this many slots; never if absent.
     pub snapshot_every: Option<u32>,
-    /// After how long without a new operation a leader proposes the end of a client's session. Never where absent.
+    /// A leader proposes to end a client's session after this long without a new operation; never if absent.
     pub session_timeout: Option<Duration>,
 }
 

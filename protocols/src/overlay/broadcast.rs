@@ -148,7 +148,7 @@ impl Peer {
         self.eager.insert(peer);
     }
 
-    /// Nothing more is to be had from a former peer (algorithm 3).
+    /// Forgets a former peer and its announcements (algorithm 3).
     pub(super) fn neighbor_down(&mut self, peer: NodeId) {
         self.eager.remove(&peer);
         self.lazy.remove(&peer);

@@ -21,7 +21,7 @@ use crate::undisturbed::{Undisturbed, by_any_clock};
 use super::liveness;
 use super::peer::{Note, Overlay, Peer, Settings};
 
-/// All of them, for a run of `nodes` nodes.
+/// All monitors, for a run of `nodes` nodes.
 pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
     let mut monitors: Vec<Box<dyn Monitor<Peer>>> = vec![
         Box::new(DeliveredOnce::default()),
@@ -151,9 +151,9 @@ pub struct ActiveLinksAreMutual {
     bound: Duration,
     /// Before this time, nodes may not have joined yet.
     join: Duration,
-    /// By node: its peers, as they were when it last did something.
+    /// The peers of each node after its last event.
     peers: Vec<BTreeSet<NodeId>>,
-    /// Links that only the first knows of, and since when.
+    /// Links that only the first node knows of, and since when.
     one_sided: BTreeMap<(NodeId, NodeId), SimTime>,
     /// The same, in the order of time.
     by_time: BTreeSet<(SimTime, NodeId, NodeId)>,
@@ -172,7 +172,7 @@ impl ActiveLinksAreMutual {
         }
     }
 
-    /// Looks at both directions of a link.
+    /// Checks both directions of a link.
     fn look_at(&mut self, (one, other): (NodeId, NodeId), now: SimTime) {
         for (from, to) in [(one, other), (other, one)] {
             let is_one_sided =
@@ -188,7 +188,7 @@ impl ActiveLinksAreMutual {
         }
     }
 
-    /// Takes notice of a node's peers.
+    /// Records a node's peers.
     fn update(&mut self, id: NodeId, world: WorldRef<'_, Peer>, now: SimTime) {
         let peers: BTreeSet<NodeId> = world
             .node(id)
@@ -221,7 +221,7 @@ impl Monitor<Peer> for ActiveLinksAreMutual {
             self.by_time.remove(&(since, one, other));
             let has_joined = SimTime::ZERO.saturating_add(self.join) < since;
             if !has_joined || !self.undisturbed.is_so_since(one, since, world) {
-                // It has as long again, from now on.
+                // The time limit starts again.
                 self.one_sided.insert((one, other), step.time);
                 self.by_time.insert((step.time, one, other));
                 continue;
@@ -240,7 +240,7 @@ impl Monitor<Peer> for ActiveLinksAreMutual {
     }
 }
 
-/// A delivery at one node that has to become one at its peer.
+/// A broadcast that one node has delivered and its peer must deliver too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 struct Due {
     by: SimTime,
@@ -255,12 +255,12 @@ struct Due {
 #[derive(Clone, Debug, Serialize)]
 pub struct PeersDeliver {
     bound: Duration,
-    /// Since when the network has been calm: before, messages may be lost.
+    /// When the faults ended. Earlier messages may have been lost.
     calm: Option<SimTime>,
     due: BTreeSet<Due>,
     /// The broadcasts that each node has delivered since its last restart.
     delivered: BTreeMap<NodeId, (u32, BTreeSet<OperationId>)>,
-    /// When a link last was new.
+    /// When each link was last established.
     linked: BTreeMap<(NodeId, NodeId), SimTime>,
     undisturbed: Undisturbed,
 }
@@ -283,7 +283,7 @@ impl PeersDeliver {
             use ActionKind::{Calm, Clog, Cut, Disturb, Drop, Flap, Hold};
             match deed.kind() {
                 Some(Calm) => self.calm = Some(step.time),
-                // Something goes wrong again.
+                // A new fault has begun.
                 Some(Cut | Flap | Clog | Disturb | Hold | Drop) => self.calm = None,
                 _ => {}
             }
@@ -317,7 +317,7 @@ impl PeersDeliver {
         self.due.extend(peers.map(|to| Due { by, since: now, id, from, to: *to }));
     }
 
-    /// Whether a peer was bound to deliver, and did not.
+    /// Whether a peer had to deliver a broadcast and did not.
     fn has_missed(&self, due: &Due, world: WorldRef<'_, Peer>) -> bool {
         let is_linked = |one: NodeId, other: NodeId| {
             let is_old = self.linked.get(&(one, other)).is_some_and(|time| *time < due.since);

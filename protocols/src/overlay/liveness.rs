@@ -33,9 +33,9 @@ pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>
     monitors
 }
 
-/// Within how long a node has made all that it knows of its peers, if there is room: in each period it asks one of its
-/// passive view, and in each `reconnect`-th one of those that were lost. Before that, an old question may have to be
-/// given up, and a link that only one side knows of.
+/// The time within which a node with enough room has made all known nodes its peers. In each period
+/// it asks one node of its passive view, and in each `reconnect`-th period one lost peer. Before
+/// that, an old request and a one-sided link may have to time out.
 pub fn repair_bound(settings: &Settings, nodes: u32) -> Duration {
     let names = u64::from(nodes.saturating_sub(1));
     let periods = settings.patience + 3 + names * (settings.reconnect + 1);
@@ -78,14 +78,14 @@ pub struct NobodyStaysAlone {
     /// Before this time, nodes may not have joined yet.
     join: SimTime,
     quiet: Quiet,
-    /// By node: since when it has had no peer.
+    /// The time since which each node has had no peer.
     alone: Vec<Option<SimTime>>,
     /// The same, in the order of time.
     by_time: BTreeSet<(SimTime, NodeId)>,
 }
 
 impl NobodyStaysAlone {
-    /// With another bound than [`mutual_bound`].
+    /// The monitor with a bound other than [`mutual_bound`].
     pub fn within(bound: Duration, join: Duration, nodes: u32) -> Self {
         Self {
             bound,
@@ -96,7 +96,7 @@ impl NobodyStaysAlone {
         }
     }
 
-    /// Looks at the node where something happened.
+    /// Checks the node that handled the event.
     fn look_at(&mut self, id: NodeId, world: WorldRef<'_, Peer>, now: SimTime) {
         let is_alone = world.node(id).is_some_and(|peer| peer.views().active.is_empty());
         let alone = &mut self.alone[id.index()];
@@ -150,8 +150,8 @@ impl Monitor<Peer> for NobodyStaysAlone {
     }
 }
 
-/// Overlay Mends (HyParView, §4.3): views that have room for all take in all that they know of. Parts of which no one
-/// knows of another cannot find it.
+/// Overlay Mends (HyParView, §4.3): if views have room for all nodes, they come to include all
+/// known nodes. Parts that know nothing of each other cannot reconnect.
 #[derive(Clone, Debug, Serialize)]
 pub struct OverlayMends {
     bound: Duration,
@@ -159,7 +159,7 @@ pub struct OverlayMends {
 }
 
 impl OverlayMends {
-    /// With another bound than [`repair_bound`].
+    /// The monitor with a bound other than [`repair_bound`].
     pub const fn within(bound: Duration) -> Self {
         Self { bound, quiet: Quiet::new() }
     }
@@ -214,20 +214,20 @@ struct Due {
     origin: NodeId,
 }
 
-/// Broadcasts Reach All (Plumtree, §2): whatever the tree looks like that the faults have left, announcements bring
-/// what it does not.
+/// Broadcasts Reach All (Plumtree, §2): whatever tree the faults have left, announcements reach the
+/// nodes that it misses.
 #[derive(Clone, Debug, Serialize)]
 pub struct BroadcastsReachAll {
     bound: Duration,
     quiet: Quiet,
-    /// When a link last was new: what was broadcast before does not have to go over it.
+    /// When a link was last established. Earlier broadcasts need not cross it.
     linked: SimTime,
     /// In the order of time.
     due: VecDeque<Due>,
 }
 
 impl BroadcastsReachAll {
-    /// With another bound than [`reach_bound`].
+    /// The monitor with a bound other than [`reach_bound`].
     pub const fn within(bound: Duration) -> Self {
         Self { bound, quiet: Quiet::new(), linked: SimTime::ZERO, due: VecDeque::new() }
     }

@@ -19,7 +19,7 @@ impl Peer {
         ctx.set_timer(Timer::Period, phase);
     }
 
-    /// Asks the peers for a sign of life, drops those that did not answer, and looks for replacements.
+    /// Sends keep-alives to the peers, drops those that did not answer, and looks for replacements.
     pub(super) fn period(&mut self, ctx: &mut Context<'_, Overlay>) {
         ctx.set_timer(Timer::Period, self.settings.period);
         self.round += 1;
@@ -69,7 +69,7 @@ impl Peer {
         }
     }
 
-    /// Joins: the first time through one that was there before, later through any other.
+    /// Joins the overlay: first through a node that joined earlier, and after a restart through any other.
     fn join(&self, ctx: &mut Context<'_, Overlay>) {
         let is_first = self.is_first_life && self.round == 1;
         let known = if is_first { self.id.0 - 1 } else { ctx.node_count() - 1 };
@@ -205,7 +205,7 @@ impl Peer {
         }
     }
 
-    /// Gives a peer a sign of life. If the sender is not a peer, it is told so.
+    /// Answers a peer's keep-alive. If the sender is not a peer, it is told so.
     pub(super) fn on_keep_alive(
         &mut self,
         from: NodeId,

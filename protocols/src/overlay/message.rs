@@ -20,7 +20,7 @@ pub enum Message {
     Welcome,
     /// Be my peer.
     Neighbor {
-        /// Whether the sender has no other, or looks for one that it lost: then it may not be refused.
+        /// Whether the sender has no peer, or is looking for a lost one. Such a request must not be refused.
         is_high: bool,
     },
     /// To that.
@@ -56,7 +56,7 @@ pub enum Message {
         /// What they are for.
         offered: Vec<NodeId>,
     },
-    /// A broadcast, as a whole (Plumtree: GOSSIP).
+    /// A complete broadcast (Plumtree: GOSSIP).
     Gossip {
         /// The operation.
         id: OperationId,
@@ -72,13 +72,13 @@ pub enum Message {
         /// Steps from its origin, with this one.
         round: u32,
     },
-    /// Send me broadcasts as a whole from now on (Plumtree: GRAFT).
+    /// Asks the receiver to send complete broadcasts from now on (Plumtree: GRAFT).
     Graft {
         /// And this one now, if any.
         id: Option<OperationId>,
-        /// With so many steps from its origin.
+        /// The number of hops from its origin.
         round: u32,
     },
-    /// Send me announcements only, from now on (Plumtree: PRUNE).
+    /// Asks the receiver to send only announcements from now on (Plumtree: PRUNE).
     Prune,
 }

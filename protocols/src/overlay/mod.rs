@@ -34,14 +34,15 @@
 //!
 //! # Kept
 //!
-//! Both views, ARWL and PRWL, priorities of requests, shuffles by random walks, names that were just sent away replaced
-//! first; eager and lazy peers, prune, graft with its two timers, the optimisation of the tree by `threshold`.
+//! Both views, ARWL and PRWL, priorities of requests, shuffles by random walks, replacing the names that were just
+//! sent first; eager and lazy peers, prune, graft with its two timers, the optimisation of the tree by `threshold`.
 //!
 //! # Ours
 //!
-//! - Changes of life replace TCP. In each `period`, a node asks each active peer, and drops peers that have answered none
-//!   of the last `patience` questions. If a node is asked by one that is not its peer, it answers with `Disconnect`. So
-//!   links that became one-sided, because a message was lost or a node lost its memory, do not persist.
+//! - Liveness checks replace TCP. In each `period`, a node asks each active peer, and drops peers that have answered
+//!   none of the last `patience` questions. If a node is asked by one that is not its peer, it answers with
+//!   `Disconnect`. So links that became one-sided, because a message was lost or a node lost its memory, do not
+//!   persist.
 //! - Each node that adds a new node to its view tells it (`Welcome`). With TCP, the new node would notice the
 //!   connection.
 //! - Lost peers are remembered for a while and asked again, so that the parts of a healed partition find each other.

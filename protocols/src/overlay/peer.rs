@@ -50,7 +50,7 @@ pub struct Settings {
 /// Timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// Time to ask the peers for signs of life, and to look for missing ones.
+    /// Time to send keep-alives, and to replace missing peers.
     Period,
     /// An announced broadcast has not come.
     Missing(OperationId),

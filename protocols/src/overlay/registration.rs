@@ -25,9 +25,9 @@ const PROBES: &[&str] = &[
     "one-sided",
     // A lost peer was asked again.
     "reconnect",
-    // An announced broadcast did not come, and was asked for.
+    // An announced broadcast did not arrive, and was requested.
     "graft",
-    // A shorter way took the place of a longer one.
+    // A shorter path replaced a longer one.
     "optimized",
 ];
 
@@ -35,33 +35,34 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Within which time the nodes join, one after the other.
+    /// The time within which the nodes join, one after the other.
     pub join: Duration,
-    /// The greatest size of the active view: the fanout and one more. Above the logarithm of the number of nodes, broadcasts reach all.
+    /// The maximum size of the active view: the fanout plus one. Broadcasts reach all nodes if it exceeds the logarithm
+    /// of their number.
     pub active: u32,
-    /// The greatest size of the passive view: several times that.
+    /// The maximum size of the passive view: several times that of the active view.
     pub passive: u32,
-    /// ARWL: how many steps somebody new is handed on.
+    /// ARWL: the number of hops for which a join request is forwarded.
     pub active_walk: u32,
-    /// PRWL: with so many steps left, it enters a passive view. At most `active_walk`.
+    /// PRWL: a joining node enters a passive view when this many hops are left. At most `active_walk`.
     pub passive_walk: u32,
-    /// ka: names of the active view in a shuffle.
+    /// ka: the number of nodes from the active view in a shuffle.
     pub shuffle_active: u32,
-    /// kp: names of the passive view in a shuffle.
+    /// kp: the number of nodes from the passive view in a shuffle.
     pub shuffle_passive: u32,
     /// Periods between two shuffles of a node.
     pub shuffle: u64,
-    /// How often a node asks its peers for a sign of life, and somebody else to be its peer where one is missing.
+    /// How often a node checks that its peers are alive, and asks another node to replace a missing one.
     pub period: Duration,
-    /// A peer that has answered none of so many questions is dropped.
+    /// A peer is dropped after this many unanswered checks in a row.
     pub patience: u64,
-    /// Periods between questions to one of those who were dropped like that.
+    /// The number of periods between attempts to reconnect to a dropped peer.
     pub reconnect: u64,
-    /// How long a broadcast may take after its first announcement: longer than the slowest way through the tree.
+    /// The wait for a broadcast after its first announcement. It should exceed the slowest path in the tree.
     pub graft_timeout: Duration,
-    /// How long it may take after it was asked for: a round trip.
+    /// How long a node waits for a broadcast after requesting it: a round trip.
     pub graft_again: Duration,
-    /// A way that is so many steps shorter takes the place of one in the tree.
+    /// A path that is this many hops shorter replaces the one in the tree.
     pub threshold: u32,
 }
 
@@ -153,7 +154,7 @@ const STATISTICS: &[Statistic] = &[
     },
 ];
 
-/// Fractions are counted in parts of this.
+/// The denominator of fractions.
 const PARTS: u64 = 1_000_000;
 
 impl Registration for Overlay {

@@ -35,28 +35,28 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Who proposes, and whom clients ask. All where absent.
+    /// The proposers, which clients ask; all nodes if absent.
     pub proposers: Option<Vec<NodeId>>,
-    /// Who accepts. All where absent.
+    /// The acceptors; all nodes if absent.
     pub acceptors: Option<Vec<NodeId>>,
-    /// Who learns. All where absent. Proposers learn for their clients' sake in any case.
+    /// The learners; all nodes if absent. Proposers always learn, so that they can answer their clients.
     pub learners: Option<Vec<NodeId>>,
-    /// The proposer that alone proposes and does phase 1 before anybody asks, if there is one. The
-    /// others send clients to it, so that progress hangs on it.
+    /// The distinguished proposer, if any. Only it proposes, and it runs phase 1 in advance. The
+    /// others redirect clients to it, so progress depends on it.
     pub distinguished: Option<NodeId>,
-    /// Whom acceptors tell what they accept: `proposer` or `everybody`.
+    /// Whom acceptors notify when they accept: `proposer` or `everybody`.
     pub learning: Learning,
-    /// How long a proposer waits for answers before it tries a higher number. Any is safe; below
-    /// four message delays it stops itself.
+    /// How long a proposer waits for answers before it tries a higher number. Any value is safe,
+    /// but below four message delays the proposer preempts itself.
     pub timeout: DurationRange,
-    /// How long a proposer that gave way waits before it tries again. Any is safe; without chance,
-    /// two proposers may stop each other for ever.
+    /// How long a preempted proposer waits before it tries again. Any value is safe, but without
+    /// randomness two proposers may preempt each other forever.
     pub backoff: DurationRange,
-    /// Whether acceptors tell proposers that they ignore them. Without, a proposer finds out by its
-    /// timeout.
+    /// Whether acceptors tell proposers that they reject them. Otherwise a proposer finds out by
+    /// its timeout.
     pub nacks: bool,
-    /// Whether a process that knows what was chosen answers clients from memory. Without, every
-    /// question is a ballot of its own: for scenarios that want contention.
+    /// Whether a process that knows the chosen value answers clients from memory. Otherwise every
+    /// request starts a ballot, which creates contention.
     pub remembers: bool,
 }
 

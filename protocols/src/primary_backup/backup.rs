@@ -46,8 +46,8 @@ impl Server {
         ctx.send(to, Message::Refuse { epoch: self.epoch, retry_from });
     }
 
-    /// Makes its log equal to the primary's up to the end of the update, and says so once that is on disk. Only what
-    /// conflicts is deleted: what follows may be newer than this message.
+    /// Makes the log equal to the primary's up to the end of the update, and acknowledges once it is
+    /// durable. Only conflicting entries are deleted, because later ones may be newer than this message.
     fn accept(&mut self, from: NodeId, update: Update, ctx: &mut Context<'_, PrimaryBackup>) {
         let mut index = update.prev;
         let mut has_written = false;

@@ -15,7 +15,7 @@ use super::{PrimaryBackup, VIEW_SERVICE};
 /// The process of a client. The operations that it sends come from the engine's clients, without a network between.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Client {
-    /// The view, as far as it knows: its primary is `Dest` of BMST.
+    /// The latest known view. Its primary is `Dest` in BMST.
     pub(super) view: View,
     /// What was not answered yet.
     pending: BTreeMap<OperationId, Request>,
@@ -70,7 +70,7 @@ impl Client {
         reply.tell(id, ctx);
     }
 
-    /// Whatever waits may have been lost with a primary: the next one gets it. A retry takes effect once.
+    /// Resends pending requests to the new primary, because the old one may have lost them. A retry takes effect once.
     fn learn(&mut self, view: View, ctx: &mut Context<'_, PrimaryBackup>) {
         if view.epoch <= self.view.epoch {
             return;

@@ -21,7 +21,7 @@ use super::log::Index;
 use super::view::Epoch;
 use super::{Note, Party, PrimaryBackup, Record, Server};
 
-/// All of them, for a run of `nodes` nodes.
+/// All monitors, for a run of `nodes` nodes.
 pub(super) fn all(nodes: u32) -> Vec<Box<dyn Monitor<Party>>> {
     vec![
         Box::new(OnePrimary),

@@ -28,7 +28,7 @@ impl Index {
     }
 }
 
-/// One place of the log. Of the same place and epoch there is one entry only: a primary puts one after the other.
+/// An entry of the log. Its index and epoch identify it, because a primary only appends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Entry {
     /// The epoch of the primary that put it there.
@@ -61,7 +61,7 @@ impl Log {
         self.entries.get(usize::try_from(index.0.checked_sub(1)?).ok()?)
     }
 
-    /// The epoch of the entry at `index`; of what is before the first, `e0`.
+    /// The epoch of the entry at `index`; `e0` before the first entry.
     pub fn epoch_at(&self, index: Index) -> Option<Epoch> {
         if index == Index(0) {
             return Some(Epoch(0));

@@ -23,7 +23,7 @@ pub enum Message {
         /// The sender's log is the primary's up to here.
         matched: Index,
     },
-    /// To the primary: the update does not fit.
+    /// To the primary: the update does not match the log.
     Refuse {
         /// The epoch of the sender. If it is a later one, the receiver is primary no longer.
         epoch: Epoch,
@@ -37,11 +37,11 @@ pub enum Message {
         /// The outcome.
         reply: Reply,
     },
-    /// To a client that asked a server which is not primary: this one is, as far as the sender knows.
+    /// To a client that asked a server other than the primary: the primary, as far as the sender knows.
     Elsewhere(View),
-    /// From a server to the view service: I am here.
+    /// From a server to the view service: a heartbeat.
     Alive(Alive),
-    /// The answer: you are not replaced as primary before your lease has run out, if you are the primary of this view.
+    /// The answer. If the receiver is this view's primary, it is not replaced before its lease expires.
     Lease {
         /// The view.
         view: View,
@@ -62,7 +62,7 @@ pub enum Message {
 /// Entries for a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Update {
-    /// The epoch of the primary: the token by which old ones are fenced off.
+    /// The epoch of the primary, which is the fencing token.
     pub epoch: Epoch,
     /// The place before the entries.
     pub prev: Index,
@@ -85,7 +85,7 @@ pub struct Alive {
     pub is_primary: bool,
     /// As a primary: backups that have not acknowledged anything for too long.
     pub suspects: Vec<NodeId>,
-    /// As a primary: servers in no view that have all that is committed, and without whose acknowledgement nothing more
-    /// will be.
+    /// As a primary: servers outside the view that have all committed entries, and must acknowledge
+    /// all further ones.
     pub vouched: Vec<NodeId>,
 }

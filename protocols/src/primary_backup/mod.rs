@@ -130,7 +130,7 @@ pub struct Settings {
     pub servers: u32,
     /// How many servers a view should have.
     pub size: u32,
-    /// How often a server says that it is alive.
+    /// The interval between a server's heartbeats.
     pub heartbeat: Duration,
     /// How long a primary may answer queries after it asked for a lease.
     pub lease: Duration,
@@ -149,42 +149,42 @@ pub struct Settings {
 /// A record of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
-    /// Of a server: it has entered this epoch, and refuses messages of earlier ones. Durable before it sends anything
-    /// in it.
+    /// A server has entered this epoch, and refuses messages of earlier ones. Durable before it
+    /// sends anything in it.
     Entered {
         /// The epoch.
         epoch: Epoch,
     },
-    /// Of a server: an entry at the end of its log. Durable before it is acknowledged.
+    /// A server appended an entry to its log. Durable before it is acknowledged.
     Append {
         /// Its place.
         index: Index,
         /// The entry.
         entry: Entry,
     },
-    /// Of a server: its log now ends before this entry.
+    /// A server's log now ends before this entry.
     TruncateFrom {
         /// The first that is gone.
         index: Index,
     },
-    /// Of a server: everything up to here is committed. Written without a sync, because a server that forgets this
-    /// learns it again.
+    /// A server's log is committed up to here. Written without a sync, because a server that
+    /// forgets this learns it again.
     Committed {
         /// The last entry.
         index: Index,
     },
-    /// Of the view service: the view. It is durable before any node is informed.
+    /// The view service's new view. It is durable before any node is informed.
     View(View),
 }
 
 /// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// A server: time to say that it is alive.
+    /// A server: its next heartbeat is due.
     Heartbeat,
-    /// A primary: what it sent was not acknowledged for too long.
+    /// A primary: updates were not acknowledged in time.
     Retransmit,
-    /// A server: the work in front is done.
+    /// A server: the current work is done.
     Service,
     /// The view service: a server was silent for too long.
     Silence(NodeId),
@@ -207,14 +207,14 @@ pub enum Note {
         /// The epoch.
         epoch: Epoch,
     },
-    /// A primary and all its backups have the same log: it works from now on.
+    /// A primary and all its backups have the same log, so it starts to serve.
     Serving {
         /// In this epoch.
         epoch: Epoch,
         /// With these backups.
         backups: Vec<NodeId>,
     },
-    /// A primary has brought a server up to date that stood by: from now on it waits for that one's acknowledgements
+    /// A primary has brought a spare up to date, and now waits for its acknowledgements
     /// too.
     Vouched {
         /// The server.
@@ -238,7 +238,7 @@ pub enum Note {
         /// Whether it changed anything. A repeated operation does not.
         took_effect: bool,
     },
-    /// A server executed again, after a crash, what it knows to be committed.
+    /// A server replayed its committed entries after a crash.
     Recovered {
         /// The last entry.
         through: Index,
@@ -264,7 +264,7 @@ pub enum Note {
         /// In this epoch.
         epoch: Epoch,
     },
-    /// A primary was asked a query and has no lease: the query waits.
+    /// A query waits, because the primary has no lease.
     NoLease {
         /// The operation.
         operation: OperationId,

@@ -43,7 +43,7 @@ struct Progress {
     matched: Option<Index>,
     /// The entry to send next.
     next: Index,
-    /// Since when it has not acknowledged anything of what it was sent.
+    /// The time since which its acknowledgement has been outstanding.
     silent_since: Option<LocalTime>,
 }
 
@@ -319,7 +319,7 @@ impl Server {
 
 /// Servers that come back.
 impl Server {
-    /// Sends servers that stand by what they lack, so that they can be taken into the next view.
+    /// Sends spares the entries that they lack, so that they can join the next view.
     pub(super) fn bring_up_to_date(
         &mut self,
         spares: &[NodeId],

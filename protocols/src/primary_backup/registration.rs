@@ -20,9 +20,9 @@ use super::{
 
 /// Situations that a sweep should reach if its faults make them possible.
 const PROBES: &[&str] = &[
-    // A client asked again for an update that had taken effect.
+    // A client retried an update that had taken effect.
     "answer-from-session",
-    // A server was sent an update of an epoch that was over.
+    // A server received an update from an old epoch.
     "fenced",
     // A backup had entries that conflict with its primary's.
     "log-conflict",
@@ -32,22 +32,22 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How many servers a view has, the primary included: t of vRS. `n2` is the first primary.
+    /// How many servers a view has, the primary included: t in vRS. `n2` is the first primary.
     pub servers: u32,
-    /// How many servers stand by. The nodes behind them are clients.
+    /// The number of spare servers. The remaining nodes are clients.
     pub spares: u32,
     /// How often a server tells the view service that it is alive, and asks for a lease.
     pub heartbeat: Duration,
-    /// How long a primary may answer queries after it asked. Well above the heartbeat, or it has none at times.
+    /// How long a lease to answer queries lasts, from its request. It should be well above `heartbeat`, to avoid gaps.
     pub lease: Duration,
-    /// How long the view service hears nothing from a server until it leaves it out of the next view. Longer than the lease, by as
-    /// much as clocks may drift: 3 to 2 bears 20 % each way.
+    /// A server that is silent for this long is left out of the next view. It must exceed `lease`
+    /// by the clock drift: a ratio of 3 to 2 tolerates 20 % each way.
     pub suspicion: Duration,
-    /// How long a primary waits for an acknowledgement until it sends again. Longer than a round trip.
+    /// How long a primary waits for an acknowledgement before it resends. It should exceed a round trip.
     pub retransmit: Duration,
-    /// How long the primary takes for an update: a law, or a duration; 50 ms in vRS §5.1.
+    /// How long the primary takes for an update: a distribution or a duration; 50 ms in vRS §5.1.
     pub update_service: Times,
-    /// How long a backup takes to install what an update came to; 20 ms in vRS §5.1.
+    /// How long a backup takes to install the result of an update; 20 ms in vRS §5.1.
     pub install_service: Times,
     /// How long the primary takes for a query; 5 ms in vRS §5.1.
     pub query_service: Times,
@@ -109,8 +109,8 @@ impl Parameters {
         Ok(())
     }
 
-    /// How much faster or slower than true time clocks may run, in parts per billion: with rates 1 - d and 1 + d, a
-    /// lease ends before the view service's patience does if (1 + d) / (1 - d) is at most suspicion / lease.
+    /// The largest clock drift, in parts per billion. With clock rates between 1 - d and 1 + d, a lease
+    /// ends before the view service replaces its server if (1 + d) / (1 - d) is at most suspicion / lease.
     fn drift_ppb(&self) -> u64 {
         let (long, short) = (self.suspicion.as_nanos(), self.lease.as_nanos());
         let sum = u128::from(long) + u128::from(short);
@@ -179,8 +179,8 @@ impl Registration for PrimaryBackup {
         (parameters.all_servers() + 2..=nodes).map(NodeId).collect()
     }
 
-    /// Any faults but those of a disk that loses what it had promised to keep, and nodes that lie; clocks drift less
-    /// than leases bear.
+    /// All faults except Byzantine nodes and disks that lose data which they reported as durable.
+    /// Clocks may drift by less than the leases tolerate.
     fn fault_model(parameters: &Parameters, _nodes: u32) -> FaultModel {
         FaultModel {
             families: Family::CRASH_RECOVERY.to_vec(),
@@ -190,8 +190,8 @@ impl Registration for PrimaryBackup {
         }
     }
 
-    /// The view service, all servers and one client: a view may have shrunk to any one server, which alone knows what
-    /// was done.
+    /// The view service, all servers and one client. A view may have shrunk to any single server,
+    /// which is then the only one with all updates.
     fn is_core(parameters: &Parameters, _nodes: u32, set: &[NodeId]) -> bool {
         let last = parameters.all_servers() + 1;
         let able = set.iter().filter(|id| id.0 <= last).count();

@@ -28,13 +28,13 @@ enum Work {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Server {
     // Durable before any message that depends on it.
-    /// The epoch that it takes part in: it refuses what is of an earlier one.
+    /// The current epoch. The server refuses messages of earlier ones.
     pub(super) epoch: Epoch,
     /// The updates.
     pub(super) log: Log,
 
     // On disk sooner or later.
-    /// It knows everything up to here to be committed: Kafka's high watermark.
+    /// The last entry known to be committed: Kafka's high watermark.
     pub(super) committed: Index,
 
     // In memory.
@@ -158,7 +158,7 @@ impl Server {
     }
 }
 
-/// The time that things take: one after the other, in the order in which they came (vRS §5.1).
+/// Service times. A server handles one piece of work at a time, in the order of arrival (vRS §5.1).
 impl Server {
     fn take_on(&mut self, work: Work, ctx: &mut Context<'_, PrimaryBackup>) {
         self.work.push_back(work);
@@ -204,7 +204,7 @@ impl Server {
 
 /// Views and epochs.
 impl Server {
-    /// Tells the view service that it is here, and as the primary asks for a lease and for changes.
+    /// Sends the view service a heartbeat. A primary also requests a lease and view changes.
     pub(super) fn say_alive(&self, ctx: &mut Context<'_, PrimaryBackup>) {
         let now = ctx.now();
         let primary = self.primary.as_ref();

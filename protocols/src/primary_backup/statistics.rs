@@ -1,4 +1,4 @@
-//! What a run is measured by (vRS §5.1).
+//! The statistics of a run (vRS §5.1).
 
 use orrery_sim::WorldRef;
 use orrery_sim::registration::{NoteEntry, Statistic};

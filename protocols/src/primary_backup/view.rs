@@ -39,7 +39,7 @@ impl View {
     }
 }
 
-/// The view service. It is a single node that comes back from its disk; in earnest it is replicated itself.
+/// The view service. It is a single node that recovers from its disk. A real system would replicate it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ViewService {
     /// The view. Durable before any node is informed.

@@ -63,51 +63,51 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How long a server hears from no leader until it stands for election. The paper recommends
-    /// 150 to 300 ms (§9.3); any is safe, and one that is not well above the latency elects nobody.
+    /// How long a server waits for a leader before it starts an election. The paper recommends 150 to
+    /// 300 ms (§9.3). Any value is safe, but no leader is elected unless it is well above the latency.
     pub election_timeout: DurationRange,
-    /// How often a leader is heard. Well below the election timeout, or leaders are deposed for
-    /// nothing.
+    /// The heartbeat interval. It should be well below the election timeout, or leaders are deposed
+    /// needlessly.
     pub heartbeat: Duration,
     /// How many entries one AppendEntries carries at most.
     pub max_entries: u32,
-    /// Whether a new leader begins with an entry that does nothing (§8). Without it, reads wait for
-    /// the first write of its term.
+    /// Whether a new leader begins with a no-op entry (§8). Without it, reads wait for the first
+    /// write of its term.
     pub no_op: bool,
-    /// The servers of the first configuration; all where absent. The others wait until they are added.
+    /// The servers of the first configuration; all if absent. The others wait until they are added.
     pub voters: Option<Vec<NodeId>>,
-    /// After how many applied entries a server takes a snapshot and gives them up; never, where absent.
+    /// A server takes a snapshot and discards the applied entries after this many; never if absent.
     pub snapshot_after: Option<u32>,
-    /// How many pieces of a snapshot, which are values and sessions, one `InstallSnapshot` carries at most.
+    /// The maximum number of snapshot items (values and sessions) in one `InstallSnapshot`.
     pub snapshot_chunk: u32,
-    /// After what time without an operation a leader has a client's session end; never, where absent. Much longer than clients wait
-    /// for an answer, or their retries find no session and end without one.
+    /// A leader ends a client's session after this long without an operation; never if absent. It should be
+    /// much longer than clients wait for an answer, or their retries fail because the session has expired.
     pub session_timeout: Option<Duration>,
     /// Whether a server asks whether it would win before it stands for election (dissertation, §9.6).
     pub pre_vote: bool,
-    /// Whether a leader that hears no quorum for the longest election timeout steps down (dissertation,
-    /// §6.2).
+    /// Whether a leader steps down if no quorum answers within the longest election timeout
+    /// (dissertation, §6.2).
     pub check_quorum: bool,
-    /// Whether a server that heard a leader within the shortest election timeout votes for nobody, and no
-    /// request for a vote moves its term (dissertation, §4.2.3). Nor does one that came back within that time.
+    /// Whether a server ignores vote requests and their terms for the shortest election timeout
+    /// after it hears from a leader (dissertation, §4.2.3) or restarts.
     pub sticky: bool,
-    /// How reads are kept from seeing the past: `read-index` asks a majority, `lease` trusts that a majority
-    /// was heard a moment ago and needs `sticky`, `log` treats a read as a write.
+    /// How stale reads are prevented. `read-index` asks a majority. `lease` relies on recent
+    /// answers from a majority and needs `sticky`. `log` treats a read as a write.
     pub reads: Reads,
-    /// How many times faster than the slowest clock the fastest may run, from 1 on. A lease lasts the
-    /// shortest election timeout divided by it (dissertation, §6.4.1).
+    /// The largest ratio of the fastest clock's rate to the slowest's, at least 1. A lease lasts
+    /// the shortest election timeout divided by it (dissertation, §6.4.1).
     pub drift_bound: DriftBound,
-    /// Whether followers answer reads, having asked the leader how far they must have applied (dissertation,
+    /// Whether followers answer reads after getting a read index from the leader (dissertation,
     /// §6.4).
     pub follower_reads: bool,
-    /// How many servers ever take part, the first ones: the others are as good as dead. All where
-    /// absent.
+    /// The number of servers that take part, from `n1` on; all if absent. The others act as if
+    /// crashed.
     pub live: Option<u32>,
-    /// The terms of the entries that each server finds in its log at first, `n1` first. Servers
-    /// that are not listed find none.
+    /// The terms of the entries in each server's initial log, `n1` first. Servers that are not
+    /// listed start with an empty log.
     pub logs: Option<Vec<Vec<u64>>>,
-    /// The term that each server finds itself in at first. Servers that are not listed begin in
-    /// that of their last entry.
+    /// The initial term of each server. Servers that are not listed start in the term of their last
+    /// entry.
     pub terms: Option<Vec<u64>>,
     /// The first election timeout of each server. Servers that are not listed draw theirs.
     pub first_timeouts: Option<Vec<Duration>>,

@@ -1,4 +1,4 @@
-//! The state is what the log makes of it.
+//! A replica's state equals the replay of its log.
 
 use std::sync::Arc;
 
@@ -11,21 +11,21 @@ use crate::kv::Store;
 use super::ghost::Ghost;
 use super::{Milestone, Replica};
 
-/// State Equals Replay: the state after position *p*, values and sessions, is what executing the commands 1 to *p*
-/// makes, whether a node executed them itself or took over a snapshot.
+/// State Equals Replay: the state after position *p*, with values and sessions, equals the result
+/// of executing commands 1 to *p*. This also holds if a node restored a snapshot.
 ///
 /// States are compared at every 64th position, whenever one is taken over, and at the end of the run.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct StateEqualsReplay {
     ghost: Ghost,
-    /// The states after [`StateEqualsReplay::SPACING`] commands, twice as many and so on. Shared, for a sequence copies
-    /// its last elements when it grows.
+    /// The states after [`StateEqualsReplay::SPACING`] commands, twice as many and so on. They are
+    /// shared, because a sequence copies its last elements when it grows.
     copies: Sequence<Arc<Store>>,
 }
 
 impl StateEqualsReplay {
     const NAME: &'static str = "State Equals Replay";
-    /// How many commands a node executes between two looks at its state.
+    /// How many commands a node executes between two checks of its state.
     const SPACING: u64 = 64;
 
     /// Before the first command.

@@ -70,7 +70,7 @@ impl Bank {
         });
     }
 
-    /// Ti: executed once. No if there is not enough, or if it was made up for before it came.
+    /// Executes Ti once. Refuses if the balance is too low, or if the step was compensated before it arrived.
     pub(super) fn execute(
         &mut self,
         from: NodeId,
@@ -95,7 +95,7 @@ impl Bank {
         ctx.send(from, Message::Done { step, is_executed });
     }
 
-    /// Ci: makes up for what was executed, once. Of what was not, it makes sure that it never is.
+    /// Executes Ci once. If the step was not executed, makes sure that it never will be.
     pub(super) fn compensate(
         &mut self,
         from: NodeId,

@@ -42,8 +42,8 @@ pub struct Component {
 }
 
 impl Component {
-    /// Goes on with every saga that has begun and has no end. How far it was it does not know: forward it asks for all
-    /// steps again, which banks execute once.
+    /// Resumes every unfinished saga. Its progress is unknown, so a saga that goes forward requests
+    /// all steps again. Banks execute each only once.
     pub(super) fn recover(start: &Start<'_, Saga>, ctx: &mut Context<'_, Saga>) -> Self {
         let (settings, id) = (start.config.clone(), start.id);
         let incarnation = start.incarnation;
@@ -72,7 +72,7 @@ impl Component {
         component
     }
 
-    /// Begins a saga: it is on disk before its first step.
+    /// Begins a saga, which is durable before its first step.
     pub(super) fn begin(
         &mut self,
         id: OperationId,
@@ -156,7 +156,7 @@ impl Component {
         }
     }
 
-    /// Backward recovery (§2): that is on disk before the first compensation, for there is no way forward any more.
+    /// Backward recovery (§2). The decision is final, so it is durable before the first compensation.
     fn turn_back(&mut self, saga: TxId, ctx: &mut Context<'_, Saga>) {
         let Some(open) = self.open.get_mut(&saga) else { return };
         let last = open.reached;
@@ -174,7 +174,7 @@ impl Component {
         }
     }
 
-    /// A step is made up for: the one before is next.
+    /// A step has been compensated. Continues with the previous one.
     pub(super) fn compensated(&mut self, step: StepId, ctx: &mut Context<'_, Saga>) {
         let Some(open) = self.open.get_mut(&step.saga) else { return };
         if open.way != Way::Back(step.number) {

@@ -63,13 +63,13 @@ impl Monitor<Site> for BalancesAreSteps {
     }
 }
 
-/// All or Compensated (§2): of a saga that is over, either every step stands, or none does.
+/// All or Compensated (§2): when a saga has ended, either all of its steps are in effect or none is.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct AllOrCompensated {
     steps: BTreeMap<TxId, usize>,
-    /// How far each step is.
+    /// The progress of each step.
     progress: BTreeMap<StepId, Progress>,
-    /// Sagas that are over, and whether they are whole.
+    /// The sagas that have ended, and whether they completed.
     ended: BTreeMap<TxId, bool>,
 }
 
@@ -81,7 +81,7 @@ impl AllOrCompensated {
         step.saga
     }
 
-    /// The first step that is not as the end of its saga says.
+    /// The first step whose state contradicts the outcome of its saga.
     fn odd(&self, saga: TxId) -> Option<(u32, Option<Progress>)> {
         let is_whole = *self.ended.get(&saga)?;
         let steps = 0..*self.steps.get(&saga)? as u32;

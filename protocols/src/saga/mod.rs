@@ -105,7 +105,7 @@ pub enum Message {
         /// Whether it was executed; if not, it never will be.
         is_executed: bool,
     },
-    /// To a bank: make up for this step, if it was executed, and never execute it if not.
+    /// To a bank: compensate this step if it was executed, and otherwise never execute it.
     Compensate {
         /// The step.
         step: StepId,

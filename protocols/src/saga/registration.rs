@@ -18,9 +18,9 @@ use super::{COMPONENT, Message, Note, Saga, Settings, Site, Timer, bugs};
 const PROBES: &[&str] = &[
     // A bank did not answer in time.
     "step-unanswered",
-    // A step was asked for twice.
+    // A step was requested twice.
     "step-twice",
-    // A compensation was asked for twice.
+    // A compensation was requested twice.
     "compensation-twice",
     // A compensation came before its step.
     "compensation-first",
@@ -30,13 +30,13 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How many accounts there are; two for each bank, where absent. They go round.
+    /// The number of accounts, assigned round-robin; two per bank if absent.
     pub accounts: Option<u32>,
-    /// What is on each at the start.
+    /// The initial balance of each account.
     pub balance: i64,
-    /// How long the component waits for a step before the saga turns back. Any is safe.
+    /// How long the component waits for a step before it reverses the saga. Any value is safe.
     pub patience: Duration,
-    /// How long it waits for a compensation before it asks again. Any is safe.
+    /// How long it waits for a compensation before it asks again. Any value is safe.
     pub resend: Duration,
 }
 

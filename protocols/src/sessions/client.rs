@@ -63,7 +63,7 @@ impl Process {
         ctx.set_timer(Timer::Retry, self.settings.retry);
     }
 
-    /// The write took effect: the session has come as far as it.
+    /// The write took effect, so the session advances to it.
     pub(super) fn on_written(
         &mut self,
         value: u64,
@@ -77,7 +77,7 @@ impl Process {
         }
     }
 
-    /// The read is answered: the session has come as far as what was read.
+    /// The read is answered, so the session advances to what was read.
     pub(super) fn on_found(
         &mut self,
         from: NodeId,

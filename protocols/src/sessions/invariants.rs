@@ -25,7 +25,7 @@ pub fn all() -> Vec<Box<dyn Monitor<Process>>> {
     vec![Box::new(ClocksTellOrder::default()), Box::new(SessionGuarantees::default())]
 }
 
-/// What is booked of an event.
+/// The monitor's record of an event.
 #[derive(Clone, Debug, Serialize)]
 struct Booked {
     lamport: Lamport,
@@ -36,7 +36,7 @@ struct Booked {
     latest: i64,
 }
 
-/// The laws of the three clocks.
+/// The properties of the three clocks.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ClocksTellOrder {
     events: BTreeMap<Event, Booked>,

@@ -15,11 +15,11 @@ pub struct Entry {
     pub client: NodeId,
     /// The number of the write among those of the client. It is also the value.
     pub value: u64,
-    /// When the primary took it: rises from entry to entry.
+    /// When the primary accepted it. It increases from entry to entry.
     pub time: Hybrid,
 }
 
-/// Whatever is said carries the stamps of the event that sent it.
+/// A message, with the stamps of the event that sent it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Message {
     /// Of the event that sent it.
@@ -31,7 +31,7 @@ pub struct Message {
 /// What is said.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Body {
-    /// To the primary: my register becomes this.
+    /// To the primary: sets the client's register.
     Write {
         /// The number of the write among those of this client. Greater ones are newer.
         value: u64,
@@ -43,7 +43,7 @@ pub enum Body {
         /// Its time: the client's token.
         token: Hybrid,
     },
-    /// To a follower: the order goes on like this.
+    /// To a follower: the next entries of the log.
     Append {
         /// How many entries are before these.
         before: u64,
@@ -55,11 +55,11 @@ pub enum Body {
         /// How many.
         count: u64,
     },
-    /// To a follower: what is in my register?
+    /// To a follower: reads the client's register.
     Read {
         /// Number of the read among the client's.
         read: u64,
-        /// The newest time that the client knows of: answer from then on.
+        /// The newest time that the client knows of. The answer must not be older.
         token: Hybrid,
     },
     /// Back.

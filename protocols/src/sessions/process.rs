@@ -48,7 +48,7 @@ pub enum Note {
         cause: Option<Event>,
         /// What the clocks make of it.
         stamps: Box<Stamps>,
-        /// What the wall clock shows, in nanoseconds.
+        /// The reading of the wall clock, in nanoseconds.
         physical: i64,
     },
     /// A client knows that its write took effect.
@@ -171,7 +171,7 @@ impl Node for Process {
 }
 
 impl Process {
-    /// Says something, with the stamps of the event in which it is said.
+    /// Sends a message with the stamps of the current event.
     pub(super) fn say(&self, to: NodeId, body: Body, ctx: &mut Context<'_, Sessions>) {
         ctx.send(to, Message { stamps: self.stamps.clone(), body });
     }

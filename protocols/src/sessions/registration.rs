@@ -13,9 +13,9 @@ use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
 const PROBES: &[&str] = &[
-    // A read had to wait until its follower had come as far as the token.
+    // A read had to wait until its follower had caught up with the token.
     "waits-for-token",
-    // A hybrid time was that of another clock.
+    // A hybrid time came from another node's clock.
     "ahead-of-physical",
 ];
 
@@ -23,11 +23,11 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How many followers there are: n2 and the next ones. The nodes behind them are clients.
+    /// The number of followers, from `n2` on. The remaining nodes are clients.
     pub followers: u32,
-    /// Pause of a client between two operations, as a mean; exponential.
+    /// The mean pause of a client between two operations. Pauses are exponentially distributed.
     pub think: Duration,
-    /// How often the primary sends its followers what they lack: so far they lag.
+    /// How often the primary sends new entries to its followers. This determines their lag.
     pub replicate: Duration,
     /// How long a client waits for an answer before it asks again.
     pub retry: Duration,

@@ -22,7 +22,7 @@ pub struct Primary {
     pub(super) log: Vec<Entry>,
     /// By follower: how many it has applied.
     applied: BTreeMap<NodeId, u64>,
-    /// By client: its newest write, and when that was taken.
+    /// By client: its newest write, and when it was accepted.
     done: BTreeMap<NodeId, (u64, Hybrid)>,
 }
 
@@ -47,7 +47,7 @@ pub struct Follower {
 }
 
 impl Process {
-    /// A client writes: once, however often it asks.
+    /// Handles a client's write. Retries take effect only once.
     pub(super) fn on_write(&mut self, from: NodeId, value: u64, ctx: &mut Context<'_, Sessions>) {
         let Role::Primary(primary) = &mut self.role else { return };
         let time = self.stamps.hybrid;
@@ -104,7 +104,7 @@ impl Process {
         }
     }
 
-    /// A client reads: from the time of its token on (Terry et al., §4).
+    /// Handles a client's read, from a state at least as new as its token (Terry et al., §4).
     pub(super) fn on_read(
         &mut self,
         from: NodeId,

@@ -20,7 +20,7 @@ pub enum Message {
     Transfer { amount: u64, number: u64, is_red: bool },
     /// Chandy-Lamport: the sender has recorded its state.
     Marker,
-    /// Lai-Yang: the sender has recorded its state, after so many transfers on this channel.
+    /// Lai-Yang: the sender has recorded its state, after this many transfers on this channel.
     #[strum(to_string = "Control {white} white")]
     Control { white: u64 },
     /// One bank's part of the snapshot, on its way to the initiator.

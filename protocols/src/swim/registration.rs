@@ -30,32 +30,32 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// T', the protocol period: each member pings one other in it. At least three times `timeout`, for a ping through others takes two
-    /// round trips after the first one was in vain.
+    /// T', the protocol period, in which each member pings one other. It must be at least three times
+    /// `timeout`, because an indirect ping takes two round trips after the direct one has failed.
     pub period: Duration,
-    /// How long a ping waits for its ack before others are asked: a round trip, generously.
+    /// How long a member waits for an ack before it pings indirectly. It should exceed a round trip.
     pub timeout: Duration,
-    /// k: how many others are asked.
+    /// k: the number of members that are asked for an indirect ping.
     pub k: u32,
     /// Whom a member pings: any other (`random`), or each in turn (`round-robin`).
     pub targets: Targets,
     /// Whether all periods begin together, at the start of the run. Otherwise each member begins at a random moment of a period.
     pub aligned: bool,
-    /// How long a suspect has to deny: so many times ⌈log2(n + 1)⌉ periods. Fewer than 2 accuse the living.
+    /// The time that a suspect has to refute, in units of ⌈log2(n + 1)⌉ periods. Less than 2 accuses live members.
     pub suspicion: u32,
-    /// λ: each piece of news is sent λ · ⌈log2(n + 1)⌉ times by each member. Fewer than 2 may leave members out.
+    /// λ: each member sends each update λ · ⌈log2(n + 1)⌉ times. Below 2, some members may miss it.
     pub retransmit: u32,
-    /// Pieces of news on one message.
+    /// The number of updates piggybacked on one message.
     pub piggyback: u32,
-    /// Every so many periods a member pings one of those that it holds for failed; 0 for never, as in the paper, so that a partition
-    /// may last for ever.
+    /// The number of periods between pings to a member that is considered failed. 0 means never, as
+    /// in the paper, so a partition may last forever.
     pub reconnect: u64,
-    /// S, the greatest local health multiplier (Lifeguard, §IV.A): how many times longer a member waits that hears too few answers. 0
-    /// turns it off.
+    /// S, the maximum local health multiplier (Lifeguard, §IV.A). It limits how much longer a
+    /// member waits if it gets too few answers. 0 turns it off.
     pub local_health: u32,
-    /// β (Lifeguard, §IV.B): a suspect has so many times longer to deny as long as few accuse it. 1 turns it off.
+    /// β (Lifeguard, §IV.B): a suspect with few accusers has this many times longer to refute. 1 turns it off.
     pub dogpile: u32,
-    /// K (Lifeguard, §IV.B): so many further accusers shorten that to the least.
+    /// K (Lifeguard, §IV.B): this many further accusers shorten that time to its minimum.
     pub accusers_wanted: u32,
     /// Whether a ping to a suspect says first that it is suspected (Lifeguard, §IV.C).
     pub buddy: bool,

@@ -45,7 +45,7 @@ impl replicated::Replica for Replica {
     }
 }
 
-/// All of them, for a run of `nodes` replicas.
+/// All monitors, for a run of `nodes` replicas.
 pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {
     vec![
         Box::new(OnePrimary::default()),
@@ -101,7 +101,7 @@ struct Committed {
 }
 
 impl Committed {
-    /// A primary said that its log is committed up to `op`.
+    /// Records that a primary has committed its log up to `op`.
     fn add(&mut self, replica: &Replica, view: ViewNumber, op: OpNumber) {
         self.view = self.view.max(view);
         for place in self.log.len()..op.0 as usize {

@@ -16,16 +16,16 @@ pub type CrashVector = BTreeMap<NodeId, u32>;
 /// A message, in the order of the paper (§4.1 to §4.3, §5.2).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    /// From the primary: put this into your log.
+    /// From the primary: a request to append to the log.
     Prepare(Prepare),
-    /// To the primary: I have everything up to here.
+    /// To the primary: the sender has the log up to this op-number.
     PrepareOk {
         /// The view.
         view_number: ViewNumber,
         /// The end of the sender's log.
         op_number: OpNumber,
     },
-    /// From a primary that has nothing to prepare: this is committed.
+    /// From a primary that has nothing to prepare: the commit-number.
     Commit {
         /// The view.
         view_number: ViewNumber,
@@ -39,9 +39,9 @@ pub enum Message {
         /// The restart counts that the sender knows. Not in the paper.
         crash_vector: CrashVector,
     },
-    /// To the new primary: this is what I have.
+    /// To the new primary: the sender's log and state.
     DoViewChange(DoViewChange),
-    /// From the new primary: the view begins with this.
+    /// From the new primary: the log with which the view begins.
     StartView {
         /// The view.
         view_number: ViewNumber,
@@ -50,7 +50,7 @@ pub enum Message {
         /// How far it is committed.
         commit_number: OpNumber,
     },
-    /// To all, from a replica that lost its memory: tell me what I have missed.
+    /// To all, from a replica that lost its memory: asks for the current state.
     Recovery {
         /// Answers carry it back, so that those to an earlier recovery do not count.
         nonce: u32,
@@ -68,7 +68,7 @@ pub enum Message {
     NewState(NewState),
 }
 
-/// From the primary: put this into your log.
+/// From the primary: a request to append to the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Prepare {
     /// The view.
@@ -81,7 +81,7 @@ pub struct Prepare {
     pub commit_number: OpNumber,
 }
 
-/// To the new primary: this is what I have.
+/// To the new primary: the sender's log and state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct DoViewChange {
     /// The view that shall begin.
@@ -103,7 +103,7 @@ pub struct RecoveryResponse {
     pub view_number: ViewNumber,
     /// That of the question.
     pub nonce: u32,
-    /// From the primary of that view alone: its log, and how far it is committed.
+    /// The log and the commit-number. Only the primary of that view sends them.
     pub state: Option<(Sequence<Command>, OpNumber)>,
     /// The restart counts that the sender knows. Not in the paper.
     pub crash_vector: CrashVector,

@@ -53,7 +53,7 @@ impl Replica {
         ctx.set_timer(Timer::Heartbeat, self.settings.heartbeat);
     }
 
-    /// Step 5: f backups have it, so that f + 1 replicas do: everything up to there is committed, and executed.
+    /// Step 5: once f backups have a request, f + 1 replicas do. The log up to it is committed and executed.
     pub(super) fn on_prepare_ok(
         &mut self,
         from: NodeId,
@@ -111,13 +111,13 @@ impl Replica {
         self.execute(prepare.commit_number, ctx);
     }
 
-    /// `PrepareOk`: everything up to the end of the log is here.
+    /// Sends `PrepareOk` for the whole log.
     pub(super) fn send_prepare_ok(&self, primary: NodeId, ctx: &mut Context<'_, Vr>) {
         let (view_number, op_number) = (self.view_number, self.op_number());
         ctx.send(primary, Message::PrepareOk { view_number, op_number });
     }
 
-    /// Step 7: the primary has committed that much.
+    /// Step 7: learns the primary's commit-number.
     pub(super) fn on_commit(
         &mut self,
         from: NodeId,
@@ -134,8 +134,8 @@ impl Replica {
         self.execute(commit_number, ctx);
     }
 
-    /// Whether a message of the primary `from` is of our view. A later view has begun without us: we ask for its state
-    /// (§5.2).
+    /// Whether a message of the primary `from` belongs to the current view. For a later view,
+    /// requests its state (§5.2).
     fn follows(&self, from: NodeId, view_number: ViewNumber, ctx: &mut Context<'_, Vr>) -> bool {
         if self.is_normal_in(view_number) {
             self.restart_view_timer(ctx);

@@ -15,7 +15,7 @@ number! {
 }
 
 impl ViewNumber {
-    /// The primary of this view among so many replicas: they take turns (§3).
+    /// The primary of this view among this many replicas, which take turns (§3).
     pub fn primary(self, replicas: u32) -> NodeId {
         NodeId::from_index((self.0 % u64::from(replicas.max(1))) as usize)
     }

@@ -9,8 +9,8 @@ use super::numbers::OpNumber;
 use super::replica::{Note, Replica, Status, Timer, Vr};
 
 impl Replica {
-    /// Step 1: it knows nothing but that it was here before. The nonce is how often it started, which no answer to an
-    /// earlier question carries.
+    /// Step 1: a restarted replica has lost its state. The nonce is its restart count, so no answer
+    /// to an earlier request has it.
     pub(super) fn recover(&mut self, nonce: u32, ctx: &mut Context<'_, Vr>) {
         self.status = Status::Recovering;
         self.crash_vector.insert(self.id, nonce);
@@ -18,7 +18,7 @@ impl Replica {
         self.ask_for_recovery(ctx);
     }
 
-    /// Asks all others, again and again: they may be between two views.
+    /// Asks all other replicas repeatedly, because they may be in a view change.
     pub(super) fn ask_for_recovery(&mut self, ctx: &mut Context<'_, Vr>) {
         if self.status == Status::Recovering {
             ctx.broadcast(&Message::Recovery { nonce: self.nonce() });
@@ -45,8 +45,8 @@ impl Replica {
         ctx.send(from, Message::RecoveryResponse(response));
     }
 
-    /// Step 3: f + 1 have answered, and among them the primary of the latest view that any of them is in. Its state is
-    /// taken over.
+    /// Step 3: waits for f + 1 answers, including one from the primary of the latest view among
+    /// them, and adopts its state.
     pub(super) fn on_recovery_response(
         &mut self,
         from: NodeId,

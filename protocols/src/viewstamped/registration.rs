@@ -20,13 +20,13 @@ use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
 const PROBES: &[&str] = &[
-    // A client asked again for what was executed.
+    // A client retried a request that had been executed.
     "answer-from-client-table",
     // A backup had missed a Prepare.
     "gap",
     // A view had begun without a replica.
     "missed-a-view",
-    // Enough answered a replica that recovers, and no primary among them.
+    // A recovering replica had enough answers, but none from the primary.
     "no-primary-to-recover-from",
 ];
 
@@ -34,14 +34,14 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How long a replica hears nothing of its view until it asks for another, drawn each time.
+    /// How long a replica waits for a message of its view before it starts a view change, drawn each time.
     pub view_timeout: DurationRange,
-    /// How often a primary is heard. Well below the view timeout, or views change for nothing.
+    /// The heartbeat interval. It should be well below the view timeout, or views change needlessly.
     pub heartbeat: Duration,
-    /// How long a replica that recovers waits until it asks again.
+    /// How long a recovering replica waits before it asks again.
     pub recovery_retry: Duration,
-    /// Whether quorums must be consistent with all crashes that they know of (Michael et al. 2017). Without, the protocol is that of
-    /// 2012, and may forget.
+    /// Whether quorums must be consistent with all crashes that they know of (Michael et al. 2017).
+    /// Otherwise the protocol is that of 2012, which may lose committed requests.
     pub crash_vectors: bool,
 }
 
@@ -178,7 +178,7 @@ impl Registration for Vr {
         }
     }
 
-    /// A quorum, and one more: of those, one may have to recover.
+    /// A quorum plus one replica, because one of them may have to recover.
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         (majority(nodes) as usize + 1).min(nodes as usize) <= set.len()
     }

@@ -140,7 +140,7 @@ pub struct Replica {
     pub(super) prepared: BTreeMap<NodeId, OpNumber>,
     /// The replicas that want this view, including itself.
     pub(super) start_view_changes: BTreeMap<NodeId, CrashVector>,
-    /// As the primary to be: what the others have.
+    /// As the next primary: the `DoViewChange` messages of the others.
     pub(super) do_view_changes: BTreeMap<NodeId, DoViewChange>,
     /// While it recovers: the answers.
     pub(super) responses: BTreeMap<NodeId, RecoveryResponse>,

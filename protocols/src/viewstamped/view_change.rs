@@ -17,7 +17,7 @@ impl Replica {
         }
     }
 
-    /// Step 1: from now on it takes part in no earlier view.
+    /// Step 1: the replica leaves all earlier views.
     fn start_view_change(&mut self, view: ViewNumber, ctx: &mut Context<'_, Vr>) {
         self.view_number = view;
         self.status = Status::ViewChange;
@@ -31,7 +31,7 @@ impl Replica {
         self.do_view_change(ctx);
     }
 
-    /// Step 1, at all others: they join.
+    /// Step 1 at the other replicas, which join the view change.
     pub(super) fn on_start_view_change(
         &mut self,
         from: NodeId,
@@ -71,7 +71,7 @@ impl Replica {
         ctx.send(primary, Message::DoViewChange(change));
     }
 
-    /// Step 3: the primary to be learns what another replica has.
+    /// Step 3: the next primary receives another replica's log.
     pub(super) fn on_do_view_change(
         &mut self,
         from: NodeId,
@@ -90,8 +90,8 @@ impl Replica {
         self.start_view(ctx);
     }
 
-    /// Step 3: with f + 1 of them, itself included, the view begins with the log of the latest normal view, and the
-    /// longest of these.
+    /// Step 3: with f + 1 logs, its own included, the primary starts the view with the longest log
+    /// of the latest normal view.
     fn start_view(&mut self, ctx: &mut Context<'_, Vr>) {
         let counted =
             consistent(&self.do_view_changes, |change| &change.crash_vector, &self.settings);
@@ -106,12 +106,12 @@ impl Replica {
         self.become_normal(ctx);
         let (view_number, log) = (self.view_number, self.log.clone());
         ctx.broadcast(&Message::StartView { view_number, log, commit_number });
-        // Step 4: what was committed and not executed here is executed, and clients are answered.
+        // Step 4: executes the remaining committed requests, and answers their clients.
         self.execute(commit_number, ctx);
         self.advance_commit_number(ctx);
     }
 
-    /// Step 5: the view has begun. What is not committed yet is acknowledged, what is committed is executed.
+    /// Step 5: the view has begun. Acknowledges uncommitted requests, and executes committed ones.
     pub(super) fn on_start_view(
         &mut self,
         view_number: ViewNumber,

@@ -112,7 +112,7 @@ fn wrong_moments_are_refused() {
     }
 }
 
-/// The monitors see the notes of an event inside which a node crashes as part of the life that ends.
+/// The monitors see the notes of an event inside which a node crashes as part of the incarnation that ends.
 #[test]
 fn a_crash_inside_an_event_raises_no_false_alarm() {
     for effects in 0..8 {

@@ -3,7 +3,7 @@
 use orrery_harness::sweep::{Summary, SweepOptions, sweep};
 use orrery_scenarios::{Answer, AnswerTable, Catalogue, Override, registry};
 
-/// The first column of a table's row over so many runs.
+/// The first column of a table's row over this many runs.
 fn measured(table: &AnswerTable, row: usize, runs: u64) -> Summary {
     let set: Vec<Override> =
         table.settings(&table.rows[row]).map(|text| text.parse().unwrap()).collect();

@@ -19,12 +19,12 @@ use fixed::{FRACTION, LOG2_E};
 
 pub use millionths::Millionths;
 
-/// How a duration is drawn: always from 64 random bits, so that changing the law of one thing shifts no
-/// other draw, and monotone in them: a law that is a little slower makes every draw a little longer.
+/// A distribution of durations. Each draw takes 64 random bits, so changing one distribution shifts no
+/// other draw. Draws are monotone in the bits: a slightly slower distribution makes each a little longer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Law {
-    /// Always the same.
+    /// A constant duration.
     Constant(Duration),
     /// Uniform over a half-open range.
     Uniform(DurationRange),
@@ -37,28 +37,28 @@ pub enum Law {
         /// The standard deviation before cutting off.
         sd: Duration,
     },
-    /// The logarithm is normal: most are about the median, few take much longer.
+    /// Log-normal: most draws are near the median, and a few are much longer.
     LogNormal {
-        /// Half are shorter.
+        /// The median.
         median: Duration,
         /// The standard deviation of the natural logarithm.
         sigma: Millionths,
     },
     /// A power law: P(longer than x) = (scale / x)^shape.
     Pareto {
-        /// The least.
+        /// The minimum.
         scale: Duration,
-        /// The exponent; up to 2 the variance is infinite, up to 1 the mean too.
+        /// The exponent. The variance is infinite if it is at most 2, and the mean if it is at most 1.
         shape: Millionths,
     },
-    /// As measured: the quantiles at even steps of probability, from the least to the greatest, and uniform between two
-    /// of them. A single one is a constant.
+    /// Measured quantiles at even steps of probability, from the minimum to the maximum. Draws are
+    /// uniform between two quantiles. A single quantile is a constant.
     Empirical(Arc<[Duration]>),
-    /// Never less than a duration, and a law on top of it.
+    /// A fixed duration plus a draw from another distribution.
     Shifted {
-        /// What is added to every draw.
+        /// The duration that is added to every draw.
         by: Duration,
-        /// The law of the rest.
+        /// The distribution of the rest.
         law: Arc<Self>,
     },
 }
@@ -102,7 +102,7 @@ impl Law {
     /// Checks that the parameters are valid.
     ///
     /// # Errors
-    /// If they are not: a message that says what is wrong and how to correct it.
+    /// Returns a message that says what is wrong and how to correct it.
     pub fn check(&self) -> Result<(), String> {
         match self {
             Self::Uniform(range) if range.max < range.min => {

@@ -284,7 +284,7 @@ actions! {
     "buggify" Buggify {
         /// The site's name.
         site: String as Site = String::from("early-snapshot"),
-        /// How likely a node takes it each time that it reaches the site.
+        /// The probability that a node takes the rare path each time it reaches the site.
         share: Probability as Share = Probability::from_ppb(250_000_000),
     } => Some(Family::Buggify), event: Some(EventKind::Buggify), ended_by: Some(ActionKind::Heal);
 

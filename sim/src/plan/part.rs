@@ -36,7 +36,7 @@ parts! {
     Entry: Option<Target>,
     /// Which links.
     Cut: Cut,
-    /// Which links, and how they come and go.
+    /// Which links, and when they are cut and healed.
     Flapping: Flapping,
     /// Which messages, and what happens to them.
     Disturbance: Disturbance,
@@ -58,7 +58,7 @@ parts! {
     Timer: String,
     /// The name of a [site](crate::buggify::Site).
     Site: String,
-    /// How likely it happens each time.
+    /// The probability that it happens each time.
     Share: Probability,
     /// The number of effects of the event that happen first.
     Effects: Option<u32>,

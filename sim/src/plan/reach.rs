@@ -35,7 +35,7 @@ pub struct Flapping {
     pub cut: Cut,
     /// How long the cut lasts each time.
     pub on: DurationRange,
-    /// How long the network is whole between two cuts.
+    /// How long the network is healed between two cuts.
     pub off: DurationRange,
     /// When the flapping ends.
     pub until: SimTime,

@@ -119,11 +119,11 @@ pub enum Timer {
 /// What the master reports.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
-    /// So many copies are left after a failure.
+    /// This many copies are left after a failure.
     Degraded(usize),
     /// This disk has a copy again.
     Repaired(NodeId),
-    /// No copy is left, after so many failures.
+    /// No copy is left, after this many failures.
     Lost(u32),
 }
 
@@ -255,7 +255,7 @@ impl Registration for Durability {
     }
 }
 
-/// While no message is under way, the master counts exactly the copies that exist.
+/// While no message is in transit, the master counts exactly the copies that exist.
 fn counted((): &mut (), step: &Step<Durability>, world: WorldRef<'_, Machine>) -> Facts {
     let is_quiet = world.in_flight() == 0 && !world.up().any(|(id, _)| world.is_paused(id));
     let Some(master) = world.node(MASTER).filter(|_| is_quiet && !step.notes.is_empty()) else {

@@ -69,7 +69,7 @@ pub enum Note {
     Fresh(u32),
     /// A read has returned this version, which is too old.
     Stale(u32),
-    /// All reads are done, and so many were stale.
+    /// All reads are done, and this many were stale.
     Finished(u32),
 }
 

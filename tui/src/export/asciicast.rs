@@ -96,7 +96,7 @@ fn codes(cell: &Cell) -> String {
     codes
 }
 
-/// The numbers of a colour: `base` is 30 for the letters and 40 for what is behind them.
+/// The numbers of a colour: `base` is 30 for the foreground and 40 for the background.
 fn colour(colour: Color, base: u8) -> String {
     let plain = |number: u8| format!(";{}", base + number);
     let bright = |number: u8| format!(";{}", base + 60 + number);

@@ -17,7 +17,7 @@ use super::{escaped, figure, json_text, svg};
 
 const STYLE: &str = include_str!("page.css");
 const SCRIPT: &str = include_str!("page.js");
-/// A page without a diagram has at most so many moments of each kind: evenly spaced, with a new role, and narrated.
+/// A page without a diagram has at most this many moments of each kind: evenly spaced, with a new role, and narrated.
 const MOMENTS: u64 = 150;
 
 pub(super) fn export(

@@ -282,7 +282,7 @@ fn is_control(letter: char) -> bool {
     letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}')
 }
 
-/// At most so many characters of a text, in one line.
+/// At most this many characters of a text, in one line.
 fn line(text: &str, most: usize) -> String {
     cut(text, most).replace(is_control, " ")
 }
@@ -306,7 +306,7 @@ pub(crate) fn escaped(text: &str) -> String {
     escaped
 }
 
-/// At most so many characters of a text.
+/// At most this many characters of a text.
 fn cut(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();

@@ -38,7 +38,7 @@ pub fn text(app: &mut dyn App, (width, height): (u16, u16)) -> String {
     text
 }
 
-/// The cells of a line that are written, each with its column. A wide letter covers the cells behind it, which are not.
+/// The written cells of a line, each with its column. Cells that a wide character covers are skipped.
 pub(super) fn written(buffer: &Buffer, y: u16) -> impl Iterator<Item = (u16, &Cell)> {
     let mut next = buffer.area.left();
     (buffer.area.left()..buffer.area.right()).filter_map(move |x| {

@@ -77,7 +77,7 @@ pub trait App {
     fn action_of(&self, key: Key) -> Option<Action> {
         keys::action_of(self.context(), key)
     }
-    /// Receives one line of pasted text. It may be typed somewhere, but is never taken for keys.
+    /// Receives one line of pasted text. It may be typed somewhere, but is never treated as keys.
     fn paste(&mut self, _text: &str) {}
     /// Executes an action.
     fn act(&mut self, action: Action) -> Option<Command>;

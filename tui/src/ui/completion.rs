@@ -328,7 +328,7 @@ mod tests {
         words
     }
 
-    /// The offers behind `text`, and the text with the first of them.
+    /// The completions of `text`, and the text with the first of them applied.
     fn after(text: &str) -> (Vec<String>, String) {
         let words = words();
         let fields = BTreeSet::from(["current_term", "log"]);

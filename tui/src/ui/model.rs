@@ -47,7 +47,7 @@ pub struct Play {
 pub enum Sheet {
     /// The keys and signs.
     Help,
-    /// Why the run came to its verdict.
+    /// The explanation of the run's verdict.
     Explanation,
 }
 
@@ -273,7 +273,7 @@ impl Model {
             || self.is_comparing()
     }
 
-    /// Makes so many more events of a run that is not complete.
+    /// Generates this many more events of an incomplete run.
     pub fn make(&mut self, events: u64) {
         let branch = self.branches.here_mut();
         if branch.session.is_complete() {

@@ -20,7 +20,7 @@ use super::view::too_small;
 
 /// Entries that a page passes.
 const PAGE: usize = 10;
-/// From this width on, what a scenario is about stands beside the list.
+/// The smallest width at which a scenario's description is shown beside the list.
 const BESIDE: u16 = 100;
 
 /// A scenario to choose.

@@ -44,7 +44,7 @@ impl Line {
         self.then(Tone::Plain, " ".repeat(missing))
     }
 
-    /// The pieces of another line behind its own.
+    /// Appends the pieces of another line.
     #[must_use]
     pub fn and(mut self, other: Self) -> Self {
         self.pieces.extend(other.pieces);

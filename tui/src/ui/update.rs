@@ -20,7 +20,7 @@ pub enum Command {
     Leave,
     /// Suspend the program.
     Suspend,
-    /// Draw everything anew.
+    /// Redraw everything.
     Redraw,
     /// Put this on the clipboard.
     Copy(String),
@@ -356,7 +356,7 @@ fn beside(pane: Pane, steps: usize) -> Pane {
     Pane::ALL[(pane.index() + steps) % Pane::ALL.len()]
 }
 
-/// Scrolls the text of a pane by so many lines, as far as there is text.
+/// Scrolls the text of a pane by this many lines, as far as there is text.
 pub(super) fn scroll(model: &mut Model, pane: Pane, is_down: bool, lines: usize) {
     let height = view::page(model, pane).max(1);
     let most = view::text_height(model, pane).saturating_sub(height);

@@ -28,7 +28,7 @@ pub(super) fn monitors(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Replica>>> {
     monitors
 }
 
-/// Records a report. Returns it behind an earlier one with another command, if there is one.
+/// Records a report. If an earlier one has another command, returns both, the earlier one first.
 fn conflict(
     reports: &mut Reports,
     key: (u64, usize),

@@ -6,7 +6,7 @@ use orrery_sim::{NodeId, Step, WorldRef};
 
 use crate::chain::{Chain, Epoch, MASTER, Note, Server, Station};
 
-/// The latest chain, and the tails of all.
+/// The latest chain, and the tail of every configuration.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Ghost {
     /// From head to tail; empty before the first step.
@@ -41,7 +41,7 @@ impl Ghost {
         self.tails.get(usize::try_from(number.0.checked_sub(1)?).ok()?).copied()
     }
 
-    /// The pairs of neighbours that are both up and in which `id` is, or all.
+    /// The pairs of neighbours that are both up: those that include `id`, or all.
     pub(super) fn pairs<'a>(
         &'a self,
         id: Option<NodeId>,

@@ -61,7 +61,7 @@ impl Replica for Station {
     }
 }
 
-/// All of them, for a run of `nodes` nodes.
+/// All monitors, for a run of `nodes` nodes.
 pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {
     vec![
         Box::new(UpdatePropagation::default()),

@@ -21,7 +21,7 @@ pub struct MassConservation {
 }
 
 impl MassConservation {
-    /// Over so many nodes that average so.
+    /// For this many nodes and this averaging method.
     pub fn new(method: Method, nodes: u32) -> Self {
         Self { method, seen: vec![(0, false); nodes as usize], initial: 0, now: 0, open: 0 }
     }

@@ -23,10 +23,10 @@ pub enum Order {
     /// One after the other, each once per cycle.
     #[default]
     Sequential,
-    /// At random times, once per cycle on average: of each exchange, both sites are random.
+    /// At random times, once per cycle on average. Both sites of an exchange are random.
     Random,
-    /// All at once, twice per cycle, in pairs that leave nobody out (Jelasity's `GETPAIR_PM`). All sites have to know the pairs beforehand, so that
-    /// it is a bound for the others rather than a protocol of its own.
+    /// All at once, twice per cycle, in a perfect matching (Jelasity's `GETPAIR_PM`). All sites must know
+    /// the pairs in advance, so this is a bound for the other orders rather than a practical protocol.
     Matching,
 }
 
@@ -47,13 +47,13 @@ pub enum Values {
 pub struct Parameters {
     /// How sites average: `push-sum` or `pairwise`.
     pub method: Method,
-    /// When they ask, in pairwise averaging: `sequential`, `random` or `matching`.
+    /// When sites make requests in pairwise averaging: `sequential`, `random` or `matching`.
     pub order: Order,
-    /// What they begin with: `uniform` or `peak`.
+    /// The initial values: `uniform` or `peak`.
     pub values: Values,
-    /// How long a cycle is.
+    /// The length of a cycle.
     pub cycle: Duration,
-    /// For how many cycles they go on.
+    /// The number of cycles.
     pub cycles: u64,
 }
 

@@ -117,12 +117,12 @@ impl Registration for Averaging {
 
 /// The quotient of two variances, in units of 1 / [`FINE`]; `None` if the first is zero.
 fn left(before: u128, after: u128) -> Option<u128> {
-    // Both are cut by so many bits that 72 are left, and the product fits.
+    // Both are shifted right until 72 bits are left, so that the product fits.
     let shift = 56_u32.saturating_sub(before.max(after).leading_zeros());
     ((after >> shift) * u128::from(FINE)).checked_div(before >> shift)
 }
 
-/// The number whose `power`-th power is `ratio`, both in units of 1 / [`FINE`], by halving.
+/// The `power`-th root of `ratio`, found by bisection. Both are in units of 1 / [`FINE`].
 fn root(ratio: u128, power: u64) -> u128 {
     let fine = u128::from(FINE);
     let raised = |base: u128| (0..power).fold(fine, |product, _| product * base / fine);

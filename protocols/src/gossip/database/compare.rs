@@ -15,7 +15,7 @@ use super::site::{Site, owned};
 const PEEL: usize = 4;
 /// How many children a node of the hash tree has.
 const FAN_OUT: u32 = 4;
-/// The level of its leaves: 64 of them.
+/// The level of its 64 leaves.
 const LEAF_LEVEL: u32 = 3;
 
 impl Site {
@@ -37,7 +37,7 @@ impl Site {
         }
     }
 
-    /// Whether this site takes what is newer, being the one that chose its partner or the other one.
+    /// Whether this site adopts newer entries, given whether it initiated the comparison.
     fn learns(&self, is_chooser: bool) -> bool {
         match self.settings.mode {
             Mode::Push => !is_chooser,
@@ -85,7 +85,7 @@ impl Site {
         self.send_entries(from, entries, leaves, (false, false), ctx);
     }
 
-    /// Takes what is newer there, and answers with what is newer here.
+    /// Adopts the partner's newer entries, and answers with the newer local ones.
     pub(super) fn on_entries(
         &mut self,
         from: NodeId,
@@ -105,7 +105,7 @@ impl Site {
         }
     }
 
-    /// Takes what is newer there, if this site is one that learns.
+    /// Adopts the partner's newer entries, if the mode lets this site learn.
     fn take(
         &mut self,
         from: NodeId,
@@ -142,8 +142,8 @@ impl Site {
         ctx.send(to, Message::Recent { entries, checksum, is_chooser });
     }
 
-    /// Both have sent their recent updates when the one that chose hears the answer: if their checksums differ even so,
-    /// everything is compared.
+    /// When the initiator gets the answer, both sites have sent their recent updates. If their
+    /// checksums still differ, they compare everything.
     pub(super) fn on_recent(
         &mut self,
         from: NodeId,
@@ -174,7 +174,7 @@ impl Site {
         ctx.send(to, Message::Peel { depth, entries, checksum, is_chooser });
     }
 
-    /// Goes on until the checksums agree, or neither has anything more to send.
+    /// Continues until the checksums agree, or neither site has more to send.
     pub(super) fn on_peel(
         &mut self,
         from: NodeId,
@@ -206,7 +206,7 @@ impl Site {
         ctx.send(to, Message::Hashes { level, hashes, is_chooser });
     }
 
-    /// The hash of a node of the tree: of all entries below it.
+    /// The hash of a tree node, which covers all entries below it.
     fn tree_hash(&self, level: u32, place: u32, ctx: &Context<'_, Database>) -> u64 {
         let width = FAN_OUT.pow(LEAF_LEVEL - level);
         let is_below = |(key, entry): &(&String, &Entry)| {

@@ -7,7 +7,7 @@ use serde::{Serialize, Serializer};
 
 use orrery_sim::NodeId;
 
-/// The place of an update in time (Demers, section 1.1): no two updates have the same.
+/// The timestamp of an update (Demers, section 1.1). It is unique.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Timestamp {
     /// The reading of the wall clock in nanoseconds, or one more than the time of the previous item.
@@ -22,7 +22,7 @@ impl fmt::Debug for Timestamp {
     }
 }
 
-/// As it prints, with all its digits.
+/// Serializes as it prints, with all digits.
 impl Serialize for Timestamp {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&format_args!("{}@{}", self.time, self.site))
@@ -36,8 +36,8 @@ pub enum Item {
     Value(String),
     /// A death certificate: the key was deleted (Demers, section 2).
     Death {
-        /// Since when it counts, by the wall clock that activated it, in nanoseconds: later than the deletion if it was
-        /// dormant.
+        /// The activation time in nanoseconds, by the wall clock of the activating site. It is
+        /// later than the deletion if the certificate was dormant.
         activation: i64,
         /// The sites that keep it after all others have dropped it.
         retention: Vec<NodeId>,
@@ -54,8 +54,8 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// By what of two entries of one key the newer one is known: the timestamp, and for the same certificate its
-    /// activation.
+    /// Orders two entries of one key: by timestamp, and for the same certificate by activation
+    /// time.
     pub const fn age(&self) -> (Timestamp, i64) {
         match &self.item {
             Item::Value(_) => (self.timestamp, i64::MIN),

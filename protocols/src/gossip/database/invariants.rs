@@ -73,7 +73,7 @@ fn value(item: &Item) -> Option<String> {
 /// not durable in a crash.
 #[derive(Clone, Debug, Serialize)]
 pub struct NewerWins {
-    /// The age of what each site has, `n1` first.
+    /// The age of each site's entries, `n1` first.
     held: Vec<BTreeMap<String, (Timestamp, i64)>>,
     incarnations: Vec<u32>,
 }
@@ -136,7 +136,7 @@ pub struct Convergence {
     settle: Option<Duration>,
     /// When an update, a fault or an expiry happened last.
     disturbed: SimTime,
-    /// The last deletion of each key that a second site knew of: it is on a disk.
+    /// The last deletion of each key that reached a second site, and so is durable.
     deleted: BTreeMap<String, Timestamp>,
 }
 

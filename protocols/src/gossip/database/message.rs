@@ -16,7 +16,7 @@ pub enum Message {
         /// Timestamp and item.
         entry: Entry,
     },
-    /// To a random site: what is hot (section 1.4).
+    /// To a random site: the hot rumors (section 1.4).
     Rumors {
         /// Key by key.
         entries: Entries,
@@ -26,18 +26,18 @@ pub enum Message {
         /// Which keys.
         keys: Vec<String>,
     },
-    /// Compare everything, or some leaves: send me what you have.
+    /// Requests the receiver's entries, either all or those of some leaves.
     Request {
         /// The leaves of the tree; all if absent.
         leaves: Option<Vec<u32>>,
     },
-    /// Compare everything, or some leaves: this is what I have, or what you lack of it.
+    /// The sender's entries, or those that the receiver lacks, for the whole database or some leaves.
     Entries {
         /// Key by key.
         entries: Entries,
         /// The leaves of the tree that contain them; all if absent.
         leaves: Option<Vec<u32>>,
-        /// Whether the other is to answer with what is newer there.
+        /// Whether the receiver must answer with its newer entries.
         answer: bool,
         /// Whether the sender chose its partner.
         is_chooser: bool,
@@ -48,7 +48,7 @@ pub enum Message {
         entries: Entries,
         /// The sender's checksum.
         checksum: u64,
-        /// Whether the sender chose its partner: the first of two such messages.
+        /// Whether the sender initiated the comparison, so that this is the first of two such messages.
         is_chooser: bool,
     },
     /// Peel back: the next updates in the order of their age, and a checksum of everything.
@@ -105,7 +105,7 @@ pub enum Note {
         /// Timestamp and item.
         entry: Entry,
     },
-    /// A site took an update that is newer than what it had.
+    /// A site adopted an update that is newer than its entry.
     Adopted {
         /// The key.
         key: String,
@@ -116,7 +116,7 @@ pub enum Note {
         /// How.
         by: Means,
     },
-    /// A site drops a death certificate: it is old.
+    /// A site dropped an expired death certificate.
     Expired {
         /// The key.
         key: String,

@@ -9,11 +9,11 @@ use crate::gossip::rumor::Mode;
 
 use super::space::Space;
 
-/// How an update is told to others at once.
+/// How an update is first spread.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Distribution {
-    /// Not at all: anti-entropy finds it.
+    /// It is left to anti-entropy.
     None,
     /// To all other sites, once.
     #[default]
@@ -41,31 +41,31 @@ pub enum Compare {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How a client's update is told to others: `none`, `mail` or `rumor`.
+    /// How a client's update is spread: `none`, `mail` or `rumor`.
     pub distribute: Distribution,
-    /// What a site does with an update that it has from anti-entropy: `none`, `mail` or `rumor` (Demers, section 1.5).
+    /// How a site spreads an update that it got by anti-entropy: `none`, `mail` or `rumor` (Demers, section 1.5).
     pub redistribute: Distribution,
-    /// How often a site tells its rumors. Longer than a round trip.
+    /// How often a site sends its rumors. It should exceed a round trip.
     pub rumor_cycle: Duration,
-    /// After how many sites in a row that knew a rumor it is told no more.
+    /// A site stops spreading a rumor after this many consecutive contacts that already knew it.
     pub k: u32,
-    /// How often a site compares its database with another's. Never where absent.
+    /// How often a site compares its database with another's. Never if absent.
     pub anti_entropy: Option<Duration>,
-    /// Who learns by a comparison: the site that was chosen (`push`), the one that chose (`pull`), or both.
+    /// Which site a comparison updates: the chosen one (`push`), the initiator (`pull`), or both.
     pub mode: Mode,
-    /// How they compare: `full`, `recent`, `peel-back` or `merkle`.
+    /// How sites compare databases: `full`, `recent`, `peel-back` or `merkle`.
     pub comparison: Compare,
-    /// How old an update may be to be in the recent list. Longer than updates take to reach nearly everybody.
+    /// The maximum age of updates in the recent list. It should exceed the time that updates take to reach most sites.
     pub recent: Duration,
-    /// How long all sites keep a death certificate. Longer than updates take to reach everybody.
+    /// How long all sites keep a death certificate. It should exceed the time that updates take to reach them all.
     pub tau_1: Duration,
-    /// For how much longer the retention sites keep it. Longer than any site is out of reach.
+    /// How much longer the retention sites keep it. It should exceed the time that any site is unreachable.
     pub tau_2: Duration,
     /// How many retention sites a certificate has.
     pub retention: u32,
-    /// How sites lie to each other, for the choice of partners: `uniform`, `line`, `ring` or `grid`.
+    /// The layout of the sites, for the choice of partners: `uniform`, `line`, `ring` or `grid`.
     pub space: Space,
-    /// With a space, a partner at distance *d* is chosen with a probability proportional to *d* to the power of minus this.
+    /// With a `space`, a partner at distance *d* is chosen with a probability proportional to 1 / *d*^`exponent`.
     pub exponent: u32,
 }
 

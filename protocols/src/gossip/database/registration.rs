@@ -20,7 +20,7 @@ use super::site::Site;
 /// A record of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
-    /// The database has this under a key from now on.
+    /// The database stores this entry under the key.
     Stored {
         /// The key.
         key: String,
@@ -143,7 +143,7 @@ impl Registration for Database {
     }
 }
 
-/// How long the first update took to the last site that took it, in nanoseconds.
+/// The time until the first update reached the last site that accepted it, in nanoseconds.
 fn spread(notes: &[NoteEntry<Database>]) -> Option<i64> {
     let first = notes.iter().find_map(|entry| match &entry.note {
         Note::Updated { entry: made, .. } => Some((entry.time, made.timestamp)),

@@ -1,4 +1,4 @@
-//! Partners nearby more often than far away (Demers, section 3).
+//! Spatial distributions: sites choose nearby partners more often than distant ones (Demers, section 3).
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ pub enum Space {
     Line,
     /// In a circle.
     Ring,
-    /// In a square, row by row, with streets between them.
+    /// A square grid, filled row by row, with Manhattan distances.
     Grid,
 }
 
@@ -42,7 +42,7 @@ impl Space {
         }
     }
 
-    /// How often a partner at that distance is chosen, beside others.
+    /// The relative weight of a partner at that distance.
     fn weight(distance: u32, exponent: u32) -> u64 {
         let power = u64::from(distance).checked_pow(exponent).unwrap_or(u64::MAX);
         (UNIT / power.max(1)).max(1)

@@ -83,7 +83,7 @@ pub struct LossOfInterest {
 /// The feedback that a site received, counted independently.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct Streak {
-    /// Cycles with needless contacts alone, since the last with another one if only those in a row count.
+    /// Cycles with only needless contacts. With `consecutive` counting, a necessary contact resets it.
     needless: u32,
     met: u32,
     needed: u32,
@@ -125,7 +125,7 @@ impl Monitor<Site> for LossOfInterest {
             return Ok(());
         }
         if !matches!(step.event, Event::Timer { .. }) {
-            // It starts, and remembers nothing.
+            // The site starts without any state.
             *streak = Streak::default();
             return Ok(());
         }
@@ -163,7 +163,7 @@ impl EverybodyLearns {
         Self { settings }
     }
 
-    /// In how many cycles at most.
+    /// The maximum number of cycles.
     pub fn bound(nodes: u32) -> u64 {
         // Push takes log2 n + ln n + O(1) (Pittel 1987), and each additional cycle makes a longer duration e times less
         // likely.

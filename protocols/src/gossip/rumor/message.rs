@@ -40,7 +40,7 @@ pub enum Timer {
 pub enum Note {
     /// A site has the update.
     Learned {
-        /// In which cycle. The origin has it in cycle 0.
+        /// The cycle in which the site learned it; 0 for the origin.
         cycle: u64,
     },
     /// A site stops spreading the update.

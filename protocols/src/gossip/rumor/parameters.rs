@@ -25,7 +25,7 @@ pub enum Feedback {
     /// It does, and only needless contacts count.
     #[default]
     Feedback,
-    /// It does not: every contact counts.
+    /// There is no feedback, so every contact counts.
     Blind,
 }
 
@@ -46,21 +46,21 @@ pub enum Removal {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Counting {
-    /// Needless cycles in a row: one needed update sets it back.
+    /// Consecutive needless cycles. A needed update resets the counter.
     #[default]
     Consecutive,
     /// All of them.
     Cumulative,
 }
 
-/// Of when a site's knowledge decides whether an update was needed.
+/// The moment at which a site's knowledge decides whether an update was needed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Knowledge {
-    /// Of the start of the cycle: all updates that reach a site in the cycle of its infection were needed.
+    /// The start of the cycle: all updates that reach a site in the cycle of its infection were needed.
     #[default]
     Start,
-    /// Of the moment: only the first one was.
+    /// The moment of arrival: only the first update was needed.
     Sequential,
 }
 
@@ -70,25 +70,26 @@ pub enum Knowledge {
 pub struct Parameters {
     /// Who contacts whom: `push`, `pull` or `push-pull`.
     pub mode: Mode,
-    /// Whether a site hears if its update was needed: `feedback` or `blind`.
+    /// Whether a site learns whether its update was needed: `feedback` or `blind`.
     pub feedback: Feedback,
     /// How a site loses interest: `counter`, `coin` or `never`.
     pub removal: Removal,
     /// The counter's limit, or the coin's number of sides.
     pub k: u32,
-    /// Whether the counter counts needless cycles in a row, `consecutive`, or all of them, `cumulative`.
+    /// Whether the counter counts needless cycles in a row (`consecutive`) or all of them (`cumulative`).
     pub counting: Counting,
-    /// Whether `necessary` is judged by what a site knew at the `start` of the cycle or by the moment, `sequential`.
+    /// Whether `necessary` refers to what a site knew at the `start` of the cycle, or knows now (`sequential`).
     pub knowledge: Knowledge,
-    /// How many contacts a site accepts in a cycle. Any number where absent.
+    /// How many contacts a site accepts in a cycle. Unlimited if absent.
     pub connection_limit: Option<u32>,
     /// How many further sites a site tries in a cycle when it is refused.
     pub hunt: u32,
-    /// Whether of two infective sites that meet only the one with the smaller counter counts it. With `push-pull`, a counter and feedback.
+    /// When two infective sites meet, whether only the one with the smaller counter counts the contact. It applies to
+    /// `push-pull` with a counter and feedback.
     pub minimisation: bool,
-    /// How long a cycle is. Longer than all contacts, refusals and answers in it take together.
+    /// The length of a cycle. It must be long enough for all its contacts, refusals and answers.
     pub cycle: Duration,
-    /// For how many cycles sites contact others: where all pull, or nobody loses interest, a run has no other end.
+    /// The number of cycles in which sites make contacts. It ends runs in which all sites pull or none loses interest.
     pub cycles: u64,
 }
 
@@ -133,7 +134,7 @@ pub struct Settings {
     pub minimisation: bool,
     /// How long a cycle is.
     pub cycle: Duration,
-    /// For how many cycles it contacts others.
+    /// The number of cycles in which it contacts others.
     pub cycles: u64,
 }
 

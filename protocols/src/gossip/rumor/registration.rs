@@ -165,7 +165,7 @@ const STATISTICS: &[Statistic] = &[
     },
 ];
 
-/// What a run comes to.
+/// The totals of a run.
 #[derive(Default)]
 struct Tally {
     sites: u64,

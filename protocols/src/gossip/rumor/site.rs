@@ -33,7 +33,7 @@ pub struct Site {
     pub learned: Option<u64>,
     /// Needless cycles, in a row or in all.
     pub counter: u32,
-    /// The cycle that it is in: what follows is of that one.
+    /// The current cycle, to which the following fields refer.
     pub cycle: u64,
     /// How many contacts it accepted.
     accepted: u32,
@@ -47,7 +47,7 @@ pub struct Site {
     pub sent: u64,
     /// How often it was refused when it pushed.
     pub refused: u64,
-    /// How many updates that it got were needed: more than one only by the knowledge at the start of the cycle.
+    /// The number of needed updates that it got. It exceeds 1 only with `Knowledge::Start`.
     pub useful: u64,
     /// How many contacts it has sought.
     contacts: u64,
@@ -162,7 +162,7 @@ impl Site {
         self.wait_for_cycle(ctx);
     }
 
-    /// Contacts a partner: an infective site pushes, unless pulling is all there is; all others pull.
+    /// Contacts a partner. An infective site pushes, unless the mode is `pull`. All others pull.
     fn contact(&mut self, ctx: &mut Context<'_, Rumor>) {
         let partner = self.partner(ctx);
         self.contacts += 1;
@@ -243,8 +243,8 @@ impl Site {
         self.wait_for_cycle(ctx);
     }
 
-    /// A receiver says whether it needed the update. With minimisation, a needless contact with a site of a smaller
-    /// counter is that site's to count.
+    /// Handles feedback on whether the update was needed. With minimisation, a needless contact
+    /// counts only at the site with the smaller counter.
     fn on_feedback(&mut self, necessary: bool, counter: Option<u32>) {
         let is_other_s = self.settings.minimisation && counter.is_some_and(|c| c < self.counter);
         if !necessary && is_other_s {
@@ -254,7 +254,7 @@ impl Site {
         self.needed += u32::from(necessary);
     }
 
-    /// A refused attempt counts for nothing; up to `hunt` further sites are tried in the same cycle.
+    /// A refused attempt does not count. Up to `hunt` further sites are tried in the same cycle.
     fn on_rejected(&mut self, ctx: &mut Context<'_, Rumor>) {
         if self.acts() && self.settings.mode != Mode::Pull {
             self.refused += 1;

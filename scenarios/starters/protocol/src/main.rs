@@ -1,4 +1,4 @@
-//! The whole tool, with one more protocol: `cargo run -- run scenarios/first.toml`.
+//! The `orrery` program with one more protocol: `cargo run -- run scenarios/first.toml`.
 
 mod protocol;
 

@@ -22,7 +22,7 @@ impl<H: Host> Group<H> {
         self.serve_pulls(ctx);
     }
 
-    /// The last index of this primary's term that so many members have; 0 if there is none.
+    /// The last index of this primary's term that this many members have; 0 if there is none.
     pub(in crate::store) fn held_by(&self, members: usize) -> usize {
         let Role::Primary { positions, .. } = &self.role else { return 0 };
         reached_by(members as u32, positions.iter().copied()).unwrap_or(0)

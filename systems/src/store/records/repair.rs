@@ -7,7 +7,7 @@ use crate::store::bugs::{Y49, Y50};
 use super::wire::{Message, Note, Purpose, Record};
 use super::{Ctx, Server};
 
-/// A new record is left alone for so many heartbeats, until the other owners have reported theirs.
+/// A new record is left alone for this many heartbeats, until the other owners have reported theirs.
 const SETTLING: u64 = 2;
 
 /// What a holder should do about one record.

@@ -14,7 +14,7 @@ use crate::store::{bugs::Y13, include};
 use super::wire::{Message, Note, Operation, Purpose, Record, Timer};
 use super::{Ctx, Parameters, Records};
 
-/// After so many heartbeats without one from a peer, writes go to a stand-in.
+/// After this many heartbeats without one from a peer, writes go to a stand-in.
 const SUSPECT: u64 = 3;
 
 #[derive(Clone, Debug, Default, Serialize)]

@@ -11,7 +11,7 @@ use crate::store::bugs::Y43;
 use super::wire::{Answer, Attempt, Command, Decision, Message, Note, Output, Step, Timer};
 use super::{Ctx, Server};
 
-/// After so many attempts the client must ask again. So a transaction ends when its client has given up.
+/// After this many attempts the client must ask again. So a transaction ends when its client has given up.
 const ATTEMPTS: u64 = 8;
 /// Notes count timestamps from here, so that they print as times.
 const ZERO: WallTime = WallTime::from_nanos(0);

@@ -47,7 +47,7 @@ pub struct Shards;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The servers of each group. The first so many nodes are group 1, the next are group 2, and so on.
+    /// The servers of each group. The first `replicas` nodes are group 1, the next are group 2, and so on.
     replicas: u32,
     /// The number of shards. The groups own them in turn at the start.
     shards: u32,

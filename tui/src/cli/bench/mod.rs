@@ -44,8 +44,8 @@ fn once(workload: Workload, arguments: &Bench, output: &mut Output) -> Result<()
     Ok(())
 }
 
-/// Measures several runs of so many messages. They are prepared outside of the measurement and run in turns, so that
-/// temporary slowness affects all.
+/// Measures several runs of this many messages. They are prepared outside of the measurement and
+/// run in turns, so that temporary slowness affects all.
 fn in_turns<const N: usize>(messages: u64, runs: [&dyn Fn() -> Prepared; N]) -> [Reading; N] {
     let mut fastest = runs.map(|run| measure(run(), messages));
     for _ in 1..TURNS {

@@ -9,11 +9,11 @@ use super::meter::{Cost, cost};
 /// A model whose states are counted.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Counted {
-    /// Two-phase commit as a specification, among so many resource managers.
+    /// Two-phase commit as a specification, among this many resource managers.
     TwoPhase,
     /// Two-phase commit among nodes that send messages.
     TwoPhaseNodes,
-    /// Paxos with three servers and so many clients.
+    /// Paxos with three servers and this many clients.
     Paxos,
 }
 
@@ -35,7 +35,7 @@ impl Counted {
     }
 }
 
-/// Finds all states of a model of this size, and gives the line for whoever compares checkers.
+/// Finds all states of a model of this size, and returns a line for comparing checkers.
 pub(super) fn count(model: Counted, size: u64) -> Result<String, CliError> {
     let name = model.name();
     let most = model.most();

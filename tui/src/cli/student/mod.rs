@@ -48,7 +48,7 @@ fn here() -> Result<WorkingFolder, Error> {
     WorkingFolder::around(Path::new("."))
 }
 
-/// Calls `work` with options that try so many `seeds`, and that show the current requirement on standard error.
+/// Calls `work` with options that try this many `seeds`, and that show the current requirement on standard error.
 fn with_progress<T>(seeds: Option<u64>, work: impl FnOnce(Options<'_>) -> T) -> T {
     let bar = bar(0, "testing {msg}", false);
     let result = work(Options {

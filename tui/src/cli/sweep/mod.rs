@@ -135,7 +135,7 @@ pub(super) fn exit(report: &SweepReport) -> Exit {
     if is_only_unknown { Exit::Unknown } else { Exit::NotAsExpected }
 }
 
-/// A bar for so many runs.
+/// A bar for this many runs.
 pub(super) fn progress(count: u64, is_silent: bool) -> ProgressBar {
     bar(count, "{bar:30} {pos}/{len} seeds  {per_sec}  {eta} left  {msg}", is_silent)
 }

@@ -32,7 +32,7 @@ pub const FAILURES: usize = 10_000;
 pub trait Sweeping {
     /// What is swept.
     fn header(&self) -> &SweepHeader;
-    /// What its runs came to so far.
+    /// The results of its runs so far.
     fn report(&self) -> &SweepReport;
     /// How many runs are known.
     fn runs(&self) -> u64;
@@ -171,7 +171,7 @@ impl Dashboard {
         }
     }
 
-    /// Moves in the pane in use by so many lines.
+    /// Moves by this many lines in the focused pane.
     fn go(&mut self, lines: isize) {
         let (place, last) = match self.focus {
             Part::Failures => {

@@ -91,7 +91,7 @@ fn first_box(grid: &Grid) -> usize {
     grid.lines.iter().flatten().filter(is_box).map(|span| span.x).min().unwrap_or(0)
 }
 
-/// Draws a grid whose boxes are so many times as wide, and whose lines are so many times as far apart.
+/// Draws a grid with its box width and line spacing scaled by these factors.
 pub fn draw_grid(
     grid: &Grid,
     (across, down): (usize, usize),

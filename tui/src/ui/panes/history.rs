@@ -73,7 +73,7 @@ pub(super) fn rules(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     lines
 }
 
-/// What the whole run came to.
+/// The verdict on the whole run.
 pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
     let report = model.session().report();
     if model.is_held {

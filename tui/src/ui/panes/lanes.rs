@@ -16,7 +16,7 @@ const SPACING: usize = 8;
 /// Cells between two lanes when not all of them fit.
 const SPACING_OF_WINDOW: usize = 5;
 
-/// The fewest cells between two of so many lanes. Their names must not touch.
+/// The minimum distance in cells between this many lanes. Their names must not touch.
 const fn closest(lanes: usize) -> usize {
     if lanes < 10 { 3 } else { 4 }
 }

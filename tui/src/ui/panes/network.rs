@@ -85,7 +85,7 @@ fn label(model: &Model, node: &NodeView, theme: &Theme, has_role: bool) -> Line 
     line.then(Tone::Faint, format!(" {}{epoch}", clip(&node.role, 9, signs.ellipsis)))
 }
 
-/// Many nodes, one behind the other.
+/// Many nodes, one after the other.
 fn rows(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let nodes = &model.session().view().nodes;
     let labels: Vec<Line> = nodes.iter().map(|node| label(model, node, theme, false)).collect();
@@ -170,7 +170,7 @@ fn ring(count: usize, area: Rect, label: usize) -> Vec<Cell> {
     (0..count).map(place).collect()
 }
 
-/// A thousand times the sine of so many 6400ths of a turn.
+/// A thousand times the sine of this many 6400ths of a turn.
 fn sine(angle: i64) -> i64 {
     /// At every sixteenth of a quarter.
     const QUARTER: [i64; 17] =

@@ -19,7 +19,7 @@ const FROM: &str = "0s ";
 
 /// The columns for the name of the curve.
 const NAME: usize = 27;
-/// On a screen with so many lines, a curve is shown without being chosen.
+/// On a screen with this many lines, a curve is shown by default.
 const TALL: u16 = 34;
 
 /// The number of lines on a screen with this height.

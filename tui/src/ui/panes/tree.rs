@@ -8,7 +8,7 @@ use crate::ui::theme::Tone;
 
 use super::words::short_value;
 
-/// Of a longer list only the last so many items are shown.
+/// The number of items shown at the end of a long list.
 const ITEMS: usize = 100;
 /// Deeper than this a value is shown in one line.
 const DEPTH: usize = 8;
