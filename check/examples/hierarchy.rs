@@ -1,4 +1,4 @@
-//! One history per rung: it keeps what is below and breaks what is above.
+//! One history per level of the hierarchy. Each satisfies the weaker levels and violates the stronger ones.
 //!
 //! `cargo run -p orrery-check --example hierarchy` prints what `docs/consistency.md` shows; a test
 //! compares the two. Every verdict comes out of the checkers.

@@ -76,7 +76,7 @@ pub enum Finding<S, A> {
     /// It is violated, with a path that shows it. There is no path if a property that must be true in some state is
     /// true in none.
     Violated(Option<Path<S, A>>),
-    /// What was examined does not decide it.
+    /// The states examined do not decide it.
     Unknown(Bound),
 }
 

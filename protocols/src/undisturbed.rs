@@ -11,12 +11,12 @@ use orrery_sim::plan::ActionKind::{
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Node, NodeId, Protocol, SimTime, Step, WorldRef};
 
-/// A bound that nodes keep by clocks of their own, which may be a tenth slow, and that leaves messages a little time.
+/// Extends a bound to allow for clocks that are up to a tenth slow, and for message delays.
 pub(crate) fn by_any_clock(bound: Duration) -> Duration {
     bound + bound.checked_mul_ratio(1, 4).unwrap_or(bound)
 }
 
-/// Whether all nodes are up and at work.
+/// Whether all nodes are up and running.
 pub(crate) fn all_work<N: Node>(world: WorldRef<'_, N>) -> bool {
     let works = |id| world.node(id).is_some() && !world.is_paused(id) && !world.is_slow(id);
     NodeId::all(world.node_count()).all(works)
@@ -37,7 +37,7 @@ impl Quiet {
         Self { since: None, has_odd_clocks: false }
     }
 
-    /// Takes notice of a step.
+    /// Records a step.
     pub(crate) fn remember<P: Protocol>(&mut self, step: &Step<P>) {
         let Event::Deed(deed) = &step.event else { return };
         self.has_odd_clocks |= deed.kind() == Some(ClockRate);
@@ -49,17 +49,17 @@ impl Quiet {
         }
     }
 
-    /// Something was not over yet at that time.
+    /// Postpones the start of the quiet period to that time.
     pub(crate) fn put_off(&mut self, time: SimTime) {
         self.since = self.since.map(|_| time);
     }
 
-    /// Since when; `None` while anything may go wrong.
+    /// The start of the quiet period; `None` while faults are possible.
     pub(crate) const fn since(self) -> Option<SimTime> {
         self.since
     }
 
-    /// Since when, if that is as long ago as `bound`.
+    /// The start of the quiet period, if it has lasted for at least `bound`.
     pub(crate) fn for_as_long_as(self, bound: Duration, now: SimTime) -> Option<SimTime> {
         self.since.filter(|since| since.saturating_add(bound) <= now)
     }
@@ -79,7 +79,7 @@ impl Undisturbed {
         Self { last: vec![SimTime::ZERO; nodes as usize], odd_clocks: BTreeSet::new() }
     }
 
-    /// Takes notice of a step.
+    /// Records a step.
     pub(crate) fn remember<N: Node>(&mut self, step: &Step<N::Protocol>) {
         let Event::Deed(deed) = &step.event else { return };
         let Some(id) = deed.node else { return };

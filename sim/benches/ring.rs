@@ -122,7 +122,7 @@ fn bare_heap(bencher: Bencher<'_, '_>, draw: impl Fn(&mut ChaCha8Rng) -> u64 + S
     );
 }
 
-/// The floor on the engine's own queue, which has a short cut for what is due first.
+/// The baseline on the engine's own queue, which has a fast path for the earliest event.
 #[divan::bench(sample_count = 50)]
 fn own_queue(bencher: Bencher<'_, '_>) {
     bencher.counter(MESSAGES).with_inputs(|| ChaCha8Rng::seed_from_u64(1)).bench_local_values(

@@ -83,15 +83,15 @@ id! {
     ClientId(u32), "c"
 }
 id! {
-    /// A logical process of the history. A client whose operation ended unknown goes on under a
-    /// new one, because the old one may still act.
+    /// A logical process of the history. A client whose operation has an unknown outcome continues
+    /// under a new one, because the old operation may still take effect.
     ProcessId(u32), "p"
 }
 /// A client's operation: the client and how many it had asked before, plus one. Retries keep the id, so that
 /// a protocol can tell a second try from a second wish. Prints as `c1.7`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct OperationId {
-    /// Who asks.
+    /// The client that invokes it.
     pub client: ClientId,
     /// The number of the operation among the client's, from 1.
     pub number: u64,

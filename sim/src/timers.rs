@@ -102,7 +102,7 @@ impl<T: Clone + Ord> Timers<T> {
         }
     }
 
-    /// What it means that the entry `name` with `order` popped at `now`.
+    /// Interprets the entry `name` with `order`, which was popped at `now`.
     #[inline]
     pub(crate) fn popped(&mut self, name: u64, order: u64, now: SimTime) -> Chase<T> {
         let entry = self.armed.iter_mut().find(|armed| armed.entry.is_some_and(|(_, n)| n == name));

@@ -61,7 +61,7 @@ struct Reading {
     from: usize,
     /// Where the text of each append ends, and the operation that appended it.
     ends: Vec<(usize, Option<usize>)>,
-    /// For how many of these appends it is recorded what they found.
+    /// The number of these appends whose previous value is recorded.
     noted: usize,
 }
 

@@ -1,4 +1,4 @@
-//! The same models on this explorer and on stateright, one thread each, every measurement in a process of its own.
+//! Compares this explorer with stateright on the same models. Each measurement has one thread and its own process.
 //!
 //! ```sh
 //! cargo bench -p orrery-explore            # all of them, about a minute
@@ -22,7 +22,7 @@ use orrery_explore::models::{Paxos, TwoPhase, TwoPhaseNodes};
 use orrery_explore::{Explorer, Model, Order};
 use stateright::{Checker as _, CheckerBuilder, Model as _};
 
-/// Models and how large: what is measured.
+/// The models and sizes to measure.
 const CELLS: [(&str, usize); 4] =
     [("mc-2pc", 5), ("mc-2pc", 7), ("mc-2pc-actor", 10), ("mc-paxos", 3)];
 const CHECKERS: [&str; 3] = ["ours", "stateright", "stateright-own"];

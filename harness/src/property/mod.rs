@@ -424,11 +424,11 @@ impl<N: Testable> PropertyTest<N> {
             if let Some(most) = swarm.counts.get_mut(&Family::Disconnect) {
                 *most = DISCONNECTS;
             }
-            // After what the test draws: it may have set other links.
+            // This comes after the test's own draws, which may have set other links.
             claims.drawn.push(Arc::new(|case, _| connect(&mut case.links)));
         }
         if 0 < aimed {
-            // After what the test draws: it may have set another swarm.
+            // This comes after the test's own draws, which may have set another swarm.
             claims.drawn.push(Arc::new(move |case, _| crate::swarm::set_aimed(case, aimed)));
         }
         case.swarm = Some(swarm);

@@ -23,10 +23,10 @@ impl Place {
     }
 }
 
-/// The chain, as the master has it.
+/// The chain, as the master decided it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Configuration {
-    /// Which one it is.
+    /// The number of this configuration.
     pub number: Epoch,
     /// The servers from head to tail. Never empty. A single server is both.
     pub chain: Vec<Member>,
@@ -52,12 +52,12 @@ impl Configuration {
         Self { number, chain, joining: None }
     }
 
-    /// Where updates go.
+    /// The head, which receives updates.
     pub fn head(&self) -> NodeId {
         self.chain[0].server
     }
 
-    /// Where queries go.
+    /// The tail, which receives queries.
     pub fn tail(&self) -> NodeId {
         self.chain[self.chain.len() - 1].server
     }

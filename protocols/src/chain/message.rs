@@ -20,7 +20,7 @@ pub enum Message {
     Forward {
         /// The link from the sender to the receiver.
         link: Epoch,
-        /// The update's place. Links of the paper are FIFO; here the places put things in order again.
+        /// The update's place. The paper assumes FIFO links. Here the places restore the order.
         place: Place,
         /// The update.
         update: Update,
@@ -36,7 +36,7 @@ pub enum Message {
     },
     /// To a client: the result of its update.
     Reply {
-        /// What it had asked.
+        /// The client's operation.
         id: OperationId,
         /// The outcome.
         reply: kv::Reply,
@@ -72,19 +72,19 @@ pub enum Message {
     Lease {
         /// The configuration in which it may be used.
         number: Epoch,
-        /// What `Alive` said.
+        /// The time in the `Alive` message.
         sent: LocalTime,
     },
     /// From the master: the new configuration.
     Configured {
         /// The chain.
         configuration: Configuration,
-        /// To a server that gets a new successor: what that one has (§3, message 3 of a middle server's failure).
+        /// For a server with a new successor: that one's progress (§3, message 3 of a middle server's failure).
         successor_has: Option<Place>,
     },
     /// From a client to the master: no server answers, so the client asks for the current configuration.
     Locate {
-        /// The latest that the client has.
+        /// The client's latest configuration.
         number: Epoch,
     },
     /// From the tail to a server that joins: the earlier updates.
@@ -102,7 +102,7 @@ pub enum Message {
 pub struct Update {
     /// The client's operation, with its number in the session.
     pub request: kv::Request,
-    /// Whom the tail answers.
+    /// The client that the tail answers.
     pub client: NodeId,
 }
 
@@ -111,9 +111,9 @@ pub struct Update {
 pub struct Query {
     /// The operation.
     pub id: OperationId,
-    /// What the client wants to know.
+    /// The operation of the query.
     pub operation: Arc<Operation>,
-    /// Whom to answer.
+    /// The client to answer.
     pub client: NodeId,
 }
 

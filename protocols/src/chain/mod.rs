@@ -182,7 +182,7 @@ pub enum Record {
         /// The number.
         number: Epoch,
     },
-    /// Of the master: the chain.
+    /// The master's new configuration.
     Configured(Configuration),
 }
 
@@ -297,7 +297,7 @@ pub enum Station {
 }
 
 impl Station {
-    /// The server that it is.
+    /// The node as a server, if it is one.
     pub const fn server(&self) -> Option<&Server> {
         match self {
             Self::Server(server) => Some(server),
@@ -305,7 +305,7 @@ impl Station {
         }
     }
 
-    /// The master that it is.
+    /// The node as the master, if it is that.
     pub const fn master(&self) -> Option<&Master> {
         match self {
             Self::Master(master) => Some(master),

@@ -257,12 +257,12 @@ impl Server {
         joining.filter(|joining| joining.server == self.id)
     }
 
-    /// Whom it gets updates from.
+    /// The server that sends it updates.
     pub(super) fn predecessor(&self) -> Option<Member> {
         self.configuration.as_ref().and_then(|configuration| configuration.predecessor(self.id))
     }
 
-    /// Whom it sends updates to.
+    /// The server to which it sends updates.
     pub(super) fn successor(&self) -> Option<Member> {
         self.configuration.as_ref().and_then(|configuration| configuration.successor(self.id))
     }

@@ -22,7 +22,7 @@ impl fmt::Debug for ReplicaId {
     }
 }
 
-/// As it prints: `n1'0`.
+/// Serializes as it prints: `n1'0`.
 impl Serialize for ReplicaId {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&format_args!("{self:?}"))
@@ -34,7 +34,7 @@ impl Serialize for ReplicaId {
 pub struct Dot {
     /// The replica.
     pub replica: ReplicaId,
-    /// Which of its updates, from 1.
+    /// The number of the update at its replica, from 1.
     pub number: u64,
 }
 
@@ -44,7 +44,7 @@ impl fmt::Debug for Dot {
     }
 }
 
-/// As it prints: `n1'0.7`.
+/// Serializes as it prints: `n1'0.7`.
 impl Serialize for Dot {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&format_args!("{self:?}"))

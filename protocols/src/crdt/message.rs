@@ -36,14 +36,14 @@ pub enum Operation {
     },
     /// For a sequence: inserts a letter at a position, or at the end.
     Insert {
-        /// How many are before it.
+        /// The position, from 0.
         at: u32,
         /// Which.
         letter: char,
     },
     /// For a sequence: deletes the letter at a position, if there is one.
     Delete {
-        /// How many are before it.
+        /// The position, from 0.
         at: u32,
     },
     /// Of all types.
@@ -114,7 +114,7 @@ pub enum Update {
     },
     /// A register's.
     Write {
-        /// When, in ticks.
+        /// The time of the write, in ticks.
         time: u64,
         /// The value.
         value: String,
@@ -146,7 +146,7 @@ pub struct Op {
     pub known: Versions,
 }
 
-/// In the order of an exchange.
+/// The messages, in the order of an exchange.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// The whole state, or the part of it that is new.
@@ -206,7 +206,7 @@ pub enum Note {
     },
     /// A replica received new updates.
     Merged {
-        /// What it shows now.
+        /// The replica's new value.
         value: Value,
     },
 }

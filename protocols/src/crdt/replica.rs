@@ -19,7 +19,7 @@ use super::variants;
 /// A replica. It has no disk, so after a crash it is a new replica with a new name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Replica {
-    /// Its name, in this life.
+    /// Its name in this incarnation.
     pub id: ReplicaId,
     /// The updates that it has.
     pub known: Versions,
@@ -85,7 +85,7 @@ enum Prepared {
     Update(Update),
     /// There is nothing to remove.
     Nothing,
-    /// The type does not have it.
+    /// The data type does not support the operation.
     Refused,
 }
 

@@ -51,9 +51,9 @@ pub enum State {
 /// A write to the last-writer-wins register. Writes are ordered by time, then by replica.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Written {
-    /// When, in ticks.
+    /// The time of the write, in ticks.
     pub time: u64,
-    /// Who, for equal times.
+    /// The writer, which breaks ties.
     pub replica: ReplicaId,
     /// The value.
     pub value: String,

@@ -59,9 +59,9 @@ impl Window {
 /// When the next heartbeat is expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Estimate {
-    /// Mean time between two.
+    /// The mean interval.
     pub mean: Duration,
-    /// Standard deviation of that.
+    /// The standard deviation of the intervals.
     pub deviation: Duration,
 }
 
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn levels_are_those_of_the_laws() {
         let estimate = Estimate { mean: ms(100), deviation: ms(10) };
-        // 10^-3 of a normal law lies 3.0902 deviations above the mean; of an exponential one, ln 1000 = 6.9078 means.
+        // A tail of 10^-3 starts 3.0902 deviations above the mean (normal), or at ln 1000 = 6.9078 means (exponential).
         let normal = estimate.reaches(Law::Normal, 3).as_nanos();
         assert!(normal.abs_diff(130_902_323) < 1_000, "{normal}");
         let exponential = estimate.reaches(Law::Exponential, 3);

@@ -15,7 +15,7 @@ use super::message::{Level, Message, Stamp};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Detector;
 
-/// What makes a silence too long.
+/// How the timeout is determined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
@@ -84,7 +84,7 @@ pub enum Note {
         peer: NodeId,
         /// How long it has been silent.
         silence: Duration,
-        /// φ of that, if it is computed.
+        /// φ of that silence, if it is computed.
         level: Option<Level>,
     },
     /// It received a heartbeat from a process that it suspected.
@@ -299,7 +299,7 @@ impl Process {
         ctx.note(Note::Suspects { peer: id, silence, level });
     }
 
-    /// Whom it holds for failed.
+    /// The processes that it suspects.
     pub const fn suspects(&self) -> &BTreeSet<NodeId> {
         &self.suspects
     }

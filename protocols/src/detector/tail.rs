@@ -2,7 +2,7 @@
 
 /// Levels and deviations are counted in millionths.
 pub(super) const MILLION: u64 = 1_000_000;
-/// Cells of the table to one standard deviation.
+/// The number of table cells per standard deviation.
 const PER_SIGMA: u64 = 32;
 
 /// -log10 of the probability to lie more than `i / 32` standard deviations above the mean, in

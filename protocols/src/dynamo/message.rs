@@ -42,7 +42,7 @@ pub enum Message {
     WriteReply {
         /// The operation.
         id: OperationId,
-        /// Whose they are.
+        /// The owner of the versions.
         owner: NodeId,
     },
     /// To an owner with outdated versions (§5).
@@ -59,7 +59,7 @@ pub enum Message {
         /// All versions.
         siblings: Siblings,
     },
-    /// Back: it is on disk.
+    /// To the stand-in: the versions are durable.
     HandoffReply {
         /// The key.
         key: String,

@@ -31,11 +31,11 @@ pub struct Settings {
     pub sloppy: bool,
     /// How long an owner may take to answer.
     pub timeout: Duration,
-    /// Between two tries to hand hints over.
+    /// The time between two attempts to hand over hints.
     pub handoff: Duration,
     /// How long a hint is kept.
     pub hint_life: Duration,
-    /// Between two comparisons with others.
+    /// The time between two comparisons with other nodes.
     pub anti_entropy: Duration,
     /// Whether readers repair.
     pub read_repair: bool,
@@ -159,12 +159,12 @@ impl Protocol for Dynamo {
     type Output = Output;
 }
 
-/// How far an operation is.
+/// The phase of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) enum Phase {
-    /// These have answered, for these owners.
+    /// The nodes that have answered, and for which owners.
     Reading(BTreeMap<NodeId, Siblings>),
-    /// These owners have it.
+    /// The owners that have the write.
     Writing { siblings: Siblings, name: Name, acks: BTreeSet<NodeId> },
 }
 
@@ -288,7 +288,7 @@ impl Server {
         self.store.apply(record);
     }
 
-    /// The versions of a key become these.
+    /// Sets the versions of a key.
     pub(super) fn set(&mut self, key: &str, siblings: Siblings, ctx: &mut Context<'_, Dynamo>) {
         self.record(Record::Stored { key: key.into(), siblings }, ctx);
         self.look_for_tombstones(key, ctx.now());

@@ -20,7 +20,7 @@ pub enum Actor {
 /// What was written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Written {
-    /// By which operation.
+    /// The operation that wrote it.
     pub id: OperationId,
     /// The value; `None` for a tombstone.
     pub value: Option<String>,
@@ -78,7 +78,7 @@ pub struct Store {
 }
 
 impl Store {
-    /// What the journal tells.
+    /// Restores the store from the journal.
     pub(super) fn replay(records: impl Iterator<Item = Record>) -> Self {
         let mut store = Self::default();
         for record in records {
@@ -87,7 +87,7 @@ impl Store {
         store
     }
 
-    /// Takes a record over.
+    /// Applies a record.
     pub(super) fn apply(&mut self, record: Record) {
         match record {
             Record::Stored { key, siblings } if siblings.versions().len() == 0 => {

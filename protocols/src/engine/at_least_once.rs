@@ -33,7 +33,7 @@ const SENDER: NodeId = NodeId(1);
 /// Who receives.
 const RECEIVER: NodeId = NodeId(2);
 
-/// The faults that it bears.
+/// The faults that it tolerates.
 const FAMILIES: [Family; 14] = [
     Family::Pause,
     Family::Partition,
@@ -82,7 +82,7 @@ pub enum Message {
         /// Which message, from 1.
         number: u64,
     },
-    /// To the sender: it is here.
+    /// To the sender: the message has arrived.
     Ack {
         /// The number.
         number: u64,
@@ -136,9 +136,9 @@ pub struct Sender {
 /// Acknowledges every message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Receiver {
-    /// How many messages came, each as often as it came.
+    /// The number of deliveries, including duplicates.
     deliveries: u64,
-    /// The highest number that came.
+    /// The highest number received.
     last: u64,
 }
 
@@ -297,7 +297,7 @@ pub const A2: Bug = Bug {
     found_by: &["engine/retry-limit"],
 };
 
-/// The sender, if it is there.
+/// The sender, if it is up.
 fn sender(world: WorldRef<'_, Party>) -> Option<&Sender> {
     match world.node(SENDER)? {
         Party::Sender(sender) => Some(sender),
@@ -305,7 +305,7 @@ fn sender(world: WorldRef<'_, Party>) -> Option<&Sender> {
     }
 }
 
-/// The receiver, if it is there.
+/// The receiver, if it is up.
 fn receiver(world: WorldRef<'_, Party>) -> Option<&Receiver> {
     match world.node(RECEIVER)? {
         Party::Receiver(receiver) => Some(receiver),

@@ -53,7 +53,7 @@ impl Default for Parameters {
     }
 }
 
-/// What servers say to each other.
+/// The messages between servers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// To the next server: the previous transaction has committed, so this one can begin.

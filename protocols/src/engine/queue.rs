@@ -127,7 +127,7 @@ pub enum Timer {
 /// The notes that nodes report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Note {
-    /// All jobs have come and gone.
+    /// All jobs have arrived and been served.
     Drained {
         /// How many there were.
         jobs: u64,
@@ -158,18 +158,18 @@ struct Job {
 pub struct Measures {
     /// Jobs that count in the means.
     counted: u64,
-    /// How long these waited, together.
+    /// The total waiting time of these jobs.
     wait: u128,
-    /// How long these were in the system, together.
+    /// The total time of these jobs in the system.
     sojourn: u128,
     /// How many of these waited longer than the threshold.
     late: u64,
-    /// How long all jobs were in the system, together.
+    /// The total time of all jobs in the system.
     sojourn_of_all: u128,
     /// The integral over time of the number of jobs in the system, up to `measured_at`.
     area: u128,
     measured_at: LocalTime,
-    /// Time and area when the first job arrived that counts.
+    /// The time and the area when the first counted job arrived.
     window_start: Option<(LocalTime, u128)>,
     /// Length and area of the window from there to the last arrival.
     window: Option<(Duration, u128)>,

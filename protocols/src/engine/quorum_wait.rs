@@ -54,7 +54,7 @@ impl Default for Parameters {
     }
 }
 
-/// In the order of a round.
+/// The messages, in the order of a round.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// From the coordinator.
@@ -101,7 +101,7 @@ pub struct Coordinator {
     last_quorum: BTreeSet<NodeId>,
     /// When it began.
     began: LocalTime,
-    /// How long the rounds that are done waited, together, in nanoseconds.
+    /// The total waiting time of the completed rounds, in nanoseconds.
     waited: u128,
 }
 
@@ -234,7 +234,7 @@ pub const W1: Bug = Bug {
 #[derive(Clone, Debug, Serialize)]
 pub struct Quorum {
     needed: usize,
-    /// Rounds that were done when this last looked.
+    /// The number of completed rounds at the last check.
     done: u64,
     /// The last round that each replica knew of, whatever it has forgotten since. `n2` comes first.
     known: Vec<u64>,

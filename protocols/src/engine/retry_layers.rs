@@ -25,7 +25,7 @@ use orrery_sim::{
 
 use super::{SCALE, mean};
 
-/// Who begins each request.
+/// The node that begins each request.
 const TOP: NodeId = NodeId(1);
 
 /// The protocol and its registration.
@@ -50,14 +50,14 @@ impl Default for Parameters {
     }
 }
 
-/// Between neighbouring layers.
+/// The messages between neighbouring layers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// Down, to the next node.
     Call,
-    /// Back up: it worked.
+    /// To the caller: the call succeeded.
     Success,
-    /// Back up: it did not.
+    /// To the caller: the call failed.
     Failure,
 }
 
@@ -86,7 +86,7 @@ impl Protocol for RetryLayers {
     type Output = ();
 }
 
-/// What one node is told.
+/// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Config {
     parameters: Parameters,
@@ -209,7 +209,7 @@ pub const L1: Bug = Bug {
 pub struct Amplification {
     last: NodeId,
     most: u64,
-    /// Requests that were done when this last looked, and the calls up to then.
+    /// The number of completed requests at the last check, and the calls up to then.
     done: u64,
     before: u64,
 }
@@ -329,7 +329,7 @@ impl Registration for RetryLayers {
     }
 }
 
-/// (1 + retries) ^ layers, if that can be counted.
+/// (1 + retries) ^ layers, unless that overflows.
 fn most_calls(retries: u32, layers: u32) -> Option<u64> {
     (1 + u64::from(retries)).checked_pow(layers)
 }

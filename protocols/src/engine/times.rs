@@ -36,7 +36,7 @@ pub enum Shape {
 }
 
 impl Times {
-    /// The law that is meant.
+    /// The distribution that this describes.
     pub fn law(&self) -> Law {
         match self {
             Self::Shape(Shape::Exponential) => Law::Exponential(UNIT),

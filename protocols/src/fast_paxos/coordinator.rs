@@ -45,7 +45,7 @@ pub enum Phase {
 }
 
 impl Coordinator {
-    /// One that is idle, and has begun this round before.
+    /// An idle coordinator whose highest round so far is this one.
     pub const fn new(crnd: Option<Round>) -> Self {
         Self { crnd, seen: crnd, phase: Phase::Idle, wish: None, clients: vec![] }
     }
@@ -93,7 +93,7 @@ impl Process {
         }
     }
 
-    /// What was chosen is known.
+    /// Tells the waiting clients the chosen value.
     pub(super) fn tell_clients(&mut self, value: &str, ctx: &mut Context<'_, FastPaxos>) {
         for id in self.coordinator.clients.drain(..) {
             ctx.complete(id, Output::Chosen { value: value.to_owned() });
@@ -112,7 +112,7 @@ impl Process {
         let round = Round { count, coordinator: ctx.id(), kind };
         self.goes_to(round, ctx);
         self.coordinator.phase = Phase::Asking { reports: vec![] };
-        // Its own acceptor's word goes to the disk in the same write.
+        // Its own acceptor's promise goes to the disk in the same write.
         self.phase_1b(ctx.id(), round, ctx);
         self.sync(ctx);
         ctx.broadcast(&Message::Phase1a { round });

@@ -9,7 +9,7 @@ use super::round::Round;
 pub struct Vote {
     /// `vrnd`: the round.
     pub round: Round,
-    /// `vval`: for what.
+    /// `vval`: the value.
     pub value: String,
 }
 

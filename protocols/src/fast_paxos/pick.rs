@@ -21,7 +21,7 @@ pub(super) enum Pick {
 /// Figure 1. Of the reports of a quorum *Q*, let *k* be the highest round in which any of them voted,
 /// and *V* the values voted for in *k*.
 ///
-/// - Nobody voted: free.
+/// - No acceptor voted: any value may be picked.
 /// - *V* is a single value: that one.
 /// - Otherwise *k* was fast, and a value may have been chosen only if it satisfies O4(*v*): there is a
 ///   quorum *R* of *k* of which every acceptor in *Q* has voted for *v* in *k*. At most one value does,

@@ -37,7 +37,7 @@ impl Protocol for FastPaxos {
 pub enum Operation {
     /// Proposes this value and returns the chosen one.
     Propose {
-        /// The client's wish.
+        /// The value that the client proposes.
         value: String,
     },
 }
@@ -55,7 +55,7 @@ pub enum Output {
 /// The settings of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
-    /// How many acceptors a quorum may do without.
+    /// The quorum sizes.
     pub sizes: Sizes,
     /// The process that starts a fast round at its start.
     pub coordinator: NodeId,
@@ -110,7 +110,7 @@ pub enum Note {
     Picked {
         /// In which round.
         round: Round,
-        /// What; `None` is *any*.
+        /// The value; `None` is *any*.
         value: Option<String>,
     },
     /// A vote is on its acceptor's disk.
@@ -127,7 +127,7 @@ pub enum Note {
     },
     /// A learner knows what was chosen.
     Learned {
-        /// In which round, and what.
+        /// The round and the value.
         vote: Vote,
     },
 }

@@ -81,7 +81,7 @@ pub struct Process {
     pub ballot: Ballot,
     /// The highest ballot that it knows of.
     pub seen: Ballot,
-    /// What it does about its own.
+    /// The phase of its own ballot.
     pub phase: Phase,
     /// Its output register: written once.
     pub decided: Option<u8>,

@@ -50,9 +50,9 @@ impl Default for Parameters {
 pub enum Message {
     /// From the scheduler: take a step.
     Step {
-        /// From whom the message is.
+        /// The sender of the message.
         from: NodeId,
-        /// What it says; or nothing.
+        /// The content of the message, or nothing.
         content: Content,
     },
     /// To the scheduler: the step is done, and these messages must be delivered.
@@ -65,7 +65,7 @@ pub enum Message {
 /// The notes that nodes report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Note {
-    /// The event that a process was due would have decided the outcome, so other steps come first.
+    /// The event that was due for a process would have decided the outcome, so other steps come first.
     Postponed {
         /// Whose turn it is.
         process: NodeId,

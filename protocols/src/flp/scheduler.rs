@@ -23,7 +23,7 @@ pub struct Scheduler {
     pub configuration: Configuration,
     /// Whether it still works against a decision.
     pub is_adversary: bool,
-    /// How many steps it has let happen.
+    /// The number of steps so far.
     pub steps: u64,
     /// The number of steps for which it prevents a decision.
     until: u64,
@@ -113,7 +113,7 @@ impl Scheduler {
         self.schedule.pop_front().unwrap_or(due)
     }
 
-    /// From now on, turn by turn, and the failure detectors can be relied upon.
+    /// From now on, the scheduler is fair and the failure detectors are reliable.
     fn give_up(&mut self, note: Note, ctx: &mut Context<'_, Flp>) {
         self.is_adversary = false;
         self.schedule.clear();

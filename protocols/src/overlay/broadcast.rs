@@ -85,7 +85,7 @@ impl Peer {
         ctx.send(from, Message::Prune);
     }
 
-    /// The other side gets what goes over this link twice.
+    /// The peer receives duplicates over this link.
     pub(super) fn on_prune(&mut self, from: NodeId) {
         self.make_lazy(from);
     }
@@ -127,7 +127,7 @@ impl Peer {
         ctx.send(peer, Message::Graft { id: Some(id), round });
     }
 
-    /// The other side lacks a broadcast, and wants them as a whole.
+    /// The peer lacks a broadcast, and wants complete broadcasts from now on.
     pub(super) fn on_graft(
         &mut self,
         from: NodeId,
@@ -142,13 +142,13 @@ impl Peer {
         }
     }
 
-    /// A new peer gets broadcasts as a whole, until one of them is its second copy (algorithm 3).
+    /// A new peer gets complete broadcasts until one of them is a duplicate (algorithm 3).
     pub(super) fn neighbor_up(&mut self, peer: NodeId) {
         self.lazy.remove(&peer);
         self.eager.insert(peer);
     }
 
-    /// Forgets a former peer and its announcements (algorithm 3).
+    /// Removes a former peer from the eager and lazy sets (algorithm 3).
     pub(super) fn neighbor_down(&mut self, peer: NodeId) {
         self.eager.remove(&peer);
         self.lazy.remove(&peer);

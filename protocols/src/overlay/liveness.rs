@@ -19,7 +19,7 @@ use crate::undisturbed::{Quiet, all_work, by_any_clock};
 use super::invariants::mutual_bound;
 use super::peer::{Note, Overlay, Peer, Settings};
 
-/// All that these settings promise, for a run of `nodes` nodes.
+/// All liveness monitors that apply to these settings, for a run of `nodes` nodes.
 pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
     let mut monitors: Vec<Box<dyn Monitor<Peer>>> = vec![];
     if 1 < nodes {
@@ -48,7 +48,7 @@ pub fn reach_bound(settings: &Settings, nodes: u32) -> Duration {
     by_any_clock(settings.graft_timeout + settings.period) * u64::from(nodes.saturating_sub(1))
 }
 
-/// The nodes that active links join to one, with itself. A link is one that both sides know of.
+/// The nodes connected to one by active links, including itself. Only mutual links count.
 fn joined(origin: NodeId, world: WorldRef<'_, Peer>) -> BTreeSet<NodeId> {
     let (mut joined, mut open) = (BTreeSet::from([origin]), vec![origin]);
     while let Some(id) = open.pop() {
@@ -205,7 +205,7 @@ impl Monitor<Peer> for OverlayMends {
     }
 }
 
-/// A broadcast that should be everywhere by some time.
+/// A broadcast that must reach all nodes by a deadline.
 #[derive(Clone, Copy, Debug, Serialize)]
 struct Due {
     by: SimTime,

@@ -220,7 +220,7 @@ impl Peer {
         }
     }
 
-    /// A peer is there, or was when it was asked.
+    /// A peer has answered a keep-alive.
     pub(super) fn on_keep_alive_ack(&mut self, from: NodeId, round: u64) {
         if let Some(answered) = self.views.active.get_mut(&from) {
             *answered = round.min(self.round).max(*answered);

@@ -7,7 +7,7 @@ use orrery_sim::{NodeId, OperationId};
 /// All messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    /// To the contact: I am new.
+    /// To the contact: the sender is a new node.
     Join,
     /// On a random walk: a new node has joined. The node at the end of the walk adds it to its active view.
     ForwardJoin {
@@ -28,14 +28,14 @@ pub enum Message {
         /// Whether the sender has it in its active view now.
         is_accepted: bool,
     },
-    /// You are not in my active view.
+    /// The receiver is not in the sender's active view.
     Disconnect,
     /// Are you there?
     KeepAlive {
         /// The sender's period.
         round: u64,
     },
-    /// I am, and you are in my active view.
+    /// The sender is alive and has the receiver in its active view.
     KeepAliveAck {
         /// The period of the question.
         round: u64,
@@ -53,14 +53,14 @@ pub enum Message {
     ShuffleReply {
         /// Some that the sender knows.
         nodes: Vec<NodeId>,
-        /// What they are for.
+        /// The names that they are exchanged for.
         offered: Vec<NodeId>,
     },
     /// A complete broadcast (Plumtree: GOSSIP).
     Gossip {
         /// The operation.
         id: OperationId,
-        /// Steps from its origin, with this one.
+        /// The number of hops from its origin, including this one.
         round: u32,
         /// What it says.
         text: String,
@@ -69,12 +69,12 @@ pub enum Message {
     IHave {
         /// The operation.
         id: OperationId,
-        /// Steps from its origin, with this one.
+        /// The number of hops from its origin, including this one.
         round: u32,
     },
     /// Asks the receiver to send complete broadcasts from now on (Plumtree: GRAFT).
     Graft {
-        /// And this one now, if any.
+        /// A broadcast to send at once, if any.
         id: Option<OperationId>,
         /// The number of hops from its origin.
         round: u32,

@@ -17,7 +17,7 @@ pub struct Overlay;
 /// The configuration of a node. [`Parameters`](super::Parameters) explains the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
-    /// By then all have joined.
+    /// The time by which all nodes have joined.
     pub join: Duration,
     /// The greatest size of the active view.
     pub active: u32,
@@ -33,7 +33,7 @@ pub struct Settings {
     pub shuffle_passive: u32,
     /// Periods between shuffles.
     pub shuffle: u64,
-    /// Between two signs of life.
+    /// The time between two keep-alives.
     pub period: Duration,
     /// The number of unanswered questions after which a link is dropped.
     pub patience: u64,
@@ -41,7 +41,7 @@ pub struct Settings {
     pub reconnect: u64,
     /// How long an announced broadcast may take.
     pub graft_timeout: Duration,
-    /// And after a graft.
+    /// How long it may take after a graft.
     pub graft_again: Duration,
     /// The number of saved steps that justifies a graft.
     pub threshold: u32,
@@ -82,7 +82,7 @@ pub enum Note {
     NeighborDown {
         /// The peer.
         peer: NodeId,
-        /// Whether it was silent; otherwise one of both had no room.
+        /// Whether it was silent; otherwise one of the two nodes had no room.
         is_lost: bool,
     },
 }
@@ -234,7 +234,7 @@ impl Peer {
         &self.eager
     }
 
-    /// Who gets announcements.
+    /// The peers that get announcements.
     pub const fn lazy(&self) -> &BTreeSet<NodeId> {
         &self.lazy
     }
@@ -244,13 +244,13 @@ impl Peer {
         self.received.len()
     }
 
-    /// One of these, each as likely.
+    /// One of these nodes, drawn uniformly.
     pub(super) fn any_of(names: &[NodeId], ctx: &mut Context<'_, Overlay>) -> Option<NodeId> {
         let place = ctx.below(names.len().max(1) as u64) as usize;
         names.get(place).copied()
     }
 
-    /// The active peers but these.
+    /// The active peers except these.
     pub(super) fn peers_but(&self, out: &[NodeId]) -> Vec<NodeId> {
         self.views.active.keys().copied().filter(|peer| !out.contains(peer)).collect()
     }

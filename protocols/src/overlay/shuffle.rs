@@ -50,7 +50,7 @@ impl Peer {
         self.take_names(nodes, offered, ctx);
     }
 
-    /// Keeps names that are new; for want of room, those go first that the other side has now.
+    /// Keeps new names. If there is no room, names that were sent to the other side are replaced first.
     fn take_names(&mut self, nodes: &[NodeId], given: &[NodeId], ctx: &mut Context<'_, Overlay>) {
         for name in nodes {
             self.remember(*name, given, ctx);

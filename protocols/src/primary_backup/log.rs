@@ -15,13 +15,13 @@ number! {
 }
 
 impl Index {
-    /// So many places later.
+    /// The index this many places later.
     #[must_use]
     pub const fn plus(self, places: usize) -> Self {
         Self(self.0 + places as u64)
     }
 
-    /// The place before; `i0` has none and stays.
+    /// The previous index; `i0` stays `i0`.
     #[must_use]
     pub const fn previous(self) -> Self {
         Self(self.0.saturating_sub(1))
@@ -69,7 +69,7 @@ impl Log {
         self.get(index).map(|entry| entry.epoch)
     }
 
-    /// Whether the entry at `index` is of `epoch`. Two logs that hold the same there are equal up to there.
+    /// Whether the entry at `index` has `epoch`. Two logs with the same epoch at an index are equal up to there.
     pub fn holds(&self, index: Index, epoch: Epoch) -> bool {
         self.epoch_at(index) == Some(epoch)
     }

@@ -16,7 +16,7 @@ pub enum Message {
     Request(Request),
     /// From the primary to a backup: entries that follow those that the backup has.
     Update(Update),
-    /// To the primary: this is on disk.
+    /// To the primary: the entries are durable.
     Ack {
         /// The epoch of the update.
         epoch: Epoch,
@@ -32,7 +32,7 @@ pub enum Message {
     },
     /// To a client: the result of its operation.
     Reply {
-        /// What it had asked.
+        /// The client's operation.
         id: OperationId,
         /// The outcome.
         reply: Reply,
@@ -45,7 +45,7 @@ pub enum Message {
     Lease {
         /// The view.
         view: View,
-        /// What `Alive` said.
+        /// The time in the `Alive` message.
         sent: LocalTime,
         /// Live servers outside of the view, if the view has too few servers.
         spares: Vec<NodeId>,
@@ -54,7 +54,7 @@ pub enum Message {
     View(View),
     /// From a client to the view service: no server answers, so the client asks for the current view.
     Locate {
-        /// The epoch of the latest that the client has.
+        /// The epoch of the client's latest view.
         epoch: Epoch,
     },
 }
@@ -81,7 +81,7 @@ pub struct Alive {
     pub epoch: Epoch,
     /// The reading of its clock. Its lease counts from here.
     pub sent: LocalTime,
-    /// Whether it acts as the primary of that epoch. One that is and does not has crashed since.
+    /// Whether it acts as the primary of that epoch. A primary that does not has crashed since.
     pub is_primary: bool,
     /// As a primary: backups that have not acknowledged anything for too long.
     pub suspects: Vec<NodeId>,

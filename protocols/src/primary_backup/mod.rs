@@ -84,7 +84,7 @@ pub use registration::Parameters;
 pub use server::Server;
 pub use view::{Epoch, View, ViewService};
 
-/// Who decides who is primary.
+/// The node that appoints the primary.
 pub const VIEW_SERVICE: NodeId = NodeId(1);
 
 /// The protocol and its registration.
@@ -136,7 +136,7 @@ pub struct Settings {
     pub lease: Duration,
     /// How long a server must be silent before the view service, or a primary, wants to remove it from the view.
     pub suspicion: Duration,
-    /// How long a primary waits for an acknowledgement until it sends again.
+    /// How long a primary waits for an acknowledgement before it resends.
     pub retransmit: Duration,
     /// How long the primary takes for an update.
     pub update_service: Law,
@@ -164,7 +164,7 @@ pub enum Record {
     },
     /// A server's log now ends before this entry.
     TruncateFrom {
-        /// The first that is gone.
+        /// The first deleted entry.
         index: Index,
     },
     /// A server's log is committed up to here. Written without a sync, because a server that
@@ -197,9 +197,9 @@ pub enum Note {
     ViewChanged {
         /// Its epoch.
         epoch: Epoch,
-        /// Who is primary.
+        /// The primary.
         primary: NodeId,
-        /// Who are backups.
+        /// The backups.
         backups: Vec<NodeId>,
     },
     /// A server takes part in an epoch.
@@ -226,7 +226,7 @@ pub enum Note {
         index: Index,
         /// The epoch of that entry.
         epoch: Epoch,
-        /// Who acknowledged.
+        /// The servers that acknowledged.
         by: Vec<NodeId>,
     },
     /// A server executed an entry that it knows to be committed.
@@ -284,7 +284,7 @@ pub enum Party {
 }
 
 impl Party {
-    /// The server that it is.
+    /// The node as a server, if it is one.
     pub const fn server(&self) -> Option<&Server> {
         match self {
             Self::Server(server) => Some(server),
@@ -292,7 +292,7 @@ impl Party {
         }
     }
 
-    /// The view service that it is.
+    /// The node as the view service, if it is that.
     pub const fn view_service(&self) -> Option<&ViewService> {
         match self {
             Self::ViewService(service) => Some(service),

@@ -24,7 +24,7 @@ pub(super) struct Primary {
     start: Index,
     /// The servers whose acknowledgements it waits for: its backups, and the servers that it has vouched for.
     needed: BTreeSet<NodeId>,
-    /// How far these are, and servers that it brings up to date.
+    /// The progress of these servers, and of those that it brings up to date.
     followers: BTreeMap<NodeId, Progress>,
     /// Its own log is on its own disk up to here.
     own: Index,
@@ -36,7 +36,7 @@ pub(super) struct Primary {
     parked: Vec<(NodeId, Request)>,
 }
 
-/// How far another server is.
+/// The progress of another server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 struct Progress {
     /// Its log is the primary's up to here; unknown before its first acknowledgement in this epoch.
@@ -317,7 +317,7 @@ impl Server {
     }
 }
 
-/// Servers that come back.
+/// Servers that rejoin.
 impl Server {
     /// Sends spares the entries that they lack, so that they can join the next view.
     pub(super) fn bring_up_to_date(

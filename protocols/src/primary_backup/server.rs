@@ -33,14 +33,14 @@ pub struct Server {
     /// The updates.
     pub(super) log: Log,
 
-    // On disk sooner or later.
+    // These fields become durable eventually.
     /// The last entry known to be committed: Kafka's high watermark.
     pub(super) committed: Index,
 
     // In memory.
     /// It has executed everything up to here.
     pub(super) executed: Index,
-    /// What that came to.
+    /// The resulting state.
     pub(super) store: Store,
     /// The latest view that it knows. Of a later epoch it may know nothing but the number, from the primary.
     pub(super) view: View,
@@ -167,7 +167,7 @@ impl Server {
         }
     }
 
-    /// Begins with the first, and is done at once with what takes no time.
+    /// Starts the first piece of work. Work that takes no time is completed at once.
     fn work_on(&mut self, ctx: &mut Context<'_, PrimaryBackup>) {
         while let Some(first) = self.work.front() {
             let takes = self.time_for(first, ctx);
@@ -238,7 +238,7 @@ impl Server {
         self.serve_parked(ctx);
     }
 
-    /// There is a view, perhaps a new one.
+    /// Handles a view, which may be new.
     fn learn(&mut self, view: View, ctx: &mut Context<'_, PrimaryBackup>) {
         if view.epoch < self.epoch || view.epoch <= self.view.epoch {
             return;
@@ -262,7 +262,7 @@ impl Server {
         position
     }
 
-    /// It is a backup, whatever it was. Clients that wait for it ask the new primary.
+    /// Becomes a backup. Clients that wait for this server ask the new primary.
     pub(super) fn step_down(&mut self, ctx: &mut Context<'_, PrimaryBackup>) {
         self.lease_until = None;
         if self.primary.take().is_some() {
@@ -318,7 +318,7 @@ impl Server {
         self.executed
     }
 
-    /// What that came to.
+    /// The resulting state.
     pub const fn store(&self) -> &Store {
         &self.store
     }

@@ -23,7 +23,7 @@ pub struct View {
     pub epoch: Epoch,
     /// The server that clients turn to.
     pub primary: NodeId,
-    /// Those without whose acknowledgement it commits nothing, in the order in which they take over.
+    /// The servers that must acknowledge every commit, in the order in which they take over.
     pub backups: Vec<NodeId>,
 }
 
@@ -96,8 +96,8 @@ impl ViewService {
         }
     }
 
-    /// A server is alive. If it is the primary, it may ask for a change; and it has a lease, which counts from when it
-    /// asked and so ends before the silence is too long.
+    /// Handles a heartbeat. A primary may also request a view change. Its lease starts at the
+    /// request, so it ends before the view service suspects the server.
     fn hear(&mut self, server: NodeId, alive: &Alive, ctx: &mut Context<'_, PrimaryBackup>) {
         self.alive.insert(server, ctx.now());
         ctx.set_timer(Timer::Silence(server), self.settings.suspicion);

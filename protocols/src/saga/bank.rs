@@ -11,21 +11,21 @@ use crate::bank::{Posting, home};
 use super::bugs::T18;
 use super::{Message, Note, Record, Saga, StepId};
 
-/// How far a step is.
+/// The progress of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Progress {
     /// It was executed.
     Executed,
-    /// It never will be.
+    /// It will never be executed.
     Refused,
-    /// It was executed, and made up for.
+    /// It was executed and compensated.
     MadeUp,
 }
 
 /// A bank.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Bank {
-    /// What is on each account.
+    /// The balance of each account.
     pub balances: BTreeMap<u32, i64>,
     /// The progress of every known step. This grows with the run.
     pub steps: BTreeMap<StepId, (Progress, Posting)>,
@@ -52,7 +52,7 @@ impl Bank {
         self.steps.insert(step, (progress, change));
     }
 
-    /// Writes down what happened to a step, on disk before it is answered.
+    /// Records what happened to a step. The record is durable before the answer is sent.
     fn write(
         &mut self,
         step: StepId,

@@ -13,9 +13,9 @@ use super::{Message, Note, Record, Saga, Settings, StepId, Timer};
 /// The direction and the position of a saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) enum Way {
-    /// This step is asked for.
+    /// This step is being requested.
     Forward(u32),
-    /// This step is made up for.
+    /// This step is being compensated.
     Back(u32),
 }
 

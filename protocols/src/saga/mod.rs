@@ -67,9 +67,9 @@ impl Protocol for Saga {
 /// The settings that all nodes share.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
-    /// Who has accounts.
+    /// The nodes that have accounts.
     pub banks: Vec<NodeId>,
-    /// How many accounts there are. They go round.
+    /// The number of accounts. They are assigned round-robin.
     pub accounts: u32,
     /// The initial balance of each account.
     pub balance: i64,
@@ -150,7 +150,7 @@ pub enum Record {
         /// The saga.
         saga: TxId,
     },
-    /// Bank: how far a step is.
+    /// Bank: the progress of a step.
     Step {
         /// The step.
         step: StepId,
@@ -181,7 +181,7 @@ pub enum Note {
         /// The step.
         step: StepId,
     },
-    /// A bank made up for a step.
+    /// A bank compensated a step.
     MadeUp {
         /// The step.
         step: StepId,
@@ -195,7 +195,7 @@ pub enum Note {
     Ended {
         /// The saga.
         saga: TxId,
-        /// Whether all its steps were executed; if not, all that were are made up for.
+        /// Whether all its steps were executed. If not, the executed ones have been compensated.
         is_whole: bool,
     },
 }
@@ -210,7 +210,7 @@ pub enum Site {
 }
 
 impl Site {
-    /// The bank that it is.
+    /// The node as a bank, if it is one.
     pub const fn bank(&self) -> Option<&Bank> {
         match self {
             Self::Bank(bank) => Some(bank),

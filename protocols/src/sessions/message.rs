@@ -11,7 +11,7 @@ use super::stamps::Stamps;
 /// A write in the primary's order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Entry {
-    /// Whose register.
+    /// The client that owns the register.
     pub client: NodeId,
     /// The number of the write among those of the client. It is also the value.
     pub value: u64,
@@ -22,7 +22,7 @@ pub struct Entry {
 /// A message, with the stamps of the event that sent it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Message {
-    /// Of the event that sent it.
+    /// The stamps of the event that sent it.
     pub stamps: Stamps,
     /// What is said.
     pub body: Body,
@@ -36,7 +36,7 @@ pub enum Body {
         /// The number of the write among those of this client. Greater ones are newer.
         value: u64,
     },
-    /// Back: it is in the order.
+    /// To the client: the write has been ordered.
     Written {
         /// The value.
         value: u64,
@@ -50,7 +50,7 @@ pub enum Body {
         /// In order.
         entries: Vec<Entry>,
     },
-    /// Back: this many are applied.
+    /// To the primary: the number of applied entries.
     Applied {
         /// How many.
         count: u64,

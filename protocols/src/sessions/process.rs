@@ -46,7 +46,7 @@ pub enum Note {
     Happened {
         /// The event that sent the message, if this is its arrival.
         cause: Option<Event>,
-        /// What the clocks make of it.
+        /// The stamps that the clocks give it.
         stamps: Box<Stamps>,
         /// The reading of the wall clock, in nanoseconds.
         physical: i64,
@@ -76,7 +76,7 @@ pub enum Note {
     Waits {
         /// The reader.
         reader: NodeId,
-        /// As far as what.
+        /// The token that it waits for.
         token: Hybrid,
     },
 }
@@ -91,7 +91,7 @@ impl Protocol for Sessions {
     type Output = ();
 }
 
-/// What a node is for.
+/// The role of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Role {
     /// Puts writes in order.
@@ -106,12 +106,12 @@ pub enum Role {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Process {
     pub(super) settings: Settings,
-    /// Of its last event.
+    /// The stamps of its last event.
     pub(super) stamps: Stamps,
     pub(super) role: Role,
 }
 
-/// Who puts writes in order.
+/// The node that orders writes.
 pub(super) const PRIMARY: NodeId = NodeId(1);
 
 impl Node for Process {

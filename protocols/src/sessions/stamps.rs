@@ -16,7 +16,7 @@ use super::process::{Note, Sessions};
 pub struct Event {
     /// Where.
     pub node: NodeId,
-    /// The how manieth there.
+    /// The number of the event at its node.
     pub number: u64,
 }
 
@@ -35,7 +35,7 @@ pub struct Stamps {
     pub lamport: Lamport,
     /// A count for each process.
     pub vector: VectorClock<NodeId>,
-    /// Physical time, as far as it goes.
+    /// A hybrid time, close to physical time.
     pub hybrid: Hybrid,
 }
 
@@ -50,7 +50,7 @@ impl Stamps {
         }
     }
 
-    /// The next event of this process; the arrival of a message, if there is one that was stamped `sent`.
+    /// Stamps the next event of this process. If a message arrives in it, `sent` has the message's stamps.
     pub(super) fn happen(&mut self, sent: Option<&Self>, ctx: &mut Context<'_, Sessions>) {
         let physical = ctx.wall_clock().as_nanos();
         self.event.number += 1;

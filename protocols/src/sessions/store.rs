@@ -96,7 +96,7 @@ impl Process {
         self.serve(ctx);
     }
 
-    /// A follower has come so far.
+    /// A follower reports its progress.
     pub(super) fn on_applied(&mut self, from: NodeId, count: u64) {
         let Role::Primary(primary) = &mut self.role else { return };
         if let Some(applied) = primary.applied.get_mut(&from) {
@@ -121,7 +121,7 @@ impl Process {
         self.serve(ctx);
     }
 
-    /// Answers those whose token is reached.
+    /// Answers the reads whose token has been reached.
     fn serve(&mut self, ctx: &mut Context<'_, Sessions>) {
         let Role::Follower(follower) = &mut self.role else { return };
         let time = follower.time;

@@ -32,9 +32,9 @@ pub enum Message {
         /// How far.
         commit_number: OpNumber,
     },
-    /// To all: we need another primary.
+    /// To all: asks for a view change.
     StartViewChange {
-        /// The view that shall begin.
+        /// The new view.
         view_number: ViewNumber,
         /// The restart counts that the sender knows. Not in the paper.
         crash_vector: CrashVector,
@@ -61,7 +61,7 @@ pub enum Message {
     GetState {
         /// The view that the sender wants to be in.
         view_number: ViewNumber,
-        /// What it has for certain.
+        /// The last op-number that the sender certainly has.
         op_number: OpNumber,
     },
     /// To a replica that lags.
@@ -84,7 +84,7 @@ pub struct Prepare {
 /// To the new primary: the sender's log and state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct DoViewChange {
-    /// The view that shall begin.
+    /// The new view.
     pub view_number: ViewNumber,
     /// The sender's log.
     pub log: Sequence<Command>,
@@ -101,7 +101,7 @@ pub struct DoViewChange {
 pub struct RecoveryResponse {
     /// The sender's view.
     pub view_number: ViewNumber,
-    /// That of the question.
+    /// The nonce of the request.
     pub nonce: u32,
     /// The log and the commit-number. Only the primary of that view sends them.
     pub state: Option<(Sequence<Command>, OpNumber)>,
@@ -114,9 +114,9 @@ pub struct RecoveryResponse {
 pub struct NewState {
     /// The sender's view.
     pub view_number: ViewNumber,
-    /// What the receiver has.
+    /// The last op-number that the receiver has.
     pub after: OpNumber,
-    /// What comes behind it.
+    /// The log after it.
     pub log: Vec<Command>,
     /// How far the sender has committed.
     pub commit_number: OpNumber,

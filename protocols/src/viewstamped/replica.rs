@@ -29,7 +29,7 @@ impl Protocol for Vr {
     type Output = Output;
 }
 
-/// What a replica keeps to.
+/// The settings of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
     /// How long a replica waits for a message of its view before it asks for another view.
@@ -49,7 +49,7 @@ pub enum Timer {
     ViewChange,
     /// The primary: its next message is due.
     Heartbeat,
-    /// Not enough answered a replica that recovers.
+    /// A recovering replica has too few answers.
     Recovery,
 }
 
@@ -89,12 +89,12 @@ pub enum Note {
         /// Whether it changed anything. A repeated operation does not.
         took_effect: bool,
     },
-    /// A replica that lost its memory asks for help.
+    /// A replica that lost its memory starts its recovery.
     Recovers {
         /// The nonce of its question.
         nonce: u32,
     },
-    /// It has its memory back.
+    /// A replica has recovered.
     Recovered {
         /// The view that it is in.
         view: ViewNumber,
@@ -125,7 +125,7 @@ pub struct Replica {
     // The state of figure 2. The client-table is in the store.
     /// The view that it is in, or wants to be in.
     pub(super) view_number: ViewNumber,
-    /// What it is doing.
+    /// Its status.
     pub(super) status: Status,
     /// The requests, `o1` first.
     pub(super) log: Sequence<Command>,
@@ -327,7 +327,7 @@ impl Replica {
         self.view_number
     }
 
-    /// What it is doing.
+    /// Its status.
     pub const fn status(&self) -> Status {
         self.status
     }
@@ -342,7 +342,7 @@ impl Replica {
         &self.state_machine
     }
 
-    /// Whether its view is its own to lead.
+    /// Whether it is the primary of its view.
     pub fn is_primary(&self) -> bool {
         self.view_number.primary(self.replicas) == self.id
     }

@@ -80,7 +80,7 @@ impl Size {
     pub(super) fn fitting(times: &[SimTime]) -> Option<Self> {
         let first = times.first()?;
         let apart = |place: usize| times[place].since(*first).as_nanos();
-        // The first keys say most. If they are all due at once, look at more.
+        // The first keys matter most. If they are all due at once, sample more.
         let last = times.len() - 1;
         let mut place = SAMPLE.min(last);
         while apart(place) == 0 {

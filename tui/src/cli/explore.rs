@@ -16,7 +16,7 @@ use super::{Cli, CliError, Exit, environment};
 /// The longest path to print completely. Of a longer one, only the beginning and the end are printed.
 const TOLD: usize = 60;
 
-/// What is said of an exploration, as JSON.
+/// The JSON report of an exploration.
 #[derive(Serialize)]
 struct Json<'a> {
     scenario: &'a str,

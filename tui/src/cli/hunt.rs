@@ -13,7 +13,7 @@ use super::story::grouped;
 use super::tui::save;
 use super::{Cli, CliError, Exit, environment};
 
-/// What is said of a hunt, as JSON.
+/// The JSON report of a hunt.
 #[derive(Serialize)]
 struct Json<'a> {
     scenario: &'a str,

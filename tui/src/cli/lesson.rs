@@ -70,7 +70,7 @@ pub(super) fn prepare(cli: &Cli, what: &str) -> Result<Prepared, CliError> {
     Ok(Lesson::load(what)?.prepare(&cli.registry, &cli.catalogue)?)
 }
 
-/// All lessons, by what they are about.
+/// All lessons, by topic.
 fn list(is_json: bool, output: &mut Output) -> Result<Exit, CliError> {
     let mut entries = Vec::new();
     for family in FAMILIES {

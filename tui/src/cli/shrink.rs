@@ -16,7 +16,7 @@ use super::resolve::{Resolved, is_recording, recorded, resolve};
 use super::story::grouped;
 use super::{Cli, CliError, Exit, environment};
 
-/// What is said of a failure that was shrunk, as JSON.
+/// The JSON report of a shrunk failure.
 #[derive(Serialize)]
 struct Json<'a> {
     file: &'a str,

@@ -46,7 +46,7 @@ pub(super) fn export(
 /// Where events are drawn.
 struct Places {
     first: u64,
-    /// Of each event: its track, its beginning, its length.
+    /// For each event: its track, start and length.
     events: Vec<(u32, u64, u64)>,
 }
 
@@ -116,7 +116,7 @@ fn event(row: &Row, places: &Places, events: &mut Vec<String>) {
 
 /// Operations of a client that are open at the same time get separate tracks.
 fn add_operations(operations: &[OperationView], world: u32, now: u64, events: &mut Vec<String>) {
-    // Of the tracks of each client: when they are free again.
+    // For each client: when its tracks are free again.
     let mut tracks: BTreeMap<ClientId, Vec<u64>> = BTreeMap::new();
     let clients = operations.iter().map(|operation| operation.client.0).max().unwrap_or(0);
     for operation in operations {

@@ -18,7 +18,7 @@ type Clock = BTreeMap<NodeId, u64>;
 pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> String {
     let mut text = String::new();
     let mut clocks: BTreeMap<NodeId, Clock> = BTreeMap::new();
-    // Of the events that sent something: the sender's clock then.
+    // For each event that sent a message: the sender's clock at that time.
     let mut at: BTreeMap<u64, Clock> = BTreeMap::new();
     for row in super::rows(session, range) {
         let Some(node) = row.node.filter(|_| is_local(&row.kind)) else { continue };

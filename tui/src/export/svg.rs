@@ -12,7 +12,7 @@ use super::escaped;
 use super::figure::Picture;
 use super::spans::{Being, spans};
 
-/// Pixels: what is left of the lines, above them, between them.
+/// In pixels: the margins left of and above the lines, and the distance between them.
 const LEFT: u64 = 70;
 const TOP: u64 = 64;
 const LANE: u64 = 70;
@@ -194,7 +194,7 @@ fn line(svg: &mut String, class: &str, from: (u64, u64), to: (u64, u64), title: 
     .expect("strings grow");
 }
 
-/// What is marked: a dot where a message arrived, a diamond for a fault, a cross-bar over all lines for a broken rule.
+/// Marks an event: a dot for an arrival, a diamond for a fault, and a bar across all lines for a violation.
 fn event(row: &Row, canvas: &mut Canvas, svg: &mut String) {
     let (x, title) = (canvas.x(row.number), escaped(&format!("{} {}", row.time, row.title)));
     let y = row.node.map(Canvas::y);

@@ -53,7 +53,7 @@ pub struct Branches {
 }
 
 impl Branches {
-    /// With one run, which was opened.
+    /// Starts with the one run that was opened.
     pub fn new(session: Box<dyn Session>) -> Self {
         let mut branches = Self { all: vec![], here: 0, next: 0, has_labels: true };
         let name = opened_name(&*session);
@@ -111,7 +111,7 @@ impl Branches {
         self.all.iter().find(|branch| branch.id == id)
     }
 
-    /// The same, to be changed.
+    /// The same, for modification.
     pub fn get_mut(&mut self, id: u32) -> Option<&mut Branch> {
         self.all.iter_mut().find(|branch| branch.id == id)
     }

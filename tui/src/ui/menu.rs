@@ -125,7 +125,7 @@ impl Menu {
         Self { typed: Some(typed), ..Self::new(title, entries) }
     }
 
-    /// What is chosen.
+    /// The selected entry.
     pub fn entry(&self) -> Option<&Entry> {
         self.entries.get(self.chosen)
     }

@@ -70,7 +70,7 @@ pub use model::{Exporter, Saved, Saver};
 pub struct Files {
     /// Writes plan files.
     pub saver: Option<Saver>,
-    /// Writes what is exported.
+    /// Writes exports.
     pub exporter: Option<Exporter>,
     /// Finds lessons.
     pub lessons: Option<Lessons>,

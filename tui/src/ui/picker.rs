@@ -72,7 +72,7 @@ pub struct Picker {
     help: Option<usize>,
     /// The position of the chosen entry among those that are shown.
     pub chosen: usize,
-    /// What there is to say, and whether it is a problem.
+    /// The message to show, and whether it is an error.
     pub message: Option<(Tone, String)>,
     /// How it looks.
     pub settings: Settings,
@@ -185,7 +185,7 @@ impl Picker {
         lines
     }
 
-    /// The first entry that is seen, of a list so high.
+    /// The first visible entry in a list of this height.
     fn offset(&self, height: usize) -> usize {
         self.chosen.saturating_sub(height / 2).min(self.shown.len().saturating_sub(height))
     }

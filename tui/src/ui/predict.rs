@@ -10,7 +10,7 @@ use super::view;
 /// The number of events to make at a time.
 const BIT: u64 = 256;
 
-/// Whether the future is hidden, and how far the run is to go on.
+/// Whether the future is hidden, and how far the run should advance.
 #[derive(Default)]
 pub(super) struct Prediction {
     pub is_on: bool,
@@ -58,7 +58,7 @@ impl Model {
         }
     }
 
-    /// Lets the run go on, if `action` moves the cursor into its hidden part. Returns whether it does.
+    /// Advances the run if `action` moves the cursor into its hidden part. Returns whether it does.
     pub(super) fn travel_on(&mut self, action: &Action) -> bool {
         if !self.is_predicting() {
             return false;
@@ -74,7 +74,7 @@ impl Model {
         self.run_on(aim)
     }
 
-    /// Lets the run go on to `aim`, if that is hidden. Returns whether it is.
+    /// Advances the run to `aim` if that is hidden. Returns whether it is.
     pub(super) fn run_on(&mut self, aim: Aim) -> bool {
         let is_hidden = self.is_predicting() && !self.has_reached(aim);
         if is_hidden {

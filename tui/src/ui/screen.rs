@@ -337,7 +337,7 @@ pub fn guarded<T>(work: impl FnOnce() -> T) -> T {
 
 /// A panic that came out of [`caught`].
 pub struct Panic {
-    /// What was thrown.
+    /// The payload of the panic.
     pub payload: Box<dyn Any + Send>,
     /// Where and why, in words.
     pub text: String,

@@ -169,7 +169,7 @@ impl Watches {
         self.active().any(|stop| stop.is_at(event))
     }
 
-    /// Where the cursor is to go.
+    /// The target of the cursor.
     pub const fn heading(&self) -> Option<Heading> {
         self.heading
     }

@@ -19,9 +19,9 @@ pub enum Message {
         /// How much.
         mass: Mass,
     },
-    /// Let us take the mean.
+    /// Asks the receiver to average their values.
     Request {
-        /// Which exchange of the sender's.
+        /// The sender's number of the exchange.
         number: u64,
         /// Its value, in units of 2^-32.
         value: u64,

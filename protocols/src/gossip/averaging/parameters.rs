@@ -30,7 +30,7 @@ pub enum Order {
     Matching,
 }
 
-/// What the sites begin with.
+/// The initial values of the sites.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Values {
@@ -76,10 +76,10 @@ pub struct Settings {
     pub method: Method,
     /// When it asks.
     pub order: Order,
-    /// What it begins with.
+    /// The initial values.
     pub values: Values,
     /// How long a cycle is.
     pub cycle: Duration,
-    /// For how many cycles it goes on.
+    /// The number of cycles.
     pub cycles: u64,
 }

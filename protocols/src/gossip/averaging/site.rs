@@ -13,26 +13,26 @@ use super::registration::Averaging;
 
 /// One, in units of 2^-32.
 pub(super) const ONE: u64 = 1 << 32;
-/// The largest value that is drawn, not itself.
+/// The exclusive upper bound of the drawn values.
 const LARGEST: u64 = 1_000;
 
 /// One site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Site {
     settings: Settings,
-    /// What it began with.
+    /// Its initial value.
     pub initial: u64,
     /// Its mass. The estimate is the quotient. In pairwise averaging the weight remains one.
     pub mass: Mass,
-    /// What came with shares.
+    /// The total mass of the shares received.
     pub received: Mass,
-    /// What went with shares.
+    /// The total mass of the shares sent.
     pub sent: Mass,
     /// The exchange whose answer it waits for.
     pub open: Option<u64>,
     /// How many exchanges it began.
     pub exchanges: u64,
-    /// When it will have gone on for all cycles, by its own clock.
+    /// The end of the last cycle, by its own clock.
     end: LocalTime,
 }
 
@@ -89,7 +89,7 @@ impl Site {
         site
     }
 
-    /// All at the start of a cycle, one after the other in it, or each at a random time.
+    /// Sites start together at the beginning of a cycle, one after the other within it, or at random times.
     fn wait_for_first_turn(&self, ctx: &mut Context<'_, Averaging>) {
         let cycle = self.settings.cycle;
         match (self.settings.method, self.settings.order) {
@@ -139,7 +139,7 @@ impl Site {
         NodeId(if drawn < ctx.id().0 { drawn } else { drawn + 1 })
     }
 
-    /// Push-sum (Kempe, algorithm 1): half of sum and weight goes to a random site. A unit that does not divide stays.
+    /// Push-sum (Kempe, algorithm 1): half of sum and weight goes to a random site. The remainder stays.
     fn push(&mut self, ctx: &mut Context<'_, Averaging>) {
         let share = Mass { sum: self.mass.sum / 2, weight: self.mass.weight / 2 };
         self.mass.sum -= share.sum;

@@ -29,7 +29,7 @@ impl Serialize for Timestamp {
     }
 }
 
-/// What an update left.
+/// The result of an update.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum Item {
     /// A value.
@@ -77,7 +77,7 @@ impl Entry {
     }
 }
 
-/// Entries on their way.
+/// Entries in a message.
 pub(super) type Entries = BTreeMap<String, Entry>;
 
 /// 64 bits of a key and its entry.

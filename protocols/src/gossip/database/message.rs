@@ -6,7 +6,7 @@ use orrery_sim::{NodeId, OperationId};
 
 use super::entry::{Entries, Entry, Timestamp};
 
-/// Mail and rumors first, then comparisons in the order of how they go.
+/// The messages: first mail and rumors, then comparisons in the order of their steps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// To all: an update (Demers, section 1.2).
@@ -64,7 +64,7 @@ pub enum Message {
     },
     /// Hashes of the tree's nodes, at one of its levels.
     Hashes {
-        /// Which, 0 for the root.
+        /// The level; 0 is the root.
         level: u32,
         /// Place in the level, and hash.
         hashes: Vec<(u32, u64)>,

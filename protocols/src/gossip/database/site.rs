@@ -27,11 +27,11 @@ pub struct Site {
     pub hot: BTreeMap<String, u32>,
     /// How many entries it sent, in whatever message.
     pub entries_sent: u64,
-    /// How many comparisons it began, and over what distance together.
+    /// The number of comparisons that it began.
     pub comparisons: u64,
     /// The sum of the distances to their partners.
     pub distance: u64,
-    /// How many letters it sent.
+    /// The number of direct mail messages that it sent.
     pub letters: u64,
     pub(super) settings: Parameters,
 }
@@ -197,7 +197,7 @@ impl Site {
         }
     }
 
-    /// Pushes all that is hot to one site.
+    /// Pushes all hot rumors to one site.
     fn tell_rumors(&mut self, ctx: &mut Context<'_, Database>) {
         if self.hot.is_empty() {
             return;

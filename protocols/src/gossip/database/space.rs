@@ -10,7 +10,7 @@ use super::registration::Database;
 /// The weight of a partner at distance 1.
 const UNIT: u64 = 1 << 40;
 
-/// How sites lie to each other.
+/// The layout of the sites.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Space {

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-/// In the order of a cycle.
+/// The messages, in the order of a cycle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// From an infective site to a chosen one: the update.
@@ -17,7 +17,7 @@ pub enum Message {
         /// The sender's counter.
         counter: u32,
     },
-    /// To whoever sent the update.
+    /// To the site that sent the update.
     Feedback {
         /// Whether the receiver needed it.
         necessary: bool,

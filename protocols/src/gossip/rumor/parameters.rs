@@ -18,11 +18,11 @@ pub enum Mode {
     PushPull,
 }
 
-/// Whether a site hears if its update was needed.
+/// Whether a site learns whether its update was needed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Feedback {
-    /// It does, and only needless contacts count.
+    /// Sites get feedback, and only needless contacts count.
     #[default]
     Feedback,
     /// There is no feedback, so every contact counts.
@@ -116,7 +116,7 @@ impl Default for Parameters {
 pub struct Settings {
     /// Who contacts whom.
     pub mode: Mode,
-    /// Whether a site hears if its update was needed.
+    /// Whether a site learns whether its update was needed.
     pub feedback: Feedback,
     /// How it loses interest.
     pub removal: Removal,
@@ -139,7 +139,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Those of `parameters`.
+    /// The settings for `parameters`.
     pub const fn of(parameters: &Parameters) -> Self {
         Self {
             mode: parameters.mode,

@@ -15,11 +15,11 @@ pub(super) const ORIGIN: NodeId = NodeId(1);
 /// The state of a site (Demers, section 1.2, in the terms of epidemiology).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum State {
-    /// It has not heard of it.
+    /// The site does not have the update.
     Susceptible,
-    /// It has it and tells others.
+    /// The site has the update and spreads it.
     Infective,
-    /// It has it and lost interest.
+    /// The site has the update and has lost interest.
     Removed,
 }
 
@@ -27,7 +27,7 @@ pub enum State {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Site {
     pub(super) settings: Settings,
-    /// How it stands to the update.
+    /// Its state with respect to the update.
     pub state: State,
     /// The cycle in which the update came.
     pub learned: Option<u64>,
@@ -39,11 +39,11 @@ pub struct Site {
     accepted: u32,
     /// How many further sites it tried.
     hunted: u32,
-    /// How many contacts that it sent the update in count for or against it.
+    /// The number of contacts in which it sent the update and that count towards its loss of interest.
     pub met: u32,
     /// How many of them needed it.
     pub needed: u32,
-    /// How often it has sent the update, of which so often to sites that refused.
+    /// How often it has sent the update, including to sites that refused.
     pub sent: u64,
     /// How often it was refused when it pushed.
     pub refused: u64,

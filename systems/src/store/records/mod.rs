@@ -46,7 +46,7 @@ pub struct Records;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The number of regions: `eu`, `us` and `asia`. Nodes stand in them in turn.
+    /// The number of regions: `eu`, `us` and `asia`. Nodes are assigned to them in turn.
     regions: u32,
     /// The number of servers that own a record.
     copies: u32,

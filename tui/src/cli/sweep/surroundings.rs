@@ -124,7 +124,7 @@ fn in_array(
 mod tests {
     use super::*;
 
-    /// What is made of variables written as `NAME=value NAME=value`.
+    /// The result for variables written as `NAME=value NAME=value`.
     fn read(variables: &str) -> Result<String, String> {
         let of = |name: &str| {
             let mut pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));

@@ -76,7 +76,7 @@ enum Part {
     Coverage,
 }
 
-/// How a sweep stands.
+/// The state of a sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     Running,
@@ -96,7 +96,7 @@ pub struct Dashboard {
     chosen: usize,
     /// The first line of the coverage that is seen.
     scroll: usize,
-    /// Whether the failure that is chosen is to be opened.
+    /// Whether the selected failure should be opened.
     is_opening: bool,
     message: Option<(Tone, String)>,
     /// How it looks.

@@ -185,7 +185,7 @@ fn failures(dashboard: &Dashboard, theme: &Theme, width: usize) -> Vec<Line> {
     failures.iter().enumerate().map(line).collect()
 }
 
-/// What was reached and what struck.
+/// The probes that were reached and the faults that had an effect.
 pub(super) fn coverage(dashboard: &Dashboard, theme: &Theme, width: usize) -> Vec<Line> {
     let (report, runs) = (dashboard.sweep.report(), dashboard.sweep.runs());
     let mut lines = Vec::new();

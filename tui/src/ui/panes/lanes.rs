@@ -90,7 +90,7 @@ impl Lanes {
         self.column(node).unwrap_or(edge)
     }
 
-    /// Whether `node` is left of what is seen.
+    /// Whether `node` is left of the visible lanes.
     fn is_left(&self, node: NodeId) -> bool {
         self.nodes().next().is_some_and(|first| node < first)
     }

@@ -11,7 +11,7 @@ use crate::ui::prompt::Prompt;
 use crate::ui::text::{Line, Pen, clip, draw_lines};
 use crate::ui::theme::{Theme, Tone};
 
-/// How wide a list is at least, if there is room.
+/// The minimum width of a list, if there is room.
 const USUAL: usize = 72;
 /// Offers that are seen at once.
 const OFFERS: u16 = 8;

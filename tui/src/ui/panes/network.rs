@@ -150,7 +150,7 @@ fn whole(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }
 
-/// The node that stands there.
+/// The node at that position.
 fn node_at(places: &[Cell], cell: Cell) -> NodeId {
     NodeId::from_index(places.iter().position(|place| *place == cell).unwrap_or(0))
 }
@@ -259,7 +259,7 @@ impl Shape for Links<'_> {
 }
 
 impl Links<'_> {
-    /// Draws a line by dots, of which a cell has two across and four down, or one.
+    /// Draws a line of dots. A cell has two by four dots, or only one.
     fn line(&self, painter: &mut Painter<'_, '_>, (from, to): (Cell, Cell), colour: Color) {
         let (across, down) = if self.theme.is_ascii() { (1, 1) } else { (2, 4) };
         let dot = |(x, y): Cell| (x * across + across / 2, y * down + down / 2);

@@ -14,7 +14,7 @@ use crate::ui::theme::{Theme, Tone};
 
 use super::words;
 
-/// What stands before the first slice.
+/// The label before the first slice.
 const FROM: &str = "0s ";
 
 /// The columns for the name of the curve.

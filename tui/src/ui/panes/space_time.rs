@@ -137,7 +137,7 @@ fn draw_heading(model: &Model, columns: &Columns, pen: &mut Pen<'_>) {
     for node in columns.lanes.nodes() {
         let Some(column) = columns.lanes.column(node) else { continue };
         let name = node.to_string();
-        // A name stands centred over its lane as far as it can without touching its neighbour.
+        // A name is centred over its lane as far as it can without touching its neighbour.
         let at = columns.lanes_at + column - usize::from(2 < name.len());
         let tone = if node == model.selected { Tone::Selected } else { Tone::Title };
         pen.put(at, 0, tone, &name);

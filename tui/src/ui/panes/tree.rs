@@ -33,14 +33,14 @@ impl<'a> Earlier<'a> {
     }
 }
 
-/// One thing that changed: where, what it was, what it is; `None` if it was or is not there.
+/// One change: its place, the old value and the new value. A value is `None` if it is absent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
     /// Where, such as `log[3]`.
     pub path: String,
-    /// What it was.
+    /// The old value.
     pub was: Option<Value>,
-    /// What it is.
+    /// The new value.
     pub is: Option<Value>,
 }
 
