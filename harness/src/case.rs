@@ -222,8 +222,8 @@ impl Swarm {
     /// The name of the item that ends the faults. Goals can use it as their start.
     pub const QUIET: &'static str = "quiet";
 
-    /// Families whose faults were counted in release 0.1.0: each begins at a moment and, but for jumps and damage, ends at
-    /// another. [`Drawn`](orrery_sim::ledger::Drawn) tells all.
+    /// Families whose faults were counted in release 0.1.0. Each fault begins at some time and, except
+    /// for jumps and damage, ends at another. [`Drawn`](orrery_sim::ledger::Drawn) covers all families.
     pub const COUNTED: [Family; 14] = [
         Family::Crash,
         Family::Pause,

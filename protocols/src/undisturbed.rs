@@ -89,7 +89,7 @@ impl Undisturbed {
         }
     }
 
-    /// Whether a node is up and has gone on undisturbed since `time`, and after it did something to be disturbed at.
+    /// Whether a node is up, its clock is unchanged, and it was last disturbed before `time`.
     pub(crate) fn is_so_since<N: Node>(
         &self,
         id: NodeId,

@@ -79,7 +79,7 @@ id! {
     NodeId(u32), "n"
 }
 id! {
-    /// A client of the engine, `c1` to `cN`: it issues one operation at a time.
+    /// A client of the engine, `c1` to `cN`. It issues one operation at a time.
     ClientId(u32), "c"
 }
 id! {
@@ -87,8 +87,8 @@ id! {
     /// under a new one, because the old operation may still take effect.
     ProcessId(u32), "p"
 }
-/// A client's operation: the client and how many it had asked before, plus one. Retries keep the id, so that
-/// a protocol can tell a second try from a second wish. Prints as `c1.7`.
+/// The id of a client's operation: the client and a sequence number from 1. Retries keep the id, so
+/// a protocol can distinguish a retry from a new operation. Prints as `c1.7`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct OperationId {
     /// The client that invokes it.
@@ -110,7 +110,7 @@ impl fmt::Display for OperationId {
 }
 
 impl NodeId {
-    /// The position in an array of all nodes: 0 for `n1`, and far beyond all for the `n0` that is none.
+    /// The position in an array of all nodes: 0 for `n1`. The invalid `n0` is far out of range.
     #[inline]
     pub const fn index(self) -> usize {
         (self.0 as usize).wrapping_sub(1)
@@ -128,7 +128,7 @@ impl NodeId {
 }
 
 impl ClientId {
-    /// The position in an array of all clients: 0 for `c1`, and far beyond all for the `c0` that is none.
+    /// The position in an array of all clients: 0 for `c1`. The invalid `c0` is far out of range.
     pub const fn index(self) -> usize {
         (self.0 as usize).wrapping_sub(1)
     }

@@ -164,13 +164,13 @@ impl Statistic {
     };
 }
 
-/// What clients ask of their own accord, as a scenario writes it.
+/// The operations that clients invoke on their own, as a scenario describes them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Workload {
     /// How many keys the operations spread over.
     pub keys: u32,
-    /// How often each kind of operation is asked, relative to the others.
+    /// The relative frequency of each kind of operation.
     pub mix: BTreeMap<String, u32>,
 }
 

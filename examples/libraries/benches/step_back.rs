@@ -1,5 +1,5 @@
-//! What a step back costs after 100 000 events of nodes that are copied by replay.
-//! Run with `cargo bench -p libraries --profile test`: property tests open the debugger in that profile.
+//! Measures the cost of a step back after 100 000 events of nodes that are copied by replay. Run
+//! with `cargo bench -p libraries --profile test`: property tests open the debugger in that profile.
 
 use divan::Bencher;
 use libraries::store::Operation;

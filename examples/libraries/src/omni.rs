@@ -84,7 +84,7 @@ impl Server {
     }
 }
 
-/// The kind that people know: `Prepare` rather than `SequencePaxos`.
+/// The familiar name of the message: `Prepare` rather than `SequencePaxos`.
 fn kind(message: &Message<Command>) -> Kind {
     match message {
         Message::SequencePaxos(message) => Kind::of(&message.msg),
@@ -141,7 +141,7 @@ impl Node for Server {
         self.work(ctx);
     }
 
-    /// The library assumes connections, and wants to know when one is back.
+    /// The library assumes connections, and must be told when one is restored.
     fn on_connected(&mut self, peer: NodeId, ctx: &mut Context<'_, Omni>) {
         self.library.reconnected(peer.0.into());
         self.work(ctx);

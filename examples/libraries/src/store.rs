@@ -22,7 +22,7 @@ pub enum Operation {
     },
 }
 
-/// What clients are answered.
+/// The replies to clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Output {
     /// The value was set.

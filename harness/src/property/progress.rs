@@ -1,4 +1,4 @@
-//! Tells people how far a long test is.
+//! Reports the progress of a long test.
 
 #![expect(clippy::disallowed_types, reason = "how long runs take is told beside them, not in them")]
 

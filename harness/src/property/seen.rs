@@ -30,7 +30,7 @@ impl<'a, N: Node> Seen<'a, N> {
         Answers { entries: self.world.history(), since: self.since, client: None }
     }
 
-    /// Whether nothing is on its way: no message in flight, and no effect that waits for a disk.
+    /// Whether nothing is pending: no message in flight, and no effect that waits for a disk.
     pub fn is_quiet(&self) -> bool {
         let waits = NodeId::all(self.world.node_count()).any(|id| self.world.waits_for_disk(id));
         self.world.in_flight() == 0 && !waits

@@ -38,7 +38,7 @@ fn micros(range: Range<u64>) -> impl Strategy<Value = Duration> + Clone {
     range.prop_map(Duration::from_micros)
 }
 
-/// A probability up to `most` in a hundred.
+/// A probability of up to `most` percent.
 fn percents(most: u32) -> impl Strategy<Value = Probability> + Clone {
     (0..=most).prop_map(|percent| Probability::ratio(percent, 100))
 }

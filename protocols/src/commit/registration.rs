@@ -65,7 +65,7 @@ pub struct Parameters {
     pub cooperative: bool,
     /// Three-phase commit: what participants do when the coordinator is silent, `elected` or `naive`.
     pub termination: TerminationRule,
-    /// What an uncertain participant does by itself in the end, such as `{ after = "5s", outcome = "abort" }`. It breaks atomicity.
+    /// An uncertain participant's unilateral decision, like `{ after = "5s", outcome = "abort" }`. It breaks atomicity.
     pub heuristic: Option<Heuristic>,
     /// A participant replaces its journal by a checkpoint after this many records; never if 0.
     pub checkpoint: u32,

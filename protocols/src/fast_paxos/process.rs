@@ -232,7 +232,7 @@ impl Node for Process {
 
 /// Its disk.
 impl Process {
-    /// The agents with what the journal's records add up to.
+    /// Restores the roles from the journal's records.
     fn recover(start: &Start<'_, FastPaxos>) -> Self {
         let mut crnd = None;
         let mut acceptor = Acceptor::default();

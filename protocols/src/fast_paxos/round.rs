@@ -12,7 +12,7 @@ use super::process::FastPaxos;
 /// A round. Its number determines its coordinator and whether it is fast (§3.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Round {
-    /// Counts first, from 1.
+    /// The count, from 1. Rounds are ordered by it first.
     pub count: u64,
     /// The only process that may start the round and pick its value.
     pub coordinator: NodeId,
@@ -21,7 +21,7 @@ pub struct Round {
     pub kind: Kind,
 }
 
-/// Of which kind a round is.
+/// The kind of a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum Kind {
     /// Acceptors may vote in it for what proposers sent them.
@@ -80,7 +80,7 @@ impl Sizes {
         Self { acceptors, f, e: (acceptors - f).saturating_sub(1) / 2 }
     }
 
-    /// Whether any two quorums meet, and any two fast ones and a classic one in one acceptor.
+    /// Whether any two quorums intersect, and any two fast quorums and a classic one share an acceptor.
     pub const fn is_safe(self) -> bool {
         2 * self.f < self.acceptors && 2 * self.e + self.f < self.acceptors
     }

@@ -12,7 +12,7 @@ use super::consensus::{Content, PROCESSES, Process};
 /// The number of steps after which a schedule counts as undecided.
 const MOST: usize = 60;
 
-/// A message under way.
+/// A message in transit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Envelope {
     /// For whom.
@@ -28,7 +28,7 @@ pub struct Envelope {
 /// An event (FLP, §2): a process receives a message, or nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Event {
-    /// Who takes the step.
+    /// The process that takes the step.
     pub process: NodeId,
     /// The sender of the message; the process itself if there is no message.
     pub from: NodeId,

@@ -10,7 +10,7 @@ pub const PROCESSES: usize = 3;
 /// The number of processes that decide. The protocol tolerates one failure.
 const MAJORITY: usize = 2;
 
-/// A ballot. Its process is its remainder by three, so that no two have the same one.
+/// A ballot. Its remainder modulo three determines its process, so no two processes share one.
 pub type Ballot = u64;
 
 /// A value that was accepted, and under which ballot.
@@ -71,7 +71,7 @@ pub enum Phase {
 pub struct Process {
     /// Who it is.
     pub id: NodeId,
-    /// The bit that it begins with.
+    /// Its input bit.
     pub input: u8,
     /// It takes part in no lower ballot.
     pub promised: Ballot,

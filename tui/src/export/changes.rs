@@ -17,7 +17,7 @@ pub(super) struct Changes {
 }
 
 impl Changes {
-    /// Says that the text is this one from `moment` on.
+    /// Records that the text is this one from `moment` on.
     pub(super) fn push(&mut self, moment: usize, text: String) {
         if text == self.last {
             return;
@@ -47,7 +47,7 @@ fn change(earlier: &str, text: &str) -> Vec<Json> {
             let pairs = earlier[from..].iter().zip(&text[done..]);
             pairs.take_while(|(earlier, piece)| earlier == piece).count()
         };
-        // Most pieces follow on each other as they did.
+        // Most pieces keep their previous order.
         let (length, from) = match same(at) {
             0 => (0..earlier.len()).map(|from| (same(from), from)).max().unwrap_or_default(),
             length => (length, at),

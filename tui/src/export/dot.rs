@@ -11,7 +11,7 @@ use std::ops::RangeInclusive;
 use orrery_harness::session::{Row, RowKind, Session};
 use unicode_width::UnicodeWidthStr as _;
 
-/// Points: from one event to the next, a letter.
+/// In points: the distance between two events, and the width of a character.
 const ROW: u64 = 40;
 const LETTER: u64 = 6;
 

@@ -39,7 +39,7 @@ pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> Strin
     text
 }
 
-/// One event. What there is nothing of is left out.
+/// One event. Empty fields are omitted.
 pub(super) fn event(row: &Row) -> Json {
     let mut event = Map::new();
     event.insert("event".into(), row.number.into());

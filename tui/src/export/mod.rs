@@ -63,7 +63,7 @@ pub enum Format {
 }
 
 impl Format {
-    /// The ending of such a file.
+    /// The file extension of the format.
     pub const fn extension(self) -> &'static str {
         match self {
             Self::Jsonl => "jsonl",
@@ -277,7 +277,7 @@ fn json_text(value: &Json) -> String {
     plain
 }
 
-/// Whether a letter ends a line or steers a terminal.
+/// Whether a character ends a line or controls a terminal.
 fn is_control(letter: char) -> bool {
     letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}')
 }

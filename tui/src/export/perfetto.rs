@@ -75,7 +75,7 @@ impl Places {
         self.events.get(event.checked_sub(self.first)? as usize).copied()
     }
 
-    /// When what changes at that moment is drawn to change.
+    /// The time at which a change at that moment is drawn.
     fn time(&self, moment: Moment) -> u64 {
         match self.of(moment.event) {
             Some((_, begin, _)) => begin,

@@ -7,7 +7,7 @@ use orrery_harness::session::{OperationView, RowKind, Session, SessionError};
 use orrery_harness::{FaultWord, NodeChange};
 use orrery_sim::{NodeId, SimTime};
 
-/// What a node is for a while.
+/// The state of a node during a span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Being {
     /// It has this role.

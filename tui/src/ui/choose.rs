@@ -55,7 +55,7 @@ fn accept(model: &mut Model) -> Option<Command> {
         return None;
     };
     if let Some(closer) = closer_choice(model, &then) {
-        // A node that changes sides does so in the same list.
+        // Moving a node to the other side keeps the same list open.
         if matches!(then, Then::Sides(_, Some(_))) {
             model.menus.pop();
         }

@@ -16,7 +16,7 @@ use super::update::Command;
 const SHOWN: u64 = 300;
 /// The number of events to compare between two checks of the time.
 const BIT: u64 = 256;
-/// Lines that a page passes.
+/// How many lines a page key moves.
 const PAGE: usize = 10;
 
 /// One line: what happened in each run.

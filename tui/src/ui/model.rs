@@ -28,7 +28,7 @@ use super::prompt::Prompt;
 use super::theme::ThemeName;
 use super::watches::Watches;
 
-/// Events per second that playing can go at.
+/// The playback speeds, in events per second.
 pub const SPEEDS: [u64; 10] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 1_000];
 
 /// Whether and how fast the run plays.
@@ -51,7 +51,7 @@ pub enum Sheet {
     Explanation,
 }
 
-/// How urgent a message to the person is.
+/// The severity of a message to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weight {
     /// Good to know.
@@ -126,7 +126,7 @@ pub struct Model {
     before: Option<NodeView>,
     /// How the figure is shown.
     pub(super) drawing: Drawing,
-    /// The node that is looked at.
+    /// The selected node.
     pub selected: NodeId,
     /// Whether it stays selected when the cursor moves.
     pub is_pinned: bool,

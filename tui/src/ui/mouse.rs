@@ -31,7 +31,7 @@ pub enum Gesture {
     Press,
     /// It was moved with the button down.
     Drag,
-    /// The wheel was turned towards the person.
+    /// The wheel was turned towards the user.
     WheelDown,
     /// The wheel was turned away.
     WheelUp,

@@ -1,4 +1,4 @@
-//! The first screen: the scenarios there are, with what each is about.
+//! The first screen: the available scenarios and their descriptions.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -18,7 +18,7 @@ use super::theme::{Theme, Tone};
 use super::update::Command;
 use super::view::too_small;
 
-/// Entries that a page passes.
+/// How many entries a page key moves.
 const PAGE: usize = 10;
 /// The smallest width at which a scenario's description is shown beside the list.
 const BESIDE: u16 = 100;
@@ -211,7 +211,7 @@ impl Picker {
         None
     }
 
-    /// The first line, the list, what the chosen one is about, and the last line.
+    /// The first line, the list, the selected entry's description, and the last line.
     fn places(area: Rect) -> [Rect; 4] {
         let top = Rect { height: 1, ..area };
         let foot = Rect { y: area.bottom().saturating_sub(1), height: 1, ..area };

@@ -32,7 +32,7 @@ pub struct Screen {
     terminal: Terminal<CrosstermBackend<Stdout>>,
     signals: &'static Signals,
     ticks: Ticks,
-    /// Whether the mouse is ours.
+    /// Whether the debugger captures the mouse.
     has_mouse: bool,
     /// Input for the screen that opens next.
     given_back: Vec<Input>,

@@ -114,7 +114,7 @@ impl Signals {
         self.is_released.store(true, Ordering::SeqCst);
         #[cfg(unix)]
         if let Ok(signal @ 1..) = i32::try_from(self.stop.swap(0, Ordering::SeqCst)) {
-            // A signal that cannot be raised was noted and obeyed all the same.
+            // A signal that cannot be raised has still been recorded and handled.
             let _ = signal_hook::low_level::emulate_default_handler(signal);
         }
     }

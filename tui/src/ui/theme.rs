@@ -113,7 +113,7 @@ pub enum Tone {
     Hit,
 }
 
-/// Looks: styles by tone, and signs.
+/// The appearance: a style for each tone, and the symbols.
 #[derive(Clone, Debug)]
 pub struct Theme {
     name: ThemeName,

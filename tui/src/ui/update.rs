@@ -28,7 +28,7 @@ pub enum Command {
     Mouse(bool),
 }
 
-/// Thousandths of a second between two ticks.
+/// The milliseconds between two ticks.
 pub const TICK_MILLIS: u64 = 33;
 /// How much of this time is for making the rest of an incomplete run and for searching it.
 const WORKING_MILLIS: u64 = 20;
@@ -328,7 +328,7 @@ pub(super) fn choose(model: &mut Model, node: NodeId) {
     model.say(format!("{node} stays selected; Esc follows the events again"));
 }
 
-/// Takes the lane of the selected node away. One lane stays.
+/// Hides the lane of the selected node, unless it is the last one.
 fn hide(model: &mut Model) {
     let node = model.selected;
     if model.session().header().nodes as usize <= model.hidden.len() + 1 {

@@ -80,7 +80,7 @@ impl Node for Peer {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
         if timer == Timer::Announce {
-            // The wait has timed out. The peer repeats what it has, and looks for one more neighbour.
+            // The wait has timed out. The peer announces its pieces again, and looks for one more neighbour.
             self.announce(1, ctx);
         } else if let Some((to, piece)) = self.upload.take() {
             ctx.send(to, Message::Piece { piece, data: self.data[piece as usize].unwrap_or(0) });

@@ -80,7 +80,7 @@ impl Reading {
     }
 }
 
-/// Picoseconds for each of `count`.
+/// Picoseconds per item, for `count` items.
 fn per(nanos: u64, count: u64) -> u64 {
     let picos = u128::from(nanos) * 1_000 / u128::from(count.max(1));
     u64::try_from(picos).unwrap_or(u64::MAX)

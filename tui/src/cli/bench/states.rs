@@ -26,7 +26,7 @@ impl Counted {
         }
     }
 
-    /// The largest that the models have room for.
+    /// The largest size that the model supports.
     const fn most(self) -> u64 {
         match self {
             Self::TwoPhase | Self::TwoPhaseNodes => 16,
@@ -60,7 +60,7 @@ fn all<M: Model>(name: &str, nodes: usize, model: &M) -> Result<String, CliError
     Ok(line(name, nodes, &report, found, cost))
 }
 
-/// One JSON object, in the form that programs agreed on which compare checkers.
+/// One JSON object, in the common format of programs that compare checkers.
 fn line<S, A>(name: &str, nodes: usize, report: &Report<S, A>, found: usize, cost: Cost) -> String {
     let Report { states, generated, .. } = report;
     let per_second =

@@ -23,7 +23,7 @@ struct Line {
     cell: Cell,
 }
 
-/// What a row says in a line.
+/// Formats a row's value in a line.
 type Cell = Box<dyn Fn(&Row) -> Option<String>>;
 
 /// The cells of one line, each at the right end of its column.

@@ -101,7 +101,7 @@ fn note_one_seed(scenario: &Scenario) {
     }
 }
 
-/// The part of the work that is meant.
+/// The selected shard of the work.
 pub(super) fn shard(choice: Option<ShardChoice>, is_quiet: bool) -> Result<Shard, CliError> {
     match choice {
         None => Ok(Shard::WHOLE),

@@ -89,7 +89,7 @@ pub struct Dashboard {
     sweep: Box<dyn Sweeping>,
     pace: Pace,
     is_running: bool,
-    /// Whether there were more runs to read at the last look.
+    /// Whether unread runs were left after the last read.
     is_behind: bool,
     focus: Part,
     /// The failure that is chosen.

@@ -91,7 +91,7 @@ fn heading(dashboard: &Dashboard, theme: &Theme) -> Line {
     line.then(Tone::Frame, bar).then(tone, format!("{sign} {word}"))
 }
 
-/// How far it has come, as a bar and in numbers.
+/// The progress, as a bar and in numbers.
 fn bar(dashboard: &Dashboard, theme: &Theme, width: usize) -> Line {
     let (done, all) = (dashboard.sweep.runs(), dashboard.sweep.header().runs());
     let percent = u128::from(done) * 100 / u128::from(all.max(1));

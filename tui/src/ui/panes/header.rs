@@ -195,7 +195,7 @@ fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
     if let Some(problem) = &prompt.problem {
         return line.then(Tone::Bad, format!(" {problem}"));
     }
-    // Words of the screen are no predicate, but are fine once they are found.
+    // Text from the screen is not a predicate, but is accepted once it is found.
     let is_found = model.watches.typed.as_ref().is_some_and(|typed| !typed.hits().is_empty());
     let (tone, text) = match if is_found { &Some(Remark::Fine) } else { &prompt.remark } {
         Some(Remark::Fine) => (Tone::Good, format!("{} {}", theme.signs.good, found(model))),

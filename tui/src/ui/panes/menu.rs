@@ -13,7 +13,7 @@ use crate::ui::theme::{Theme, Tone};
 
 /// The minimum width of a list, if there is room.
 const USUAL: usize = 72;
-/// Offers that are seen at once.
+/// The number of suggestions that are visible at once.
 const OFFERS: u16 = 8;
 
 /// Draws the list in the lower left corner of `area`, so that the diagram around the cursor mostly stays seen.
@@ -59,7 +59,7 @@ pub enum Hit {
     Entry(usize),
     /// The frame of the list.
     Frame,
-    /// What the list leaves free.
+    /// The area outside the list.
     Beside,
 }
 

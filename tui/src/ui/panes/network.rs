@@ -145,7 +145,7 @@ fn draw_ring(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// A count of cells or nodes, among numbers that may be less than nothing.
+/// A count of cells or nodes as a signed number.
 fn whole(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }

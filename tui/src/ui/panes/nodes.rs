@@ -11,7 +11,7 @@ use crate::ui::theme::{Theme, Tone};
 
 use super::words;
 
-/// The widest that a column of the table gets.
+/// The maximum width of a column of the table.
 const WIDEST: usize = 11;
 /// Parts of field names that a narrow column can omit.
 const IDLE_WORDS: [&str; 2] = ["current_", "_index"];
@@ -204,7 +204,7 @@ fn in_cell(value: &Value, theme: &Theme) -> String {
         Value::List(items) => format!("[{}]", items.len()),
         Value::Map(pairs) => format!("{{{}}}", pairs.len()),
         Value::Variant(name, _) => (*name).into(),
-        // A log with its bounds, or a table with its settings. The length says most.
+        // A log with its bounds, or a table with its settings. The length is the most informative.
         Value::Struct(_, fields) => {
             let list =
                 fields.iter().find(|(_, part)| matches!(part, Value::List(_) | Value::Map(_)));

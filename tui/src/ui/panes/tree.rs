@@ -115,7 +115,7 @@ pub fn change_line(change: &Change, width: usize, signs: &Signs) -> Line {
         value.as_ref().map(|value| short_value(value, room, signs.ellipsis))
     };
     let line = Line::of(Tone::Plain, "  ");
-    // If a variant became another one, the names say most.
+    // If a variant became another one, the names are the most informative.
     let kinds = |value: &Option<Value>| value.as_ref().and_then(Value::kind).map(str::to_owned);
     let texts = match (kinds(&change.was), kinds(&change.is)) {
         (Some(was), Some(is)) if was != is => (Some(was), Some(is)),
