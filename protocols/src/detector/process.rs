@@ -15,17 +15,17 @@ use super::message::{Level, Message, Stamp};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Detector;
 
-/// What makes a silence too long.
+/// How the timeout is determined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
     /// A fixed time (Chandra & Toueg, figure 10).
     Heartbeat,
-    /// What earlier intervals make unlikely (Hayashibara et al.).
+    /// A timeout estimated from earlier intervals (Hayashibara et al.).
     Phi,
 }
 
-/// What intervals between heartbeats are taken for.
+/// The assumed distribution of the intervals between heartbeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Law {
@@ -82,16 +82,16 @@ pub enum Note {
     Suspects {
         /// The peer.
         peer: NodeId,
-        /// For how long it has said nothing.
+        /// How long it has been silent.
         silence: Duration,
-        /// φ of that, if it is computed.
+        /// φ of that silence, if it is computed.
         level: Option<Level>,
     },
     /// It received a heartbeat from a process that it suspected.
     Trusts {
         /// The peer.
         peer: NodeId,
-        /// For how long it had said nothing.
+        /// How long it had been silent.
         silence: Duration,
         /// Whether the process had been up all the time, so that the suspicion was a mistake.
         was_mistaken: bool,
@@ -299,7 +299,7 @@ impl Process {
         ctx.note(Note::Suspects { peer: id, silence, level });
     }
 
-    /// Whom it holds for failed.
+    /// The processes that it suspects.
     pub const fn suspects(&self) -> &BTreeSet<NodeId> {
         &self.suspects
     }

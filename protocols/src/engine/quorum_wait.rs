@@ -42,9 +42,9 @@ pub struct QuorumWait;
 pub struct Parameters {
     /// How many answers a round needs, the coordinator's own included.
     pub quorum: u32,
-    /// How many of these the coordinator gives itself, at once: 0, or 1 where it is a replica too.
+    /// How many of these answers are the coordinator's own, given at once: 1 if it is also a replica, otherwise 0.
     pub own: u32,
-    /// How many rounds it makes, one after the other.
+    /// The number of rounds, which run one after the other.
     pub rounds: u64,
 }
 
@@ -54,7 +54,7 @@ impl Default for Parameters {
     }
 }
 
-/// In the order of a round.
+/// The messages, in the order of a round.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     /// From the coordinator.
@@ -101,7 +101,7 @@ pub struct Coordinator {
     last_quorum: BTreeSet<NodeId>,
     /// When it began.
     began: LocalTime,
-    /// How long the rounds that are done waited, together, in nanoseconds.
+    /// The total waiting time of the completed rounds, in nanoseconds.
     waited: u128,
 }
 
@@ -234,7 +234,7 @@ pub const W1: Bug = Bug {
 #[derive(Clone, Debug, Serialize)]
 pub struct Quorum {
     needed: usize,
-    /// Rounds that were done when this last looked.
+    /// The number of completed rounds at the last check.
     done: u64,
     /// The last round that each replica knew of, whatever it has forgotten since. `n2` comes first.
     known: Vec<u64>,

@@ -12,7 +12,7 @@ use super::process::FastPaxos;
 /// A round. Its number determines its coordinator and whether it is fast (§3.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Round {
-    /// Counts first, from 1.
+    /// The count, from 1. Rounds are ordered by it first.
     pub count: u64,
     /// The only process that may start the round and pick its value.
     pub coordinator: NodeId,
@@ -21,7 +21,7 @@ pub struct Round {
     pub kind: Kind,
 }
 
-/// Of which kind a round is.
+/// The kind of a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum Kind {
     /// Acceptors may vote in it for what proposers sent them.
@@ -67,20 +67,20 @@ impl fmt::Display for Round {
 pub struct Sizes {
     /// *n*: all acceptors.
     pub acceptors: usize,
-    /// *F*: so many may fail, and there is progress.
+    /// *F*: the number of failures that still allow progress.
     pub f: usize,
-    /// *E*: so many may fail, and fast rounds still succeed.
+    /// *E*: the number of failures that still allow fast rounds.
     pub e: usize,
 }
 
 impl Sizes {
-    /// With the most failures that *n* acceptors bear, and then the most with which they stay fast.
+    /// The largest *F* that *n* acceptors tolerate, and then the largest *E*.
     pub const fn best(acceptors: usize) -> Self {
         let f = acceptors.saturating_sub(1) / 2;
         Self { acceptors, f, e: (acceptors - f).saturating_sub(1) / 2 }
     }
 
-    /// Whether any two quorums meet, and any two fast ones and a classic one in one acceptor.
+    /// Whether any two quorums intersect, and any two fast quorums and a classic one share an acceptor.
     pub const fn is_safe(self) -> bool {
         2 * self.f < self.acceptors && 2 * self.e + self.f < self.acceptors
     }

@@ -24,7 +24,7 @@ pub(super) struct Primary {
     start: Index,
     /// The servers whose acknowledgements it waits for: its backups, and the servers that it has vouched for.
     needed: BTreeSet<NodeId>,
-    /// How far these are, and servers that it brings up to date.
+    /// The progress of these servers, and of those that it brings up to date.
     followers: BTreeMap<NodeId, Progress>,
     /// Its own log is on its own disk up to here.
     own: Index,
@@ -36,14 +36,14 @@ pub(super) struct Primary {
     parked: Vec<(NodeId, Request)>,
 }
 
-/// How far another server is.
+/// The progress of another server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 struct Progress {
     /// Its log is the primary's up to here; unknown before its first acknowledgement in this epoch.
     matched: Option<Index>,
     /// The entry to send next.
     next: Index,
-    /// Since when it has not acknowledged anything of what it was sent.
+    /// The time since which its acknowledgement has been outstanding.
     silent_since: Option<LocalTime>,
 }
 
@@ -317,9 +317,9 @@ impl Server {
     }
 }
 
-/// Servers that come back.
+/// Servers that rejoin.
 impl Server {
-    /// Sends servers that stand by what they lack, so that they can be taken into the next view.
+    /// Sends spares the entries that they lack, so that they can join the next view.
     pub(super) fn bring_up_to_date(
         &mut self,
         spares: &[NodeId],

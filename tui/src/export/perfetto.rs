@@ -46,7 +46,7 @@ pub(super) fn export(
 /// Where events are drawn.
 struct Places {
     first: u64,
-    /// Of each event: its track, its beginning, its length.
+    /// For each event: its track, start and length.
     events: Vec<(u32, u64, u64)>,
 }
 
@@ -75,7 +75,7 @@ impl Places {
         self.events.get(event.checked_sub(self.first)? as usize).copied()
     }
 
-    /// When what changes at that moment is drawn to change.
+    /// The time at which a change at that moment is drawn.
     fn time(&self, moment: Moment) -> u64 {
         match self.of(moment.event) {
             Some((_, begin, _)) => begin,
@@ -116,7 +116,7 @@ fn event(row: &Row, places: &Places, events: &mut Vec<String>) {
 
 /// Operations of a client that are open at the same time get separate tracks.
 fn add_operations(operations: &[OperationView], world: u32, now: u64, events: &mut Vec<String>) {
-    // Of the tracks of each client: when they are free again.
+    // For each client: when its tracks are free again.
     let mut tracks: BTreeMap<ClientId, Vec<u64>> = BTreeMap::new();
     let clients = operations.iter().map(|operation| operation.client.0).max().unwrap_or(0);
     for operation in operations {

@@ -28,7 +28,7 @@ use super::prompt::Prompt;
 use super::theme::ThemeName;
 use super::watches::Watches;
 
-/// Events per second that playing can go at.
+/// The playback speeds, in events per second.
 pub const SPEEDS: [u64; 10] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 1_000];
 
 /// Whether and how fast the run plays.
@@ -47,11 +47,11 @@ pub struct Play {
 pub enum Sheet {
     /// The keys and signs.
     Help,
-    /// Why the run came to its verdict.
+    /// The explanation of the run's verdict.
     Explanation,
 }
 
-/// How urgent a message to the person is.
+/// The severity of a message to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weight {
     /// Good to know.
@@ -126,7 +126,7 @@ pub struct Model {
     before: Option<NodeView>,
     /// How the figure is shown.
     pub(super) drawing: Drawing,
-    /// The node that is looked at.
+    /// The selected node.
     pub selected: NodeId,
     /// Whether it stays selected when the cursor moves.
     pub is_pinned: bool,
@@ -273,7 +273,7 @@ impl Model {
             || self.is_comparing()
     }
 
-    /// Makes so many more events of a run that is not complete.
+    /// Generates this many more events of an incomplete run.
     pub fn make(&mut self, events: u64) {
         let branch = self.branches.here_mut();
         if branch.session.is_complete() {

@@ -1,4 +1,4 @@
-//! The first screen: the scenarios there are, with what each is about.
+//! The first screen: the available scenarios and their descriptions.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -18,9 +18,9 @@ use super::theme::{Theme, Tone};
 use super::update::Command;
 use super::view::too_small;
 
-/// Entries that a page passes.
+/// How many entries a page key moves.
 const PAGE: usize = 10;
-/// From this width on, what a scenario is about stands beside the list.
+/// The smallest width at which a scenario's description is shown beside the list.
 const BESIDE: u16 = 100;
 
 /// A scenario to choose.
@@ -72,7 +72,7 @@ pub struct Picker {
     help: Option<usize>,
     /// The position of the chosen entry among those that are shown.
     pub chosen: usize,
-    /// What there is to say, and whether it is a problem.
+    /// The message to show, and whether it is an error.
     pub message: Option<(Tone, String)>,
     /// How it looks.
     pub settings: Settings,
@@ -185,7 +185,7 @@ impl Picker {
         lines
     }
 
-    /// The first entry that is seen, of a list so high.
+    /// The first visible entry in a list of this height.
     fn offset(&self, height: usize) -> usize {
         self.chosen.saturating_sub(height / 2).min(self.shown.len().saturating_sub(height))
     }
@@ -211,7 +211,7 @@ impl Picker {
         None
     }
 
-    /// The first line, the list, what the chosen one is about, and the last line.
+    /// The first line, the list, the selected entry's description, and the last line.
     fn places(area: Rect) -> [Rect; 4] {
         let top = Rect { height: 1, ..area };
         let foot = Rect { y: area.bottom().saturating_sub(1), height: 1, ..area };

@@ -32,7 +32,7 @@ pub struct Screen {
     terminal: Terminal<CrosstermBackend<Stdout>>,
     signals: &'static Signals,
     ticks: Ticks,
-    /// Whether the mouse is ours.
+    /// Whether the debugger captures the mouse.
     has_mouse: bool,
     /// Input for the screen that opens next.
     given_back: Vec<Input>,
@@ -337,7 +337,7 @@ pub fn guarded<T>(work: impl FnOnce() -> T) -> T {
 
 /// A panic that came out of [`caught`].
 pub struct Panic {
-    /// What was thrown.
+    /// The payload of the panic.
     pub payload: Box<dyn Any + Send>,
     /// Where and why, in words.
     pub text: String,

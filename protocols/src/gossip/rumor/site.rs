@@ -15,11 +15,11 @@ pub(super) const ORIGIN: NodeId = NodeId(1);
 /// The state of a site (Demers, section 1.2, in the terms of epidemiology).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum State {
-    /// It has not heard of it.
+    /// The site does not have the update.
     Susceptible,
-    /// It has it and tells others.
+    /// The site has the update and spreads it.
     Infective,
-    /// It has it and lost interest.
+    /// The site has the update and has lost interest.
     Removed,
 }
 
@@ -27,27 +27,27 @@ pub enum State {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Site {
     pub(super) settings: Settings,
-    /// How it stands to the update.
+    /// Its state with respect to the update.
     pub state: State,
     /// The cycle in which the update came.
     pub learned: Option<u64>,
     /// Needless cycles, in a row or in all.
     pub counter: u32,
-    /// The cycle that it is in: what follows is of that one.
+    /// The current cycle, to which the following fields refer.
     pub cycle: u64,
     /// How many contacts it accepted.
     accepted: u32,
     /// How many further sites it tried.
     hunted: u32,
-    /// How many contacts that it sent the update in count for or against it.
+    /// The number of contacts in which it sent the update and that count towards its loss of interest.
     pub met: u32,
     /// How many of them needed it.
     pub needed: u32,
-    /// How often it has sent the update, of which so often to sites that refused.
+    /// How often it has sent the update, including to sites that refused.
     pub sent: u64,
     /// How often it was refused when it pushed.
     pub refused: u64,
-    /// How many updates that it got were needed: more than one only by the knowledge at the start of the cycle.
+    /// The number of needed updates that it got. It exceeds 1 only with `Knowledge::Start`.
     pub useful: u64,
     /// How many contacts it has sought.
     contacts: u64,
@@ -162,7 +162,7 @@ impl Site {
         self.wait_for_cycle(ctx);
     }
 
-    /// Contacts a partner: an infective site pushes, unless pulling is all there is; all others pull.
+    /// Contacts a partner. An infective site pushes, unless the mode is `pull`. All others pull.
     fn contact(&mut self, ctx: &mut Context<'_, Rumor>) {
         let partner = self.partner(ctx);
         self.contacts += 1;
@@ -243,8 +243,8 @@ impl Site {
         self.wait_for_cycle(ctx);
     }
 
-    /// A receiver says whether it needed the update. With minimisation, a needless contact with a site of a smaller
-    /// counter is that site's to count.
+    /// Handles feedback on whether the update was needed. With minimisation, a needless contact
+    /// counts only at the site with the smaller counter.
     fn on_feedback(&mut self, necessary: bool, counter: Option<u32>) {
         let is_other_s = self.settings.minimisation && counter.is_some_and(|c| c < self.counter);
         if !necessary && is_other_s {
@@ -254,7 +254,7 @@ impl Site {
         self.needed += u32::from(necessary);
     }
 
-    /// A refused attempt counts for nothing; up to `hunt` further sites are tried in the same cycle.
+    /// A refused attempt does not count. Up to `hunt` further sites are tried in the same cycle.
     fn on_rejected(&mut self, ctx: &mut Context<'_, Rumor>) {
         if self.acts() && self.settings.mode != Mode::Pull {
             self.refused += 1;

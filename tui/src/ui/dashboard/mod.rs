@@ -32,7 +32,7 @@ pub const FAILURES: usize = 10_000;
 pub trait Sweeping {
     /// What is swept.
     fn header(&self) -> &SweepHeader;
-    /// What its runs came to so far.
+    /// The results of its runs so far.
     fn report(&self) -> &SweepReport;
     /// How many runs are known.
     fn runs(&self) -> u64;
@@ -76,7 +76,7 @@ enum Part {
     Coverage,
 }
 
-/// How a sweep stands.
+/// The state of a sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     Running,
@@ -89,14 +89,14 @@ pub struct Dashboard {
     sweep: Box<dyn Sweeping>,
     pace: Pace,
     is_running: bool,
-    /// Whether there were more runs to read at the last look.
+    /// Whether unread runs were left after the last read.
     is_behind: bool,
     focus: Part,
     /// The failure that is chosen.
     chosen: usize,
     /// The first line of the coverage that is seen.
     scroll: usize,
-    /// Whether the failure that is chosen is to be opened.
+    /// Whether the selected failure should be opened.
     is_opening: bool,
     message: Option<(Tone, String)>,
     /// How it looks.
@@ -171,7 +171,7 @@ impl Dashboard {
         }
     }
 
-    /// Moves in the pane in use by so many lines.
+    /// Moves by this many lines in the focused pane.
     fn go(&mut self, lines: isize) {
         let (place, last) = match self.focus {
             Part::Failures => {

@@ -91,7 +91,7 @@ fn heading(dashboard: &Dashboard, theme: &Theme) -> Line {
     line.then(Tone::Frame, bar).then(tone, format!("{sign} {word}"))
 }
 
-/// How far it has come, as a bar and in numbers.
+/// The progress, as a bar and in numbers.
 fn bar(dashboard: &Dashboard, theme: &Theme, width: usize) -> Line {
     let (done, all) = (dashboard.sweep.runs(), dashboard.sweep.header().runs());
     let percent = u128::from(done) * 100 / u128::from(all.max(1));
@@ -185,7 +185,7 @@ fn failures(dashboard: &Dashboard, theme: &Theme, width: usize) -> Vec<Line> {
     failures.iter().enumerate().map(line).collect()
 }
 
-/// What was reached and what struck.
+/// The probes that were reached and the faults that had an effect.
 pub(super) fn coverage(dashboard: &Dashboard, theme: &Theme, width: usize) -> Vec<Line> {
     let (report, runs) = (dashboard.sweep.report(), dashboard.sweep.runs());
     let mut lines = Vec::new();

@@ -85,7 +85,7 @@ fn label(model: &Model, node: &NodeView, theme: &Theme, has_role: bool) -> Line 
     line.then(Tone::Faint, format!(" {}{epoch}", clip(&node.role, 9, signs.ellipsis)))
 }
 
-/// Many nodes, one behind the other.
+/// Many nodes, one after the other.
 fn rows(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let nodes = &model.session().view().nodes;
     let labels: Vec<Line> = nodes.iter().map(|node| label(model, node, theme, false)).collect();
@@ -145,12 +145,12 @@ fn draw_ring(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// A count of cells or nodes, among numbers that may be less than nothing.
+/// A count of cells or nodes as a signed number.
 fn whole(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }
 
-/// The node that stands there.
+/// The node at that position.
 fn node_at(places: &[Cell], cell: Cell) -> NodeId {
     NodeId::from_index(places.iter().position(|place| *place == cell).unwrap_or(0))
 }
@@ -170,7 +170,7 @@ fn ring(count: usize, area: Rect, label: usize) -> Vec<Cell> {
     (0..count).map(place).collect()
 }
 
-/// A thousand times the sine of so many 6400ths of a turn.
+/// A thousand times the sine of this many 6400ths of a turn.
 fn sine(angle: i64) -> i64 {
     /// At every sixteenth of a quarter.
     const QUARTER: [i64; 17] =
@@ -259,7 +259,7 @@ impl Shape for Links<'_> {
 }
 
 impl Links<'_> {
-    /// Draws a line by dots, of which a cell has two across and four down, or one.
+    /// Draws a line of dots. A cell has two by four dots, or only one.
     fn line(&self, painter: &mut Painter<'_, '_>, (from, to): (Cell, Cell), colour: Color) {
         let (across, down) = if self.theme.is_ascii() { (1, 1) } else { (2, 4) };
         let dot = |(x, y): Cell| (x * across + across / 2, y * down + down / 2);
