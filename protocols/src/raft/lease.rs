@@ -180,7 +180,7 @@ impl JsonSchema for DriftBound {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({
             "type": ["string", "number"],
-            "description": "How many times faster than the slowest clock the fastest may run: from 1 on.",
+            "description": "The largest ratio between the rates of two clocks, at least 1.",
             "examples": [1, 1.25, "2"],
         })
     }

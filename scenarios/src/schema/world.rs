@@ -20,22 +20,22 @@ fn laws() -> Map<String, Json> {
             "description": "How a duration is drawn.",
             "anyOf": [
                 reference("duration"),
-                table("Always the same.", &["constant"], json!({ "constant": reference("duration") })),
-                table("Evenly over a range.", &["uniform"], json!({ "uniform": { "type": "string", "examples": ["1ms..10ms"] } })),
-                table("Without memory.", &["exponential"], json!({ "exponential": described("duration", "The mean.") })),
-                table("Normal, cut off at zero.", &["normal"], json!({ "normal": table("", &["mean", "sd"], json!({
-                    "mean": described("duration", "The mean before cutting off."),
-                    "sd": described("duration", "The standard deviation before cutting off."),
+                table("A constant duration.", &["constant"], json!({ "constant": reference("duration") })),
+                table("A uniform distribution.", &["uniform"], json!({ "uniform": { "type": "string", "examples": ["1ms..10ms"] } })),
+                table("An exponential distribution.", &["exponential"], json!({ "exponential": described("duration", "The mean.") })),
+                table("A normal distribution, truncated at zero.", &["normal"], json!({ "normal": table("", &["mean", "sd"], json!({
+                    "mean": described("duration", "The mean before truncation."),
+                    "sd": described("duration", "The standard deviation before truncation."),
                 })) })),
-                table("Most about the median, few much longer.", &["log-normal"], json!({ "log-normal": table("", &["median", "sigma"], json!({
-                    "median": described("duration", "Half are shorter."),
+                table("A log-normal distribution.", &["log-normal"], json!({ "log-normal": table("", &["median", "sigma"], json!({
+                    "median": described("duration", "The median."),
                     "sigma": described("number", "The standard deviation of the natural logarithm."),
                 })) })),
                 table("A Pareto distribution.", &["pareto"], json!({ "pareto": table("", &["scale", "shape"], json!({
-                    "scale": described("duration", "The least."),
+                    "scale": described("duration", "The minimum."),
                     "shape": described("number", "The exponent: the smaller, the heavier the tail."),
                 })) })),
-                table("As measured.", &["empirical"], json!({ "empirical": list(reference("duration"), "What was measured, in any order.") })),
+                table("An empirical distribution.", &["empirical"], json!({ "empirical": list(reference("duration"), "The measured durations, in any order.") })),
                 table("A duration plus another distribution.", &["shifted"], json!({ "shifted": table("", &["by", "law"], json!({
                     "by": described("duration", "What is added to every draw."),
                     "law": reference("law"),
@@ -47,9 +47,9 @@ fn laws() -> Map<String, Json> {
             "end": described("probability", "How likely a bad link turns good before a message."),
             "loss": described("probability", "How likely a bad link loses a message."),
         })),
-        "bandwidth": table("How much goes through.", &["rate"], json!({
-            "rate": { "type": "string", "description": "Bytes that go through in a second.", "examples": ["1MB/s", "64KiB/s"] },
-            "queue": { "type": "string", "description": "A message that finds more than this waiting is lost; without it none is.", "examples": ["64kB"] },
+        "bandwidth": table("The bandwidth of a link.", &["rate"], json!({
+            "rate": { "type": "string", "description": "Bytes per second.", "examples": ["1MB/s", "64KiB/s"] },
+            "queue": { "type": "string", "description": "The size of the queue. A message that finds it full is lost. Unlimited if absent.", "examples": ["64kB"] },
         })),
     }))
 }
@@ -58,28 +58,28 @@ fn places() -> Map<String, Json> {
     let node_places = |about| list(json!({ "type": "string" }), about);
     map(json!({
         "topology": {
-            "description": "Which links there are; between all nodes where absent.",
+            "description": "Which links exist. If absent, all nodes are linked.",
             "anyOf": [
                 { "enum": ["clique", "ring", "star"] },
                 table("n1 is the root.", &["tree"], json!({ "tree": whole("How many children each node has.") })),
-                table("Filled row by row.", &["grid"], json!({ "grid": whole("How many nodes stand in a row.") })),
+                table("Filled row by row.", &["grid"], json!({ "grid": whole("The number of nodes in a row.") })),
                 reference("knob"),
             ],
         },
         "geography": {
-            "description": "Where nodes are: it decides how long messages travel.",
+            "description": "The locations of the nodes, which determine the latencies.",
             "anyOf": [
                 table("Regions of the bundled cloud.", &["cloud"], json!({
-                    "cloud": list(json!({ "anyOf": [{ "enum": Geography::cloud().places }, reference("knob")] }), "The region of n1, n2, and so on; from the start again where the list is too short."),
+                    "cloud": list(json!({ "anyOf": [{ "enum": Geography::cloud().places }, reference("knob")] }), "The region of n1, n2, and so on. A short list repeats."),
                 })),
-                table("n1 stands in the first rack, n2 in the second, and so on.", &["racks", "within", "between"], json!({
+                table("n1 is in the first rack, n2 in the second, and so on.", &["racks", "within", "between"], json!({
                     "racks": whole("How many racks."),
                     "within": described("law", "How long a message travels inside a rack."),
                     "between": described("law", "How long a message travels from rack to rack."),
                 })),
                 table("Places of your own.", &["places", "nodes", "latency"], json!({
                     "places": node_places("Their names."),
-                    "nodes": node_places("The place of n1, n2, and so on; from the start again where the list is too short."),
+                    "nodes": node_places("The place of n1, n2, and so on. A short list repeats."),
                     "latency": list(list(reference("law"), "To each place."), "A row for each place that messages come from."),
                 })),
             ],
@@ -95,7 +95,7 @@ fn links() -> Map<String, Json> {
         "corruption": described("probability", "How likely a message is damaged."),
         "duplicate": described("probability", "How likely a message arrives twice."),
         "fifo": flag("Whether messages arrive in the order in which they were sent."),
-        "reorder": described("duration", "How far messages overtake each other at most."),
+        "reorder": described("duration", "The longest time by which a message overtakes another."),
         "connection": {
             "description": "The nodes have a connection: messages arrive in order and once, until it breaks. `true`, or after how long without an answer it breaks.",
             "anyOf": [reference("flag"), reference("duration")],
