@@ -14,13 +14,13 @@ use super::configuration::{Configuration, Epoch, Place};
 /// A message: first those of clients and servers, in the order of a run without faults, then those of the master.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    /// From a client to the head: change something.
+    /// From a client to the head: an update.
     Request(Update),
-    /// From a server to its successor: an update for the end of your `Hist`.
+    /// From a server to its successor: an update to append to `Hist`.
     Forward {
         /// The link from the sender to the receiver.
         link: Epoch,
-        /// The update's place. Links of the paper are FIFO; here the places put things in order again.
+        /// The update's place. The paper assumes FIFO links. Here the places restore the order.
         place: Place,
         /// The update.
         update: Update,
@@ -36,14 +36,14 @@ pub enum Message {
     },
     /// To a client: the result of its update.
     Reply {
-        /// What it had asked.
+        /// The client's operation.
         id: OperationId,
         /// The outcome.
         reply: kv::Reply,
     },
-    /// From a client to the tail, in CRAQ to any server: how are things?
+    /// From a client to the tail, or in CRAQ to any server: a query.
     Query(Query),
-    /// CRAQ: from a server to the tail: which version of this key is committed?
+    /// CRAQ: from a server to the tail. Asks for the committed version of this key.
     VersionQuery {
         /// For this query.
         id: OperationId,
@@ -59,7 +59,7 @@ pub enum Message {
         /// The place of the update that made the version; `p0` for a key that was never written.
         version: Place,
     },
-    /// From a server to the master: I am here.
+    /// From a server to the master: a heartbeat.
     Alive {
         /// The latest configuration that the sender has, `e0` after a crash.
         number: Epoch,
@@ -68,26 +68,26 @@ pub enum Message {
         /// The end of its `Hist`, if it is in the chain or has joined; `p0` if not.
         received: Place,
     },
-    /// From the master to a server that is alive: you are not replaced before your lease has run out.
+    /// From the master to a live server: a promise not to replace it before its lease expires.
     Lease {
         /// The configuration in which it may be used.
         number: Epoch,
-        /// What `Alive` said.
+        /// The time in the `Alive` message.
         sent: LocalTime,
     },
-    /// From the master: the chain is this now.
+    /// From the master: the new configuration.
     Configured {
         /// The chain.
         configuration: Configuration,
-        /// To a server that gets a new successor: what that one has (§3, message 3 of a middle server's failure).
+        /// For a server with a new successor: that one's progress (§3, message 3 of a middle server's failure).
         successor_has: Option<Place>,
     },
     /// From a client to the master: no server answers, so the client asks for the current configuration.
     Locate {
-        /// The latest that the client has.
+        /// The client's latest configuration.
         number: Epoch,
     },
-    /// From the tail to a server that joins: the updates of the past.
+    /// From the tail to a server that joins: the earlier updates.
     Transfer(Box<Transfer>),
     /// From the tail to the master: it is no longer the tail, and the joining server has all updates that it has
     /// answered.
@@ -102,7 +102,7 @@ pub enum Message {
 pub struct Update {
     /// The client's operation, with its number in the session.
     pub request: kv::Request,
-    /// Whom the tail answers.
+    /// The client that the tail answers.
     pub client: NodeId,
 }
 
@@ -111,13 +111,13 @@ pub struct Update {
 pub struct Query {
     /// The operation.
     pub id: OperationId,
-    /// What the client wants to know.
+    /// The operation of the query.
     pub operation: Arc<Operation>,
-    /// Whom to answer.
+    /// The client to answer.
     pub client: NodeId,
 }
 
-/// `Hist` in its short form: what it comes to.
+/// `Hist` in compact form: the resulting state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Transfer {
     /// The link from the sender to the receiver.

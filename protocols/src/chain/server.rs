@@ -45,7 +45,7 @@ pub struct Server {
     pub(super) early: BTreeMap<Place, Update>,
     /// The requests that wait for service.
     pub(super) inbox: VecDeque<Work>,
-    /// CRAQ: the versions of each key that are still wanted.
+    /// CRAQ: the versions of each key that are still needed.
     pub(crate) versions: Option<Versions>,
     /// The settings of the chain.
     pub(crate) settings: Settings,
@@ -257,12 +257,12 @@ impl Server {
         joining.filter(|joining| joining.server == self.id)
     }
 
-    /// Whom it gets updates from.
+    /// The server that sends it updates.
     pub(super) fn predecessor(&self) -> Option<Member> {
         self.configuration.as_ref().and_then(|configuration| configuration.predecessor(self.id))
     }
 
-    /// Whom it sends updates to.
+    /// The server to which it sends updates.
     pub(super) fn successor(&self) -> Option<Member> {
         self.configuration.as_ref().and_then(|configuration| configuration.successor(self.id))
     }
@@ -290,7 +290,7 @@ impl Server {
 
 /// Dispatch.
 impl Server {
-    /// Sends a sign of life, and schedules the next.
+    /// Sends a heartbeat, and schedules the next.
     pub(super) fn heartbeat(&mut self, ctx: &mut Context<'_, Chain>) {
         self.report(ctx);
         ctx.set_timer(Timer::Heartbeat, self.settings.heartbeat);

@@ -19,7 +19,7 @@ use super::variants;
 /// A replica. It has no disk, so after a crash it is a new replica with a new name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Replica {
-    /// Its name, in this life.
+    /// Its name in this incarnation.
     pub id: ReplicaId,
     /// The updates that it has.
     pub known: Versions,
@@ -85,7 +85,7 @@ enum Prepared {
     Update(Update),
     /// There is nothing to remove.
     Nothing,
-    /// The type does not have it.
+    /// The data type does not support the operation.
     Refused,
 }
 
@@ -170,7 +170,7 @@ impl Replica {
         Prepared::Update(update)
     }
 
-    /// What the wall clock shows, in ticks.
+    /// The reading of the wall clock, in ticks.
     fn tick(&self, ctx: &Context<'_, Crdt>) -> u64 {
         ctx.wall_clock().as_nanos().max(0).cast_unsigned() / self.settings.tick.as_nanos()
     }
@@ -246,7 +246,7 @@ impl Replica {
         }
     }
 
-    /// The least upper bound of what is here and what has come.
+    /// Joins the received state into the local one.
     fn merge(&mut self, state: &State, known: &Versions, ctx: &Context<'_, Crdt>) {
         if ctx.bug(&G10) {
             variants::add_counts(&mut self.state, state);

@@ -35,9 +35,9 @@ impl Protocol for FastPaxos {
 )]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
-    /// Propose this value and tell me which one was chosen.
+    /// Proposes this value and returns the chosen one.
     Propose {
-        /// The client's wish.
+        /// The value that the client proposes.
         value: String,
     },
 }
@@ -55,14 +55,14 @@ pub enum Output {
 /// The settings of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
-    /// How many acceptors a quorum may do without.
+    /// The quorum sizes.
     pub sizes: Sizes,
     /// The process that starts a fast round at its start.
     pub coordinator: NodeId,
     /// How long a proposer waits for a choice, and a coordinator for a quorum, before it begins a
     /// classic round, drawn each time.
     pub timeout: DurationRange,
-    /// Whether a coordinator that sees a collision goes on in the next round at once (§3.2.1).
+    /// Whether a coordinator that sees a collision starts the next round at once (§3.2.1).
     pub recovery: bool,
 }
 
@@ -79,7 +79,7 @@ pub enum Record {
         /// That round.
         round: Round,
     },
-    /// As an acceptor: its last vote, `vrnd` and `vval`. To vote is to take part.
+    /// As an acceptor: its last vote, `vrnd` and `vval`. Voting implies joining the round.
     Voted {
         /// That vote.
         vote: Vote,
@@ -89,7 +89,7 @@ pub enum Record {
 /// The timers of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// Nothing was chosen for too long: time for a classic round.
+    /// No value was chosen in time, so a classic round begins.
     Recover,
 }
 
@@ -110,7 +110,7 @@ pub enum Note {
     Picked {
         /// In which round.
         round: Round,
-        /// What; `None` is *any*.
+        /// The value; `None` is *any*.
         value: Option<String>,
     },
     /// A vote is on its acceptor's disk.
@@ -127,7 +127,7 @@ pub enum Note {
     },
     /// A learner knows what was chosen.
     Learned {
-        /// In which round, and what.
+        /// The round and the value.
         vote: Vote,
     },
 }
@@ -232,7 +232,7 @@ impl Node for Process {
 
 /// Its disk.
 impl Process {
-    /// The agents with what the journal's records add up to.
+    /// Restores the roles from the journal's records.
     fn recover(start: &Start<'_, FastPaxos>) -> Self {
         let mut crnd = None;
         let mut acceptor = Acceptor::default();

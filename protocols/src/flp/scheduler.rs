@@ -23,9 +23,9 @@ pub struct Scheduler {
     pub configuration: Configuration,
     /// Whether it still works against a decision.
     pub is_adversary: bool,
-    /// How many steps it has let happen.
+    /// The number of steps so far.
     pub steps: u64,
-    /// How many it is to keep them undecided for.
+    /// The number of steps for which it prevents a decision.
     until: u64,
     /// The process whose turn it is. Each process in turn receives its oldest waiting message.
     turn: usize,
@@ -40,7 +40,7 @@ pub struct Scheduler {
 }
 
 impl Scheduler {
-    /// One that works against a decision for so many steps.
+    /// A scheduler that prevents a decision for this many steps.
     pub fn new(configuration: Configuration, until: u64) -> Self {
         Self {
             configuration,
@@ -113,7 +113,7 @@ impl Scheduler {
         self.schedule.pop_front().unwrap_or(due)
     }
 
-    /// From now on, turn by turn, and the failure detectors can be relied upon.
+    /// From now on, the scheduler is fair and the failure detectors are reliable.
     fn give_up(&mut self, note: Note, ctx: &mut Context<'_, Flp>) {
         self.is_adversary = false;
         self.schedule.clear();

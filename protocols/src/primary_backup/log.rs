@@ -15,20 +15,20 @@ number! {
 }
 
 impl Index {
-    /// So many places later.
+    /// The index this many places later.
     #[must_use]
     pub const fn plus(self, places: usize) -> Self {
         Self(self.0 + places as u64)
     }
 
-    /// The place before; `i0` has none and stays.
+    /// The previous index; `i0` stays `i0`.
     #[must_use]
     pub const fn previous(self) -> Self {
         Self(self.0.saturating_sub(1))
     }
 }
 
-/// One place of the log. Of the same place and epoch there is one entry only: a primary puts one after the other.
+/// An entry of the log. Its index and epoch identify it, because a primary only appends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Entry {
     /// The epoch of the primary that put it there.
@@ -61,7 +61,7 @@ impl Log {
         self.entries.get(usize::try_from(index.0.checked_sub(1)?).ok()?)
     }
 
-    /// The epoch of the entry at `index`; of what is before the first, `e0`.
+    /// The epoch of the entry at `index`; `e0` before the first entry.
     pub fn epoch_at(&self, index: Index) -> Option<Epoch> {
         if index == Index(0) {
             return Some(Epoch(0));
@@ -69,7 +69,7 @@ impl Log {
         self.get(index).map(|entry| entry.epoch)
     }
 
-    /// Whether the entry at `index` is of `epoch`. Two logs that hold the same there are equal up to there.
+    /// Whether the entry at `index` has `epoch`. Two logs with the same epoch at an index are equal up to there.
     pub fn holds(&self, index: Index, epoch: Epoch) -> bool {
         self.epoch_at(index) == Some(epoch)
     }

@@ -16,14 +16,14 @@ pub enum Message {
     Request(Request),
     /// From the primary to a backup: entries that follow those that the backup has.
     Update(Update),
-    /// To the primary: this is on disk.
+    /// To the primary: the entries are durable.
     Ack {
         /// The epoch of the update.
         epoch: Epoch,
         /// The sender's log is the primary's up to here.
         matched: Index,
     },
-    /// To the primary: the update does not fit.
+    /// To the primary: the update does not match the log.
     Refuse {
         /// The epoch of the sender. If it is a later one, the receiver is primary no longer.
         epoch: Epoch,
@@ -32,20 +32,20 @@ pub enum Message {
     },
     /// To a client: the result of its operation.
     Reply {
-        /// What it had asked.
+        /// The client's operation.
         id: OperationId,
         /// The outcome.
         reply: Reply,
     },
-    /// To a client that asked a server which is not primary: this one is, as far as the sender knows.
+    /// To a client that asked a server other than the primary: the primary, as far as the sender knows.
     Elsewhere(View),
-    /// From a server to the view service: I am here.
+    /// From a server to the view service: a heartbeat.
     Alive(Alive),
-    /// The answer: you are not replaced as primary before your lease has run out, if you are the primary of this view.
+    /// The answer. If the receiver is this view's primary, it is not replaced before its lease expires.
     Lease {
         /// The view.
         view: View,
-        /// What `Alive` said.
+        /// The time in the `Alive` message.
         sent: LocalTime,
         /// Live servers outside of the view, if the view has too few servers.
         spares: Vec<NodeId>,
@@ -54,7 +54,7 @@ pub enum Message {
     View(View),
     /// From a client to the view service: no server answers, so the client asks for the current view.
     Locate {
-        /// The epoch of the latest that the client has.
+        /// The epoch of the client's latest view.
         epoch: Epoch,
     },
 }
@@ -62,7 +62,7 @@ pub enum Message {
 /// Entries for a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Update {
-    /// The epoch of the primary: the token by which old ones are fenced off.
+    /// The epoch of the primary, which is the fencing token.
     pub epoch: Epoch,
     /// The place before the entries.
     pub prev: Index,
@@ -81,11 +81,11 @@ pub struct Alive {
     pub epoch: Epoch,
     /// The reading of its clock. Its lease counts from here.
     pub sent: LocalTime,
-    /// Whether it acts as the primary of that epoch. One that is and does not has crashed since.
+    /// Whether it acts as the primary of that epoch. A primary that does not has crashed since.
     pub is_primary: bool,
     /// As a primary: backups that have not acknowledged anything for too long.
     pub suspects: Vec<NodeId>,
-    /// As a primary: servers in no view that have all that is committed, and without whose acknowledgement nothing more
-    /// will be.
+    /// As a primary: servers outside the view that have all committed entries, and must acknowledge
+    /// all further ones.
     pub vouched: Vec<NodeId>,
 }

@@ -11,18 +11,18 @@ use super::stamps::Stamps;
 /// A write in the primary's order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Entry {
-    /// Whose register.
+    /// The client that owns the register.
     pub client: NodeId,
     /// The number of the write among those of the client. It is also the value.
     pub value: u64,
-    /// When the primary took it: rises from entry to entry.
+    /// When the primary accepted it. It increases from entry to entry.
     pub time: Hybrid,
 }
 
-/// Whatever is said carries the stamps of the event that sent it.
+/// A message, with the stamps of the event that sent it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Message {
-    /// Of the event that sent it.
+    /// The stamps of the event that sent it.
     pub stamps: Stamps,
     /// What is said.
     pub body: Body,
@@ -31,35 +31,35 @@ pub struct Message {
 /// What is said.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Body {
-    /// To the primary: my register becomes this.
+    /// To the primary: sets the client's register.
     Write {
         /// The number of the write among those of this client. Greater ones are newer.
         value: u64,
     },
-    /// Back: it is in the order.
+    /// To the client: the write has been ordered.
     Written {
         /// The value.
         value: u64,
         /// Its time: the client's token.
         token: Hybrid,
     },
-    /// To a follower: the order goes on like this.
+    /// To a follower: the next entries of the log.
     Append {
         /// How many entries are before these.
         before: u64,
         /// In order.
         entries: Vec<Entry>,
     },
-    /// Back: this many are applied.
+    /// To the primary: the number of applied entries.
     Applied {
         /// How many.
         count: u64,
     },
-    /// To a follower: what is in my register?
+    /// To a follower: reads the client's register.
     Read {
         /// Number of the read among the client's.
         read: u64,
-        /// The newest time that the client knows of: answer from then on.
+        /// The newest time that the client knows of. The answer must not be older.
         token: Hybrid,
     },
     /// Back.

@@ -63,7 +63,7 @@ pub enum Format {
 }
 
 impl Format {
-    /// The ending of such a file.
+    /// The file extension of the format.
     pub const fn extension(self) -> &'static str {
         match self {
             Self::Jsonl => "jsonl",
@@ -277,12 +277,12 @@ fn json_text(value: &Json) -> String {
     plain
 }
 
-/// Whether a letter ends a line or steers a terminal.
+/// Whether a character ends a line or controls a terminal.
 fn is_control(letter: char) -> bool {
     letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}')
 }
 
-/// At most so many characters of a text, in one line.
+/// At most this many characters of a text, in one line.
 fn line(text: &str, most: usize) -> String {
     cut(text, most).replace(is_control, " ")
 }
@@ -306,7 +306,7 @@ pub(crate) fn escaped(text: &str) -> String {
     escaped
 }
 
-/// At most so many characters of a text.
+/// At most this many characters of a text.
 fn cut(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();

@@ -20,7 +20,7 @@ pub enum Command {
     Leave,
     /// Suspend the program.
     Suspend,
-    /// Draw everything anew.
+    /// Redraw everything.
     Redraw,
     /// Put this on the clipboard.
     Copy(String),
@@ -28,7 +28,7 @@ pub enum Command {
     Mouse(bool),
 }
 
-/// Thousandths of a second between two ticks.
+/// The milliseconds between two ticks.
 pub const TICK_MILLIS: u64 = 33;
 /// How much of this time is for making the rest of an incomplete run and for searching it.
 const WORKING_MILLIS: u64 = 20;
@@ -328,7 +328,7 @@ pub(super) fn choose(model: &mut Model, node: NodeId) {
     model.say(format!("{node} stays selected; Esc follows the events again"));
 }
 
-/// Takes the lane of the selected node away. One lane stays.
+/// Hides the lane of the selected node, unless it is the last one.
 fn hide(model: &mut Model) {
     let node = model.selected;
     if model.session().header().nodes as usize <= model.hidden.len() + 1 {
@@ -356,7 +356,7 @@ fn beside(pane: Pane, steps: usize) -> Pane {
     Pane::ALL[(pane.index() + steps) % Pane::ALL.len()]
 }
 
-/// Scrolls the text of a pane by so many lines, as far as there is text.
+/// Scrolls the text of a pane by this many lines, as far as there is text.
 pub(super) fn scroll(model: &mut Model, pane: Pane, is_down: bool, lines: usize) {
     let height = view::page(model, pane).max(1);
     let most = view::text_height(model, pane).saturating_sub(height);

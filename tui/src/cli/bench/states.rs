@@ -9,11 +9,11 @@ use super::meter::{Cost, cost};
 /// A model whose states are counted.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Counted {
-    /// Two-phase commit as a specification, among so many resource managers.
+    /// Two-phase commit as a specification, among this many resource managers.
     TwoPhase,
     /// Two-phase commit among nodes that send messages.
     TwoPhaseNodes,
-    /// Paxos with three servers and so many clients.
+    /// Paxos with three servers and this many clients.
     Paxos,
 }
 
@@ -26,7 +26,7 @@ impl Counted {
         }
     }
 
-    /// The largest that the models have room for.
+    /// The largest size that the model supports.
     const fn most(self) -> u64 {
         match self {
             Self::TwoPhase | Self::TwoPhaseNodes => 16,
@@ -35,7 +35,7 @@ impl Counted {
     }
 }
 
-/// Finds all states of a model of this size, and gives the line for whoever compares checkers.
+/// Finds all states of a model of this size, and returns a line for comparing checkers.
 pub(super) fn count(model: Counted, size: u64) -> Result<String, CliError> {
     let name = model.name();
     let most = model.most();
@@ -60,7 +60,7 @@ fn all<M: Model>(name: &str, nodes: usize, model: &M) -> Result<String, CliError
     Ok(line(name, nodes, &report, found, cost))
 }
 
-/// One JSON object, in the form that programs agreed on which compare checkers.
+/// One JSON object, in the common format of programs that compare checkers.
 fn line<S, A>(name: &str, nodes: usize, report: &Report<S, A>, found: usize, cost: Cost) -> String {
     let Report { states, generated, .. } = report;
     let per_second =

@@ -11,9 +11,9 @@ use crate::ui::prompt::Prompt;
 use crate::ui::text::{Line, Pen, clip, draw_lines};
 use crate::ui::theme::{Theme, Tone};
 
-/// How wide a list is at least, if there is room.
+/// The minimum width of a list, if there is room.
 const USUAL: usize = 72;
-/// Offers that are seen at once.
+/// The number of suggestions that are visible at once.
 const OFFERS: u16 = 8;
 
 /// Draws the list in the lower left corner of `area`, so that the diagram around the cursor mostly stays seen.
@@ -59,7 +59,7 @@ pub enum Hit {
     Entry(usize),
     /// The frame of the list.
     Frame,
-    /// What the list leaves free.
+    /// The area outside the list.
     Beside,
 }
 

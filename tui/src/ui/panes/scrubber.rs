@@ -14,12 +14,12 @@ use crate::ui::theme::{Theme, Tone};
 
 use super::words;
 
-/// What stands before the first slice.
+/// The label before the first slice.
 const FROM: &str = "0s ";
 
 /// The columns for the name of the curve.
 const NAME: usize = 27;
-/// On a screen with so many lines, a curve is shown without being chosen.
+/// On a screen with this many lines, a curve is shown by default.
 const TALL: u16 = 34;
 
 /// The number of lines on a screen with this height.

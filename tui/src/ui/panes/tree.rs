@@ -8,7 +8,7 @@ use crate::ui::theme::Tone;
 
 use super::words::short_value;
 
-/// Of a longer list only the last so many items are shown.
+/// The number of items shown at the end of a long list.
 const ITEMS: usize = 100;
 /// Deeper than this a value is shown in one line.
 const DEPTH: usize = 8;
@@ -33,14 +33,14 @@ impl<'a> Earlier<'a> {
     }
 }
 
-/// One thing that changed: where, what it was, what it is; `None` if it was or is not there.
+/// One change: its place, the old value and the new value. A value is `None` if it is absent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
     /// Where, such as `log[3]`.
     pub path: String,
-    /// What it was.
+    /// The old value.
     pub was: Option<Value>,
-    /// What it is.
+    /// The new value.
     pub is: Option<Value>,
 }
 
@@ -115,7 +115,7 @@ pub fn change_line(change: &Change, width: usize, signs: &Signs) -> Line {
         value.as_ref().map(|value| short_value(value, room, signs.ellipsis))
     };
     let line = Line::of(Tone::Plain, "  ");
-    // If a variant became another one, the names say most.
+    // If a variant became another one, the names are the most informative.
     let kinds = |value: &Option<Value>| value.as_ref().and_then(Value::kind).map(str::to_owned);
     let texts = match (kinds(&change.was), kinds(&change.is)) {
         (Some(was), Some(is)) if was != is => (Some(was), Some(is)),
