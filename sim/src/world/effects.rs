@@ -151,7 +151,13 @@ impl<N: Node> World<N> {
                 match &change {
                     Change::Append(record) => self.digest_data(record),
                     Change::Truncate(keep) => self.digest.word(*keep as u64),
-                    Change::Checkpoint(records) => self.digest_data(records),
+                    // As a list is fed, but each record by its own type, which is faster for erased data.
+                    Change::Checkpoint(records) => {
+                        self.digest.word(records.len() as u64);
+                        for record in records {
+                            self.digest_data(record);
+                        }
+                    }
                 }
                 if self.is_described {
                     self.step.outcomes.push(Outcome::Done(Effect::Write(change.clone())));
