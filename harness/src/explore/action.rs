@@ -3,9 +3,10 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
+use orrery_explore::Fingerprint;
 use orrery_sim::{NodeId, Protocol};
 
-use super::state::digest_of;
+use super::state::digest_of_data;
 
 /// One possible action.
 #[derive(Clone)]
@@ -16,16 +17,8 @@ pub struct Action<P: Protocol> {
     pub deed: Event<P>,
     /// The values that its handler draws, in order.
     pub drawn: Vec<u64>,
-    /// Where its outcome is cached, if the state was already asked for its actions.
-    pub(super) outcome: Option<Outcome>,
-}
-
-/// The place of a cached outcome.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Outcome {
-    /// The number of the state, in the order in which states were asked.
-    pub state: u64,
-    pub place: usize,
+    /// Identifies the node and what happens to it, without the draws.
+    pub(super) key: Fingerprint,
 }
 
 /// What can happen to a node.
@@ -89,8 +82,32 @@ impl<P: Protocol> Event<P> {
 }
 
 impl<P: Protocol> Action<P> {
-    pub(super) const fn new(node: NodeId, deed: Event<P>) -> Self {
-        Self { node, deed, drawn: Vec::new(), outcome: None }
+    pub(super) fn new(node: NodeId, deed: Event<P>) -> Self {
+        let content = match &deed {
+            Event::Deliver { message, .. }
+            | Event::Duplicate { message, .. }
+            | Event::Drop { message, .. } => digest_of_data::<P>(0, message),
+            Event::Timer(timer) => digest_of_data::<P>(0, timer),
+            Event::Ask(number) | Event::Start { survivors: number } => *number as u128,
+            Event::Synced | Event::Crash => 0,
+        };
+        Self::with_content(node, deed, content)
+    }
+
+    /// Like [`Action::new`], if the digest of the message in `deed` is known.
+    pub(super) fn with_content(node: NodeId, deed: Event<P>, content: u128) -> Self {
+        let (kind, from) = match &deed {
+            Event::Deliver { from, .. } => (0_u8, from.0),
+            Event::Duplicate { from, .. } => (1, from.0),
+            Event::Drop { from, .. } => (2, from.0),
+            Event::Timer(_) => (3, 0),
+            Event::Synced => (4, 0),
+            Event::Ask(_) => (5, 0),
+            Event::Crash => (6, 0),
+            Event::Start { .. } => (7, 0),
+        };
+        let key = Fingerprint::of(&(content, node.0, from, kind));
+        Self { node, deed, drawn: Vec::new(), key }
     }
 }
 
@@ -125,17 +142,7 @@ impl<P: Protocol> fmt::Debug for Action<P> {
 
 impl<P: Protocol> Hash for Action<P> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        let node = self.node;
-        hasher.write_u128(match &self.deed {
-            Event::Deliver { from, message } => digest_of(&(0_u8, node, from, message)),
-            Event::Duplicate { from, message } => digest_of(&(1_u8, node, from, message)),
-            Event::Drop { from, message } => digest_of(&(2_u8, node, from, message)),
-            Event::Timer(timer) => digest_of(&(3_u8, node, timer)),
-            Event::Synced => digest_of(&(4_u8, node)),
-            Event::Ask(number) => digest_of(&(5_u8, node, number)),
-            Event::Crash => digest_of(&(6_u8, node)),
-            Event::Start { survivors } => digest_of(&(7_u8, node, survivors)),
-        });
+        self.key.hash(hasher);
         self.drawn.hash(hasher);
     }
 }

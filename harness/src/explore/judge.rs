@@ -3,22 +3,33 @@
 //!
 //! Monitors expect a world. So a state is presented to them as one, on a [`Stage`] whose time and event numbers do not
 //! advance. The memory of the monitors is part of the state.
+//!
+//! A check depends only on its memory, the clients' history, the step, and the nodes that it reads. It runs once for
+//! each combination of these. The stage reports whether it read other nodes than the one that made the step. Most checks
+//! do not, and then the result holds whatever the state of those nodes is.
 
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, LazyCell, RefCell};
+use std::hash::Hash;
 use std::rc::Rc;
 
+use orrery_explore::Fingerprint;
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::predicate::Predicate;
 use orrery_sim::world::{Stage, facts};
-use orrery_sim::{Digest, Node, NodeId, Panel, Protocol, Sequence, Step, Value, World};
+use orrery_sim::{Changes, Node, NodeId, Panel, Sequence, World};
 
-use super::state::{NodesState, Placed};
+use super::cache::Cache;
+use super::memory::{History, Judged, Memory};
+use super::state::Placed;
 use super::told::Told;
 use crate::history::Judgement;
 use crate::report::LINEARIZABILITY;
 
 /// The name of the rule that nodes must not panic.
 pub(super) const PANIC: &str = "panic";
+
+/// How many results of each kind are kept.
+const KEPT: usize = 1 << 19;
 
 /// A violation found in a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,16 +38,6 @@ pub struct Broken {
     pub rule: String,
     /// The facts that conflict.
     pub facts: Vec<String>,
-}
-
-/// The memory of the monitors and the clients' history in one state.
-pub(super) struct Judged<N: Node> {
-    monitors: Box<dyn Panel<N>>,
-    pub history: Sequence<HistoryEntry<N::Protocol>>,
-    /// The digest of the history, without times.
-    past: Digest,
-    /// The digest of everything here.
-    pub digest: u128,
 }
 
 /// An event or condition that must be reachable.
@@ -52,32 +53,99 @@ pub struct Possible {
 type HistoryCheck<N> =
     Box<dyn Fn(&Sequence<HistoryEntry<<N as Node>::Protocol>>) -> Result<Judgement, String>>;
 
+/// A memory after a step, and the violation that the step caused, if any.
+type Checked<M> = (Rc<M>, Option<Rc<Broken>>);
+
+/// A step that is to be checked.
+pub(super) struct Scene<'a, N: Node> {
+    /// All nodes after the step.
+    sites: &'a [Rc<Placed<N>>],
+    /// Identifies the node that made the step, its state after it, and all that is told about the step.
+    key: Fingerprint,
+    /// Whether a check of this step has read another node.
+    reads_others: Cell<bool>,
+}
+
+impl<'a, N: Node> Scene<'a, N> {
+    pub(super) const fn new(sites: &'a [Rc<Placed<N>>], key: Fingerprint) -> Self {
+        Self { sites, key, reads_others: Cell::new(false) }
+    }
+
+    /// The result of a check of this step that depends on `memory`. It is computed only if it is not known.
+    fn recall<V: Clone>(
+        &self,
+        known: &Cache<V>,
+        memory: impl Hash,
+        check: impl FnOnce() -> V,
+    ) -> V {
+        let local = Fingerprint::of(&(self.key, memory));
+        if let Some(result) = known.get(local) {
+            return result;
+        }
+        let global = Fingerprint::of(&(local, self.sites));
+        if let Some(result) = known.get(global) {
+            self.reads_others.set(true);
+            return result;
+        }
+        let earlier = self.reads_others.replace(false);
+        let result = check();
+        known.insert(if self.reads_others.get() { global } else { local }, result.clone());
+        self.reads_others.set(self.reads_others.get() || earlier);
+        result
+    }
+}
+
 /// The monitors and the other checks.
 pub(super) struct Judge<N: Node> {
     stage: RefCell<Stage<N>>,
-    /// The digests of the nodes that are currently on the stage.
-    shown: RefCell<Vec<Option<u128>>>,
-    monitors: Box<dyn Panel<N>>,
-    history: Sequence<HistoryEntry<N::Protocol>>,
+    /// The lineages of the nodes that are currently on the stage.
+    shown: RefCell<Vec<Option<Fingerprint>>>,
+    /// The memory in the initial state.
+    first: Rc<Judged<N>>,
+    /// The names of the monitors.
+    names: Vec<&'static str>,
     /// The rule for the history with its check, if there is one.
     pub model: Option<(&'static str, HistoryCheck<N>)>,
     /// The events that must be reachable, and whether each has happened.
     events: Vec<(Possible, Cell<bool>)>,
     /// Why something could not be judged.
     doubt: RefCell<Option<String>>,
+    known: Known<N>,
+}
+
+/// The results of earlier checks.
+struct Known<N: Node> {
+    /// Those of all checks of a step together.
+    steps: Cache<Checked<Judged<N>>>,
+    monitors: Cache<Checked<Memory<N>>>,
+    histories: Cache<Option<Rc<Broken>>>,
+    /// The steps in which the expected events were sought.
+    sought: Cache<()>,
+    conditions: Cache<bool>,
+    /// The memories after steps. States with equal ones share them.
+    memories: Cache<Rc<Judged<N>>>,
 }
 
 impl<N: Node + Clone + 'static> Judge<N> {
     /// Starts with the state of `world` and with the memory that `monitors` have at that point.
     pub(super) fn new(world: &World<N>, monitors: Box<dyn Panel<N>>) -> Self {
+        let history = History::new().extended(world.history().iter().cloned());
         Self {
             stage: RefCell::new(Stage::new(world)),
             shown: RefCell::new(vec![None; world.node_count() as usize]),
-            monitors,
-            history: world.history().clone(),
+            names: monitors.names(),
+            first: Rc::new(Judged::new(Memory::of_each(monitors), Rc::new(history))),
             model: None,
             events: Vec::new(),
             doubt: RefCell::new(None),
+            known: Known {
+                steps: Cache::new(KEPT),
+                monitors: Cache::new(KEPT),
+                histories: Cache::new(KEPT),
+                sought: Cache::new(KEPT),
+                conditions: Cache::new(KEPT),
+                memories: Cache::new(KEPT),
+            },
         }
     }
 
@@ -93,8 +161,8 @@ impl<N: Node + Clone + 'static> Judge<N> {
 
     /// The names of the rules.
     pub(super) fn rules(&self) -> Vec<String> {
-        let monitors = self.monitors.names().into_iter().map(String::from);
-        monitors.chain(self.model.iter().map(|(rule, _)| String::from(*rule))).collect()
+        let model = self.model.iter().map(|(rule, _)| *rule);
+        self.names.iter().copied().chain(model).map(String::from).collect()
     }
 
     /// Why something could not be judged, if that happened.
@@ -102,78 +170,143 @@ impl<N: Node + Clone + 'static> Judge<N> {
         self.doubt.borrow().clone()
     }
 
-    /// The memory in the initial state.
+    /// Forgets the results of earlier checks. Returns the memory in the initial state.
     pub(super) fn begin(&self) -> Rc<Judged<N>> {
-        let mut past = Digest::default();
-        for entry in &self.history {
-            remember(&mut past, entry);
-        }
-        let (monitors, history) = (self.monitors.clone(), self.history.clone());
-        Rc::new(Judged { monitors, history, past, digest: 0 }.sealed())
+        let Known { steps, monitors, histories, sought, conditions, memories } = &self.known;
+        steps.clear();
+        monitors.clear();
+        histories.clear();
+        sought.clear();
+        conditions.clear();
+        memories.clear();
+        Rc::clone(&self.first)
     }
 
-    /// Checks what happened to `site`, which is not yet among the nodes of `state`. Returns the updated memory and any
-    /// violation.
+    /// Checks a step that follows a state with the memory `before`. `tell` describes the step.
     pub(super) fn after(
         &self,
-        state: &NodesState<N>,
-        before: &Rc<Judged<N>>,
-        site: &mut orrery_sim::alone::LoneNode<N>,
+        before: &Judged<N>,
+        scene: &Scene<'_, N>,
+        tell: impl FnOnce() -> Told<N::Protocol>,
+    ) -> Checked<Judged<N>> {
+        scene.recall(&self.known.steps, before.digest, || self.check(before, scene, tell()))
+    }
+
+    /// Makes all checks of a step.
+    fn check(
+        &self,
+        before: &Judged<N>,
+        scene: &Scene<'_, N>,
         told: Told<N::Protocol>,
-    ) -> (Rc<Judged<N>>, Option<Broken>) {
-        let mut judged = Judged {
-            monitors: before.monitors.clone(),
-            history: before.history.clone(),
-            past: before.past,
-            digest: 0,
-        };
-        let mut stage = self.stage.borrow_mut();
-        self.set(&mut stage, &state.sites, Some(site.id()));
-        stage.exchange(site);
-        let has_answer = judged.add(&told, stage.world().last());
-        stage.set_history(&judged.history);
-        told.tell(stage.step_mut());
-        let violations = judged.monitors.after(stage.world().last(), stage.world().into());
-        let mut broken = violations.into_iter().next().map(|(place, violation)| Broken {
-            rule: judged.monitors.names()[place].to_string(),
-            facts: violation.facts,
+    ) -> Checked<Judged<N>> {
+        let history = self.history_after(&before.history, &told);
+        let has_answer =
+            told.asked_and_got.iter().any(|(.., what)| matches!(what, HistoryKind::Ok(_)));
+        let (node, past) = (told.node, before.history.fingerprint());
+        let staged = LazyCell::new(|| {
+            self.show(scene.sites);
+            let mut stage = self.stage.borrow_mut();
+            stage.set_history(&history.entries);
+            told.tell(stage.step_mut());
         });
+        let mut broken = None;
+        let mut monitors = Vec::with_capacity(before.monitors.len());
+        for (place, memory) in before.monitors.iter().enumerate() {
+            let key = (past, place, memory.digest);
+            let (memory, violation) = scene.recall(&self.known.monitors, key, || {
+                LazyCell::force(&staged);
+                self.watching(scene, node, |stage| self.ask(memory, stage))
+            });
+            monitors.push(memory);
+            broken = broken.or(violation);
+        }
+        if self.events.iter().any(|(_, has_happened)| !has_happened.get()) {
+            scene.recall(&self.known.sought, past, || {
+                LazyCell::force(&staged);
+                self.watching(scene, node, |stage| self.look_for_events(stage.world()));
+            });
+        }
+        drop(staged);
+        if has_answer && broken.is_none() {
+            let judge = || self.judge_history(&history.entries).map(Rc::new);
+            broken = self.known.histories.get_or_insert_with(history.fingerprint(), judge);
+        }
+        let judged = Judged::new(monitors, history);
+        let key = Fingerprint::of(&judged.digest);
+        (self.known.memories.get_or_insert_with(key, || Rc::new(judged)), broken)
+    }
+
+    /// The history with the invocations and answers of a step.
+    fn history_after(
+        &self,
+        before: &Rc<History<N::Protocol>>,
+        told: &Told<N::Protocol>,
+    ) -> Rc<History<N::Protocol>> {
+        if told.asked_and_got.is_empty() {
+            return Rc::clone(before);
+        }
+        let stage = self.stage.borrow();
+        let last = stage.world().last();
+        let (time, event, node) = (last.time, last.number, Some(told.node));
+        let entries = told.asked_and_got.iter().cloned().map(|(operation, process, what)| {
+            HistoryEntry { process, operation, time, event, node, what }
+        });
+        Rc::new(before.extended(entries))
+    }
+
+    /// Makes a check on the stage, and notes in `scene` whether it reads other nodes than `node`.
+    fn watching<V>(
+        &self,
+        scene: &Scene<'_, N>,
+        node: NodeId,
+        check: impl FnOnce(&Stage<N>) -> V,
+    ) -> V {
+        let stage = self.stage.borrow();
+        let (result, reads_others) = stage.reads_beyond(node, || check(&stage));
+        scene.reads_others.set(reads_others);
+        result
+    }
+
+    /// Shows the step on the stage to a copy of a monitor.
+    fn ask(&self, before: &Rc<Memory<N>>, stage: &Stage<N>) -> Checked<Memory<N>> {
+        let (name, world) = (before.name, stage.world());
+        let mut panel = before.panel.copy();
+        let violations = panel.after_changes(Changes::ALL, world.last(), world.into());
         if let Some(missing) = stage.missing() {
             self.doubt.borrow_mut().get_or_insert_with(|| {
-                let who = who_misses_it(&stage, &*before.monitors);
                 format!(
-                    "the invariant `{who}` looks at {missing}, which only a run has: choose others"
+                    "the invariant `{name}` looks at {missing}, which only a run has: choose others"
                 )
             });
         }
-        self.look_for_events(stage.world());
-        stage.exchange(site);
-        if has_answer && broken.is_none() {
-            broken = self.judge_history(&judged.history);
-        }
-        let judged = judged.sealed();
-        // Most steps do not change the memory. Sharing it then saves space.
-        let judged =
-            if judged.digest == before.digest { Rc::clone(before) } else { Rc::new(judged) };
-        (judged, broken)
+        let broken = violations.into_iter().next().map(|(_, violation)| {
+            Rc::new(Broken { rule: String::from(name), facts: violation.facts })
+        });
+        let memory = Memory::new(name, panel);
+        (if memory.digest == before.digest { Rc::clone(before) } else { Rc::new(memory) }, broken)
     }
 
-    /// Puts the nodes of a state on the stage, except `but`, which is replaced.
-    fn set(&self, stage: &mut Stage<N>, sites: &[std::sync::Arc<Placed<N>>], but: Option<NodeId>) {
-        let mut shown = self.shown.borrow_mut();
-        for (number, (placed, shown)) in sites.iter().zip(shown.iter_mut()).enumerate() {
-            if but != Some(NodeId(number as u32 + 1)) && *shown != Some(placed.digest) {
+    /// Puts the nodes of a state on the stage.
+    fn show(&self, sites: &[Rc<Placed<N>>]) {
+        let mut stage = self.stage.borrow_mut();
+        for (placed, shown) in sites.iter().zip(self.shown.borrow_mut().iter_mut()) {
+            if shown.replace(placed.lineage) != Some(placed.lineage) {
                 stage.show(&placed.site);
-                *shown = Some(placed.digest);
             }
         }
     }
 
-    /// Whether `condition` is true in a state.
-    pub(super) fn holds(&self, state: &NodesState<N>, condition: &Predicate) -> bool {
-        let mut stage = self.stage.borrow_mut();
-        self.set(&mut stage, &state.sites, None);
-        condition.holds(stage.world())
+    /// Whether `condition` is true of these nodes. `place` identifies it.
+    pub(super) fn holds(
+        &self,
+        sites: &[Rc<Placed<N>>],
+        place: usize,
+        condition: &Predicate,
+    ) -> bool {
+        self.known.conditions.get_or_insert_with(Fingerprint::of(&(place, sites)), || {
+            self.show(sites);
+            condition.holds(self.stage.borrow().world())
+        })
     }
 
     fn look_for_events(&self, world: &World<N>) {
@@ -199,69 +332,4 @@ impl<N: Node + Clone + 'static> Judge<N> {
             }
         }
     }
-}
-
-impl<N: Node> Judged<N> {
-    /// Adds invocations and answers of clients. Returns whether a client got an answer.
-    fn add(&mut self, told: &Told<N::Protocol>, last: &Step<N::Protocol>) -> bool {
-        let mut has_answer = false;
-        for (operation, process, what) in &told.asked_and_got {
-            has_answer |= matches!(what, HistoryKind::Ok(_));
-            let (process, operation) = (*process, *operation);
-            let (time, event, node, what) = (last.time, last.number, Some(told.node), what.clone());
-            let entry = HistoryEntry { process, operation, time, event, node, what };
-            remember(&mut self.past, &entry);
-            self.history.push(entry);
-        }
-        has_answer
-    }
-
-    /// The whole memory as a tree, without times.
-    pub(super) fn tree(&self) -> Value {
-        let history = self.history.iter().map(|entry| {
-            let what = match &entry.what {
-                HistoryKind::Invoke(asked) => Value::of(&(0_u8, asked)),
-                HistoryKind::Ok(output) => Value::of(&(1_u8, output)),
-                HistoryKind::Fail => Value::Int(2),
-                HistoryKind::Info => Value::Int(3),
-            };
-            Value::List(vec![Value::of(&(entry.process, entry.operation, entry.node)), what])
-        });
-        Value::List(history.chain(self.monitors.memory_trees()).collect())
-    }
-
-    fn sealed(mut self) -> Self {
-        let mut digest = self.past;
-        let memory = self.monitors.memory().bits();
-        digest.pair(memory as u64, (memory >> 64) as u64);
-        self.digest = digest.bits();
-        self
-    }
-}
-
-/// The name of the monitor that reads something which a stage does not provide.
-fn who_misses_it<N: Node + Clone>(stage: &Stage<N>, monitors: &dyn Panel<N>) -> &'static str {
-    let is_it = |name: &&str| {
-        let mut alone = monitors.copy();
-        alone.retain(&|other| other == *name);
-        alone.after(stage.world().last(), stage.world().into());
-        stage.missing().is_some()
-    };
-    monitors.names().into_iter().find(is_it).unwrap_or_default()
-}
-
-/// Feeds an entry of a history, without its time.
-fn remember<P: Protocol>(past: &mut Digest, entry: &HistoryEntry<P>) {
-    let HistoryEntry { process, operation, time: _, event: _, node, what } = entry;
-    let fed = match what {
-        HistoryKind::Invoke(asked) => {
-            past.feed(&(0_u8, process, operation, node)).and_then(|()| P::feed(past, asked))
-        }
-        HistoryKind::Ok(output) => {
-            past.feed(&(1_u8, operation, node)).and_then(|()| P::feed(past, output))
-        }
-        HistoryKind::Fail => past.feed(&(2_u8, operation, node)),
-        HistoryKind::Info => past.feed(&(3_u8, operation, node)),
-    };
-    fed.unwrap_or_else(|error| panic!("{error}"));
 }

@@ -10,9 +10,12 @@
 //! ordinary run: the same case with interventions.
 
 mod action;
+mod cache;
 mod case;
 mod judge;
+mod memory;
 mod model;
+mod outcome;
 mod retrace;
 mod state;
 mod symmetry;
@@ -22,10 +25,11 @@ mod view;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::fmt;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use orrery_explore::{Refusal, ReportOf};
-use orrery_sim::alone::{Choices, Input, LoneNode, Outside, Surroundings};
+use orrery_sim::alone::{LoneNode, Surroundings};
 use orrery_sim::world::{Apart, Asker, Unsettled};
 use orrery_sim::{
     Bug, Bugs, ClientId, Node, NodeId, OperationId, Panel, ProcessId, Protocol, Topology, World,
@@ -44,12 +48,11 @@ pub use state::NodesState;
 pub use symmetry::NotAlike;
 pub use view::View;
 
-use action::Outcome;
+use cache::Cache;
 use judge::Judge;
+use outcome::Outcome;
 use state::{Letter, Placed};
 use symmetry::Symmetry;
-
-use crate::panics;
 
 /// The order in which the messages of a link arrive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -123,20 +126,11 @@ struct Task<P: Protocol> {
     after: Option<usize>,
 }
 
-/// The outcome of an action: the node after it and its external effects, or the message of a panic.
-type Done<N> = Result<(LoneNode<N>, Outside<<N as Node>::Protocol>), String>;
-
-/// The outcomes of the actions in the state that was examined last, so that no handler runs twice.
-struct Outcomes<N: Node> {
-    state: u64,
-    kept: Vec<Option<Done<N>>>,
-}
-
 /// A few nodes, the operations of clients, and the faults that may occur.
 pub struct Nodes<N: Node + Clone> {
-    sites: Vec<Arc<Placed<N>>>,
+    sites: Vec<Rc<Placed<N>>>,
     /// The messages that are in transit at the start.
-    letters: Vec<Letter<N::Protocol>>,
+    letters: Vec<Rc<Letter<N::Protocol>>>,
     /// Whether the nodes have started.
     is_under_way: bool,
     surroundings: Surroundings,
@@ -157,7 +151,10 @@ pub struct Nodes<N: Node + Clone> {
     conditions: Vec<Possible>,
     /// The first node that read a clock although clocks are not available.
     trouble: RefCell<Option<ExploreError>>,
-    outcomes: RefCell<Outcomes<N>>,
+    /// The outcomes of inputs, by the lineage of their node.
+    outcomes: Cache<Rc<[Outcome<N>]>>,
+    /// The messages that nodes have sent.
+    sent: Cache<Rc<Letter<N::Protocol>>>,
     symmetry: Option<Symmetry>,
 }
 
@@ -177,7 +174,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         Self::of(sites, Surroundings::new(count, Topology::Clique, Bugs::default()))
     }
 
-    fn of(sites: Vec<Arc<Placed<N>>>, surroundings: Surroundings) -> Self {
+    fn of(sites: Vec<Rc<Placed<N>>>, surroundings: Surroundings) -> Self {
         Self {
             sites,
             letters: Vec::new(),
@@ -195,7 +192,8 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             judge: None,
             conditions: Vec::new(),
             trouble: RefCell::new(None),
-            outcomes: RefCell::new(Outcomes { state: 0, kept: Vec::new() }),
+            outcomes: Cache::new(outcome::KEPT),
+            sent: Cache::new(outcome::KEPT),
             symmetry: None,
         }
     }
@@ -213,7 +211,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         nodes.is_under_way = true;
         let letters = wire.into_iter();
         let letters = letters.map(|(address, said)| Letter::new(address.from, address.to, said));
-        nodes.letters = letters.collect();
+        nodes.letters = letters.map(Rc::new).collect();
         nodes.clients = clients.len() as u32;
         let open = clients.iter().filter_map(|client| Some((client.open?, client.process)));
         nodes.tasks = open
@@ -367,63 +365,5 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             }
             _ => format!("{action:?}"),
         }
-    }
-
-    /// The input that `action` gives to its node.
-    fn input(&self, action: &Action<N::Protocol>) -> Option<Input<N::Protocol>> {
-        Some(match &action.deed {
-            Event::Deliver { from, message } | Event::Duplicate { from, message } => {
-                Input::Message(*from, message.clone())
-            }
-            Event::Drop { .. } => return None,
-            Event::Timer(timer) => Input::Timer(timer.clone()),
-            Event::Synced => Input::Synced,
-            Event::Ask(number) => {
-                let task = &self.tasks[*number];
-                Input::Operation(task.id, task.operation.clone()?)
-            }
-            Event::Crash => Input::Crash,
-            Event::Start { survivors } => Input::Start { survivors: *survivors },
-        })
-    }
-
-    /// Runs a node's handler. Returns the node after it and its external effects.
-    fn run(
-        &self,
-        state: &NodesState<N>,
-        action: &Action<N::Protocol>,
-        choices: &Choices,
-    ) -> Option<Done<N>> {
-        let input = self.input(action)?;
-        let mut site = state.site(action.node).clone();
-        let outside = panics::catch(|| site.take(input, &self.surroundings, choices));
-        if choices.has_read_clock() && !self.is_time_frozen {
-            let (node, action) = (action.node, format!("{action:?}"));
-            let mut trouble = self.trouble.borrow_mut();
-            trouble.get_or_insert(ExploreError::ReadsClock { node, action });
-        }
-        Some(outside.map(|outside| (site, outside)))
-    }
-
-    /// Marks the cached outcomes as belonging to another state.
-    fn forget_outcomes(&self) {
-        let mut outcomes = self.outcomes.borrow_mut();
-        outcomes.state += 1;
-        outcomes.kept.clear();
-    }
-
-    fn keep(&self, done: Done<N>) -> Outcome {
-        let mut outcomes = self.outcomes.borrow_mut();
-        outcomes.kept.push(Some(done));
-        Outcome { state: outcomes.state, place: outcomes.kept.len() - 1 }
-    }
-
-    /// The outcome of `action` in `state`, from the cache or computed again.
-    fn outcome(&self, state: &NodesState<N>, action: &Action<N::Protocol>) -> Option<Done<N>> {
-        let kept = action.outcome.and_then(|Outcome { state, place }| {
-            let mut outcomes = self.outcomes.borrow_mut();
-            if outcomes.state == state { outcomes.kept.get_mut(place)?.take() } else { None }
-        });
-        kept.or_else(|| self.run(state, action, &Choices::new(action.drawn.clone())))
     }
 }

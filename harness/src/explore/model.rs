@@ -3,15 +3,16 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use orrery_explore::{Model, Property};
+use orrery_explore::{Fingerprint, Model, Property};
 use orrery_sim::alone::{Choices, LoneNode};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::context::Ending;
 use orrery_sim::{Node, NodeId, OperationId, ProcessId, Protocol};
 
 use super::action::{Action, Budget, Event};
-use super::judge::{Broken, PANIC};
-use super::state::{Answer, Letter, NodesState, Placed};
+use super::judge::{Broken, PANIC, Scene};
+use super::outcome::{Done, Outcome};
+use super::state::{Answer, Letter, NodesState};
 use super::told::{self, Told};
 use super::{Demand, ExploreError, Nodes, View, Wire};
 
@@ -21,12 +22,16 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
 
     /// All states after the start of all nodes, for every possible draw; or the state of the world that the nodes come
     /// from.
+    ///
+    /// Earlier results are forgotten here. So the explorer runs all handlers and monitors again when it repeats a path,
+    /// and notices those that are not pure.
     fn initial(&self) -> Vec<NodesState<N>> {
+        self.outcomes.clear();
         let mut first = NodesState {
             sites: self.sites.clone(),
             wire: Vec::new(),
             asked: self.tasks.iter().map(|task| task.operation.is_none()).collect(),
-            answers: vec![None; self.tasks.len()],
+            answers: vec![None; self.tasks.len()].into(),
             left: self.faults,
             timers_left: self.timers,
             judged: self.judge.as_ref().map(super::judge::Judge::begin),
@@ -34,7 +39,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
             representative: None,
         };
         for letter in &self.letters {
-            first.put(letter.clone(), self.wire_of(letter.from, letter.to));
+            first.put(Rc::clone(letter), self.wire_of(letter.from, letter.to));
         }
         let mut states = vec![first];
         if self.is_under_way {
@@ -45,8 +50,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
             for state in states {
                 let mut actions = Vec::new();
                 let start = Action::new(id, Event::Start { survivors: 0 });
-                self.forget_outcomes();
-                self.branch(&state, &start, &mut actions);
+                self.branch(&state, start, &mut actions);
                 next.extend(actions.iter().map(|action| {
                     let mut state = state.clone();
                     self.step(&mut state, action);
@@ -63,7 +67,6 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
         if self.trouble.borrow().is_some() || state.broken().is_some() {
             return;
         }
-        self.forget_outcomes();
         self.on_the_wire(state, actions);
         for (number, placed) in state.sites.iter().enumerate() {
             self.at_node(state, NodeId(number as u32 + 1), &placed.site, actions);
@@ -71,7 +74,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
         for number in (0..self.tasks.len()).filter(|number| self.may_ask(state, *number)) {
             let up = |node: &&NodeId| state.site(**node).node().is_some();
             for node in self.tasks[number].nodes.iter().filter(up) {
-                self.branch(state, &Action::new(*node, Event::Ask(number)), actions);
+                self.branch(state, Action::new(*node, Event::Ask(number)), actions);
             }
         }
     }
@@ -88,32 +91,24 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
             Event::Deliver { from, message } | Event::Drop { from, message } => {
                 state.remove(action.node, *from, message);
             }
-            Event::Ask(number) => state.asked[*number] = true,
+            Event::Ask(number) => Rc::make_mut(&mut state.asked)[*number] = true,
             Event::Duplicate { .. }
             | Event::Timer(_)
             | Event::Synced
             | Event::Crash
             | Event::Start { .. } => {}
         }
-        let (mut site, outside) = match self.outcome(state, action) {
-            None => return,
-            Some(Ok(done)) => done,
-            Some(Err(panic)) => return self.panicked(state, action.node, panic),
-        };
-        let answers = self.awaited(state, outside.answers);
-        if let (Some(judge), Some(before)) = (&self.judge, state.judged.take()) {
-            let told = self.told(state, action, outside.notes, &answers);
-            let (judged, broken) = judge.after(state, &before, &mut site, told);
-            (state.judged, state.broken) = (Some(judged), broken.map(Rc::new));
+        if matches!(action.deed, Event::Drop { .. }) {
+            return;
         }
-        state.sites[action.node.index()] = Placed::new(site);
-        for (to, message) in outside.sent {
-            if self.surroundings.has_link(action.node, to) {
-                state.put(Letter::new(action.node, to, message), self.wire_of(action.node, to));
-            }
+        let outcomes = self.outcomes(state, action);
+        if let Ok(place) = outcomes.binary_search_by(|outcome| outcome.drawn.cmp(&action.drawn)) {
+            return self.apply(state, action, &outcomes[place]);
         }
-        for (number, ending) in answers {
-            state.answers[number] = Some(Answer::new(ending));
+        // The action was not listed for this state, or its handler is not pure.
+        let choices = Choices::new(action.drawn.clone());
+        if let Some(outcome) = self.run(&state.sites[action.node.index()], action, &choices) {
+            self.apply(state, action, &outcome);
         }
     }
 
@@ -133,10 +128,10 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
                 state.broken().is_none_or(|broken| broken.rule != rule)
             })
         });
-        let conditions = self.conditions.iter().map(|condition| {
+        let conditions = self.conditions.iter().enumerate().map(|(place, condition)| {
             let when = condition.when.clone();
             let holds = move |model: &Self, state: &NodesState<N>| {
-                model.judge.as_ref().is_some_and(|judge| judge.holds(state, &when))
+                model.judge.as_ref().is_some_and(|judge| judge.holds(&state.sites, place, &when))
             };
             Property::sometimes(condition.name.clone(), holds)
         });
@@ -181,16 +176,15 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             if !is_next {
                 continue;
             }
-            let Letter { to, from, message, .. } = letter;
-            let (from, message) = (*from, &**message);
-            let deliver = Event::Deliver { from, message: message.clone() };
-            self.branch(state, &Action::new(*to, deliver), actions);
-            if 0 < state.left.duplicates && state.site(*to).node().is_some() {
+            let Letter { to, from, digest, ref message } = **letter;
+            let action = |deed| Action::with_content(to, deed, digest);
+            self.branch(state, action(Event::Deliver { from, message: message.clone() }), actions);
+            if 0 < state.left.duplicates && state.site(to).node().is_some() {
                 let duplicate = Event::Duplicate { from, message: message.clone() };
-                self.branch(state, &Action::new(*to, duplicate), actions);
+                self.branch(state, action(duplicate), actions);
             }
             if 0 < state.left.drops {
-                actions.push(Action::new(*to, Event::Drop { from, message: message.clone() }));
+                actions.push(action(Event::Drop { from, message: message.clone() }));
             }
         }
     }
@@ -205,31 +199,55 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     ) {
         if site.node().is_none() {
             for survivors in 0..=site.journal().unsynced().len() {
-                self.branch(state, &Action::new(id, Event::Start { survivors }), actions);
+                self.branch(state, Action::new(id, Event::Start { survivors }), actions);
             }
             return;
         }
         if state.timers_left != Some(0) {
             for timer in site.timers() {
-                self.branch(state, &Action::new(id, Event::Timer(timer.clone())), actions);
+                self.branch(state, Action::new(id, Event::Timer(timer.clone())), actions);
             }
         }
         if site.next_synced().is_some() {
-            self.branch(state, &Action::new(id, Event::Synced), actions);
+            self.branch(state, Action::new(id, Event::Synced), actions);
         }
         if 0 < state.left.crashes {
-            self.branch(state, &Action::new(id, Event::Crash), actions);
+            self.branch(state, Action::new(id, Event::Crash), actions);
+        }
+    }
+
+    /// Changes `state` by the outcome of `action`, and checks the step.
+    fn apply(&self, state: &mut NodesState<N>, action: &Action<N::Protocol>, outcome: &Outcome<N>) {
+        let Done { placed, sent, notes, answers, cause } = match &outcome.done {
+            Ok(done) => done,
+            Err(panic) => return self.panicked(state, action.node, panic),
+        };
+        let answers = self.awaited(state, answers);
+        let before = std::mem::replace(&mut state.sites[action.node.index()], Rc::clone(placed));
+        if let (Some(judge), Some(judged)) = (&self.judge, &state.judged) {
+            let answered: Vec<_> = answers.iter().map(|(number, _)| number).collect();
+            let key = Fingerprint::of(&(cause, placed, answered));
+            let scene = Scene::new(&state.sites, key);
+            let tell = || self.told(state, &before.site, action, notes.clone(), &answers);
+            let (judged, broken) = judge.after(judged, &scene, tell);
+            (state.judged, state.broken) = (Some(judged), broken);
+        }
+        for letter in sent {
+            state.put(Rc::clone(letter), self.wire_of(letter.from, letter.to));
+        }
+        for (number, ending) in answers {
+            Rc::make_mut(&mut state.answers)[number] = Some(Answer::new(ending));
         }
     }
 
     /// Records a panic of a node's code, as a violation if monitors check the states.
-    fn panicked(&self, state: &mut NodesState<N>, node: NodeId, panic: String) {
+    fn panicked(&self, state: &mut NodesState<N>, node: NodeId, panic: &str) {
         if self.judge.is_some() {
             let facts = vec![format!("{node} panicked: {panic}")];
             state.broken = Some(Rc::new(Broken { rule: String::from(PANIC), facts }));
         } else {
             let mut trouble = self.trouble.borrow_mut();
-            trouble.get_or_insert(ExploreError::Panicked { node, panic });
+            trouble.get_or_insert(ExploreError::Panicked { node, panic: String::from(panic) });
         }
     }
 
@@ -244,32 +262,33 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     fn awaited(
         &self,
         state: &NodesState<N>,
-        answers: Vec<(OperationId, Ending<<N::Protocol as Protocol>::Output>)>,
+        answers: &[(OperationId, Ending<<N::Protocol as Protocol>::Output>)],
     ) -> Answers<N::Protocol> {
         let mut awaited = Answers::<N::Protocol>::new();
         for (operation, ending) in answers {
-            let Some(number) = self.tasks.iter().position(|task| task.id == operation) else {
+            let Some(number) = self.tasks.iter().position(|task| task.id == *operation) else {
                 continue;
             };
             let is_over = state.answers[number].as_ref().is_some_and(|answer| answer.is_last())
                 || awaited.iter().any(|(other, _)| *other == number);
             if state.asked[number] && !is_over {
-                awaited.push((number, ending));
+                awaited.push((number, ending.clone()));
             }
         }
         awaited
     }
 
-    /// The event with which monitors see `action`.
+    /// The event with which monitors see `action`. `before` is its node before it.
     fn told(
         &self,
         state: &NodesState<N>,
+        before: &LoneNode<N>,
         action: &Action<N::Protocol>,
         notes: Vec<<N::Protocol as Protocol>::Note>,
         answers: &Answers<N::Protocol>,
     ) -> Told<N::Protocol> {
         let node = action.node;
-        let is_up = state.site(node).node().is_some();
+        let is_up = before.node().is_some();
         let mut asked_and_got = Vec::new();
         let event = match &action.deed {
             Event::Deliver { from, message } | Event::Drop { from, message } => {
@@ -279,7 +298,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             Event::Timer(timer) => {
                 orrery_sim::step::Event::Timer { node, timer: timer.clone(), is_waiting: false }
             }
-            Event::Synced => told::synced(node, state.site(node).next_synced().unwrap_or_default()),
+            Event::Synced => told::synced(node, before.next_synced().unwrap_or_default()),
             Event::Ask(number) => match &self.tasks[*number].operation {
                 Some(operation) => {
                     let id = self.tasks[*number].id;
@@ -309,7 +328,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     /// The process of the client in an operation. Each operation with an unknown outcome is followed by a new process.
     fn process(&self, state: &NodesState<N>, number: usize) -> ProcessId {
         let task = &self.tasks[number];
-        let own = self.tasks.iter().zip(&state.answers).take(number);
+        let own = self.tasks.iter().zip(&*state.answers).take(number);
         let given_up = own.filter(|(other, answer)| {
             let ending = answer.as_ref().map(|answer| &answer.ending);
             other.id.client == task.id.client && matches!(ending, Some(Ending::Unknown))
@@ -321,14 +340,15 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     fn branch(
         &self,
         state: &NodesState<N>,
-        action: &Action<N::Protocol>,
+        action: Action<N::Protocol>,
         actions: &mut Vec<Action<N::Protocol>>,
     ) {
-        let mut choices = Some(Choices::default());
-        while let Some(now) = choices {
-            let outcome = self.run(state, action, &now).map(|outcome| self.keep(outcome));
-            actions.push(Action { drawn: now.drawn(), outcome, ..action.clone() });
-            choices = now.next();
+        let outcomes = self.outcomes(state, &action);
+        // Most handlers draw nothing, and then the action need not be copied.
+        let Some((last, others)) = outcomes.split_last() else { return };
+        for outcome in others {
+            actions.push(Action { drawn: outcome.drawn.clone(), ..action.clone() });
         }
+        actions.push(Action { drawn: last.drawn.clone(), ..action });
     }
 }

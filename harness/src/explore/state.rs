@@ -3,14 +3,15 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
-use std::sync::Arc;
 
+use orrery_explore::Fingerprint;
 use orrery_sim::alone::LoneNode;
 use orrery_sim::context::Ending;
 use orrery_sim::{Data, Digest, Node, NodeId, Protocol, Value};
 use serde::Serialize;
 
-use super::judge::{Broken, Judged};
+use super::judge::Broken;
+use super::memory::Judged;
 use super::{Faults, Wire};
 
 /// A message in transit.
@@ -19,22 +20,16 @@ pub(super) struct Letter<P: Protocol> {
     pub from: NodeId,
     /// The digest of the message.
     pub digest: u128,
-    pub message: Arc<P::Message>,
+    pub message: P::Message,
 }
 
 impl<P: Protocol> Letter<P> {
     pub(super) fn new(from: NodeId, to: NodeId, message: P::Message) -> Self {
-        Self { to, from, digest: digest_of_data::<P>(0, &message), message: Arc::new(message) }
+        Self { to, from, digest: digest_of_data::<P>(0, &message), message }
     }
 
     pub(super) const fn link(&self) -> (NodeId, NodeId) {
         (self.to, self.from)
-    }
-}
-
-impl<P: Protocol> Clone for Letter<P> {
-    fn clone(&self) -> Self {
-        Self { message: Arc::clone(&self.message), ..*self }
     }
 }
 
@@ -49,12 +44,30 @@ impl<P: Protocol> PartialEq for Letter<P> {
 pub(super) struct Placed<N: Node> {
     pub site: LoneNode<N>,
     pub digest: u128,
+    /// Identifies the node's state when it was last down or the exploration began, and all its inputs and draws since.
+    /// Unlike the digest, it also covers what the node does not serialize, such as the state of a library.
+    pub lineage: Fingerprint,
 }
 
 impl<N: Node> Placed<N> {
-    pub(super) fn new(site: LoneNode<N>) -> Arc<Self> {
+    pub(super) fn new(site: LoneNode<N>) -> Rc<Self> {
         let digest = site.digest().bits();
-        Arc::new(Self { site, digest })
+        Rc::new(Self { lineage: Fingerprint::of(&(site.id().0, digest)), site, digest })
+    }
+
+    /// The node `site` that this one became by `input`.
+    pub(super) fn succeeded_by(&self, site: LoneNode<N>, input: &impl Hash) -> Rc<Self> {
+        if site.node().is_none() {
+            return Self::new(site);
+        }
+        let digest = site.digest().bits();
+        Rc::new(Self { site, digest, lineage: Fingerprint::of(&(self.lineage, input)) })
+    }
+}
+
+impl<N: Node> Hash for Placed<N> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u128(self.digest);
     }
 }
 
@@ -66,7 +79,7 @@ pub(super) struct Answer<P: Protocol> {
 }
 
 impl<P: Protocol> Answer<P> {
-    pub(super) fn new(ending: Ending<P::Output>) -> Arc<Self> {
+    pub(super) fn new(ending: Ending<P::Output>) -> Rc<Self> {
         let digest = match &ending {
             Ending::Ok(output) => digest_of_data::<P>(0, output),
             Ending::Fail => digest_of(&1_u8),
@@ -74,7 +87,7 @@ impl<P: Protocol> Answer<P> {
             Ending::Elsewhere(to) => digest_of(&(3_u8, to)),
             Ending::HandedOver(to) => digest_of(&(4_u8, to)),
         };
-        Arc::new(Self { ending, digest })
+        Rc::new(Self { ending, digest })
     }
 
     pub(super) fn tree(&self) -> Value {
@@ -95,12 +108,12 @@ impl<P: Protocol> Answer<P> {
 
 /// One state. It shares all nodes with its neighbouring states except the one that changed.
 pub struct NodesState<N: Node> {
-    pub(super) sites: Vec<Arc<Placed<N>>>,
+    pub(super) sites: Vec<Rc<Placed<N>>>,
     /// Sorted by receiver and sender, then by digest, or in the order of sending if the link keeps it.
-    pub(super) wire: Vec<Letter<N::Protocol>>,
+    pub(super) wire: Vec<Rc<Letter<N::Protocol>>>,
     /// For each operation, whether it was invoked.
-    pub(super) asked: Vec<bool>,
-    pub(super) answers: Vec<Option<Arc<Answer<N::Protocol>>>>,
+    pub(super) asked: Rc<[bool]>,
+    pub(super) answers: Rc<[Option<Rc<Answer<N::Protocol>>>]>,
     /// The faults that may still occur.
     pub(super) left: Faults,
     /// How many timers may still fire; any number if absent.
@@ -118,7 +131,7 @@ impl<N: Node> NodesState<N> {
         &self.sites[id.index()].site
     }
 
-    pub(super) fn put(&mut self, letter: Letter<N::Protocol>, wire: Wire) {
+    pub(super) fn put(&mut self, letter: Rc<Letter<N::Protocol>>, wire: Wire) {
         let key = |letter: &Letter<N::Protocol>| match wire {
             Wire::Unordered => (letter.link(), letter.digest),
             Wire::InOrder => (letter.link(), 0),
@@ -137,7 +150,7 @@ impl<N: Node> NodesState<N> {
         let place = self
             .wire
             .iter()
-            .position(|letter| letter.link() == (to, from) && *letter.message == *message);
+            .position(|letter| letter.link() == (to, from) && letter.message == *message);
         if let Some(place) = place {
             self.wire.remove(place);
         }
@@ -153,7 +166,7 @@ impl<N: Node> NodesState<N> {
         let answered = self.answers.iter();
         let answered = answered.fold(0_u64, |bits, own| bits << 1 | u64::from(own.is_some()));
         let broken = self.broken().map(|broken| &broken.rule);
-        (&self.asked, answered, self.left, self.timers_left, broken)
+        (&*self.asked, answered, self.left, self.timers_left, broken)
     }
 
     /// The digests of all parts that are compared by digest, because nodes need not implement `Eq`.
@@ -169,8 +182,8 @@ impl<N: Node> Clone for NodesState<N> {
         Self {
             sites: self.sites.clone(),
             wire: self.wire.clone(),
-            asked: self.asked.clone(),
-            answers: self.answers.clone(),
+            asked: Rc::clone(&self.asked),
+            answers: Rc::clone(&self.answers),
             left: self.left,
             timers_left: self.timers_left,
             judged: self.judged.clone(),
@@ -211,7 +224,7 @@ impl<N: Node> Hash for NodesState<N> {
             digest.hash(hasher);
         }
         hasher.write_usize(self.wire.len());
-        for Letter { to, from, digest, .. } in &self.wire {
+        for Letter { to, from, digest, .. } in self.wire.iter().map(Rc::as_ref) {
             hasher.write_u64(u64::from(to.0) << 32 | u64::from(from.0));
             hasher.write_u128(*digest);
         }
@@ -229,7 +242,7 @@ impl<N: Node + fmt::Debug> fmt::Debug for NodesState<N> {
             }
         }
         write!(f, "on the wire:")?;
-        for Letter { to, from, message, .. } in &self.wire {
+        for Letter { to, from, message, .. } in self.wire.iter().map(Rc::as_ref) {
             write!(f, " {from}>{to} {message:?}")?;
         }
         Ok(())
@@ -245,6 +258,6 @@ pub(super) fn digest_of_data<P: Protocol>(kind: u64, data: &impl Data) -> u128 {
 }
 
 /// The digest of a protocol's data. It contains no floats, which worlds refuse as well.
-pub(super) fn digest_of<T: Serialize + ?Sized>(data: &T) -> u128 {
+fn digest_of<T: Serialize + ?Sized>(data: &T) -> u128 {
     Digest::of(data).unwrap_or_else(|error| panic!("{error}")).bits()
 }

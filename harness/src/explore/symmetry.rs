@@ -138,7 +138,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             .collect();
         let letters = state.wire.iter();
         let letters: Vec<_> = letters
-            .map(|letter| symmetry.prints(WIRE, letter.digest, || Value::of(&*letter.message)))
+            .map(|letter| symmetry.prints(WIRE, letter.digest, || Value::of(&letter.message)))
             .collect();
         let answers = state.answers.iter().flatten();
         let mut known: Vec<_> = answers

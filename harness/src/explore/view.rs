@@ -41,6 +41,6 @@ impl<'a, N: Node> View<'a, N> {
         &self,
     ) -> impl Iterator<Item = (NodeId, NodeId, &'a <N::Protocol as Protocol>::Message)> + use<'a, N>
     {
-        self.state.wire.iter().map(|letter| (letter.from, letter.to, &*letter.message))
+        self.state.wire.iter().map(|letter| (letter.from, letter.to, &letter.message))
     }
 }

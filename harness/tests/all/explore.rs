@@ -1,10 +1,13 @@
 //! Exploration of all states of small nodes.
 
+use std::sync::atomic::{AtomicU32, Ordering};
+
 use orrery_explore::{Finding, Order, ReportOf, Verdict};
 use orrery_harness::explore::{Deed, ExploreError, Faults, Nodes, NotAlike, View, Wire};
 use orrery_sim::context::Ending;
 use orrery_sim::{
-    Context, Duration, DurationRange, LocalTime, Node, NodeId, OperationId, Protocol, Start,
+    Context, Duration, DurationRange, LocalTime, Monitor, Monitors, Node, NodeId, OperationId,
+    Protocol, Setup, SimTime, Start, Step, Violation, World, WorldRef,
 };
 use serde::Serialize;
 
@@ -330,4 +333,82 @@ fn nodes_that_are_told_apart_are_not_alike() {
     // Nodes that compare ids are detected, and so are nodes that count by them.
     let error = of(vec![Kind::Proud; 3]).unwrap_err();
     assert!(matches!(error, NotAlike::ToldApart { .. }), "{error}");
+}
+
+/// n2 must get its echo before n3 does.
+#[derive(Clone, Serialize)]
+struct InTurn;
+
+impl Monitor<Part> for InTurn {
+    fn name(&self) -> &'static str {
+        "in turn"
+    }
+
+    fn after(&mut self, step: &Step<Small>, world: WorldRef<'_, Part>) -> Result<(), Violation> {
+        let is_home = |id| world.node(NodeId(id)).is_some_and(|part| !part.got.is_empty());
+        if step.handled_by == Some(NodeId(2)) && is_home(3) {
+            return Err(Violation { rule: "in turn", source: "", facts: vec![], nodes: vec![] });
+        }
+        Ok(())
+    }
+}
+
+#[test]
+fn a_step_is_checked_again_if_its_monitor_read_a_node_that_has_changed() {
+    let kinds = vec![Kind::Echo, Kind::Sender(&[7]), Kind::Sender(&[7])];
+    let mut world = World::<Part>::new(Setup::new(1, kinds)).unwrap();
+    while world.up().count() < 3 {
+        world.step(SimTime::MAX).unwrap();
+    }
+    let monitors: Monitors<Part> =
+        [Box::new(InTurn) as Box<dyn Monitor<Part>>].into_iter().collect();
+    let report = all(&Nodes::from_world(&world, Box::new(monitors)).unwrap());
+    // The same step of n2 is correct on shorter paths, which are checked first.
+    let path = report.finding("in turn").and_then(Finding::path).unwrap();
+    let nodes: Vec<_> = path.actions().map(|action| action.node.0).collect();
+    assert_eq!(nodes, [1, 1, 3, 2]);
+}
+
+/// How many messages all [`Secretive`] nodes have handled.
+static HANDLED: AtomicU32 = AtomicU32::new(0);
+
+/// Remembers the last number that it got without serializing it, and shows it when a client asks.
+#[derive(Clone, Debug, Serialize)]
+struct Secretive {
+    #[serde(skip)]
+    last: u8,
+    shown: u8,
+}
+
+impl Node for Secretive {
+    type Protocol = Small;
+
+    fn on_start(start: Start<'_, Small>, ctx: &mut Context<'_, Small>) -> Self {
+        Part::on_start(start, ctx);
+        Self { last: 0, shown: 0 }
+    }
+
+    fn on_message(&mut self, _: NodeId, message: u8, _: &mut Context<'_, Small>) {
+        HANDLED.fetch_add(1, Ordering::Relaxed);
+        self.last = message;
+    }
+
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Small>) {}
+
+    fn on_operation(&mut self, _: OperationId, _: u8, _: &mut Context<'_, Small>) {
+        self.shown = self.last;
+    }
+}
+
+#[test]
+fn states_share_an_outcome_only_if_the_node_had_the_same_inputs() {
+    let nodes = || Nodes::<Secretive>::new(vec![Kind::Store, Kind::Sender(&[5])]);
+    // The message is handled once, although it is in transit before and after the operation of n2.
+    let report = nodes().operation(NodeId(2), 0).explore(|explorer| explorer).unwrap();
+    assert_eq!((report.transitions, HANDLED.load(Ordering::Relaxed)), (4, 1));
+    // n1 has the same digest before and after the message, but gives another answer.
+    let asked = nodes()
+        .operation(NodeId(1), 0)
+        .sometimes("shown", |view| view.node(NodeId(1)).is_some_and(|node| node.shown == 5));
+    assert_eq!(asked.explore(|explorer| explorer).unwrap().verdict(), Verdict::Holds);
 }

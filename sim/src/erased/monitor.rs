@@ -72,6 +72,17 @@ impl<N: Node> Panel for TypedPanel<N> {
         broken
     }
 
+    /// The caller decides which monitors are concerned. So the result does not depend on the summaries of earlier events.
+    fn after_changes(
+        &mut self,
+        new: Changes,
+        step: &Step<AnyProtocol>,
+        world: WorldRef<'_, AnyNode>,
+    ) -> Vec<(usize, Violation)> {
+        self.seen.clear();
+        self.ask(new, step, world.known().near(step.handled_by))
+    }
+
     fn finish(&mut self, world: WorldRef<'_, AnyNode>) -> Vec<(usize, Violation)> {
         self.monitors.finish(world.known())
     }

@@ -6,17 +6,21 @@ use std::mem::swap;
 
 use crate::alone::LoneNode;
 use crate::client::HistoryEntry;
+use crate::id::NodeId;
 use crate::node::Node;
 use crate::sequence::Sequence;
 use crate::step::Step;
 
 use super::World;
 
-/// Whether a world is a stage, and what was requested that a stage does not have.
+/// Whether a world is a stage, and what was requested of it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Backdrop {
     is_stage: bool,
+    /// What was requested that a stage does not have.
     missing: Cell<Option<&'static str>>,
+    /// The node that a check is about, until the check reads another one.
+    focus: Cell<Option<NodeId>>,
 }
 
 impl Backdrop {
@@ -24,6 +28,14 @@ impl Backdrop {
     pub(super) fn look_for(&self, what: &'static str) {
         if self.is_stage && self.missing.get().is_none() {
             self.missing.set(Some(what));
+        }
+    }
+
+    /// Notes that something is read which a stage [shows](Stage::show) of this node.
+    #[inline]
+    pub(super) fn look_at(&self, id: NodeId) {
+        if self.is_stage && self.focus.get() != Some(id) {
+            self.focus.set(None);
         }
     }
 }
@@ -37,7 +49,7 @@ impl<N: Node + Clone> Stage<N> {
     /// A stage that shows the state of `world`.
     pub fn new(world: &World<N>) -> Self {
         let mut world = world.clone();
-        world.backdrop = Backdrop { is_stage: true, missing: Cell::new(None) };
+        world.backdrop = Backdrop { is_stage: true, ..Backdrop::default() };
         Self(world)
     }
 
@@ -72,6 +84,13 @@ impl<N: Node + Clone> Stage<N> {
     /// The world that monitors and predicates receive.
     pub const fn world(&self) -> &World<N> {
         &self.0
+    }
+
+    /// Makes a check. Returns its result, and whether it read what the stage shows of any node other than `id`.
+    pub fn reads_beyond<T>(&self, id: NodeId, check: impl FnOnce() -> T) -> (T, bool) {
+        self.0.backdrop.focus.set(Some(id));
+        let result = check();
+        (result, self.0.backdrop.focus.take().is_none())
     }
 
     /// What was requested since the last call that a stage does not have.

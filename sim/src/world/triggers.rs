@@ -23,7 +23,7 @@ impl<N: Node> Scope for World<N> {
         self.nodes.len() as u32
     }
     fn is_up(&self, node: NodeId) -> bool {
-        self.nodes[node.index()].node.is_some()
+        self.node(node).is_some()
     }
     fn role(&self, node: NodeId) -> &str {
         self.node(node).map_or("", Node::role)

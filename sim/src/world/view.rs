@@ -45,15 +45,21 @@ impl<N: Node> World<N> {
         self.nodes.len() as u32
     }
 
+    /// The slot of a node, for reading what a [stage](super::Stage) shows of it.
+    #[inline]
+    fn shown(&self, id: NodeId) -> &Slot<N> {
+        self.backdrop.look_at(id);
+        &self.nodes[id.index()]
+    }
+
     /// The state of a node; `None` while it is down.
     pub fn node(&self, id: NodeId) -> Option<&N> {
-        self.nodes[id.index()].node.as_ref()
+        self.shown(id).node.as_ref()
     }
 
     /// The nodes that are up, in order.
     pub fn up(&self) -> impl Iterator<Item = (NodeId, &N)> {
-        let slots = self.nodes.iter().enumerate();
-        slots.filter_map(|(i, slot)| slot.node.as_ref().map(|node| (NodeId::from_index(i), node)))
+        NodeId::all(self.node_count()).filter_map(|id| Some((id, self.node(id)?)))
     }
 
     /// Whether a node is paused.
@@ -73,7 +79,7 @@ impl<N: Node> World<N> {
 
     /// A node's restart count.
     pub fn incarnation(&self, id: NodeId) -> u32 {
-        self.nodes[id.index()].incarnation
+        self.shown(id).incarnation
     }
 
     /// The restart count with which a node handled the last event, even if it crashed inside it.
@@ -91,7 +97,7 @@ impl<N: Node> World<N> {
 
     /// A node's journal.
     pub fn journal(&self, id: NodeId) -> &Journal<<N::Protocol as Protocol>::Record> {
-        &self.nodes[id.index()].journal
+        &self.shown(id).journal
     }
 
     /// How much a node wrote to its journal, over all its restarts.
@@ -151,7 +157,7 @@ impl<N: Node> World<N> {
 
     /// The effects of a node that wait for its disk, in order.
     pub fn waiting_for_disk(&self, id: NodeId) -> impl Iterator<Item = &Effect<N::Protocol>> {
-        self.nodes[id.index()].outbox.iter()
+        self.shown(id).outbox.iter()
     }
 
     /// The messages in transit with their arrival times, earliest first. This sorts all of them.

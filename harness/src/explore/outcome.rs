@@ -1,0 +1,119 @@
+//! What an action does to its node.
+//!
+//! A node is the same in many states, and a handler depends only on its node, its input and its draws. So each handler
+//! runs once, and all those states share the outcome.
+
+use std::rc::Rc;
+
+use orrery_explore::Fingerprint;
+use orrery_sim::alone::{Choices, Input, Outside};
+use orrery_sim::context::Ending;
+use orrery_sim::{Node, NodeId, OperationId, Protocol};
+
+use super::action::{Action, Event};
+use super::state::{Letter, NodesState, Placed};
+use super::{ExploreError, Nodes};
+use crate::panics;
+
+/// How many messages are kept, and the outcomes of how many inputs. Each outcome holds a node.
+pub(super) const KEPT: usize = 1 << 17;
+
+/// The outcome of an input for one combination of draws.
+pub(super) struct Outcome<N: Node> {
+    /// The values that the handler drew, in order.
+    pub drawn: Vec<u64>,
+    /// What the handler did, or the message of its panic.
+    pub done: Result<Done<N>, String>,
+}
+
+/// A node after an input, and its external effects.
+pub(super) struct Done<N: Node> {
+    pub placed: Rc<Placed<N>>,
+    /// The messages that have a link to their receiver, in order.
+    pub sent: Vec<Rc<Letter<N::Protocol>>>,
+    pub notes: Vec<<N::Protocol as Protocol>::Note>,
+    pub answers: Vec<(OperationId, Ending<<N::Protocol as Protocol>::Output>)>,
+    /// Identifies the input, the draws, and the digest of the node before them.
+    pub cause: Fingerprint,
+}
+
+impl<N: Node + Clone + 'static> Nodes<N> {
+    /// The outcomes of `action` for all combinations of draws, sorted by the draws. There are none if nothing reaches
+    /// the node.
+    pub(super) fn outcomes(
+        &self,
+        state: &NodesState<N>,
+        action: &Action<N::Protocol>,
+    ) -> Rc<[Outcome<N>]> {
+        let before = &state.sites[action.node.index()];
+        let key = Fingerprint::of(&(before.lineage, action.key));
+        self.outcomes.get_or_insert_with(key, || {
+            let mut outcomes = Vec::new();
+            let mut choices = Some(Choices::default());
+            while let Some(now) = choices {
+                outcomes.extend(self.run(before, action, &now));
+                choices = now.next();
+            }
+            outcomes.into()
+        })
+    }
+
+    /// Runs a node's handler.
+    pub(super) fn run(
+        &self,
+        before: &Placed<N>,
+        action: &Action<N::Protocol>,
+        choices: &Choices,
+    ) -> Option<Outcome<N>> {
+        let (node, input) = (action.node, self.input(action)?);
+        let mut site = before.site.clone();
+        let outside = panics::catch(|| site.take(input, &self.surroundings, choices));
+        if choices.has_read_clock() && !self.is_time_frozen {
+            let mut trouble = self.trouble.borrow_mut();
+            trouble.get_or_insert(ExploreError::ReadsClock { node, action: format!("{action:?}") });
+        }
+        let drawn = choices.drawn();
+        let done = outside.map(|Outside { sent, notes, answers }| {
+            let sent = sent.into_iter().filter(|(to, _)| self.surroundings.has_link(node, *to));
+            let input = (action.key, &drawn);
+            Done {
+                placed: before.succeeded_by(site, &input),
+                sent: sent.map(|(to, message)| self.letter(node, to, message)).collect(),
+                notes,
+                answers,
+                cause: Fingerprint::of(&(before.digest, input)),
+            }
+        });
+        Some(Outcome { drawn, done })
+    }
+
+    /// A message in transit. Equal ones share their memory, so that they stay in the processor's cache.
+    fn letter(
+        &self,
+        from: NodeId,
+        to: NodeId,
+        message: <N::Protocol as Protocol>::Message,
+    ) -> Rc<Letter<N::Protocol>> {
+        let letter = Letter::new(from, to, message);
+        let key = Fingerprint::of(&(letter.digest, from.0, to.0));
+        self.sent.get_or_insert_with(key, || Rc::new(letter))
+    }
+
+    /// The input that `action` gives to its node.
+    fn input(&self, action: &Action<N::Protocol>) -> Option<Input<N::Protocol>> {
+        Some(match &action.deed {
+            Event::Deliver { from, message } | Event::Duplicate { from, message } => {
+                Input::Message(*from, message.clone())
+            }
+            Event::Drop { .. } => return None,
+            Event::Timer(timer) => Input::Timer(timer.clone()),
+            Event::Synced => Input::Synced,
+            Event::Ask(number) => {
+                let task = &self.tasks[*number];
+                Input::Operation(task.id, task.operation.clone()?)
+            }
+            Event::Crash => Input::Crash,
+            Event::Start { survivors } => Input::Start { survivors: *survivors },
+        })
+    }
+}
