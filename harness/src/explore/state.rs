@@ -106,6 +106,9 @@ impl<P: Protocol> Answer<P> {
     }
 }
 
+/// The latest answer to an operation, if it has one.
+type Answered<P> = Option<Rc<Answer<P>>>;
+
 /// One state. It shares all nodes with its neighbouring states except the one that changed.
 pub struct NodesState<N: Node> {
     pub(super) sites: Vec<Rc<Placed<N>>>,
@@ -113,7 +116,7 @@ pub struct NodesState<N: Node> {
     pub(super) wire: Vec<Rc<Letter<N::Protocol>>>,
     /// For each operation, whether it was invoked.
     pub(super) asked: Rc<[bool]>,
-    pub(super) answers: Rc<[Option<Rc<Answer<N::Protocol>>>]>,
+    pub(super) answers: Rc<[Answered<N::Protocol>]>,
     /// The faults that may still occur.
     pub(super) left: Faults,
     /// How many timers may still fire; any number if absent.
