@@ -218,7 +218,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
 
     /// Changes `state` by the outcome of `action`, and checks the step.
     fn apply(&self, state: &mut NodesState<N>, action: &Action<N::Protocol>, outcome: &Outcome<N>) {
-        let Done { placed, sent, notes, answers, cause } = match &outcome.done {
+        let Done { placed, sent, notes, answers, visible } = match &outcome.done {
             Ok(done) => done,
             Err(panic) => return self.panicked(state, action.node, panic),
         };
@@ -226,7 +226,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let before = std::mem::replace(&mut state.sites[action.node.index()], Rc::clone(placed));
         if let (Some(judge), Some(judged)) = (&self.judge, &state.judged) {
             let answered: Vec<_> = answers.iter().map(|(number, _)| number).collect();
-            let key = Fingerprint::of(&(cause, placed, answered));
+            let key = Fingerprint::of(&(visible, answered));
             let scene = Scene::new(&state.sites, key);
             let tell = || self.told(state, &before.site, action, notes.clone(), &answers);
             let (judged, broken) = judge.after(judged, &scene, tell);

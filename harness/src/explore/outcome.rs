@@ -11,7 +11,7 @@ use orrery_sim::context::Ending;
 use orrery_sim::{Node, NodeId, OperationId, Protocol};
 
 use super::action::{Action, Event};
-use super::state::{Letter, NodesState, Placed};
+use super::state::{Answer, Letter, NodesState, Placed, digest_of_data};
 use super::{ExploreError, Nodes};
 use crate::panics;
 
@@ -33,8 +33,9 @@ pub(super) struct Done<N: Node> {
     pub sent: Vec<Rc<Letter<N::Protocol>>>,
     pub notes: Vec<<N::Protocol as Protocol>::Note>,
     pub answers: Vec<(OperationId, Ending<<N::Protocol as Protocol>::Output>)>,
-    /// Identifies the input, the draws, and the digest of the node before them.
-    pub cause: Fingerprint,
+    /// Identifies what checks can see of the step: the input, the draws, the digests of the node before and after
+    /// them, the notes and the answers.
+    pub visible: Fingerprint,
 }
 
 impl<N: Node + Clone + 'static> Nodes<N> {
@@ -76,13 +77,15 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let done = outside.map(|Outside { sent, notes, answers }| {
             let sent = sent.into_iter().filter(|(to, _)| self.surroundings.has_link(node, *to));
             let input = (action.key, &drawn);
-            Done {
-                placed: before.succeeded_by(site, &input),
-                sent: sent.map(|(to, message)| self.letter(node, to, message)).collect(),
-                notes,
-                answers,
-                cause: Fingerprint::of(&(before.digest, input)),
-            }
+            let sent = sent.map(|(to, message)| self.letter(node, to, message)).collect();
+            let placed = before.succeeded_by(site, &input);
+            let noted = notes.iter().map(|note| digest_of_data::<N::Protocol>(0, note));
+            let answered = answers.iter().map(|(id, ending)| {
+                (id.client.0, id.number, Answer::<N::Protocol>::new(ending.clone()).digest)
+            });
+            let told = (noted.collect::<Vec<_>>(), answered.collect::<Vec<_>>());
+            let visible = Fingerprint::of(&(before.digest, input, placed.digest, told));
+            Done { placed, sent, notes, answers, visible }
         });
         Some(Outcome { drawn, done })
     }

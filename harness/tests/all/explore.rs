@@ -335,6 +335,20 @@ fn nodes_that_are_told_apart_are_not_alike() {
     assert!(matches!(error, NotAlike::ToldApart { .. }), "{error}");
 }
 
+/// Nodes that have started, with one monitor.
+fn monitored<N>(kinds: Vec<Kind>, monitor: impl Monitor<N> + 'static) -> Nodes<N>
+where
+    N: Node<Protocol = Small> + Clone,
+{
+    let count = kinds.len();
+    let mut world = World::<N>::new(Setup::new(1, kinds)).unwrap();
+    while world.up().count() < count {
+        world.step(SimTime::MAX).unwrap();
+    }
+    let monitors: Monitors<N> = [Box::new(monitor) as Box<dyn Monitor<N>>].into_iter().collect();
+    Nodes::from_world(&world, Box::new(monitors)).unwrap()
+}
+
 /// n2 must get its echo before n3 does.
 #[derive(Clone, Serialize)]
 struct InTurn;
@@ -356,13 +370,7 @@ impl Monitor<Part> for InTurn {
 #[test]
 fn a_step_is_checked_again_if_its_monitor_read_a_node_that_has_changed() {
     let kinds = vec![Kind::Echo, Kind::Sender(&[7]), Kind::Sender(&[7])];
-    let mut world = World::<Part>::new(Setup::new(1, kinds)).unwrap();
-    while world.up().count() < 3 {
-        world.step(SimTime::MAX).unwrap();
-    }
-    let monitors: Monitors<Part> =
-        [Box::new(InTurn) as Box<dyn Monitor<Part>>].into_iter().collect();
-    let report = all(&Nodes::from_world(&world, Box::new(monitors)).unwrap());
+    let report = all(&monitored(kinds, InTurn));
     // The same step of n2 is correct on shorter paths, which are checked first.
     let path = report.finding("in turn").and_then(Finding::path).unwrap();
     let nodes: Vec<_> = path.actions().map(|action| action.node.0).collect();
@@ -372,12 +380,11 @@ fn a_step_is_checked_again_if_its_monitor_read_a_node_that_has_changed() {
 /// How many messages all [`Secretive`] nodes have handled.
 static HANDLED: AtomicU32 = AtomicU32::new(0);
 
-/// Remembers the last number that it got without serializing it, and shows it when a client asks.
+/// Remembers the last number that it got without serializing it. It reports a note if a client guesses the number.
 #[derive(Clone, Debug, Serialize)]
 struct Secretive {
     #[serde(skip)]
     last: u8,
-    shown: u8,
 }
 
 impl Node for Secretive {
@@ -385,7 +392,7 @@ impl Node for Secretive {
 
     fn on_start(start: Start<'_, Small>, ctx: &mut Context<'_, Small>) -> Self {
         Part::on_start(start, ctx);
-        Self { last: 0, shown: 0 }
+        Self { last: 0 }
     }
 
     fn on_message(&mut self, _: NodeId, message: u8, _: &mut Context<'_, Small>) {
@@ -395,20 +402,40 @@ impl Node for Secretive {
 
     fn on_timer(&mut self, (): (), _: &mut Context<'_, Small>) {}
 
-    fn on_operation(&mut self, _: OperationId, _: u8, _: &mut Context<'_, Small>) {
-        self.shown = self.last;
+    fn on_operation(&mut self, _: OperationId, guess: u8, ctx: &mut Context<'_, Small>) {
+        if guess == self.last {
+            ctx.note(());
+        }
+    }
+}
+
+/// No node reports a note.
+#[derive(Clone, Serialize)]
+struct Silent;
+
+impl Monitor<Secretive> for Silent {
+    fn name(&self) -> &'static str {
+        "silent"
+    }
+
+    fn after(&mut self, step: &Step<Small>, _: WorldRef<'_, Secretive>) -> Result<(), Violation> {
+        if step.notes.is_empty() {
+            return Ok(());
+        }
+        Err(Violation { rule: "silent", source: "", facts: vec![], nodes: vec![] })
     }
 }
 
 #[test]
 fn states_share_an_outcome_only_if_the_node_had_the_same_inputs() {
-    let nodes = || Nodes::<Secretive>::new(vec![Kind::Store, Kind::Sender(&[5])]);
+    let guessed_at = |node| {
+        let nodes = monitored(vec![Kind::Store, Kind::Sender(&[5])], Silent);
+        nodes.operation(NodeId(node), 5).explore(|explorer| explorer).unwrap()
+    };
     // The message is handled once, although it is in transit before and after the operation of n2.
-    let report = nodes().operation(NodeId(2), 0).explore(|explorer| explorer).unwrap();
+    let report = guessed_at(2);
     assert_eq!((report.transitions, HANDLED.load(Ordering::Relaxed)), (4, 1));
-    // n1 has the same digest before and after the message, but gives another answer.
-    let asked = nodes()
-        .operation(NodeId(1), 0)
-        .sometimes("shown", |view| view.node(NodeId(1)).is_some_and(|node| node.shown == 5));
-    assert_eq!(asked.explore(|explorer| explorer).unwrap().verdict(), Verdict::Holds);
+    assert_eq!(report.verdict(), Verdict::Holds);
+    // n1 has the same digest before and after the message, but handles the operation differently.
+    assert_eq!(guessed_at(1).verdict(), Verdict::Violated);
 }
