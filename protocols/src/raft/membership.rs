@@ -20,7 +20,7 @@ use super::server::{Note, Raft, Server};
 use super::servers::Servers;
 
 /// Rounds of replication to a new server until its leader gives up (dissertation, §4.2.1, suggests so many).
-const ROUNDS: u32 = 10;
+pub(super) const ROUNDS: u32 = 10;
 
 /// Other servers: in a cluster of a usual size they need no allocation.
 pub(super) type Peers = SmallVec<[NodeId; 8]>;
@@ -34,9 +34,9 @@ pub struct CatchUp {
     /// The round, from 1.
     pub round: u32,
     /// The round is complete when they have the log up to here, which was its end when the round began.
-    until: Index,
+    pub(super) until: Index,
     /// When the round began, by the leader's clock.
-    since: LocalTime,
+    pub(super) since: LocalTime,
 }
 
 /// Who decides.
@@ -103,14 +103,26 @@ impl Server {
     /// the two results need share no server (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
     pub(super) fn begin_change(&mut self, ctx: &mut Context<'_, Raft>) {
         let Role::Leader(leadership) = &self.role else { return };
-        let Some((id, request)) = leadership.changes.front().cloned() else { return };
+        let is_joint = self.configuration().is_joint();
+        if leadership.changes.is_empty() && !is_joint {
+            return;
+        }
         let is_settled = self.configuration_index() <= self.commit_index;
         let knows_commits = self.log.holds(self.commit_index, self.current_term) || ctx.bug(&R23);
         if !is_settled || !knows_commits || leadership.catch_up.is_some() {
             return;
         }
+        if is_joint {
+            // It was committed before this server led. The predecessor's change is completed first (§6).
+            return self.leave_joint(ctx);
+        }
+        let Some((id, request)) = leadership.changes.front().cloned() else { return };
         let current = self.governing(ctx);
         let wanted = wanted(&request, current);
+        if wanted.is_empty() {
+            // The changes before it in the queue have removed all other voters.
+            return self.abandon_change(ctx);
+        }
         if wanted == *current {
             self.end_change(id, ctx);
             return self.begin_change(ctx);
@@ -169,7 +181,7 @@ impl Server {
         self.append_configuration(wanted, ctx);
     }
 
-    /// The new servers are too slow, or do not answer: the change did not happen and will not.
+    /// The new servers are too slow or do not answer, or no voter would remain: the change did not happen and will not.
     fn abandon_change(&mut self, ctx: &mut Context<'_, Raft>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         leadership.catch_up = None;
@@ -186,7 +198,7 @@ impl Server {
         let current = self.governing(ctx).clone();
         let (old, new) = (current.voters(), wanted.voters());
         let difference = old.without(new).count() + new.without(old).count();
-        let is_direct = current.is_joint() || difference <= 1 || ctx.bug(&R24);
+        let is_direct = difference <= 1 || ctx.bug(&R24);
         let next = if is_direct { wanted } else { current.towards(wanted.voters().clone()) };
         self.append_own(Payload::Configuration(Arc::new(next)), ctx);
         self.append_entries_to_all(ctx);
