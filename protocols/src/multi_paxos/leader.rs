@@ -271,10 +271,14 @@ impl Server {
                 chosen.push(*slot);
             }
         }
-        for slot in &chosen {
-            let Some(commander) = leadership.commanders.remove(slot) else { continue };
-            self.replica.decisions.set(*slot, commander.command);
-            ctx.note(Note::Chosen { slot: *slot, ballot });
+        let commanders = chosen.iter().filter_map(|slot| leadership.commanders.remove_entry(slot));
+        for (slot, Commander { command, .. }) in commanders.collect::<Vec<_>>() {
+            // A leader that is no acceptor of this slot may have an older pvalue, which a restart would take as chosen.
+            if self.acceptor.accepted.get(slot).is_some_and(|pvalue| pvalue.command != command) {
+                self.record_choice(slot, &command, ctx);
+            }
+            self.replica.decisions.set(slot, command);
+            ctx.note(Note::Chosen { slot, ballot });
         }
         if !chosen.is_empty() {
             self.perform(ctx);
