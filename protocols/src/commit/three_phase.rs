@@ -24,9 +24,9 @@ use super::{Message, Note, Outcome, Record, TerminationRule, Timer};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Termination {
     /// The state of each participant, and whether it has crashed since it voted.
-    reports: BTreeMap<NodeId, (State, bool)>,
+    pub(super) reports: BTreeMap<NodeId, (State, bool)>,
     /// Whether the uncertain participants were told that all voted yes.
-    is_driving: bool,
+    pub(super) is_driving: bool,
 }
 
 impl Prepared {
@@ -66,6 +66,10 @@ impl Participant {
             TerminationRule::Naive => {
                 let outcome = if is_committable { Outcome::Commit } else { Outcome::Abort };
                 self.conclude(tx, outcome, door);
+            }
+            // A termination takes two rounds, which may be longer than this timeout. A new one would never end either.
+            TerminationRule::Elected if self.terminations.contains_key(&tx) => {
+                self.wait_for_outcome(tx, door);
             }
             TerminationRule::Elected => {
                 let operation = prepared.branch.operation;
