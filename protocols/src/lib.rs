@@ -31,6 +31,7 @@
 //! - [`engine`]: small models whose results are known exactly.
 //! - [`kv`]: the key-value store that the replicated logs drive.
 //! - [`kit`] and [`figure`]: parts that many protocols share.
+//! - [`conformance`]: rules that each single step of a node obeys.
 //! - [`quorum`]: the arithmetic of majorities.
 //! - [`replicated`]: what all replicated logs have in common, and their common invariants.
 
@@ -44,6 +45,7 @@ pub mod chain;
 pub mod clock_sync;
 pub mod clocks;
 pub mod commit;
+pub mod conformance;
 pub mod craq;
 pub mod crdt;
 pub mod deadlock;

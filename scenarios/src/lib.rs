@@ -27,6 +27,7 @@ mod starter;
 mod suggest;
 mod text;
 mod token;
+pub mod traced;
 mod tree;
 mod write;
 mod written;

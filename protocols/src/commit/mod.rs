@@ -54,6 +54,7 @@
 //! - Deadlock detection: work that waits too long for locks is cancelled.
 
 pub mod bugs;
+mod conformance;
 mod coordinator;
 mod door;
 mod figure;

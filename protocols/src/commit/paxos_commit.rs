@@ -53,7 +53,7 @@ pub(super) struct Instance {
     /// What it accepted for each resource manager, and in which ballot.
     pub(super) accepted: BTreeMap<NodeId, (Ballot, bool)>,
     /// Whether it has reported what it accepted in ballot 0.
-    has_told: bool,
+    pub(super) has_told: bool,
 }
 
 impl Default for Instance {
@@ -71,7 +71,7 @@ pub struct Acceptor {
 /// The accepted values that acceptors reported, by ballot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Tally {
-    heard: BTreeMap<(Ballot, NodeId), BTreeMap<NodeId, bool>>,
+    pub(super) heard: BTreeMap<(Ballot, NodeId), BTreeMap<NodeId, bool>>,
 }
 
 impl Tally {
@@ -103,7 +103,7 @@ impl Tally {
 /// A leader's ballot, after the resource managers' ballot 0 was not decided.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Recovery {
-    ballot: Ballot,
+    pub(super) ballot: Ballot,
     peers: Vec<NodeId>,
     promises: BTreeMap<NodeId, BTreeMap<NodeId, (Ballot, bool)>>,
     has_proposed: bool,
@@ -112,15 +112,15 @@ pub(super) struct Recovery {
 /// The leader of a node. It learns outcomes and runs ballots.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Leader {
-    tallies: BTreeMap<TxId, Tally>,
-    recoveries: BTreeMap<TxId, Recovery>,
+    pub(super) tallies: BTreeMap<TxId, Tally>,
+    pub(super) recoveries: BTreeMap<TxId, Recovery>,
     /// The highest round that it knows of.
-    round: u32,
+    pub(super) round: u32,
     /// How often it has started before.
     life: u32,
     /// The participants of each transaction that it leads.
     peers: BTreeMap<TxId, Vec<NodeId>>,
-    outcomes: BTreeMap<TxId, Outcome>,
+    pub(super) outcomes: BTreeMap<TxId, Outcome>,
 }
 
 impl Settings {

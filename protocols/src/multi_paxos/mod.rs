@@ -69,6 +69,7 @@
 mod acceptor;
 pub mod bugs;
 pub mod configuration;
+mod conformance;
 mod figure;
 mod forge;
 pub mod invariants;

@@ -61,6 +61,7 @@
 pub mod acceptor;
 mod ballot;
 pub mod bugs;
+mod conformance;
 mod figure;
 pub mod invariants;
 pub mod learner;

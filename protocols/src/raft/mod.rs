@@ -43,6 +43,7 @@
 //! | [`administration`] | | what an administrator may ask |
 //! | [`message`] | figure 2, RPCs | every message and what its fields mean |
 //! | [`invariants`] | figure 3 | what must hold after every event |
+//! | `conformance` | | what a server must do in answer to each input |
 //! | [`bugs`] | | each rule's mistake |
 //! | `sites.rs` | | what a server may always do and seldom does |
 //! | `forge.rs` | §2 | what a lying server says, which Raft does not bear |
@@ -90,6 +91,7 @@ pub mod bugs;
 mod by_server;
 mod check_quorum;
 pub mod configuration;
+mod conformance;
 mod election;
 mod figure;
 mod follower_reads;

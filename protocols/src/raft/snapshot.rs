@@ -36,9 +36,9 @@ pub struct Snapshot {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Sending {
     /// Which one: a newer one of the leader's own does not take its place halfway.
-    snapshot: Snapshot,
+    pub(super) snapshot: Snapshot,
     /// The pieces that the follower is known to have.
-    offset: u32,
+    pub(super) offset: u32,
 }
 
 /// A snapshot that is being received from the leader.

@@ -13,9 +13,9 @@ use super::message::Update;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(super) struct News {
     /// For each piece, how often it was sent and its member. The least sent ones come first (§4.1).
-    order: BTreeSet<(u32, NodeId)>,
+    pub(super) order: BTreeSet<(u32, NodeId)>,
     /// Each piece, and how often it was sent.
-    pieces: BTreeMap<NodeId, (Update, u32)>,
+    pub(super) pieces: BTreeMap<NodeId, (Update, u32)>,
 }
 
 impl News {

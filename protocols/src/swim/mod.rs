@@ -58,6 +58,7 @@
 //! Joining by multicast (§5), voluntary leaving, the proxy for members on one subnet (§5).
 
 pub mod bugs;
+mod conformance;
 mod dissemination;
 mod figure;
 pub mod invariants;

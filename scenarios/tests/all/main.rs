@@ -4,6 +4,7 @@ mod aimed;
 mod answers;
 mod broadcast_clocks_byzantine;
 mod catalogue;
+mod conformance;
 mod damage;
 mod explore;
 mod golden;

@@ -1,0 +1,121 @@
+//! Conformance rules: what a node must do, and must not do, in answer to one input.
+//!
+//! An invariant says that nothing bad happens in the whole system. It misses a mistake that another mechanism makes up
+//! for, such as a lost answer that a timeout replaces. A conformance rule looks at one [`Turn`] of one node, so it
+//! fails at the event in which the node leaves its paper, and names the rule.
+//!
+//! The rules read payloads and outcomes, which a world records only while it [traces](World::set_tracing). So they are
+//! no monitors, and ordinary runs do not pay for them. They assume that no node is Byzantine.
+
+mod common;
+mod life;
+mod turn;
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::journal::Change;
+use orrery_sim::ledger::Family;
+use orrery_sim::{Node, Protocol, Violation, World};
+
+pub(crate) use common::{answers_clients, is_distinct, sends_to_others, syncs_when_needed};
+pub use turn::{Input, Sent, Turn, Written};
+
+use life::Life;
+
+type Of<N> = <N as Node>::Protocol;
+type MessageOf<N> = <Of<N> as Protocol>::Message;
+type TimerOf<N> = <Of<N> as Protocol>::Timer;
+type RecordOf<N> = <Of<N> as Protocol>::Record;
+type OutputOf<N> = <Of<N> as Protocol>::Output;
+
+/// The result of a rule. The error is the requirement that the node did not meet.
+pub type Check = Result<(), &'static str>;
+
+/// A rule that every turn of a node obeys.
+pub struct Rule<N: Conforming> {
+    /// Its name, such as `Granting Votes`.
+    pub name: &'static str,
+    /// Where it comes from, such as `Raft, figure 2`.
+    pub source: &'static str,
+    /// Checks one turn.
+    pub check: fn(&Turn<'_, N>) -> Check,
+}
+
+/// A node whose protocol has conformance rules.
+pub trait Conforming: Node + Clone {
+    /// What the rules remember of a node's earlier turns since its last start.
+    type Memory: Default;
+
+    /// The rules, in the order in which they are checked.
+    const RULES: &'static [Rule<Self>];
+
+    /// Adds a turn to the memory, after the rules have seen it. The turn's own `memory` is empty then.
+    fn remember(memory: &mut Self::Memory, turn: &Turn<'_, Self>);
+
+    /// Whether a change of the journal must be durable before the node's answers leave.
+    fn binds(_change: &Change<RecordOf<Self>>) -> bool {
+        true
+    }
+}
+
+/// Checks the rules of a protocol in one run.
+pub struct Checker<N: Conforming> {
+    lives: Vec<Option<Life<N>>>,
+    /// The number of handlers that took a rare path at a site.
+    buggified: u64,
+}
+
+impl<N: Conforming> Default for Checker<N> {
+    fn default() -> Self {
+        Self { lives: vec![], buggified: 0 }
+    }
+}
+
+impl<N: Conforming> Checker<N> {
+    /// Checks the last event of a world that has traced all its events. Panics if its nodes are not of the type `N`.
+    ///
+    /// # Errors
+    /// If the node that handled the event broke a rule.
+    pub fn after(&mut self, world: &World<AnyNode>) -> Result<(), Violation> {
+        let buggified = world.ledger().tally(Family::Buggify).effective;
+        let is_buggified = std::mem::replace(&mut self.buggified, buggified) < buggified;
+        let Some(id) = world.last().handled_by else { return Ok(()) };
+        self.lives.resize_with(world.node_count() as usize, || None);
+        let life = &mut self.lives[id.index()];
+        // A node that crashed within the event has done only a part of it.
+        let Some(node) = world.node(id) else { return Ok(()) };
+        if life.as_ref().is_none_or(|life| life.incarnation != world.incarnation(id)) {
+            *life = None;
+        }
+        let is_start = life.is_none();
+        let life = life.get_or_insert_with(|| Life::new(id, node.get(), world));
+        life.take_turn(node.get(), world, (is_start, is_buggified), |turn| {
+            N::RULES.iter().try_for_each(|rule| {
+                (rule.check)(turn).map_err(|requirement| Violation {
+                    rule: rule.name,
+                    source: rule.source,
+                    facts: turn.facts(requirement),
+                    nodes: vec![id],
+                })
+            })
+        })
+    }
+}
+
+/// A rule with this name and source.
+pub(crate) const fn rule<N: Conforming>(
+    name: &'static str,
+    source: &'static str,
+    check: fn(&Turn<'_, N>) -> Check,
+) -> Rule<N> {
+    Rule { name, source, check }
+}
+
+/// Requires a condition.
+pub(crate) const fn require(condition: bool, requirement: &'static str) -> Check {
+    if condition { Ok(()) } else { Err(requirement) }
+}
+
+/// Requires `conclusion` if `premise` holds.
+pub(crate) const fn implies(premise: bool, conclusion: bool, requirement: &'static str) -> Check {
+    require(!premise || conclusion, requirement)
+}
