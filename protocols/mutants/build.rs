@@ -8,11 +8,21 @@ use std::path::{Path, PathBuf};
 /// The modules that have mutants.
 const MUTATED: &[&str] = &["raft", "paxos", "multi_paxos", "commit", "swim"];
 /// The modules that they use.
-const USED: &[&str] =
-    &["bank", "figure", "kv", "number", "permutation", "quorum", "replicated", "undisturbed"];
+const USED: &[&str] = &[
+    "bank",
+    "conformance",
+    "figure",
+    "kv",
+    "number",
+    "permutation",
+    "quorum",
+    "replicated",
+    "undisturbed",
+];
 /// The files and folders of a protocol that judge, measure, show or falsify its rules.
 const NO_RULES: &[&str] = &[
     "bugs",
+    "conformance",
     "figure",
     "forge",
     "invariants",

@@ -22,11 +22,12 @@ use std::process::ExitCode;
 use clap::Parser;
 use clap::builder::PossibleValuesParser;
 
-use orrery_harness::{Registry, registered};
+use orrery_harness::{Case, Registry, RunOptions, registered};
 
+use protocols::{commit::Commit, multi_paxos::MultiPaxos, paxos::Paxos, raft::Raft, swim::Swim};
 use reasons::Kind;
 use schedule::Schedule;
-use search::{Fate, Trial};
+use search::{Fate, Run, Trial, conforming};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -40,14 +41,20 @@ struct Mutant {
 
 /// All mutants, in the order of their switches.
 const MUTANTS: &[Mutant] = include!(concat!(env!("OUT_DIR"), "/mutants.rs"));
-const PROTOCOLS: [&str; 5] = ["raft", "paxos", "multi-paxos", "commit", "swim"];
+const PROTOCOLS: [(&str, Run); 5] = [
+    ("raft", conforming::<Raft>),
+    ("paxos", conforming::<Paxos>),
+    ("multi-paxos", conforming::<MultiPaxos>),
+    ("commit", conforming::<Commit>),
+    ("swim", conforming::<Swim>),
+];
 
 /// Changes one condition, bound or statement of a protocol at a time, runs its scenarios, and prints a page of results.
 #[derive(Parser)]
 #[command(name = "cargo mutate")]
 struct Options {
     /// The protocols to measure [default: all]
-    #[arg(value_parser = PossibleValuesParser::new(PROTOCOLS))]
+    #[arg(value_parser = PossibleValuesParser::new(PROTOCOLS.map(|(name, _)| name)))]
     protocols: Vec<String>,
     /// The most runs for a mutant
     #[arg(long, default_value_t = 1000)]
@@ -58,6 +65,9 @@ struct Options {
     /// Only mutants whose file, function or change contains this text
     #[arg(long, default_value = "", hide_default_value = true)]
     only: String,
+    /// Leave out the conformance rules, as `orrery sweep` does
+    #[arg(long)]
+    without_rules: bool,
     /// Print one line for each mutant, with the run that detected it, instead of the page
     #[arg(long)]
     list: bool,
@@ -74,11 +84,11 @@ fn main() -> ExitCode {
 
 fn mutated() -> Registry {
     Registry::default()
-        .with(registered::<protocols::raft::Raft>())
-        .with(registered::<protocols::paxos::Paxos>())
-        .with(registered::<protocols::multi_paxos::MultiPaxos>())
-        .with(registered::<protocols::commit::Commit>())
-        .with(registered::<protocols::swim::Swim>())
+        .with(registered::<Raft>())
+        .with(registered::<Paxos>())
+        .with(registered::<MultiPaxos>())
+        .with(registered::<Commit>())
+        .with(registered::<Swim>())
 }
 
 /// Fails if a run contradicts a reason.
@@ -89,7 +99,7 @@ fn measure(options: &Options) -> Result<ExitCode, Box<dyn Error>> {
     let is_chosen =
         |name: &&str| options.protocols.is_empty() || options.protocols.iter().any(|p| p == name);
     let mut protocols = vec![];
-    for protocol in PROTOCOLS.into_iter().filter(is_chosen) {
+    for (protocol, conforming) in PROTOCOLS.into_iter().filter(|(name, _)| is_chosen(name)) {
         let folder = format!("{}/", protocol.replace('-', "_"));
         let is_tried = |name: &str| name.starts_with(&folder) && name.contains(&options.only);
         let trial = |id| {
@@ -100,8 +110,16 @@ fn measure(options: &Options) -> Result<ExitCode, Box<dyn Error>> {
         let ids = (0..MUTANTS.len()).filter(|id| is_tried(MUTANTS[*id].name));
         let mut trials: Vec<Trial> = ids.map(trial).collect();
         let schedule = Schedule::new(&registry, protocol, &home.join("../../scenarios/catalogue"))?;
+        let subject = registry.get(protocol).ok_or("the protocol is not registered")?;
+        let run = |case: &Case| {
+            if options.without_rules {
+                subject.run(case, &RunOptions::default())
+            } else {
+                conforming(case)
+            }
+        };
         schedule.scripts().try_for_each(|case| search::compare(&registry, &real, case))?;
-        search::decide(&registry, schedule, &mut trials, |run, open| {
+        search::decide(run, schedule, &mut trials, |run, open| {
             if run.is_power_of_two() {
                 let _ = writeln!(stderr(), "{protocol}: run {run}, {open} mutants left");
             }

@@ -2,9 +2,24 @@
 
 use rayon::prelude::*;
 
-use orrery_harness::{Case, Registry, Report, RunOptions, Verdict};
+use orrery_harness::definition::{definition, erased};
+use orrery_harness::{Case, CaseError, Registry, Report, RunOptions, Testable, Verdict};
+use orrery_scenarios::traced;
+use orrery_sim::Registration;
 
+use crate::protocols::conformance::{Checker, Conforming};
 use crate::switch;
+
+/// Runs a case with the rewritten protocol.
+pub(crate) type Run = fn(&Case) -> Result<Report, CaseError>;
+
+/// Runs a case of `R` under its invariants and its conformance rules.
+pub(crate) fn conforming<R: Registration<Node: Conforming + Testable>>(
+    case: &Case,
+) -> Result<Report, CaseError> {
+    let mut checker = Checker::<R::Node>::default();
+    traced::run(&*erased(definition::<R>()), case, &mut |world| checker.after(world))
+}
 
 /// A mutant is detected if a run has so many times the events of the correct one, and a thousand more. Most such runs are
 /// storms of messages, which would take minutes to use up a scenario's own budget.
@@ -57,7 +72,10 @@ pub(crate) struct Trial {
 
 /// Checks that the rewritten protocol without a mutant does exactly what the real one does.
 pub(crate) fn compare(rewritten: &Registry, real: &Registry, case: &Case) -> Result<(), String> {
-    let digest = |registry| run(registry, case, None).map(|report| report.digest);
+    let digest = |registry: &Registry| {
+        let report = registry.get(&case.protocol)?.run(case, &RunOptions::default());
+        report.ok().map(|report| report.digest)
+    };
     if digest(rewritten) == digest(real) {
         return Ok(());
     }
@@ -69,7 +87,7 @@ pub(crate) fn compare(rewritten: &Registry, real: &Registry, case: &Case) -> Res
 /// # Errors
 /// If a run does not pass without a mutant.
 pub(crate) fn decide(
-    registry: &Registry,
+    run: impl Fn(&Case) -> Result<Report, CaseError> + Sync,
     cases: impl Iterator<Item = Case>,
     trials: &mut [Trial],
     progress: impl Fn(u64, usize),
@@ -81,13 +99,13 @@ pub(crate) fn decide(
             break;
         }
         progress(number, open.len());
-        let correct = passed(run(registry, &case, None))
+        let correct = passed(switch::with(None, || run(&case)))
             .map_err(|by| format!("{} does not pass without a mutant: {by}", case.token))?;
         case.event_budget = case.event_budget.min(STORM * correct.events + 1000);
         let mattered = switch::mattered();
         open.retain(|trial| mattered[trial.id]);
         open.into_par_iter().for_each(|trial| {
-            let fate = match passed(run(registry, &case, Some(trial.id))) {
+            let fate = match passed(switch::with(Some(trial.id), || run(&case))) {
                 Ok(report) if report.digest == correct.digest => Fate::Silent,
                 Ok(_) => Fate::Survived,
                 Err(by) => Fate::Detected { run: number, token: case.token.clone(), by },
@@ -98,14 +116,9 @@ pub(crate) fn decide(
     Ok(())
 }
 
-fn run(registry: &Registry, case: &Case, mutant: Option<usize>) -> Option<Report> {
-    let subject = registry.get(&case.protocol)?;
-    switch::with(mutant, || subject.run(case, &RunOptions::default()))?.ok()
-}
-
 /// The report of a run that passed, or what kept it from passing.
-fn passed(report: Option<Report>) -> Result<Report, String> {
-    match report {
+fn passed(report: Option<Result<Report, CaseError>>) -> Result<Report, String> {
+    match report.and_then(Result::ok) {
         None => Err(String::from("error")),
         Some(report) if report.verdict == Verdict::Pass => Ok(report),
         Some(report) => Err(report.violation.map_or(report.verdict.to_string(), |f| f.found_by)),
