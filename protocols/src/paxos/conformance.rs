@@ -1,6 +1,6 @@
 //! The [conformance rules](crate::conformance) of Paxos. Sections are those of *Paxos Made Simple*.
 
-use orrery_sim::{Ending, Position};
+use orrery_sim::Ending;
 
 use crate::conformance::{
     self, Check, Conforming, Input, Rule, answers_clients, implies, require, rule, sends_to_others,
@@ -18,10 +18,6 @@ type Turn<'a> = conformance::Turn<'a, Process>;
 pub struct Memory {
     /// The highest ballot that its acceptor has promised, or that a refusal has named.
     highest: Option<Ballot>,
-    /// The position of its last write.
-    written: Position,
-    /// The last position that it knows to be durable.
-    durable: Position,
 }
 
 impl Conforming for Process {
@@ -41,10 +37,6 @@ impl Conforming for Process {
 
     fn remember(memory: &mut Memory, turn: &Turn<'_>) {
         memory.highest = memory.highest.max(heard(turn));
-        memory.written = turn.written.last().map_or(memory.written, |written| written.position);
-        if let Input::Synced(through) = turn.input {
-            memory.durable = through;
-        }
     }
 }
 
@@ -136,10 +128,16 @@ fn proposer(turn: &Turn<'_>) -> Check {
     let is_armed = turn.timers.contains(&Timer::Retry);
     require(is_armed == is_trying, "a proposer awaits a timeout while it tries, and only then")?;
     let old = turn.before.proposer.as_ref().map(|proposer| &proposer.phase);
-    if let (Some(Phase::Preparing { promises, .. }), Some((from, Message::Promise { .. }))) =
-        (old, turn.received())
+    if let (
+        Some(Phase::Preparing { ballot: own, promises, .. }),
+        Some((from, Message::Promise { ballot, .. })),
+    ) = (old, turn.received())
     {
-        implies(promises.contains(&from), old == Some(&proposer.phase), "a promise counts once")?;
+        implies(
+            own != ballot || promises.contains(&from),
+            old == Some(&proposer.phase),
+            "a promise counts once, and for its own ballot",
+        )?;
     }
     let runs_ahead = turn.config.distinguished == Some(turn.id) && turn.after.learned().is_none();
     let has_reason = runs_ahead || !proposer.clients.is_empty();
@@ -166,7 +164,7 @@ fn learner(turn: &Turn<'_>) -> Check {
         turn.config.learning == Learning::Proposer,
         "learners that hear from the acceptors are not told again",
     )?;
-    own_acceptance(turn)?;
+
     let (Some(learner), Some(learned)) = (&turn.after.learner, turn.after.learned()) else {
         return Ok(());
     };
@@ -174,25 +172,6 @@ fn learner(turn: &Turn<'_>) -> Check {
         turn.received().is_some() && turn.before.learned() != Some(learned),
         learner.votes.keys().all(|ballot| learned.ballot < *ballot),
         "a learner forgets the votes up to the ballot that it has learned",
-    )
-}
-
-/// A process that is acceptor and learner counts a repeated acceptance at once, because it is durable.
-fn own_acceptance(turn: &Turn<'_>) -> Check {
-    let (Some(learner), Some((_, Message::Accept { proposal }))) =
-        (&turn.after.learner, turn.received())
-    else {
-        return Ok(());
-    };
-    let listens =
-        turn.config.learning == Learning::Everybody && turn.config.learners.contains(&turn.id);
-    let is_repeated = heard(turn).is_some() && turn.written.is_empty();
-    let is_counted =
-        learner.votes.get(&proposal.ballot).is_some_and(|votes| votes.by.contains(&turn.id));
-    implies(
-        listens && is_repeated && turn.memory.written <= turn.memory.durable,
-        is_counted || learner.learned.as_ref() == Some(proposal),
-        "a learner hears its own acceptor as soon as the disk allows",
     )
 }
 

@@ -195,9 +195,9 @@ pub(super) fn leader(turn: &Turn<'_>) -> Check {
             )?;
             let is_direct =
                 *ballot == Ballot::ZERO && turn.config.protocol == Form::FasterPaxosCommit;
-            implies(
-                !is_shared(turn),
-                turn.sends(is_outcome) == (learns && !is_direct),
+            let (announces, is_news) = (turn.sends(is_outcome), learns && !is_direct);
+            require(
+                announces == is_news || (is_news && is_shared(turn)),
                 "a leader announces an outcome once, unless the acceptors do",
             )
         }

@@ -71,6 +71,14 @@ pub(super) fn reads(turn: &Turn<'_>) -> Check {
         after.own_reads.is_empty(),
         "a follower redirects its reads when its leader is gone",
     )?;
+    if let Some((_, Message::ReadIndexResponse(response))) = turn.received() {
+        let mut others = before.own_reads.iter().filter(|read| read.id != response.read);
+        implies(
+            before.current_term == after.current_term,
+            others.all(|read| after.own_reads.contains(read)),
+            "a read index counts for the read that it names",
+        )?;
+    }
     if let Input::Operation(id, Administered::Store(Operation::Get { .. })) = turn.input {
         let has_leader = matches!(before.role, Role::Follower { leader: Some(_) });
         require(
