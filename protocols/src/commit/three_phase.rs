@@ -24,9 +24,9 @@ use super::{Message, Note, Outcome, Record, TerminationRule, Timer};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Termination {
     /// The state of each participant, and whether it has crashed since it voted.
-    reports: BTreeMap<NodeId, (State, bool)>,
+    pub(super) reports: BTreeMap<NodeId, (State, bool)>,
     /// Whether the uncertain participants were told that all voted yes.
-    is_driving: bool,
+    pub(super) is_driving: bool,
 }
 
 impl Prepared {
