@@ -67,10 +67,6 @@ impl Participant {
                 let outcome = if is_committable { Outcome::Commit } else { Outcome::Abort };
                 self.conclude(tx, outcome, door);
             }
-            // A termination takes two rounds, which may be longer than this timeout. A new one would never end either.
-            TerminationRule::Elected if self.terminations.contains_key(&tx) => {
-                self.wait_for_outcome(tx, door);
-            }
             TerminationRule::Elected => {
                 let operation = prepared.branch.operation;
                 let own = (prepared.state(), prepared.has_crashed);

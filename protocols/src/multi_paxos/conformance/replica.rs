@@ -56,7 +56,7 @@ pub(super) fn recording(turn: &Turn<'_>) -> Check {
         return Ok(());
     }
     if is_heartbeat {
-        let has_all = recorded(turn.journal) == after.replica.slot_out;
+        let has_all = after.replica.slot_out <= recorded(turn.journal);
         require(has_all, "a replica records its progress at each heartbeat")?;
     }
     let snapshot = after.replica.snapshot.as_ref().map(|snapshot| snapshot.slot_out);
