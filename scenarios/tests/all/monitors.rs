@@ -7,7 +7,7 @@ use orrery_harness::definition::{self, Definition};
 use orrery_harness::{Case, RunOptions, Runner, Testable};
 use orrery_protocols::multi_paxos::MultiPaxos;
 use orrery_protocols::raft::Raft;
-use orrery_scenarios::{Catalogue, registry};
+use orrery_scenarios::{Catalogue, Scenario, registry};
 use orrery_sim::registration::NoteEntry;
 use orrery_sim::{Registration, WorldRef, erased};
 
@@ -80,4 +80,13 @@ fn a_glance_at_a_server_of_raft_misses_nothing() {
 fn a_glance_at_a_process_of_multi_paxos_misses_nothing() {
     let caught = all::<MultiPaxos>(&["paxos/chaos", "paxos/compaction-chaos", "paxos/lease-chaos"]);
     assert!(0 < caught, "{caught}");
+}
+
+#[test]
+fn money_is_conserved_if_a_crash_hides_the_note_of_a_commit() {
+    let registry = registry();
+    let scenario = Scenario::from_text("x.toml", include_str!("unnoted-commit.toml")).unwrap();
+    let case = scenario.case(&registry, None, &[], &[]).unwrap();
+    let report = registry.get("commit").unwrap().run(&case, &RunOptions::default()).unwrap();
+    assert!(92 <= report.events && report.violation.is_none(), "{:?}", report.violation);
 }

@@ -60,7 +60,15 @@ impl Monitor<Site> for MoneyConserved {
         let Some(participant) = world.node(id).and_then(|site| site.participant.as_ref()) else {
             return Ok(());
         };
-        self.seen.insert(id, Seen::of(participant));
+        let now = Seen::of(participant);
+        // A crash between the commit record and its note hides the note. The participant still recovers the outcome.
+        let is_noted = step.notes.iter().any(|note| matches!(note, Note::Decided { .. }));
+        if !is_noted && self.seen.get(&id).is_some_and(|before| before.total != now.total) {
+            let finished = participant.finished.values();
+            let committed = finished.filter(|it| it.outcome == Outcome::Commit);
+            self.committed.extend(committed.filter_map(|it| it.operation));
+        }
+        self.seen.insert(id, now);
         if self.seen.len() < self.participants.len() {
             return Ok(());
         }
