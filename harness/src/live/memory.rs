@@ -21,6 +21,8 @@ pub(super) const SPAN: u64 = 256;
 /// The second run is done when the cursor is this near to the oldest remembered event. A screen shows rows before the
 /// cursor, so they are needed early.
 const MARGIN: u64 = 64;
+/// A step back frees the calls of so many events of a second run that is done.
+const PIECE: u64 = 4_096;
 
 /// The events near the cursor.
 #[derive(Default)]
@@ -29,6 +31,10 @@ pub(super) struct Memory {
     rows: BTreeMap<u64, Rc<Row>>,
     /// The second run, and the last event that it will remember.
     rear: Option<(Traveller, u64)>,
+    /// Copies along the second run. They share its calls, so that dropping it does not free them all in one step.
+    trail: Vec<Traveller>,
+    /// The trails of earlier runs. Each step back drops the last copy.
+    spent: Vec<Traveller>,
 }
 
 /// What describes the events of a session.
@@ -78,6 +84,7 @@ impl Memory {
         begin: impl FnOnce() -> Option<Traveller>,
         how: Description<'_>,
     ) {
+        self.spent.pop();
         let known = (0..cursor).rev().take_while(|event| self.sights.contains_key(event));
         let steps_left = known.count() as u64;
         let oldest = cursor - steps_left;
@@ -85,13 +92,20 @@ impl Memory {
             return;
         }
         let rear = self.rear.take().filter(|(_, last)| *last == oldest);
+        if rear.is_none() {
+            self.spent.append(&mut self.trail);
+        }
         let Some(mut rear) = rear.map(|(rear, _)| rear).or_else(begin) else { return };
         let (at, first) = (rear.event(), oldest.saturating_sub(SPAN));
         let share =
             |goal: u64, spare| at + (goal - at).div_ceil(steps_left.saturating_sub(spare).max(1));
         if at < first {
             let goal = share(first, 2 * MARGIN);
-            while rear.event() < goal && rear.step().is_some() {}
+            while rear.event() < goal && rear.step().is_some() {
+                if rear.event().is_multiple_of(PIECE) {
+                    self.trail.push(rear.clone());
+                }
+            }
         } else {
             self.record(&mut rear, share(oldest, MARGIN), how);
         }
