@@ -46,7 +46,10 @@ impl<'a, P: Protocol> Words<'a, P> {
                 format!("timer {} due {due}", self.of(Labelled::Timer(timer)))
             }
             Outcome::TimerSet { timer, due: None } => {
-                format!("timer {} never due: the clock is stopped", self.of(Labelled::Timer(timer)))
+                format!(
+                    "timer {} never due: the clock stands still",
+                    self.of(Labelled::Timer(timer))
+                )
             }
             Outcome::Done(done) => self.effect(done),
             Outcome::Completed { operation, ending, was_awaited } => {
@@ -97,7 +100,7 @@ impl<'a, P: Protocol> Words<'a, P> {
 
 fn passage_words(passage: &Passage) -> String {
     let again = |copy: &Option<SimTime>| {
-        copy.map_or(String::new(), |copy| format!(", duplicated, again {copy}"))
+        copy.map_or(String::new(), |copy| format!(", doubled, again {copy}"))
     };
     match passage {
         Passage::Arrives { at, copy } => format!("arrives {at}{}", again(copy)),

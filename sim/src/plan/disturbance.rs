@@ -80,7 +80,7 @@ impl std::fmt::Display for LinkFault {
             Self::Loss(share) => write!(f, "{share} lost"),
             Self::Burst(burst) => write!(f, "{} lost in bursts", burst.loss),
             Self::Corruption(share) => write!(f, "{share} damaged"),
-            Self::Duplication(share) => write!(f, "{share} duplicated"),
+            Self::Duplication(share) => write!(f, "{share} doubled"),
             Self::Delay(_) => f.write_str("delayed"),
             Self::Bandwidth(law) => write!(f, "at most {} bytes a second", law.bytes_per_second),
         }
