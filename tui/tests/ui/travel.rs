@@ -146,7 +146,7 @@ fn exploring_stops_when_one_likes() {
     keys(&mut model, "g400ms<Enter>E");
     choose(&mut model, "one message is lost");
     update(&mut model, Action::Tick);
-    assert!(status(&model).contains("up to 2000 states"), "{}", status(&model));
+    assert!(status(&model).contains("000 states; Esc stops"), "{}", status(&model));
     keys(&mut model, "<Esc>");
     assert!(!model.is_busy() && status(&model).contains("no longer exploring"));
     // Moving the cursor also stops the exploration.
