@@ -41,7 +41,7 @@ pub(super) const ALL: &[Statistic] = &[
     count("duplicates", "those of them that had taken effect before"),
     count("lost", "writes that succeeded for their source and are at no store"),
     decimal("wasted", "share of the servers' jobs that ended after their deadline"),
-    decimal("served", "jobs per request at the servers that call nobody"),
+    decimal("jobs", "jobs per request at the servers that call nobody"),
     count("worst_window", "the most requests that a token bucket admitted in one window"),
     count("intrusions", "successful requests with a stolen token, and successful replays"),
     decimal("updated", "share of the fleet that a rollout sent its update to"),
@@ -132,13 +132,13 @@ fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
 
 fn of_others(world: World<'_>) -> [Option<u128>; 5] {
     let issued: u64 = sources(world).map(|(_, own)| own.issued).sum();
-    let (mut wasted, mut worked, mut served, mut updated, mut devices) = (0, 0, 0, 0, 0);
+    let (mut wasted, mut worked, mut jobs, mut updated, mut devices) = (0, 0, 0, 0, 0);
     let (mut worst_window, mut intrusions) = (None, None);
     for (_, member) in world.up() {
         match &member.state {
             State::Server(own) => {
                 (wasted, worked) = (wasted + own.wasted, worked + own.worked);
-                served += if own.settings.has_calls { 0 } else { own.worked };
+                jobs += if own.settings.has_calls { 0 } else { own.worked };
             }
             State::Gate(own) if own.settings.rate.is_some() => {
                 worst_window = worst_window.max(Some(own.worst_window));
@@ -156,7 +156,7 @@ fn of_others(world: World<'_>) -> [Option<u128>; 5] {
     }
     [
         ratio(wasted, worked),
-        ratio(served, issued),
+        ratio(jobs, issued),
         worst_window.map(u128::from),
         intrusions.map(u128::from),
         ratio(updated, devices),
