@@ -149,7 +149,6 @@ impl LiveSession {
 
     /// Moves the cursor to `event` if that is remembered. Returns whether it is.
     fn recall(&mut self, event: u64) -> bool {
-        self.memory.keep_near(event);
         let Some(sight) = self.memory.sight(event) else { return false };
         let left = std::mem::replace(&mut self.sight, sight.clone());
         if event < left.view.event {
@@ -236,6 +235,7 @@ impl Session for LiveSession {
         if event == self.cursor() {
             return Ok(());
         }
+        self.memory.keep_near(event);
         // Only the run itself knows whether it has ended.
         if event < self.events() && self.recall(event) { Ok(()) } else { self.travel(event) }
     }
