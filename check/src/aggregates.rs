@@ -16,8 +16,8 @@ use crate::subject::Checker;
 pub static SUBJECTS: [Checker; 4] =
     [bank::SUBJECT, set_full::SUBJECT, long_fork::SUBJECT, monotonic::SUBJECT];
 
-/// Returns a report on a history for which only the first contradiction matters. `nothing_seen`
-/// says why the history proves nothing, if that is so.
+/// Returns a report on a history for which only the first contradiction matters. `nothing_seen` is
+/// the reason why the history proves nothing, if there is one.
 pub(crate) fn report<I, O>(
     history: &History<I, O>,
     violation: Option<Box<Explanation>>,

@@ -16,7 +16,7 @@
 //! the finding is *unknown*. If the order of the invocations explains a history, one pass is enough. Otherwise, with
 //! n operations and p processes, CC and `CCv` take O(n p) steps and up to 2 n p bytes: 100 000 operations of 300
 //! processes take 60 MB. CM orders the writes separately for each process, so it suits histories of some thousand
-//! operations and tens of processes. For longer ones it may spend the budget and leave the history undecided.
+//! operations and tens of processes. For longer ones it may exhaust the budget and leave the history undecided.
 //!
 //! ```
 //! use orrery_check::memory::{Access, Reply};

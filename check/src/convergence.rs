@@ -1,9 +1,9 @@
 //! Decides whether replicas that exchange updates converge to one state.
 //!
-//! A process is a replica. It makes updates with `add` or `update`. Reads show added elements as a
-//! list. Nothing is known about an `update` but its name. A replica may record received updates
-//! with `deliver`, whose value is the update. It shows its state with `read`, or with `final-read`
-//! after all updates have arrived. There are three rules, each of which includes the one before:
+//! A process is a replica. It makes updates with `add` or `update`. Reads show added elements as a list. Nothing
+//! is known about an `update` except its name. A replica may record received updates with `deliver`, whose value
+//! is the update. It shows its state with `read`, or with `final-read` after all updates have arrived. There are
+//! three rules, each of which includes the one before:
 //!
 //! - **eventual**: all final reads are equal. Pattern: `diverged`.
 //! - **strong-eventual**: in addition, replicas that have received the same updates are in the
@@ -75,7 +75,7 @@ pub type Output = Option<Value>;
 type Op = Operation<Input, Output>;
 type Found<'a> = Contradiction<'a, Input, Output>;
 
-/// What must hold at a level.
+/// A level of convergence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Level {
     /// The final states are equal.
@@ -333,7 +333,8 @@ fn wrong_elements<'a>(history: &'a History<Input, Output>, finals: &[&'a Op]) ->
     for operation in history.operations() {
         if let Input::Add(element) = &operation.input {
             let known = adds.entry(element).or_insert(operation);
-            // Of several additions of an element, an acknowledged one says most and a failed one says least.
+            // Of several additions of an element, an acknowledged one is the strongest evidence and a failed one
+            // the weakest.
             let worth = |o: &Op| (o.output().is_some(), !o.is_failed());
             if worth(operation) > worth(known) {
                 *known = operation;

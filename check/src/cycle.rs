@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-/// The number of nodes from which a search for cycles starts. It returns the shortest cycle
-/// through any of them. In small graphs this is the shortest cycle of all.
+/// The number of start nodes that the cycle search tries. It returns the shortest cycle through any
+/// of them. In small graphs this is the shortest cycle of all.
 const STARTS: usize = 64;
 
 /// The edges leaving each node, in one array.
@@ -94,8 +94,8 @@ impl Graph {
         node
     }
 
-    /// Returns which nodes remain without those that no cycle leads to, which are `sorted`, and
-    /// those that lead to no cycle.
+    /// Returns which nodes remain after removing those that no cycle leads to (`sorted`) and those
+    /// that lead to no cycle.
     pub(crate) fn cyclic(&self, sorted: &[u32]) -> Vec<bool> {
         let mut remains = vec![true; self.nodes()];
         for &node in sorted {

@@ -19,7 +19,7 @@ pub(crate) fn lanes(window: &[WindowOperation], stuck: Option<OperationId>) -> S
     lanes_with(window, stuck, &[])
 }
 
-/// Draws the same, with a lane for each band below.
+/// Like `lanes`, with an additional lane for each band below.
 pub(crate) fn lanes_with(
     window: &[WindowOperation],
     stuck: Option<OperationId>,

@@ -27,7 +27,7 @@ use crate::picture::{Band, Picture};
 use crate::record::{Place, ReadError, Value};
 use crate::subject::{Checker, Options, subject, subjects};
 
-/// What to check in a file.
+/// The model, format and options for checking a file.
 #[derive(Clone, Debug, Default)]
 pub struct Asked {
     /// The name of a [checker](crate::subject::Checker).
@@ -39,7 +39,7 @@ pub struct Asked {
 }
 
 impl Asked {
-    /// Asks about a model, with default options.
+    /// Creates a request for this model, with default options.
     pub fn about(model: impl Into<String>) -> Self {
         Self { model: model.into(), ..Self::default() }
     }
@@ -164,7 +164,7 @@ impl Judged {
         picture.html()
     }
 
-    /// Returns the result in a form for programs.
+    /// Returns the result in machine-readable form.
     pub fn summary(&self) -> Summary<'_> {
         let Self { model, consistency, format, report, .. } = self;
         let explanation = match &report.finding {
@@ -199,7 +199,7 @@ fn meanwhile(faults: &[Band], operations: &[WindowOperation]) -> Vec<Band> {
     faults.iter().filter(lasted).cloned().collect()
 }
 
-/// A result in a form for programs.
+/// A result in machine-readable form.
 #[derive(Clone, Debug, Serialize)]
 pub struct Summary<'a> {
     /// `holds`, `violated` or `unknown`.
@@ -226,7 +226,7 @@ pub struct Summary<'a> {
     pub weakest_violated: &'a [&'static str],
 }
 
-/// An explanation in a form for programs.
+/// An explanation in machine-readable form.
 #[derive(Clone, Debug, Serialize)]
 pub struct Shown<'a> {
     /// The rule that is violated.

@@ -10,8 +10,8 @@ use crate::history::{History, Moment, OperationId, Outcome, ProcessId};
 use crate::model::Model;
 use crate::picture::{Around, Picture};
 
-/// The limit on the work of a check. Work is counted, not timed, so that a finding depends on the
-/// history alone. Each key has this budget. The explanation of a violation may take as much again.
+/// The limit on the work of a check. Work is counted, not timed, so that a finding depends on the history alone. Each
+/// key has this budget. The explanation of a violation may take the same budget again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
     /// How many times the checker may try an operation. A million tries take about a tenth of a second.
@@ -108,7 +108,7 @@ pub enum Finding {
     Holds(Witness),
     /// The history violates the rule. The explanation says why.
     Violated(Box<Explanation>),
-    /// It is unknown. This never counts as a pass.
+    /// The check reached no verdict. This never counts as a pass.
     Unknown(Unknown),
 }
 
@@ -139,7 +139,7 @@ pub enum Unknown {
     /// A history without operations proves nothing. Usually the workload never ran, or a reader
     /// recognized no line of its input.
     NoOperations,
-    /// The budget was spent on these keys. No other key is in violation.
+    /// The budget was exhausted on these keys. No other key has a violation.
     BudgetSpent {
         /// The budget of each key.
         #[serde(skip)]
@@ -192,7 +192,7 @@ impl fmt::Display for Unknown {
     }
 }
 
-/// Shows that a history satisfies a rule. Anyone can check it again without the checker.
+/// Evidence that a history satisfies a rule. It can be verified without the checker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Witness {
@@ -303,7 +303,7 @@ impl Orders {
     /// that had returned when another was invoked must come before it. Each process must keep its own order.
     ///
     /// # Errors
-    /// Returns what is wrong, as text.
+    /// Returns a description of the first error in the orders.
     pub fn recheck<M: Model>(
         &self,
         history: &History<M::Input, M::Output>,
@@ -398,7 +398,7 @@ pub struct Edge {
     pub reason: String,
 }
 
-/// Why a history violates a rule: a few of its operations that already violate it.
+/// An operation, as an explanation shows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Explanation {
     /// The rule, such as `linearizability`.
@@ -411,13 +411,13 @@ pub struct Explanation {
     pub pattern: &'static str,
     /// The contradiction in one sentence.
     pub sentence: String,
-    /// Operations that already violate the rule, in the order of their invocations. No operation that is left
-    /// out would remove the violation. An operation whose result shows the effect of others ([`Model::may_see`])
-    /// is kept together with all operations that it can have seen in real time, or with one that stands for
-    /// equal ones. For a dirty or future read, the operation whose effect it shows is included too.
+    /// Operations that already violate the rule, in the order of their invocations. No operation that is left out
+    /// would remove the violation. An operation whose result shows the effect of others ([`Model::may_see`]) is kept
+    /// together with all operations that it can have seen in real time, or with one representative of equal ones. For
+    /// a dirty or future read, the operation whose effect it shows is included too.
     pub window: Vec<WindowOperation>,
-    /// Whether the window would satisfy the rule without any one of its operations and what
-    /// depends on that one. False if the budget was spent while operations were removed.
+    /// Whether the window would satisfy the rule without any one of its operations and the operations that depend on
+    /// it. False if the budget was exhausted while operations were removed.
     pub is_minimal: bool,
     /// Where the best attempt to order the window ended, if there were attempts.
     pub stuck: Option<Stuck>,

@@ -82,7 +82,7 @@ impl Clock {
     }
 }
 
-/// What an entry says about its operation.
+/// The kind of an entry, with its input or output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum EntryKind<I, O> {
@@ -108,7 +108,7 @@ pub struct Entry<I, O> {
     /// The unit of `time`.
     #[serde(default, skip_serializing_if = "Clock::is_real")]
     pub clock: Clock,
-    /// What the entry says about the operation.
+    /// The kind of the entry, with its input or output.
     pub kind: EntryKind<I, O>,
     /// The node that received the request or that answered, if known.
     pub node: Option<u32>,

@@ -1,4 +1,4 @@
-//! Judges whether a system kept its consistency guarantees, from what its clients observed.
+//! Checks whether a system kept its consistency guarantees, based on what its clients observed.
 //!
 //! A [`History`] lists the operations of the clients of a system: when each was invoked, and when
 //! and how it returned. Each rule has its checker, and each checker returns a [`Finding`]:
@@ -7,8 +7,8 @@
 //!   patterns that the checker looked for and did not find;
 //! - *violated*, with an [`Explanation`]: the few operations that already contradict each other,
 //!   the one that fits into no order, one sentence and a picture;
-//! - *unknown*, with the reason: the budget was spent, the history lacks something that the rule
-//!   needs, or there was nothing to judge.
+//! - *unknown*, with the reason: the budget was exhausted, the history lacks something that the rule needs, or there
+//!   was nothing to judge.
 //!
 //! | guarantee | checker |
 //! |---|---|

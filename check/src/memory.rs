@@ -74,8 +74,8 @@ pub type MemoryOperation = Operation<Access, Reply>;
 /// A history of a memory.
 pub type MemoryHistory = History<Access, Reply>;
 
-/// How records name the operations of a memory: `read` and `write` (or `r`, `w`, `get`, `put`),
-/// with a `key`. A history without keys is about a single key, `x`.
+/// The vocabulary of a memory: `read` and `write` (or `r`, `w`, `get`, `put`), with a `key`. A history without
+/// keys is about a single key, `x`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Words;
 
@@ -103,7 +103,7 @@ impl Vocabulary for Words {
 /// The origin of the value that an access reads or writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Source {
-    /// The access is a write and brings its own value.
+    /// The access is a write and supplies the value itself.
     Own,
     /// It is the initial value.
     Initial,
@@ -136,7 +136,7 @@ impl Node {
 /// Accesses, with the write that each read saw.
 ///
 /// Reads without a reply are left out. So are failed writes, and writes of unknown outcome that nobody saw. The
-/// rules judged here say nothing about a write that nobody read and after which its process did nothing more.
+/// rules checked here do not constrain a write that nobody read and after which its process did nothing more.
 pub(crate) struct Memory<'a> {
     pub(crate) operations: &'a [&'a MemoryOperation],
     pub(crate) nodes: Vec<Node>,
@@ -157,7 +157,8 @@ impl<'a> Memory<'a> {
     /// Finds which read saw which write. `operations` are in the order of their invocations.
     ///
     /// # Errors
-    /// Returns why this cannot be determined, as text: two writes have the same key and value.
+    /// Returns an error message if two writes have the same key and value, since the source of a read is then
+    /// ambiguous.
     pub(crate) fn new(
         operations: &'a [&'a MemoryOperation],
         initial: &Value,

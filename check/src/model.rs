@@ -236,9 +236,9 @@ pub trait Model {
     /// valid order, or a few calls that contradict each other. Returns `None` if a search has to
     /// decide. `calls` are those of one key, without failed ones.
     ///
-    /// The checker replays an order and searches a contradiction before using them. So a mistake
-    /// here costs only time, with one exception: the calls of a contradiction must contradict each
-    /// other whatever the other calls are.
+    /// The checker replays an order, and confirms a contradiction by a search, before using them.
+    /// So a mistake here costs only time, with one exception: the calls of a contradiction must
+    /// contradict each other whatever the other calls are.
     fn shortcut(&self, _calls: &[Call<'_, Self::Input, Self::Output>]) -> Option<Shortcut> {
         None
     }
@@ -250,9 +250,9 @@ pub trait Model {
         None
     }
 
-    /// Derives from all responses together in which states each call can have taken effect, if that
-    /// is known. For example, if a read returned the text of an append, the append can only have
-    /// found what the read returned before that text.
+    /// Returns the states in which each call can have taken effect, if they can be derived from all
+    /// responses together. For example, if a read returned the text of an append, the append can
+    /// only have found what the read returned before that text.
     fn guard(&self, _calls: &[Call<'_, Self::Input, Self::Output>]) -> Option<Guard<Self::State>> {
         None
     }
@@ -261,8 +261,8 @@ pub trait Model {
     /// known. For example, a list would lack the elements of the removed appends. `calls` are those
     /// of one key, without failed ones. `None`, the default, means that nothing is known.
     ///
-    /// The model promises the following. Take any valid order and remove some calls and those of
-    /// which [`Rest::Nothing`] remains. Replace the other responses by what remains of them. Then
+    /// The model promises the following. Take any valid order and remove some calls and those whose
+    /// remainder is [`Rest::Nothing`]. Replace the other responses by what remains of them. Then
     /// the order is still valid. So an explanation can show two operations that contradict each
     /// other without the hundred operations whose effects are in the same response.
     fn remainder(

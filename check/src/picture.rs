@@ -38,7 +38,7 @@ use crate::shown::shown;
 /// The largest number of operations in a picture. Of a longer history, the first ones are shown.
 const MOST: usize = 400;
 
-/// What a band stands for.
+/// The kind of a band.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BandKind {
     /// A fault was active.
@@ -59,7 +59,7 @@ impl BandKind {
 /// A period that a picture marks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Band {
-    /// What the band stands for.
+    /// The kind of the band.
     pub kind: BandKind,
     /// Its label, such as `partition n1 | n2` or `n3 (term 4)`.
     pub label: String,

@@ -1,4 +1,4 @@
-//! One entry of a recorded history, as its file has it. A model gives it a meaning later.
+//! One entry of a recorded history, as it appears in its file. A model interprets it later.
 //!
 //! The reader of a format yields [`Record`]s one by one, so that a file of any size is read in bounded
 //! memory. The [`Vocabulary`](crate::vocabulary::Vocabulary) of a model turns them into operations.
@@ -113,8 +113,7 @@ impl fmt::Display for Place {
     }
 }
 
-/// What an entry says about its operation. These are the four kinds of [`crate::history`],
-/// without arguments and results.
+/// The kind of a record. These are the four kinds of [`crate::history`], without arguments and results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RecordKind {
     /// The process invokes the operation.
@@ -146,7 +145,7 @@ pub struct Record {
     pub place: Place,
     /// The process that invokes the operation or receives its response.
     pub process: u64,
-    /// What the entry says about the operation.
+    /// The kind of the entry.
     pub kind: RecordKind,
     /// The name of the operation, such as `read` or `txn`. It is empty if the format has none.
     pub function: String,
@@ -168,13 +167,13 @@ pub struct Record {
     pub error: Option<String>,
 }
 
-/// Why a file cannot be judged: what is wrong, where, and what would be right.
+/// An error that prevents checking a file, with its location.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{place}: {message}")]
 pub struct ReadError {
     /// The place in the file.
     pub place: Place,
-    /// What is wrong, and what would be right.
+    /// A description of the error and of what was expected.
     pub message: String,
 }
 
@@ -214,5 +213,5 @@ fn shown(message: String) -> String {
     shown
 }
 
-/// The records of a file, one by one. Nothing follows after an error.
+/// An iterator over the records of a file. It ends after the first error.
 pub type Records<'a> = dyn Iterator<Item = Result<Record, ReadError>> + 'a;

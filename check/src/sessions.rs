@@ -57,22 +57,22 @@ use crate::vocabulary::read_history;
 
 pub use guarantees::{Guarantee, Guarantees};
 
-/// How the checker knows which version of a key is newer.
+/// The source of the version order of a key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Versions {
-    /// By the positions in the commit order that the system reported, for the writes that have one.
+    /// The positions in the commit order that the system reported, for the writes that have one.
     #[default]
     Committed,
-    /// By the values, which are numbers that grow with each version.
+    /// The values, which are numbers that grow with each version.
     Numbered,
 }
 
-/// What to judge.
+/// The settings of a check of session guarantees.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
     /// The guarantees that must hold together.
     pub guarantees: Guarantees,
-    /// How the checker knows which version is newer.
+    /// The source of the version order.
     pub versions: Versions,
     /// The value of every key before the first write.
     pub initial: Value,

@@ -1,4 +1,4 @@
-//! Functions that all kinds of explanations need: they show operations and find the smallest set of them.
+//! Helpers for all kinds of explanations. They format operations and minimize sets of them.
 
 use crate::finding::{Explanation, Report, WindowOperation};
 use crate::history::{History, Operation, Outcome};

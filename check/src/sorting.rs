@@ -15,7 +15,8 @@ pub(crate) fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |one, other| key(one).cmp(&key(other)));
 }
 
-/// For each place from the first on, the place to swap it with. `compare` takes the places that two items have at first.
+/// Returns, for each position in order, the position to swap it with. `compare` takes the original positions of two
+/// items.
 #[inline(never)]
 fn swaps(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut sorted: Vec<usize> = (0..count).collect();

@@ -73,7 +73,7 @@ impl Options {
         self.settings.iter().rev().find(|(set, _)| set == name).map(|(_, value)| value)
     }
 
-    /// Returns the number that this setting has.
+    /// Returns the value of this setting as a number.
     ///
     /// # Errors
     /// Returns an error if the value is not a whole number.
@@ -99,13 +99,13 @@ fn refuse(message: String) -> ReadError {
 /// Returns an error for the first record that cannot be read, or for an option that the model does not know.
 pub type Judge = fn(&mut Records<'_>, &Options) -> Result<Report, ReadError>;
 
-/// Starts to judge a history while it is recorded.
+/// Starts an online check, which judges a history while it is recorded.
 ///
 /// # Errors
 /// Returns an error for an option that the model does not know.
 pub type Start = fn(&Options) -> Result<Box<dyn Live>, ReadError>;
 
-/// A way to judge a recorded history.
+/// A checker for recorded histories.
 pub struct Checker {
     /// The name on the command line, such as `register`.
     pub name: &'static str,

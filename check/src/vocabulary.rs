@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::history::{Entry, EntryKind, History, HistoryBuilder, OperationId, ProcessId};
 use crate::record::{ReadError, Record, RecordKind, Records};
 
-/// How a model names its operations in files.
+/// Translates the records of a file into the operations of a model.
 pub trait Vocabulary {
     /// The type of an invocation.
     type Input;
@@ -15,26 +15,26 @@ pub trait Vocabulary {
     /// Returns the invocation that this *invoke* stands for.
     ///
     /// # Errors
-    /// Returns what is wrong with the record, and what would be right.
+    /// Returns a message that describes the invalid record and what was expected.
     fn input(&self, record: &Record) -> Result<Self::Input, String>;
 
     /// Returns the response to `input` that this *ok* stands for.
     ///
     /// # Errors
-    /// Returns what is wrong with the record, and what would be right.
+    /// Returns a message that describes the invalid record and what was expected.
     fn output(&self, input: &Self::Input, record: &Record) -> Result<Answer<Self>, String>;
 
-    /// Returns what this *fail* says about `input`. Usually the operation did not take effect. A
-    /// comparison that failed is a result, however.
+    /// Returns the outcome of `input` that this *fail* stands for. Usually the operation did not
+    /// take effect. A comparison that failed is a result, however.
     ///
     /// # Errors
-    /// Returns what is wrong with the record, and what would be right.
+    /// Returns a message that describes the invalid record and what was expected.
     fn failure(&self, _input: &Self::Input, _record: &Record) -> Result<Answer<Self>, String> {
         Ok(Answer::Failed)
     }
 }
 
-/// What a response says.
+/// The outcome that a response reports.
 pub enum Answer<V: Vocabulary + ?Sized> {
     /// The operation took effect, with this result.
     Is(V::Output),
@@ -97,7 +97,7 @@ impl<I: Clone> Translator<I> {
         let at = |message: String| ReadError::new(record.place, message);
         let (operation, kind) = if record.kind == RecordKind::Invoke {
             let input = vocabulary.input(record).map_err(|message| {
-                // Some models need no name of an operation. Their message is about something else.
+                // Some models need no operation name. Their error message is about something else.
                 let is_unnamed = record.function.is_empty() && message.contains("``");
                 at(if is_unnamed { NO_FUNCTION.to_owned() } else { message })
             })?;

@@ -1,4 +1,4 @@
-//! The writers of each key, grouped by lines. Each writer of a line knows of the one before it, as in a process.
+//! The writers of each key, grouped by lines. Each writer of a line has seen the one before it, as in a process.
 
 /// A writer of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -74,8 +74,8 @@ type Op = Operation<Input, Output>;
 /// The balance of each account.
 type Balances = [(String, Option<i64>)];
 
-/// How records name the operations: `read` with a map from accounts to balances, `transfer` with
-/// `from`, `to` and `amount`.
+/// The vocabulary of the bank: `read` with a map from accounts to balances, `transfer` with `from`,
+/// `to` and `amount`.
 struct Words;
 
 impl Vocabulary for Words {

@@ -50,7 +50,7 @@ pub type Output = Vec<(String, Value)>;
 
 type Op = Operation<Input, Output>;
 
-/// How records name the operations: lists of `[r KEY VALUE]`, or a single `[w KEY VALUE]`.
+/// The vocabulary of the workload: lists of `[r KEY VALUE]`, or a single `[w KEY VALUE]`.
 struct Words;
 
 impl Words {
@@ -141,7 +141,7 @@ pub fn check(history: &History<Input, Output>, group: Option<usize>) -> Report {
     report(history, violation, nothing, &["long-fork"])
 }
 
-/// Returns why the reads cannot be compared, if that is so.
+/// Returns the reason why the reads cannot be compared, or `None` if they can.
 fn unclear(history: &History<Input, Output>, group: Option<usize>) -> Option<String> {
     let mut values: BTreeMap<&str, &Value> = BTreeMap::new();
     for operation in history.operations() {

@@ -1,4 +1,4 @@
-//! A number that only grows. An operation that starts after somebody has seen a value must not return a smaller one.
+//! A number that only grows. An operation that starts after a value has been observed must not return a smaller one.
 //!
 //! ```
 //! use orrery_check::aggregates::monotonic::{self, Input, Order};

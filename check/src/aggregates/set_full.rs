@@ -97,7 +97,7 @@ fn describe(input: &Input, output: Option<&Output>) -> String {
     }
 }
 
-/// What happened to the elements. Each list is in the order of the elements.
+/// The elements, classified by what the reads show. Each list is sorted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Survey {
     /// Elements that are known and in every read that was invoked late enough.
@@ -123,7 +123,7 @@ impl Survey {
         format!("of {all} elements, {lost} lost, {stale} stale, {never_read} never read")
     }
 
-    /// Returns the report with these counts. They show on how much of the set the verdict is based.
+    /// Returns the report with these counts. They show how much of the set the verdict covers.
     pub(crate) fn counted(&self, mut report: Report) -> Report {
         match &mut report.finding {
             Finding::Holds(Witness::NoPattern { counts, .. }) => *counts = Some(self.counts()),
@@ -243,8 +243,8 @@ pub fn survey(history: &History<Input, Output>) -> Survey {
     survey
 }
 
-/// Decides whether no acknowledged element is lost, none is duplicated, and none was read that
-/// nobody added. With `fresh`, none may be stale either.
+/// Decides whether no acknowledged element is lost, none is duplicated, and no read returns an element that
+/// was never added. With `fresh`, none may be stale either.
 ///
 /// The finding is *unknown* if no read shows that any element lasts.
 pub fn check(history: &History<Input, Output>, fresh: bool) -> Report {

@@ -1,7 +1,7 @@
 //! Vector clocks of many operations in little memory.
 //!
-//! The clock of an operation differs little from that of the previous operation, or of the write that
-//! it read. So a clock is a row of pieces, and operations share the pieces in which they do not differ.
+//! The clock of an operation differs little from that of the previous operation, or of the write that it read. So a
+//! clock is a row of fixed-size pieces, and operations share the pieces in which they do not differ.
 
 /// The number of counts in a piece.
 const PIECE: usize = 16;

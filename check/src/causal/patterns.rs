@@ -67,7 +67,7 @@ pub(super) struct Step {
     pub(super) because: Because,
 }
 
-/// The budget was spent.
+/// The budget was exhausted.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Spent;
 

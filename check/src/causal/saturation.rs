@@ -61,7 +61,7 @@ impl<'s, 'm, 'a> Saturation<'s, 'm, 'a> {
         1 + self.search.width() as u64 / 16
     }
 
-    /// Returns false if the budget was spent.
+    /// Returns false if the budget was exhausted.
     fn run(&mut self) -> bool {
         let nodes = &self.search.memory.nodes;
         let own = &self.search.memory.processes[self.process];

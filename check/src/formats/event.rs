@@ -12,8 +12,8 @@ use crate::record::{Place, Record, RecordKind, Value};
 pub(super) enum Dialect {
     /// Orrery itself: every entry has a process, and time never goes back.
     Own,
-    /// Jepsen and related tools. The process may be missing, or it may be one that injects faults. Workers
-    /// read their clocks before their entries are listed, so the order of the file counts and not the times.
+    /// Jepsen and related tools. The process may be missing, or it may be one that injects faults. Workers read
+    /// their clocks before their entries are listed, so the order in the file takes precedence over the times.
     Jepsen,
 }
 
@@ -220,7 +220,7 @@ pub(super) struct Joiner {
     dialect: Dialect,
     /// The time that the first entry of a client gives.
     first: Option<Told>,
-    /// Whether the order of the file counts, and not the times.
+    /// Whether the order in the file takes precedence over the times.
     is_in_order: bool,
     /// The time of the previous entry. If entries are counted, this is its number.
     last: Option<u64>,
@@ -228,7 +228,7 @@ pub(super) struct Joiner {
     has_returned: bool,
     /// Whether an operation without a process is open.
     unnamed_open: bool,
-    /// The number of invented processes that have ended.
+    /// The number of synthetic processes that have ended.
     made_up: u64,
     /// The number of responses that had neither an invocation nor a process.
     lone: u64,
@@ -236,9 +236,9 @@ pub(super) struct Joiner {
     pub(super) faults: Faults,
 }
 
-/// The first number of invented processes. No file has processes with such large numbers.
+/// The first number of the synthetic processes. No file has processes with such large numbers.
 const MADE_UP: u64 = 1 << 40;
-/// The first number of the processes that are invented for responses without an invocation.
+/// The first number of the synthetic processes for responses without an invocation.
 const LONE: u64 = 1 << 41;
 
 impl Joiner {
@@ -306,7 +306,7 @@ impl Joiner {
             return Err(message.to_owned());
         }
         self.unnamed_open = kind == RecordKind::Invoke;
-        // A process ends with an unknown outcome.
+        // A process ends after an unknown outcome.
         self.made_up += u64::from(kind == RecordKind::Info);
         Ok(process)
     }

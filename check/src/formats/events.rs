@@ -21,7 +21,7 @@ enum Stage {
     Closed,
 }
 
-/// What may come where an entry is expected.
+/// The forms that may occur where an entry is expected.
 enum Form {
     Opens(u8),
     Entry(Box<Event>),
@@ -110,7 +110,7 @@ fn form<'a, N: Notation<'a>>(
     }
 }
 
-/// Does the same for JSON, where commas are required.
+/// Like `form`, but for JSON, where commas are required.
 fn json_form(window: &[u8], stage: Stage, is_first: bool) -> Result<(Form, usize), Stop> {
     let mut json = Json::new(window);
     let at = json.at();

@@ -41,8 +41,8 @@ pub fn write_jsonl<'r>(
     Ok(())
 }
 
-/// Writes a history in Jepsen's EDN, with one map per line, numbered from 0. Knossos and Elle
-/// find the same in it as [`read`](super::read).
+/// Writes a history in Jepsen's EDN, with one map per line, numbered from 0. Knossos and Elle read the
+/// same history from it as [`read`](super::read).
 ///
 /// The completion of an operation has the argument as its value if there is no other result. A
 /// comparison that did not swap is a `:fail`. Its field `:orrery/answer` says that this was a

@@ -1,15 +1,15 @@
 //! Converts records to Jepsen's form, which has the argument and the result of an operation in one value.
 //!
-//! The value of a completed operation is what it did. Knossos uses this as the value of the
-//! invocation, too. A failed operation has the value of its invocation, and so does one of
-//! unknown outcome. A comparison that did not swap has failed.
+//! The value of a completed operation describes its effect. Knossos uses this as the value of the
+//! invocation, too. A failed operation has the value of its invocation, and so does one of unknown
+//! outcome. A comparison that did not swap has failed.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::record::{Record, RecordKind, Value};
 
-/// The field for a result for which such a value has no room.
+/// The field that stores a result which this value cannot express.
 pub(super) const ANSWER: &str = "orrery/answer";
 
 /// An entry in Jepsen's form.

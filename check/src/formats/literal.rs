@@ -20,7 +20,8 @@ pub fn literal(text: &str) -> Value {
     typed(text).unwrap_or_else(|_| Value::Text(text.to_owned()))
 }
 
-/// Does the same, but a text that begins like a map, a list or a string in quotes must be one.
+/// Parses a value like `literal`, but a text that begins like a map, a list or a quoted string must be a
+/// valid one.
 ///
 /// ```
 /// use orrery_check::{formats::typed, record::Value};
@@ -30,7 +31,7 @@ pub fn literal(text: &str) -> Value {
 /// ```
 ///
 /// # Errors
-/// Returns what is wrong with the text if it is not.
+/// Returns a description of the syntax error if it is not.
 pub fn typed(text: &str) -> Result<Value, String> {
     // A word ends only at a following character, so a space is added after the last one.
     let padded = format!("{} ", text.trim());

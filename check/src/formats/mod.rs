@@ -186,8 +186,8 @@ const START: Place = Place { line: 1, column: 1 };
 const NOTHING: &str =
     "there is no operation here, so there is nothing to judge: is it the right file and format?";
 
-/// The records of a file, one by one. Nothing follows after an error. A file without a record
-/// ends in an error, because an empty history proves nothing.
+/// An iterator over the records of a file. It ends after the first error. A file without a record ends in an error,
+/// because an empty history proves nothing.
 pub struct Reader<'a> {
     source: Source<'a>,
     format: Format,

@@ -42,7 +42,7 @@ pub(super) fn whole(text: &[u8]) -> Option<i64> {
         if !digit.is_ascii_digit() {
             return None;
         }
-        // The number is built as a negative one, since there is one more of them.
+        // The number is built as a negative one, since the negative range is larger by one.
         number = number.checked_mul(10)?.checked_sub(i64::from(digit - b'0'))?;
     }
     if is_negative { Some(number) } else { number.checked_neg() }

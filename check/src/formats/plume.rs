@@ -1,9 +1,9 @@
 //! Plume's text format: `w(KEY,VALUE,SESSION,TRANSACTION)` and `r(...)`, one per line. All fields are whole numbers.
 //!
-//! Every key is 0 at first. The number -1 stands for no transaction: such writes were aborted,
-//! and such reads say nothing. Other numbers are names, in any order, and the lines of a
-//! transaction may be far apart. So the whole file is read before the first transaction is
-//! returned. The transactions of a session are in the order of their first lines.
+//! Every key is 0 at first. The number -1 stands for no transaction: such writes were aborted, and such reads carry
+//! no information. Other numbers are names, in any order, and the lines of a transaction may be far apart. So the
+//! whole file is read before the first transaction is returned. The transactions of a session are in the order of
+//! their first lines.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::vec;
@@ -18,7 +18,7 @@ pub(super) struct Plume {
     /// The transactions that have not been returned yet. `None` until the file is read.
     left: Option<vec::IntoIter<Transaction>>,
     told: u64,
-    /// The keys to which somebody wrote 0. A read of 0 from such a key need not have seen the initial value.
+    /// The keys to which a transaction wrote 0. A read of 0 from such a key need not have seen the initial value.
     zeroed: BTreeSet<i64>,
 }
 

@@ -1,4 +1,4 @@
-//! Reads a file as a stream of forms. A window moves over the file and knows its place.
+//! Reads a file as a stream of forms. A window moves over the file and tracks its line and column.
 //!
 //! Parsers work on plain slices. If the window ends inside a form, the parser returns [`Stop::Incomplete`]
 //! and is called again with a larger window. So memory is bounded by the longest form.

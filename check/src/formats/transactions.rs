@@ -13,7 +13,7 @@ use crate::record::{Place, ReadError, Record, RecordKind, Value};
 /// The largest number of reads and writes in a transaction.
 const MAX_STEPS: usize = 1_000_000;
 
-/// Returns an error if a transaction with this number of steps may have no more.
+/// Returns an error if a transaction with this number of steps has reached the limit.
 pub(super) fn too_many(steps: usize, place: Place) -> Result<(), ReadError> {
     if steps < MAX_STEPS {
         return Ok(());

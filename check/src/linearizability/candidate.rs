@@ -1,4 +1,4 @@
-//! What a search must know about each operation before it starts.
+//! The data that a search precomputes for each operation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use super::search::OperationOf;
 /// Stands for no operation.
 pub(super) const NONE: u32 = u32::MAX;
 
-/// What a search must know about an operation that completed or crashed.
+/// The precomputed data of an operation that completed or crashed.
 #[derive(Clone, Copy)]
 pub(super) struct Candidate {
     /// The index among the operations searched.
@@ -67,7 +67,7 @@ pub(super) fn prepare<M: Model>(
             let number = completed.len() as u32;
             last_of.insert(operation.process, (returned.time, number));
             entries.push((invoked.time, false, invoked.position, 2 * number));
-            // If real time does not count, all responses are at the end.
+            // If real time is ignored, all responses are at the end.
             let time = match consistency {
                 Consistency::Linearizable => returned.time,
                 Consistency::Sequential => u64::MAX,
@@ -149,7 +149,7 @@ fn find_twins<M: Model>(
         };
         let beside = returns[..place].iter().rev();
         let mut beside = beside.take_while(|other| completed[**other as usize].returned > invoked);
-        // A pure operation needs no twin: it is linearized for good as soon as its response is
+        // A pure operation needs no twin: it is linearized permanently as soon as its response is
         // right.
         if !is_pure
             && !is_followed.contains(&number)

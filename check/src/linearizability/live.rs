@@ -8,7 +8,7 @@ use crate::vocabulary::{Translator, Vocabulary};
 
 use super::{Refusal, Stream};
 
-/// Checks records while they are made.
+/// Checks records as they are produced.
 ///
 /// ```
 /// use orrery_check::linearizability::Stop;
@@ -31,11 +31,12 @@ use super::{Refusal, Stream};
 /// # Ok::<(), orrery_check::record::ReadError>(())
 /// ```
 pub trait Live: Send + Sync {
-    /// Takes the next record. Its key must be in `key`, not in the value. After an error, the
-    /// results of further calls mean nothing.
+    /// Processes the next record. Its key must be in `key`, not in the value. After an error, the
+    /// results of further calls are meaningless.
     ///
     /// # Errors
-    /// The record cannot be read, or the history is not linearizable with it, or this is unknown.
+    /// Returns an error if the record cannot be read, if it makes the history non-linearizable, or
+    /// if the check is undecided.
     fn push(&mut self, record: &Record) -> Result<(), Stop>;
 }
 

@@ -2,9 +2,9 @@
 //! and its response (Herlihy & Wing, *Linearizability: A Correctness Condition for Concurrent
 //! Objects*, 1990).
 //!
-//! The property is local. So the history is partitioned by key, and each key is checked alone, from
-//! the one with the fewest operations up. A violation is reported at the earliest response up to
-//! which no order explains all responses.
+//! The property is local. So the history is partitioned by key, and each key is checked
+//! independently, in ascending order of the number of operations. A violation is reported at the
+//! earliest response up to which no order explains all responses.
 
 mod candidate;
 mod earliest;
@@ -51,8 +51,8 @@ use window::Window;
 /// Failed operations never took effect and are ignored. Operations of unknown outcome, and those
 /// still pending at the end, may have taken effect at any time after their invocation, or never.
 ///
-/// The finding is *unknown* if the history has no operations, or if the budget was spent on a key
-/// while no other key is violated.
+/// The finding is *unknown* if the history has no operations, or if the budget was exhausted on a
+/// key while no other key is violated.
 pub fn check<M: Model>(
     history: &History<M::Input, M::Output>,
     model: &M,
@@ -62,7 +62,7 @@ pub fn check<M: Model>(
 }
 
 /// Returns whether the history is linearizable, without a witness or an explanation. Returns `None`
-/// if the budget was spent or if there are no operations.
+/// if the budget was exhausted or if there are no operations.
 pub fn decide<M: Model>(
     history: &History<M::Input, M::Output>,
     model: &M,

@@ -10,13 +10,14 @@ use super::{Consistency, search};
 /// How many operations each attempt begins with. Each of these is compared with every operation.
 const ATTEMPTS: [usize; 3] = [8, 32, 128];
 
-/// How many pairs of operations may be compared to determine who may have observed whom.
+/// The maximum number of pairs of operations that are compared to determine which may have observed
+/// which.
 const COMPARED: usize = 100_000_000;
 
-/// Returns a few of `operations` that contradict each other. All of them do so from the response of
-/// `last` on. The few are the operations invoked last, those that influence the response of `last`,
-/// and all whose effect these may have observed. Returns `None` if such a part is not found
-/// quickly.
+/// Returns a few of `operations` that contradict each other. `operations` as a whole is violated
+/// from the response of `last` on. The result consists of the operations invoked last, those that
+/// influence the response of `last`, and all whose effect these may have observed. Returns `None`
+/// if such a part is not found quickly.
 pub(super) fn violated<'a, M: Model>(
     model: &M,
     operations: &[&'a OperationOf<M>],

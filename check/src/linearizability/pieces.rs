@@ -1,4 +1,4 @@
-//! Values that many appends made, reduced by the texts of some of these appends.
+//! Removes the texts of some appends from values that many appends built.
 //!
 //! If an append is removed from a valid order, and its text from every value that was found, the
 //! order is still valid. So a contradiction between a few operations can be shown without the

@@ -7,11 +7,12 @@
 //!
 //! A configuration is the set of operations linearized so far and the state that they lead to. In
 //! each configuration, an operation can be next if its invocation comes before the first response
-//! of an operation that is not yet linearized. The following reductions are *ours*. All are sound:
+//! of an operation that is not yet linearized. The following reductions are original to this crate.
+//! All are sound:
 //!
 //! - A *pure* operation changes no state. As soon as its response is right, the search linearizes
-//!   it for good: if the search then fails, the configuration fails, and nothing else is tried in
-//!   place of the pure operation.
+//!   it permanently: if the search then fails, the configuration fails, and nothing else is tried
+//!   in place of the pure operation.
 //! - Of *crashed* operations (those of unknown outcome) with equal inputs, only the one invoked
 //!   first is tried, since it can take the place of any other. A crashed operation that leaves the
 //!   state unchanged is not tried.
@@ -38,7 +39,7 @@ pub(crate) enum Answer {
     Order(Vec<usize>),
     /// There is no valid order.
     None,
-    /// The budget was spent before the search ended.
+    /// The budget was exhausted before the search ended.
     Spent,
 }
 
@@ -207,7 +208,7 @@ impl<'a, M: Model> Search<'a, M> {
         self
     }
 
-    /// Runs until the search ends or the budget is spent.
+    /// Runs until the search ends or the budget is exhausted.
     pub(crate) fn run(&mut self, budget: Budget) -> Answer {
         while self.remaining > 0 {
             if self.has_spent(budget) {
@@ -228,7 +229,7 @@ impl<'a, M: Model> Search<'a, M> {
         Answer::Order(self.order())
     }
 
-    /// Returns whether the budget is spent. Long keys and large states count as the number of
+    /// Returns whether the budget is exhausted. Long keys and large states count as the number of
     /// configurations that would take the same memory. Making large states counts as steps.
     fn has_spent(&self, budget: Budget) -> bool {
         let configurations = self.visited.len() as u64;

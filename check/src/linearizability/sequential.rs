@@ -50,7 +50,7 @@ pub fn check<M: Model>(
 }
 
 /// Returns whether the history is sequentially consistent, without a witness or an explanation.
-/// Returns `None` if the budget was spent or if there are no operations.
+/// Returns `None` if the budget was exhausted or if there are no operations.
 pub fn decide<M: Model>(
     history: &History<M::Input, M::Output>,
     model: &M,
@@ -71,7 +71,7 @@ pub fn decide<M: Model>(
 /// of each process is respected.
 ///
 /// # Errors
-/// What is wrong, in words.
+/// Returns a description of the first error in the order.
 pub fn recheck<M: Model>(
     history: &History<M::Input, M::Output>,
     model: &M,

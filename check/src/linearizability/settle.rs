@@ -1,4 +1,4 @@
-//! Runs a search. If many operations of unknown outcome make it long, tries to decide without most
+//! Runs a search. If many operations of unknown outcome make it slow, tries to decide without most
 //! of them.
 //!
 //! Each of them may have taken effect or not, which doubles the configurations wherever the
@@ -14,8 +14,8 @@ use super::Consistency;
 use super::search::{Answer, OperationOf, Search};
 use super::sight::{Sight, is_over};
 
-/// How many steps the search has before anything else is tried: a fixed number, and more for each
-/// operation.
+/// The number of steps that the plain search may take before anything else is tried: a fixed
+/// number, plus some for each operation.
 const FIRST: u64 = 100_000;
 const FIRST_EACH: u64 = 20;
 
@@ -28,10 +28,10 @@ const SHARE: u64 = 32;
 pub(super) enum Found {
     /// A valid order, as indexes of operations.
     Order(Vec<usize>),
-    /// There is no valid order from some response on: that of this operation, or that or a later
-    /// one, or that or an earlier one.
+    /// There is no valid order from some response on. `Since` says whether that is exactly the
+    /// response of this operation, possibly a later one, or possibly an earlier one.
     None(usize, Since),
-    /// The budget was spent before the search ended.
+    /// The budget was exhausted before the search ended.
     Spent,
 }
 
@@ -42,7 +42,7 @@ pub(super) enum Since {
     NotAfter,
 }
 
-/// Searches a valid order of these operations. Also returns how many steps this took.
+/// Searches for a valid order of these operations. Also returns how many steps this took.
 pub(super) fn settle<M: Model>(
     model: &M,
     operations: &[&OperationOf<M>],
@@ -91,7 +91,7 @@ impl<M: Model> Attempt<'_, M> {
         let (unknown, known): (Vec<usize>, Vec<usize>) =
             (0..self.operations.len()).partition(is_unknown);
         let mut is_kept: Vec<bool> = self.operations.iter().map(|o| o.output().is_some()).collect();
-        // A response that may show more than half of them clearly shows none.
+        // A response that may show more than half of them is not clear evidence for any of them.
         for &reader in &known {
             let seen = self.seen(reader, &unknown);
             if 2 * seen.len() <= unknown.len() {

@@ -22,7 +22,8 @@ use super::window::Window;
 /// The operations that are left, and whether nothing more can be removed.
 pub(crate) struct Shrunk<'a, M: Model> {
     pub(super) window: Window<'a, M>,
-    /// Whether nothing more can be removed. False if the budget was spent before this was certain.
+    /// Whether nothing more can be removed. False if the budget was exhausted before this was
+    /// certain.
     pub(crate) is_minimal: bool,
 }
 
@@ -61,8 +62,9 @@ pub(super) fn shrink<'a, M: Model>(
     if apart.window.kept.len() < whole.window.kept.len() { apart } else { whole }
 }
 
-/// Returns what real time excludes. If there are few operations, overwritten effects are not
-/// excluded: a window with all effects that an operation may have observed is easier to follow.
+/// Returns the observations that real time excludes. If there are few operations, overwritten
+/// effects are not excluded: a window with all effects that an operation may have observed is
+/// easier to follow.
 fn facts<M: Model>(model: &M, operations: &[&OperationOf<M>], consistency: Consistency) -> Facts {
     if operations.len() > LONG {
         Facts::new(model, operations, consistency)
@@ -150,13 +152,12 @@ fn shrink_whole<'a, M: Model>(
     let mut kept: Vec<usize> = (0..operations.len()).collect();
     // For sequential consistency, no operation is the last.
     let mut last = (consistency == Consistency::Linearizable).then_some(last.id);
-    // Pure operations are removed first: nothing can observe them, so it need not be known who may
-    // have observed whom.
+    // Pure operations are removed first: nothing can observe them, so the observation relation is
+    // not needed.
     let mut is_pure_round = true;
     loop {
-        // Who may have observed whom is determined again for the operations that are left. For
-        // example, if no appends are left, a value was written by one operation, so more can be
-        // removed.
+        // The observation relation is recomputed for the operations that are left. For example, if
+        // no appends are left, a value was written by one operation, so more can be removed.
         let left: Vec<_> = kept.iter().map(|&index| operations[index]).collect();
         let seen_by =
             if is_pure_round { vec![Vec::new(); left.len()] } else { seen_by(model, &left, facts) };

@@ -1,4 +1,5 @@
-//! Which operation may have observed the effect of which other one ([`Model::may_see`]).
+//! The observation relation: which operation may have observed the effect of which other one
+//! ([`Model::may_see`]).
 
 use crate::history::Operation;
 use crate::model::Model;
@@ -72,7 +73,7 @@ impl<'a, M: Model> Sight<'a, M> {
         Self { model, first_part: parts.map(|o| o.invoked.time).min() }
     }
 
-    /// Returns what the model says. A pure operation has no effect to observe.
+    /// Returns the answer of the model. A pure operation has no effect to observe.
     fn told(
         &self,
         reader: &OperationOf<M>,
@@ -87,14 +88,14 @@ impl<'a, M: Model> Sight<'a, M> {
     }
 
     /// Returns whether `reader` may have observed the effect of `writer`. If the model makes no
-    /// promise, returns true. This is for decisions on which a verdict rests.
+    /// promise, returns true. This is for decisions that affect a verdict.
     pub(super) fn promised(&self, reader: &OperationOf<M>, writer: &OperationOf<M>) -> bool {
         self.told(reader, writer, self.first_part.is_some()).unwrap_or(true)
     }
 
-    /// Like [`promised`](Self::promised), but for decisions on which only an explanation rests. If
-    /// the model makes no promise, returns whether `writer` alone makes the response of `reader`
-    /// right that was wrong without it.
+    /// Like [`promised`](Self::promised), but for decisions that affect only an explanation. If the
+    /// model makes no promise, returns whether `writer` alone makes the response of `reader` right
+    /// that was wrong without it.
     pub(super) fn guessed(&self, reader: &OperationOf<M>, writer: &OperationOf<M>) -> bool {
         self.guessed_if(reader, writer, self.first_part.is_some())
     }
@@ -200,8 +201,8 @@ pub(super) fn that_matter<M: Model>(
     }
     let sight = Sight::new(model, operations);
     let certain = model.certain(&candidate::calls::<M>(operations));
-    // If real time counts, an operation that returned before another was invoked cannot have
-    // observed it.
+    // If real time must be respected, an operation that returned before another was invoked cannot
+    // have observed it.
     let is_timed = consistency == Consistency::Linearizable;
     let mut next = 0;
     while next < seen.len() && !unseen.is_empty() {

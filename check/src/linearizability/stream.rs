@@ -1,4 +1,5 @@
-//! Linearizability of a growing history: at which entry it ceases to be linearizable.
+//! Online linearizability checking: finds the entry at which a growing history ceases to be
+//! linearizable.
 //!
 //! Between entries, the checker has an order that explains every response so far. A new response
 //! usually fits into this order or after it. Otherwise the search for an order continues from
@@ -10,12 +11,12 @@
 //! response that the object gives there. If it returns another response, the search continues from
 //! before it.
 //!
-//! Each key is checked alone until an operation without a key comes. From then on, all operations
+//! Each key is checked alone until an operation without a key arrives. From then on, all operations
 //! are checked on one object, as if they had been on it from the beginning.
 //!
-//! Entries count in the order in which they come, even at equal times. The model must be
-//! deterministic. If the next state depends on the response, as with fencing tokens or a
-//! [power set](crate::power_set), the stream may have to give up.
+//! Entries are ordered by arrival, even at equal times. The model must be deterministic. If the
+//! next state depends on the response, as with fencing tokens or a [power set](crate::power_set),
+//! the stream may have to give up.
 
 mod judge;
 mod object;
@@ -90,19 +91,19 @@ pub enum Refusal {
         operation: OperationId,
         /// The key of the operation.
         key: Option<String>,
-        /// The operation in words. If a [`Follower`](crate::model::Follower) judged the history,
-        /// also the reason why no order explains it.
+        /// A description of the operation. If a [`Follower`](crate::model::Follower) judged the
+        /// history, also the reason why no order explains it.
         description: String,
-        /// Every state that the operations that had returned before can have left, in words,
+        /// Descriptions of all states that the operations which had returned earlier can have left,
         /// sorted. Empty if a follower judged the history.
         states: Vec<String>,
     },
-    /// It is unknown whether the history is linearizable with this entry.
+    /// The checker cannot decide whether the history is linearizable with this entry.
     #[error("from entry {position} on nobody knows: {reason}")]
     Unknown {
         /// The index of the entry, from 0.
         position: usize,
-        /// The reason, in words.
+        /// The reason, as text.
         reason: &'static str,
     },
 }
@@ -133,11 +134,11 @@ impl<M: Model> Stream<M> {
         }
     }
 
-    /// Takes the next entry. After an error, the results of further calls mean nothing.
+    /// Processes the next entry. After an error, the results of further calls are meaningless.
     ///
     /// # Errors
-    /// The entry cannot follow those before it, or the history is not linearizable with it, or this
-    /// is unknown.
+    /// Returns an error if the entry cannot follow those before it, if it makes the history
+    /// non-linearizable, or if the check is undecided.
     pub fn push(&mut self, entry: Entry<M::Input, M::Output>) -> Result<(), Refusal> {
         self.admit(&entry)?;
         let Entry { process, operation, kind, .. } = entry;

@@ -127,7 +127,7 @@ where
     judge(&mut records, options, (KeyedWords::new(words, is_paired), Keyed(model)))
 }
 
-/// Like [`keyed`], but checks the history while it is made.
+/// Like [`keyed`], but checks the history online.
 fn follow<V, M>((words, model): (V, M)) -> Box<dyn Live>
 where
     V: Vocabulary<Input = M::Input, Output = M::Output> + Send + Sync + 'static,
@@ -245,7 +245,7 @@ fn multi_register(
     };
     let begins_with_values = rest.is_some() || !initial.is_empty();
     let words = words::MultiRegister { begins_with_values };
-    // `Nil` is a value like others: a write may write it too.
+    // `Nil` is an ordinary value: a write may write it too.
     let rest = rest.or(Some(Token(Value::Nil)));
     Ok((words, multi_register::Model { initial, rest }))
 }

@@ -1,6 +1,7 @@
-//! Removes from a small window what its contradiction does not need, even if other operations of
-//! the window may have observed it. Of two writes of one value, one is enough to show where a
-//! response comes from. A value that no operation can have made needs no deletion before it.
+//! Removes the operations that a contradiction does not need from a small window, even if other
+//! operations of the window may have observed them. Of two writes of one value, one is enough to
+//! show where a response comes from. A value that no operation can have made needs no deletion
+//! before it.
 
 use crate::finding::Budget;
 use crate::model::Model;
@@ -17,8 +18,8 @@ const MOST: usize = 100;
 /// In windows with more operations than this, only those that have a twin are tried, many at once.
 const FEW: usize = 24;
 
-/// Continues to shrink the window: removes operations although others stay that may have observed
-/// them.
+/// Continues to shrink the window: removes operations even if others that may have observed them
+/// remain.
 pub(super) fn trim<M: Model>(
     model: &M,
     shrunk: &mut Shrunk<'_, M>,

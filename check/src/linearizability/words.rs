@@ -1,4 +1,4 @@
-//! How records describe single operations: the functions and values of each model, as Jepsen and
+//! The vocabularies of single operations: the functions and values of each model, as Jepsen and
 //! similar tools write them.
 
 use std::borrow::Cow;
@@ -138,7 +138,7 @@ fn lift<V: Vocabulary>(answer: Answer<V>) -> Answer<KeyedWords<V>> {
     }
 }
 
-/// What a compare-and-swap means that is recorded as failed.
+/// The meaning of a compare-and-swap that is recorded as failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FailedCas {
     /// The value differed from the expected one. This is a response.
@@ -155,8 +155,8 @@ impl FailedCas {
     }
 }
 
-/// The vocabulary of a register with read, write and, if allowed, compare-and-swap. `Nil` is a
-/// value like others here, so a comparison can expect it.
+/// The vocabulary of a register with read, write and, if allowed, compare-and-swap. `Nil` is an
+/// ordinary value here, so a comparison can expect it.
 pub(super) struct Register {
     /// Whether the register has an initial value. If so, a read that returned `Nil` does not report
     /// the value.

@@ -1,6 +1,6 @@
-//! Followers: they judge the history of an object entry by entry, without a search.
+//! Followers: online checkers that judge the history of an object entry by entry, without a search.
 
-/// Judges the operations on one object while they happen.
+/// Judges the operations on one object as they happen.
 ///
 /// Operations are numbered from 0 in the order of their invocations.
 ///
@@ -59,23 +59,24 @@
 /// # Ok::<(), orrery_check::linearizability::Refusal>(())
 /// ```
 pub trait Follower<I, O>: Send + Sync {
-    /// Takes an invocation.
+    /// Processes an invocation.
     ///
     /// # Errors
-    /// The follower cannot judge such a history.
+    /// Returns an error if the follower cannot judge this history.
     fn invoke(&mut self, operation: u32, input: &I) -> Result<(), Flaw>;
 
-    /// Takes the end of an operation.
+    /// Processes the end of an operation.
     ///
     /// # Errors
-    /// No order explains the responses so far, or the follower cannot judge such a history.
+    /// Returns an error if no order explains the responses so far, or if the follower cannot judge
+    /// this history.
     fn end(&mut self, operation: u32, end: End<'_, O>) -> Result<(), Flaw>;
 }
 
 /// How an operation ends.
 #[derive(Debug)]
 pub enum End<'a, O> {
-    /// With this response.
+    /// It returned this response.
     Ok(&'a O),
     /// It failed: it never took effect.
     Fail,

@@ -14,7 +14,7 @@ use crate::model::{self, Call, Follower, Shortcut};
 use super::container::{self, Input, Output};
 use super::power_set::{Nondeterministic, PowerSet};
 
-/// A bag that is empty at first.
+/// An initially empty bag.
 ///
 /// ```
 /// use orrery_check::container::{Input, Output};
@@ -39,7 +39,7 @@ pub struct Bag<V>(PhantomData<V>);
 /// The [`Model`](crate::Model) of a bag.
 pub type Model<V> = PowerSet<Bag<V>>;
 
-/// Creates the model of a bag that is empty at first.
+/// Creates the model of an initially empty bag.
 pub const fn model<V>() -> Model<V> {
     PowerSet(Bag(PhantomData))
 }
@@ -127,7 +127,7 @@ where
         })
     }
 
-    /// Decides if no value is put in twice and nothing is drained.
+    /// Reaches a verdict if no value is put in twice and nothing is drained.
     fn shortcut(&self, calls: &[Call<'_, Input<V>, Output<V>>]) -> Option<Shortcut> {
         container::decided(calls, None, unordered::decide)
     }

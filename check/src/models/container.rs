@@ -17,7 +17,7 @@ pub enum Order {
     Lifo,
 }
 
-/// A container that is empty at first.
+/// An initially empty container.
 ///
 /// ```
 /// use orrery_check::container::{Input, Model, Order, Output};
@@ -65,7 +65,7 @@ pub enum Output<V> {
 }
 
 impl<V> Model<V> {
-    /// Creates a container that is empty at first.
+    /// Creates an initially empty container.
     pub const fn new(order: Order) -> Self {
         Self { order, element: PhantomData }
     }
@@ -182,7 +182,7 @@ where
         Some(share_an_element(&(input, output), &(writer, written)))
     }
 
-    /// Decides if no value is put in twice and nothing is drained.
+    /// Reaches a verdict if no value is put in twice and nothing is drained.
     fn shortcut(&self, calls: &[Call<'_, Input<V>, Output<V>>]) -> Option<Shortcut> {
         match self.order {
             Order::Fifo => decided(calls, Some(self.order), fifo::decide),
@@ -331,8 +331,8 @@ pub(super) fn describe_state<V: Debug>(state: &[V]) -> String {
 /// An input, and the response to it if that is known.
 pub(super) type Asked<'a, V> = model::Asked<'a, Input<V>, Output<V>>;
 
-/// Returns whether both operations put in or took out the same element. If all operations on an
-/// element are removed, the other elements come and go as before, whatever the order of the
+/// Returns whether both operations put in or took out the same element. If all operations on an element
+/// are removed, the other elements are put in and taken out as before, whatever the order of the
 /// container is.
 pub(super) fn share_an_element<V: PartialEq>(reader: &Asked<'_, V>, other: &Asked<'_, V>) -> bool {
     match (elements(reader), elements(other)) {

@@ -138,7 +138,7 @@ impl model::Model for Model {
     }
 
     /// If all amounts are positive or 0, finds a read that is out of its bounds. If there is none
-    /// and all amounts are equal, decides.
+    /// and all amounts are equal, reaches a verdict.
     fn shortcut(&self, calls: &[Call<'_, Input, Output>]) -> Option<Shortcut> {
         match self.out_of_bounds(calls) {
             Some(OutOfBounds::Below(calls) | OutOfBounds::Above(calls)) => {
@@ -182,7 +182,7 @@ impl model::Model for Model {
                 match rest.checked_sub(amount).filter(|_| until < invoked) {
                     Some(less) => rest = less,
                     None if input == Input::Read => return Rest::Nothing,
-                    // Of the response of an add, only the fact remains that the add took effect.
+                    // For an add, the remainder only says that the add took effect.
                     None => {
                         let words = model.describe(&input, None);
                         return Rest::Part(Output::Done, words.replace('?', ".."));

@@ -124,7 +124,7 @@ impl model::Model for Model {
         })
     }
 
-    /// Decides if every process alternates between acquiring and releasing the same number of
+    /// Reaches a verdict if every process alternates between acquiring and releasing the same number of
     /// permits, and if there are no fencing tokens.
     fn shortcut(&self, calls: &[Call<'_, Input, Output>]) -> Option<Shortcut> {
         let mut steps = Vec::with_capacity(calls.len());

@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 use crate::linearizability::growing;
 use crate::model::{self, Asked, Call, Remainder, Rest, Shortcut};
 
-/// A set that is empty at first.
+/// An initially empty set.
 ///
 /// ```
 /// use orrery_check::set::{Input, Model, Output};
@@ -54,7 +54,7 @@ pub enum Output<V> {
 }
 
 impl<V> Model<V> {
-    /// Creates a set that is empty at first.
+    /// Creates an initially empty set.
     pub const fn new() -> Self {
         Self(PhantomData)
     }
@@ -154,7 +154,7 @@ impl<V: Clone + Ord + Hash + Debug + 'static> model::Model for Model<V> {
         })
     }
 
-    /// Decides if there are only adds and reads and no element is added twice.
+    /// Reaches a verdict if there are only adds and reads and no element is added twice.
     fn shortcut(&self, calls: &[Call<'_, Input<V>, Output<V>>]) -> Option<Shortcut> {
         let mut steps = Vec::with_capacity(calls.len());
         for (index, call) in calls.iter().enumerate() {

@@ -1,7 +1,7 @@
 //! The order of the writes of a key that each guarantee requires, and whether this order is possible.
 //!
-//! All earlier reads of a session have a common node, and so have all its earlier writes. So
-//! there are few edges even in long sessions.
+//! All earlier reads of a session share one node, and all its earlier writes share another. So there are few edges
+//! even in long sessions.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ enum Label {
     Out(Guarantee, u32),
     /// From a write to another. These two operations require it, and the first is earlier in the session.
     Direct(Guarantee, u32, u32),
-    /// The commit order or the version numbers say so.
+    /// The commit order or the version numbers require this edge.
     Order,
 }
 
@@ -33,15 +33,15 @@ pub(super) struct Must {
     pub(super) before: u32,
     /// The later write, or `None` for the initial value.
     pub(super) after: Option<u32>,
-    /// The guarantee, and its two operations in the order of the session. `None` if the commit
-    /// order or the version numbers say so.
+    /// The guarantee, and its two operations in the order of the session. `None` if the commit order or the version
+    /// numbers require it.
     pub(super) because: Option<(Guarantee, u32, u32)>,
 }
 
 /// Returns the smallest sets of guarantees that the history violates.
 ///
 /// # Errors
-/// Returns why the versions cannot be ordered.
+/// Returns an error message if the versions cannot be ordered.
 pub(super) fn minimal_violated(
     memory: &Memory<'_>,
     versions: Versions,
@@ -62,7 +62,7 @@ pub(super) fn minimal_violated(
 /// Returns requirements of these guarantees that contradict each other: a cycle, or a single one that is impossible.
 ///
 /// # Errors
-/// Returns why the versions cannot be ordered.
+/// Returns an error message if the versions cannot be ordered.
 pub(super) fn contradiction(
     memory: &Memory<'_>,
     set: Guarantees,
@@ -79,7 +79,7 @@ pub(super) fn contradiction(
 /// require, if that is possible.
 ///
 /// # Errors
-/// Returns why the versions cannot be ordered.
+/// Returns an error message if the versions cannot be ordered.
 pub(super) fn order(
     memory: &Memory<'_>,
     set: Guarantees,

@@ -133,7 +133,7 @@ fn reason(memory: &Memory<'_>, must: &Must, versions: Versions) -> String {
 
 fn edges(memory: &Memory<'_>, musts: &[Must], versions: Versions) -> Vec<Edge> {
     let edge = |must: &Must| {
-        // The initial value is no operation, so the edge ends at the read that saw it.
+        // The initial value is not an operation, so the edge ends at the read that saw it.
         let to = must.after.or(must.because.map(|(_, _, last)| last)).unwrap_or(must.before);
         Edge {
             from: memory.operation(must.before).id,

@@ -1,8 +1,9 @@
-//! Causal consistency by the axiom of [`weak`](super::weak). A transaction has seen all transactions from
-//! which a path of write-read dependencies leads to it. If session order counts, the path may use it too.
+//! Causal consistency by the axiom of [`weak`](super::weak). A transaction has seen all transactions from which
+//! a path of write-read dependencies leads to it. If the level includes session order, the path may use it too.
 //!
-//! The transactions are divided into lines. Each transaction of a line has seen the one before it. The clock of
-//! a transaction says how much of each line it has seen. If session order counts, the sessions are the lines.
+//! The transactions are partitioned into chains, called lines. Each transaction of a line has seen the one
+//! before it. The clock of a transaction says how much of each line it has seen. If the level includes session
+//! order, the sessions are the lines.
 
 use std::collections::BTreeMap;
 

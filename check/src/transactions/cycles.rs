@@ -76,7 +76,7 @@ impl Finder<'_> {
         self.single_in(level, &components, order)
     }
 
-    /// Does the same as [`single`](Self::single) within the components of the graph of starts and commits.
+    /// Like [`single`](Self::single), but searches within the components of the graph of starts and commits.
     fn single_in(&mut self, level: Level, events: &Components, order: Order) -> Option<Cycle> {
         let dependencies = self.dependencies;
         let graph = dependencies.graph(DEPENDS | order_mask(order));

@@ -1,5 +1,5 @@
-//! What follows for certain from a history: which transactions committed, who wrote the version
-//! that each read shows, and the version order of each key as far as it is known.
+//! The facts that a history implies: which transactions committed, which transaction wrote the version that
+//! each read shows, and the version order of each key as far as it is known.
 
 use std::collections::BTreeMap;
 
@@ -49,10 +49,10 @@ pub(crate) struct Direct {
     pub(crate) other: Option<Txn>,
 }
 
-/// What follows for certain from a history.
+/// The facts that a history implies.
 pub(crate) struct Facts {
-    /// By transaction: whether it committed. A transaction of unknown outcome has committed if
-    /// somebody saw its write.
+    /// By transaction: whether it committed. A transaction of unknown outcome has committed if a read saw
+    /// its write.
     pub(crate) is_committed: Vec<bool>,
     /// All reads, ordered by transaction and step.
     pub(crate) reads: Vec<ReadFrom>,

@@ -175,9 +175,9 @@ impl Graph {
         Components { of, count }
     }
 
-    /// Returns a shortest cycle that leaves `start` by an edge of `first` and continues with
-    /// edges of this graph within `component`. Silent edges have length 0. Returns `None` if no
-    /// cycle is shorter than `bound`, or if the budget is spent.
+    /// Returns a shortest cycle that leaves `start` by an edge of `first` and continues with edges of this graph
+    /// within `component`. Silent edges have length 0. Returns `None` if no cycle is shorter than `bound`, or if
+    /// the budget is exhausted.
     fn cycle_through(
         &self,
         first: &Self,
@@ -302,7 +302,7 @@ struct Search<'a> {
     components: &'a Components,
     budget: u64,
     steps: &'a mut u64,
-    /// The number of the current search. What an earlier search has seen does not count.
+    /// The number of the current search. Marks from earlier searches are ignored.
     round: u32,
     /// By node: the last search that reached it, and its distance from the start in that search.
     seen: Vec<(u32, u32)>,

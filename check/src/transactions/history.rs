@@ -248,7 +248,8 @@ impl Transactions {
     /// Numbers all writes.
     ///
     /// # Errors
-    /// A value is written to a key twice. Returns the second writer, the first writer, the key and the value.
+    /// Fails if a value is written to a key twice. The error has the second writer, the first writer, the key and
+    /// the value.
     pub(crate) fn index_writes(&mut self) -> Result<(), (Txn, Writer, Key, Atom)> {
         for txn in self.all() {
             let Transaction { first, count, .. } = self.txns[txn as usize];

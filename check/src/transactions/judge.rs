@@ -87,7 +87,7 @@ impl Judgement {
     }
 }
 
-/// Returns what follows for certain from a history, by the analysis for its family.
+/// Returns the facts that a history implies, using the analysis for its family.
 pub(crate) fn facts(history: &Transactions) -> Facts {
     match history.family {
         Family::Lists => lists::analyse(history),

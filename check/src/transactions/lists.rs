@@ -1,6 +1,6 @@
-//! What follows for certain from a history of lists. A list that was read shows the order of its
-//! appends. If another transaction appended its last element, the list was read from that transaction
-//! (Kingsbury & Alvaro, *Elle: Inferring Isolation Anomalies from Experimental Observations*, 2020).
+//! Infers facts from a history of lists. A list that was read shows the order of its appends. If another
+//! transaction appended its last element, the list was read from that transaction (Kingsbury & Alvaro, *Elle:
+//! Inferring Isolation Anomalies from Experimental Observations*, 2020).
 
 use std::collections::BTreeMap;
 
@@ -37,7 +37,7 @@ struct Analysis<'a> {
     updaters: Vec<Vec<Txn>>,
 }
 
-/// Returns what follows for certain from a history of lists.
+/// Returns the facts that a history of lists implies.
 pub(crate) fn analyse(history: &Transactions) -> Facts {
     let mut analysis = Analysis {
         history,
@@ -251,7 +251,7 @@ impl Analysis<'_> {
                 let counted = &self.lines[key as usize].counted;
                 if counted.is_empty() { foreign as u32 } else { counted[foreign] }
             }
-            // Only the part that agrees with the longest list counts.
+            // Only the part that agrees with the longest list is used.
             List::Odd(..) => {
                 let same = history.longest(key).iter().zip(&elements[..foreign]);
                 let same = same.take_while(|(a, b)| a == b).count();

@@ -6,8 +6,9 @@ use super::graph::{Arc, Graph, Kind, Node};
 use super::history::{Family, Transactions, Txn};
 use super::lattice::Order;
 
-/// The write-read dependencies and, if it counts, the session order, as a graph. Node n is transaction n. Each
-/// version of a list is a node too, since a transaction that reads a list has seen all that appended to it.
+/// The write-read dependencies and, if the level includes it, the session order, as a graph. Node n is
+/// transaction n. Each version of a list is a node too, since a transaction that reads a list has seen all
+/// that appended to it.
 pub(crate) struct Past {
     pub(crate) graph: Graph,
     txns: Node,

@@ -23,7 +23,7 @@ pub(crate) enum Answer {
     Order(Vec<Node>),
     /// There is no such order.
     None,
-    /// The graph is too large, or the budget is spent.
+    /// The graph is too large, or the budget is exhausted.
     Spent,
 }
 
@@ -178,8 +178,8 @@ struct Solver<'a> {
 }
 
 impl Solver<'_> {
-    /// Returns the closure of an acyclic graph in which every choice is made, or `None` if there
-    /// is none. Returns `Err` if the budget is spent.
+    /// Returns the closure of an acyclic graph in which every choice is made, or `None` if there is none. Returns
+    /// `Err` if the budget is exhausted.
     fn search(
         &mut self,
         mut reach: Reach,

@@ -1,6 +1,6 @@
-//! What follows for certain from a history of registers. A register shows only its last write. So
-//! the version order of a key is known in three cases: the system reported its commit order,
-//! every writer had read the version that it overwrote, or there is only one writer.
+//! Infers facts from a history of registers. A register shows only its last write. So the version
+//! order of a key is known in three cases: the system reported its commit order, every writer had
+//! read the version that it overwrote, or there is only one writer.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ enum Known {
     Read(Atom),
 }
 
-/// Returns what follows for certain from a history of registers.
+/// Returns the facts that a history of registers implies.
 pub(crate) fn analyse(history: &Transactions, initial: Atom) -> Facts {
     let mut analysis = Analysis { history, initial, facts: Facts::new(history) };
     analysis.observe();
@@ -36,7 +36,7 @@ pub(crate) fn analyse(history: &Transactions, initial: Atom) -> Facts {
 }
 
 impl Analysis<'_> {
-    /// Marks transactions of unknown outcome as committed if somebody read their writes.
+    /// Marks transactions of unknown outcome as committed if a transaction read their writes.
     fn observe(&mut self) {
         let history = self.history;
         for txn in history.all().filter(|&txn| history.txn(txn).status == Status::Ok) {

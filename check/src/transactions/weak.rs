@@ -1,7 +1,8 @@
 //! Read committed, read atomic and [causal](super::causal) consistency, defined by one axiom (Biswas & Enea, *On
 //! the Complexity of Checking Transactional Consistency*, 2019). Let t3 read x from t1, and let t2 write x too.
 //! If t3 has seen t2, then t2 comes before t1. The levels differ in what "has seen" means. A history satisfies a
-//! level if these edges, the write-read dependencies and, if it counts, the session order have no cycle.
+//! level if these edges, the write-read dependencies and, if the level includes it, the session order have no
+//! cycle.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ pub(crate) struct Missed {
     pub(crate) read: ReadFrom,
 }
 
-/// What follows from the axiom.
+/// The edges and the violation that the axiom implies.
 #[derive(Default)]
 pub(crate) struct Inferred {
     /// Edges from the transaction that was seen to the one that was read.
@@ -61,9 +62,9 @@ impl Written {
     }
 }
 
-/// Applies the axiom for read committed (`by_step`) or read atomic. For read committed, a
-/// transaction has seen what its earlier steps read. For read atomic, it has seen what any of its
-/// steps read and, if session order counts, the earlier transactions of its session.
+/// Applies the axiom for read committed (`by_step`) or read atomic. For read committed, a transaction has seen
+/// what its earlier steps read. For read atomic, it has seen what any of its steps read and, if the level
+/// includes session order, the earlier transactions of its session.
 pub(crate) fn direct(
     history: &Transactions,
     facts: &Facts,

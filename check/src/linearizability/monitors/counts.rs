@@ -1,12 +1,13 @@
 //! Counters whose adds all have the same amount, so that a sum shows how many adds took effect.
 //!
-//! *Ours.* The adds take effect one after the other, at moments `p(1) < p(2) < ...`. A read that
-//! counts `k` adds shows that `p(k)` comes before its response and `p(k + 1)` after its invocation.
-//! So each place has a window, and both ends of the windows grow with the place. An add fits a
-//! place if its interval overlaps the window. Of all adds that fit, the one that returns first is
-//! taken, as in earliest-deadline-first scheduling. If each add gets a place and each place an add,
-//! the moments can be sorted without leaving an interval or a window, which gives a linearization.
-//! Otherwise there are two responses between which more or fewer adds took effect than they show.
+//! This algorithm is original to this crate. The adds take effect one after the other, at moments
+//! `p(1) < p(2) < ...`. A read that counts `k` adds shows that `p(k)` comes before its response and
+//! `p(k + 1)` after its invocation. So each place has a window, and both ends of the windows grow
+//! with the place. An add fits a place if its interval overlaps the window. Of all adds that fit,
+//! the one that returns first is taken, as in earliest-deadline-first scheduling. If each add gets
+//! a place and each place an add, the moments can be sorted without leaving an interval or a
+//! window, which gives a linearization. Otherwise there are two responses between which more or
+//! fewer adds took effect than they show.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -49,8 +50,8 @@ pub(crate) fn decide(steps: &[Step]) -> Shortcut {
     }
 }
 
-/// Returns for each step how many adds have taken effect when it has; `None` for a step that never
-/// takes effect. The error contains responses that contradict each other.
+/// Returns for each step how many adds have taken effect once the step has taken effect; `None` for
+/// a step that never takes effect. The error contains responses that contradict each other.
 fn places(steps: &[Step]) -> Result<Vec<Option<usize>>, Vec<usize>> {
     let windows = windows(steps)?;
     let last = steps.iter().filter_map(|step| step.count).max().unwrap_or(0);

@@ -2,16 +2,16 @@
 //!
 //! **Source:** the patterns that violate linearizability are those of Abdulla et al., *Efficient
 //! Linearizability Monitoring* (2025), and of Henzinger, Sezgin & Vafeiadis, *Aspect-oriented
-//! linearizability proofs* (2013). *Ours* is the linearization: the values are in an order that
-//! both their puts and their takes allow, puts take effect as late as possible, and takes as early
-//! as possible.
+//! linearizability proofs* (2013). The linearization is original to this crate: the values are in
+//! an order that both their puts and their takes allow, puts take effect as late as possible, and
+//! takes as early as possible.
 
 use std::hash::Hash;
 
 use crate::model::Shortcut;
 use crate::table::States;
 
-/// What a call does.
+/// The kind of a call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Action<V> {
     Put(V),
@@ -246,7 +246,7 @@ impl<V> Line<'_, V> {
 }
 
 /// Returns the calls on two values that were taken in the opposite order of their puts. Or returns
-/// a take that found nothing, with calls on values of which one was inside all the time.
+/// a take that found nothing, with the calls on values that kept the queue non-empty throughout.
 fn overtaken<V>(steps: &[Step<V>], elements: &[Element]) -> Option<Vec<usize>> {
     // The elements, sorted by the response of their put. For each, `latest` has the element that
     // was taken last, of it and those before it.
@@ -277,8 +277,8 @@ fn overtaken<V>(steps: &[Step<V>], elements: &[Element]) -> Option<Vec<usize>> {
     empties.map(|(number, _)| number).find_map(|number| covered(steps, elements, number))
 }
 
-/// Returns this take, which found nothing, with the calls on values of which one was certainly
-/// inside at every moment of the take. Returns `None` if there are no such values.
+/// Returns this take, which found nothing, with the calls on values that certainly kept the queue
+/// non-empty throughout the take. Returns `None` if there are no such values.
 pub(super) fn covered<V>(
     steps: &[Step<V>],
     elements: &[Element],

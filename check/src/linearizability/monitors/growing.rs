@@ -9,7 +9,7 @@ use std::hash::Hash;
 use crate::model::Shortcut;
 use crate::table::States;
 
-/// What a call does.
+/// The kind of a call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Action<'a, V> {
     Add(&'a V),
@@ -96,8 +96,8 @@ pub(crate) fn decide<V: Ord + Hash>(steps: &[Step<'_, V>]) -> Option<Shortcut> {
 }
 
 /// Returns two steps of which the later one in the order had returned before the earlier one was
-/// invoked, and the place of the earlier one. Of several such pairs, returns the one that shows
-/// first.
+/// invoked, and the place of the earlier one. Of several such pairs, returns the one that becomes
+/// visible first.
 fn turned<'a, 's, V>(
     order: &[(usize, bool, u32, &'a Step<'s, V>)],
 ) -> Option<(usize, &'a Step<'s, V>, &'a Step<'s, V>)> {

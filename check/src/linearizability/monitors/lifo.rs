@@ -2,16 +2,16 @@
 //!
 //! A value is certainly inside from the response of its push to the invocation of its pop. At a
 //! moment at which no value is certainly inside, the stack can be empty: all that may be popped
-//! before is popped, and all that may be pushed after is not pushed yet. So the history falls into
+//! before is popped, and all that may be pushed after is not pushed yet. So the history splits into
 //! runs during which some value is always inside, and each run can be checked alone. In a run, one
 //! value must lie below all others: its push can come before everything else, and its pop after.
-//! Any value that can be the lowest may be. Without it, the run falls into smaller ones. If no
+//! Any such value may be chosen as the lowest. Without it, the run splits into smaller ones. If no
 //! value can be the lowest, there is no valid order.
 //!
 //! **Source:** Lee & Mathur, *Efficient Decrease-and-Conquer Linearizability Monitoring* (2025),
 //! show that removing such a value changes nothing. Abdulla et al., *Efficient Linearizability
-//! Monitoring* (2025), decide stacks in quadratic time too. *Ours* are the order and the few values
-//! that show a contradiction.
+//! Monitoring* (2025), decide stacks in quadratic time too. The construction of the order and of a
+//! small contradiction is original to this crate.
 
 use std::hash::Hash;
 

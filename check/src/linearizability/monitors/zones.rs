@@ -9,9 +9,9 @@
 //! zone lies inside a forward one. Then the clusters in the order of the starts of their zones are
 //! a linearization.
 //!
-//! *Ours* is the extension to compare-and-swap. It writes directly after the value that it expects,
-//! so nothing comes between the two clusters. Such clusters form a chain, which is treated like one
-//! cluster.
+//! The extension to compare-and-swap is original to this crate. A compare-and-swap writes directly
+//! after the value that it expects, so nothing comes between the two clusters. Such clusters form a
+//! chain, which is treated like one cluster.
 
 use std::hash::Hash;
 
@@ -254,7 +254,7 @@ fn chains(clusters: &[Cluster]) -> Result<Vec<Chain>, Vec<usize>> {
 }
 
 /// Returns two chains each of which would have to come before the other. Of several such pairs,
-/// returns one that shows early.
+/// returns one that becomes visible early.
 fn conflict(chains: &[Chain]) -> Option<(&Chain, &Chain)> {
     let mut worst: Option<(u64, (&Chain, &Chain))> = None;
     // Of the forward zones that started so far, the one that ends last.

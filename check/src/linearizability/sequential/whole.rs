@@ -10,10 +10,10 @@ use crate::history::{History, Operation};
 use crate::model::Model;
 use crate::table::States;
 
-/// The index of an operation, whose input it stands for, and whether its output is meant, too.
+/// The index of an operation, and whether its output is included in addition to its input.
 type Asked = (u32, bool);
 
-/// What a model says about the operations of a history.
+/// A type-erased model, applied to the operations of a history.
 trait Object {
     fn step(&self, state: u32, asked: Asked) -> Option<u32>;
     fn answers(&self, state: u32, asked: Asked) -> bool;

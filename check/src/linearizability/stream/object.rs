@@ -2,9 +2,9 @@
 //!
 //! The search is that of a finished history, but it is kept between entries. It has a path of
 //! [`Node`]s that explains every response so far. Each node has a state and the calls that take
-//! effect in it. A response that fits somewhere on the path costs a look at a few nodes. Otherwise
-//! the search continues. What failed before also fails with more responses, so it is never tried
-//! again.
+//! effect in it. A response that fits somewhere on the path requires checking only a few nodes.
+//! Otherwise the search continues. What failed before also fails with more responses, so it is
+//! never tried again.
 
 use std::mem;
 
@@ -332,8 +332,8 @@ impl<M: Model> Object<M> {
         [self.digest[0], self.digest[1], u64::from(state)]
     }
 
-    /// Lets all pure calls take effect that can do so at the end of the path, which excludes no
-    /// valid order. Returns whether this node is visited for the first time for this entry.
+    /// Applies all pure calls that can take effect at the end of the path. This excludes no valid
+    /// order. Returns whether this node is visited for the first time for this entry.
     fn arrive(&mut self, model: &M) -> bool {
         let top = self.path.len() - 1;
         if self.path[top].entry == self.entry && self.path[top].cursor > 0 {

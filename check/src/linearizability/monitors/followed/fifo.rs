@@ -1,4 +1,4 @@
-//! A queue while it is used, FIFO or without order.
+//! An online checker for queues, FIFO or unordered.
 //!
 //! A value overtakes another one if it is put in later and comes out earlier. So if a value came
 //! out, each value that was put in before it and is still inside needs a pending take of its own
@@ -6,10 +6,10 @@
 //! inside. If the queue has no order, this is the only rule.
 //!
 //! **Source:** the rules are those of Henzinger, Sezgin & Vafeiadis, *Aspect-oriented
-//! linearizability proofs* (2013), for histories without pending operations. *Ours* is how pending
-//! takes are assigned. Each value that they must have taken is due at some moment, and values are
-//! due in the order of their puts. So the first pending take can always be assigned to the first of
-//! these values.
+//! linearizability proofs* (2013), for histories without pending operations. The assignment of
+//! pending takes is original to this crate. Each value that they must have taken is due at some
+//! moment, and values are due in the order of their puts. So the first pending take can always be
+//! assigned to the first of these values.
 
 use std::collections::VecDeque;
 use std::mem;

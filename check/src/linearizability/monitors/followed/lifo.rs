@@ -1,4 +1,4 @@
-//! A stack while it is used.
+//! An online checker for stacks.
 //!
 //! A value is certainly inside from the response of its push to the invocation of its pop. The
 //! values that came out form runs during which some value is always inside.
@@ -12,18 +12,19 @@
 //! since. If there is no such moment, a pending take must have taken the value. All assignments of
 //! takes to values are tried; there are few of both.
 //!
-//! *Ours*, based on what Lee & Mathur, *Efficient Decrease-and-Conquer Linearizability Monitoring*
-//! (2025), show for histories without pending operations.
+//! This algorithm is original to this crate. It builds on what Lee & Mathur, *Efficient
+//! Decrease-and-Conquer Linearizability Monitoring* (2025), show for histories without pending
+//! operations.
 
 use std::mem;
 
 use super::{Discipline, NEVER, Put, Reason};
 
-/// How many assignments of takes to values are tried for one entry.
+/// The maximum number of assignments of takes to values that are tried for one entry.
 const MOST_TRIES: u32 = 20_000;
 
-/// How many values are stored that may lie below others. Only takes of unknown outcome can lead to
-/// so many.
+/// The maximum number of stored values that may lie below others. Only takes of unknown outcome can
+/// lead to so many.
 const MOST_TAKEN: usize = 500;
 
 /// A value that came out, or that a pending take is assumed to have taken.
@@ -63,7 +64,7 @@ pub(super) struct Lifo {
     brought: Vec<(Put, u64)>,
 }
 
-/// The takes that may still return a value, and what was tried.
+/// The takes that may still return a value, and the number of attempts so far.
 struct Takes<'a> {
     begun: &'a [u64],
     /// The first invocation, of these takes and of the one that has just returned.
@@ -251,7 +252,7 @@ impl Lifo {
         true
     }
 
-    /// Forgets what can no longer matter.
+    /// Discards the data that can no longer affect a verdict.
     fn forget(&mut self, takes: &[u64]) {
         let mut found_empty = mem::take(&mut self.found_empty);
         if !found_empty.is_empty() {

@@ -1,4 +1,4 @@
-//! Queues and stacks into which no value is put twice, checked while their history is made.
+//! Queues and stacks into which no value is put twice, checked online, entry by entry.
 //!
 //! It is not known yet which values the pending takes will return. The order of concurrent puts is
 //! known only when their values come out. So no single order is kept, but only what every valid
@@ -92,8 +92,8 @@ struct Followed<V, D> {
     open: Vec<(u32, u32)>,
     /// The invocations of the takes that may still return a value.
     takes: Vec<u64>,
-    /// The pending ones of these takes with their invocations. The others have an unknown outcome
-    /// for ever.
+    /// Those of these takes that are pending, with their invocations. The others ended with an
+    /// unknown outcome.
     open_takes: Vec<(u32, u64)>,
     discipline: D,
     now: u64,
