@@ -1,4 +1,4 @@
-//! The options of an exploration, and the reasons why one is refused.
+//! The options of an exploration, and the errors that prevent one.
 
 use std::fmt;
 
@@ -160,9 +160,9 @@ impl<'m, M: Model> Explorer<'m, M> {
     }
 
     /// Keeps all states and compares them, so that two states with the same fingerprint are both examined, and
-    /// [counted](crate::Report::collisions). Without an audit, the probability that any two of n states share their 128
-    /// bits is about n^2 / 2^129: one in 10^22 for 10^8 states. This assumes that the states' `Hash` covers everything
-    /// that distinguishes them, which an audit of a smaller instance can confirm.
+    /// [counted](crate::Report::collisions). Without an audit, the probability that any two of n states share a 128-bit
+    /// fingerprint is about n^2 / 2^129: one in 10^22 for 10^8 states. This assumes that the states' `Hash` covers
+    /// everything that distinguishes them, which an audit of a smaller instance can confirm.
     #[must_use]
     pub const fn audit(mut self, is_on: bool) -> Self {
         self.is_audit = is_on;
@@ -176,7 +176,7 @@ impl<'m, M: Model> Explorer<'m, M> {
         self
     }
 
-    /// Calls `listener` with the progress each time that some thousand more states were found.
+    /// Calls `listener` with the progress after every few thousand new states.
     #[must_use]
     pub const fn progress(mut self, listener: &'m dyn Fn(Progress)) -> Self {
         self.listener = Some(Listener(listener));
@@ -186,7 +186,7 @@ impl<'m, M: Model> Explorer<'m, M> {
     /// Explores the model.
     ///
     /// # Errors
-    /// If the options contradict each other, or if the model violates its contract.
+    /// Returns an error if the options contradict each other, or if the model violates its contract.
     pub fn run(&self) -> Result<ReportOf<M>, Refusal> {
         self.refuse()?;
         search::run(self)

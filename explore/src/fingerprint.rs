@@ -17,19 +17,19 @@ impl Fingerprint {
         mixer.fingerprint()
     }
 
-    /// All its bits.
+    /// Returns all 128 bits.
     pub const fn bits(self) -> u128 {
         self.0.get()
     }
 
-    /// Some of its bits, as the start of a search.
+    /// Returns 64 of the bits, which determine where a table look-up starts.
     pub(crate) const fn word(self) -> u64 {
         self.0.get() as u64
     }
 }
 
-/// A hasher that gives the same result in every process and build. `usize` and the numbers of variants are hashed in
-/// the same way on all machines. Short values are packed into 64-bit words, so that a struct of small fields needs few
+/// A hasher that gives the same result in every process and build. `usize` and enum discriminants are hashed in the
+/// same way on all machines. Short values are packed into 64-bit words, so that a struct of small fields needs few
 /// multiplications.
 #[derive(Clone, Debug)]
 pub struct Mixer {
@@ -41,7 +41,7 @@ pub struct Mixer {
     used: u32,
 }
 
-/// A `usize` or the number of a variant takes one byte if it is below this, and a byte and a word otherwise.
+/// A `usize` or an enum discriminant takes one byte if it is below this, and a byte and a word otherwise.
 const WIDE: u64 = 255;
 
 impl Default for Mixer {

@@ -1,9 +1,9 @@
 //! Explores every state of a model.
 //!
 //! A [`Model`] is a state machine with choices: the specification of a protocol, a lock-free queue, a puzzle, or a
-//! simulated world. An [`Explorer`] takes every choice and keeps 128 bits of each state. For each [`Property`], it
-//! reports that it *holds*, that it is *violated*, with a path that shows it, or that it is *unknown*, with the bound
-//! that prevented an answer.
+//! simulated world. An [`Explorer`] takes every choice and keeps a 128-bit fingerprint of each state. For each
+//! [`Property`], it reports that it *holds*, that it is *violated*, with a path that shows it, or that it is
+//! *unknown*, with the bound that prevented an answer.
 //!
 //! A report depends only on the model and the bounds, never on a clock, a thread or the order of a hash map. The crate
 //! does not depend on simulators or protocols.

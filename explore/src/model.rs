@@ -9,8 +9,8 @@ use std::hash::Hash;
 /// path by repeating its actions. States are compared and hashed, so they must not contain anything that should not
 /// distinguish them, such as times, event counters or histories.
 pub trait Model {
-    /// A state. The explorer spends most of its time cloning states over others (`clone_from`). This is fast for a flat
-    /// struct, and a `Vec` keeps its memory.
+    /// A state. The explorer spends most of its time cloning states into existing ones (`clone_from`). This is fast for
+    /// a flat struct, and a `Vec` keeps its memory.
     type State: Clone + Eq + Hash;
     /// An action that is possible in a state.
     type Action: Clone + Eq + Hash + fmt::Debug;
@@ -53,15 +53,15 @@ pub trait Model {
     }
 }
 
-/// What a property requires.
+/// The kind of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Demand {
-    /// It is true in every state.
+    /// The predicate is true in every state.
     Always,
-    /// It is true in at least one state.
+    /// The predicate is true in at least one state.
     Sometimes,
-    /// It becomes true on every path that is infinite or ends in a state without actions. No fairness is assumed: an
-    /// action that is possible forever may never be taken.
+    /// The predicate becomes true on every path that is infinite or ends in a state without actions. No fairness is
+    /// assumed: an action that is possible forever may never be taken.
     Eventually,
 }
 
@@ -80,9 +80,9 @@ type Question<M> = Box<dyn Fn(&M, &<M as Model>::State) -> bool>;
 
 /// A property of a model's states.
 pub struct Property<M: Model + ?Sized> {
-    /// Its name, for display.
+    /// The name of the property, for display.
     pub name: String,
-    /// What it requires.
+    /// The kind of the property.
     pub demand: Demand,
     pub(crate) holds: Question<M>,
 }

@@ -39,9 +39,9 @@ pub enum Bound {
     States(u64),
     /// There are states outside of the model's boundary.
     Boundary,
-    /// It stopped when a property was violated.
+    /// The search stopped when a property was violated.
     Violation,
-    /// It stopped when all properties were decided.
+    /// The search stopped when all properties were decided.
     Decided,
 }
 
@@ -60,9 +60,9 @@ impl fmt::Display for Bound {
 /// A property with its result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judged<S, A> {
-    /// Its name.
+    /// The name of the property.
     pub property: String,
-    /// What it requires.
+    /// The kind of the property.
     pub demand: Demand,
     /// The result.
     pub finding: Finding<S, A>,
@@ -71,32 +71,32 @@ pub struct Judged<S, A> {
 /// The result for a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Finding<S, A> {
-    /// It definitely holds. For a property that must be true in some state, with a path to such a state.
+    /// The property holds. If it must be true in some state, the path leads to such a state.
     Holds(Option<Path<S, A>>),
-    /// It is violated, with a path that shows it. There is no path if a property that must be true in some state is
-    /// true in none.
+    /// The property is violated, and the path is a counterexample. There is no path if a property that must be true in
+    /// some state is true in none.
     Violated(Option<Path<S, A>>),
-    /// The states examined do not decide it.
+    /// The examined states do not decide the property.
     Unknown(Bound),
 }
 
 impl<S, A> Finding<S, A> {
-    /// Whether it is known to hold.
+    /// Whether the property is known to hold.
     pub const fn is_holding(&self) -> bool {
         matches!(self, Self::Holds(_))
     }
 
-    /// Whether it is known not to hold.
+    /// Whether the property is known to be violated.
     pub const fn is_violated(&self) -> bool {
         matches!(self, Self::Violated(_))
     }
 
-    /// Whether it is neither known to hold nor known not to.
+    /// Whether the property is undecided.
     pub const fn is_unknown(&self) -> bool {
         matches!(self, Self::Unknown(_))
     }
 
-    /// The path that shows it, if there is one.
+    /// The example or counterexample, if there is one.
     pub const fn path(&self) -> Option<&Path<S, A>> {
         match self {
             Self::Holds(path) | Self::Violated(path) => path.as_ref(),
@@ -108,11 +108,11 @@ impl<S, A> Finding<S, A> {
 /// The result for all properties together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// All hold, and everything necessary for that was examined.
+    /// All properties hold, and all states needed to show this were examined.
     Holds,
-    /// At least one is violated.
+    /// At least one property is violated.
     Violated,
-    /// None is violated, but not all are known to hold.
+    /// No property is violated, but not all are known to hold.
     Unknown,
 }
 
@@ -129,7 +129,7 @@ impl fmt::Display for Verdict {
 /// A path through the states from an initial one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Path<S, A> {
-    /// Its first state.
+    /// The first state.
     pub initial: S,
     /// Each action with the state that it led to.
     pub steps: Vec<(A, S)>,
@@ -139,7 +139,7 @@ pub struct Path<S, A> {
 }
 
 impl<S, A> Path<S, A> {
-    /// Its last state.
+    /// The last state.
     pub fn last(&self) -> &S {
         self.steps.last().map_or(&self.initial, |(_, state)| state)
     }

@@ -52,7 +52,8 @@ impl Table {
         };
         self.set(slot, fingerprint, self.used as Id);
         self.used += 1;
-        // Grows at three quarters. Beyond that, probing costs more than the memory is worth.
+        // The table grows at a load of three quarters. Beyond that, longer probes cost more than the saved memory is
+        // worth.
         if self.used > (self.mask + 1) / 4 * 3 {
             self.grow();
         }

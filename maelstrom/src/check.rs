@@ -1,7 +1,7 @@
 //! Judges a history by the rules of its workload.
 //!
 //! A shrinker removes and moves operations freely. So no checker assumes that a history came from
-//! the generators: values may repeat, and only its time makes a read final.
+//! the generators: values may repeat, and only the time of a read determines whether it is final.
 
 mod availability;
 mod bridge;

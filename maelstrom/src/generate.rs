@@ -46,7 +46,8 @@ impl Test {
         }
     }
 
-    /// Returns what is asked of every node, in order, `settle` after the last fault and update.
+    /// Returns the final requests, in order. Every node receives them `settle` after the last fault
+    /// and update.
     pub fn final_requests(&self) -> Vec<Json> {
         match self.workload {
             Workload::Broadcast | Workload::GSet | Workload::GCounter | Workload::PnCounter => {

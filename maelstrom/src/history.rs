@@ -1,4 +1,4 @@
-//! What clients observed, and what a checker says about it.
+//! The history that clients observed, and the finding of a checker.
 
 use std::sync::Arc;
 
@@ -11,24 +11,25 @@ pub struct Moment {
     pub time: u64,
     /// The number of the event.
     pub event: u64,
-    /// The place in the history. It alone orders entries, since many share a time and an event.
+    /// The place in the history. Entries are ordered by it alone, since many share a time and an
+    /// event.
     pub position: usize,
 }
 
-/// A request of a client, and what became of it.
+/// A request of a client, and its outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// The client that asked.
+    /// The client that sent the request.
     pub client: u32,
-    /// The node that was asked.
+    /// The node that received the request.
     pub node: u32,
     /// The request, after [`Test::complete`](crate::Test::complete).
     pub request: Arc<Json>,
-    /// When the client asked.
+    /// When the client sent the request.
     pub invoked: Moment,
     /// When the reply came or the client gave up. `None` if the operation is still open.
     pub ended: Option<Moment>,
-    /// How it ended.
+    /// The outcome of the operation.
     pub outcome: Outcome,
 }
 
@@ -80,7 +81,8 @@ pub enum Extent {
     Prefix,
     /// The run has ended.
     Whole {
-        /// The time of the last fault or heal, or 0 without faults. `None` if a fault still lasts.
+        /// The time of the last fault or heal, or 0 without faults. `None` if a fault is still
+        /// active.
         healed_at: Option<u64>,
     },
 }
@@ -88,11 +90,11 @@ pub enum Extent {
 /// Whether a history satisfies the rules of its workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Finding {
-    /// It satisfies all of them.
+    /// The history satisfies all rules.
     Holds,
-    /// It violates one.
+    /// The history violates a rule.
     Violated(Violation),
-    /// It proves too little. The text says why, and what to change.
+    /// The history is inconclusive. The text says why, and what to change.
     Unknown(String),
 }
 
@@ -101,7 +103,7 @@ pub enum Finding {
 pub struct Violation {
     /// The rule, such as `no lost messages`. It does not depend on the history.
     pub rule: String,
-    /// What is wrong, the wrong reply, and the operations that it contradicts.
+    /// A description of the violation, the wrong reply, and the operations that it contradicts.
     pub facts: Vec<String>,
     /// The moment of the wrong reply.
     pub at: Moment,

@@ -42,8 +42,8 @@ impl Test {
         models.filter_map(|model| Some((model.as_str(), level(model).ok()?))).collect()
     }
 
-    /// Whether final reads must show that transactions are replicated. A model with real-time
-    /// order asks that of every read already.
+    /// Whether final reads must show that transactions are replicated. A model with real-time order
+    /// already requires that of every read.
     pub(crate) fn has_final_transactions(&self) -> bool {
         !self.as_maelstrom
             && !self.models().iter().any(|(_, level)| matches!(*level, STRICT | STRONG_SNAPSHOT))

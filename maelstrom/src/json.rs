@@ -7,7 +7,7 @@ use crate::Json;
 /// How many characters of a value a message quotes.
 const QUOTED: usize = 80;
 
-/// A value in a form that can be a map key. The order of an object's keys does not count.
+/// A value in a form that can be a map key. The order of an object's keys is ignored.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Atom {
     Int(i64),

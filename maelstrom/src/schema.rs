@@ -1,4 +1,4 @@
-//! The forms of requests and replies.
+//! The schemas of requests and replies.
 
 use crate::json::{brief, entries, kind, list};
 use crate::template::{FILL, Fill};
@@ -116,7 +116,7 @@ impl Test {
     /// Checks a request or a template.
     ///
     /// # Errors
-    /// Returns what is wrong, and what would be right.
+    /// Returns a message that describes the error and what was expected.
     pub fn check_request(&self, request: &Json) -> Result<(), String> {
         self.expect_request(request).map_err(|expected| {
             format!(
@@ -159,7 +159,7 @@ impl Test {
             )
     }
 
-    /// Checks the form of a reply that is no error. The request may be the greeting.
+    /// Checks the form of a reply that is not an error. The request may be the greeting.
     ///
     /// # Errors
     /// Returns a phrase that completes "expected ...".

@@ -6,7 +6,7 @@ pub(crate) const BILLION: u64 = 1_000_000_000;
 /// The limit on settings that determine the size of a request.
 const MOST_PER_REQUEST: u32 = 1_000;
 
-/// A workload with its settings. A workload ignores the settings that it has no use for.
+/// A workload with its settings. A workload ignores the settings that do not apply to it.
 #[derive(Clone, Debug)]
 pub struct Test {
     /// The workload.
@@ -54,7 +54,7 @@ impl Test {
     /// Checks the settings.
     ///
     /// # Errors
-    /// Returns what is wrong, and what would be right.
+    /// Returns a message that describes the error and what was expected.
     pub fn validate(&self) -> Result<(), String> {
         for (name, value, most) in [
             ("nodes", Some(self.nodes), u32::MAX),

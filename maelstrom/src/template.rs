@@ -20,7 +20,7 @@ const MEMORY: usize = 32;
 /// An operation that has ended: its client, its request, and its reply if the outcome is ok.
 pub type Ended = (u32, Arc<Json>, Option<Arc<Json>>);
 
-/// What a template takes from earlier operations.
+/// The data that a template takes from earlier operations.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Fill {
     /// The generation of keys that other clients have reached.

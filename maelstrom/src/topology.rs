@@ -62,7 +62,7 @@ impl FromStr for Topology {
 }
 
 impl Test {
-    /// Returns the request that each node gets after `init`, if any. It is no part of the history.
+    /// Returns the request that each node gets after `init`, if any. It is not part of the history.
     pub fn greeting(&self, names: &[String]) -> Option<Json> {
         if self.workload != Workload::Broadcast {
             return None;

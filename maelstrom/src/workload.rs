@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-/// What clients ask, and which rules the replies must satisfy.
+/// A workload: the requests of the clients, and the rules that the replies must satisfy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Workload {
     /// A node returns what it is sent.

@@ -1,7 +1,7 @@
 //! Starts isolated processes and exchanges lines with them.
 //!
-//! A [`Process`] has no network, writes only in its own folder, keeps to its [`Limits`], and ends
-//! with the program that started it. [`gaps`] says which of these the system cannot enforce.
+//! A [`Process`] has no network, writes only in its own folder, stays within its [`Limits`], and
+//! ends with the program that started it. [`gaps`] says which of these the system cannot enforce.
 
 #![expect(clippy::disallowed_types, reason = "real processes have deadlines on the wall clock")]
 
@@ -17,20 +17,20 @@ pub use unix::{Cleanup, Process, gaps, restricts_reads, wait_for_any};
 #[cfg(not(unix))]
 pub use unsupported::{Cleanup, Process, gaps, restricts_reads, wait_for_any};
 
-/// What to start, and how.
+/// The command, environment and restrictions of a process to start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Launch {
     /// The program and its arguments. A program without a slash is looked up on `PATH`. Paths must
     /// be absolute, because the process starts in its own folder.
     pub command: Vec<String>,
-    /// Variables to set, over the few that are inherited. `{files}` in a value stands for the
-    /// folder of [`files`](Self::files).
+    /// Variables to set, which override the few that are inherited. `{files}` in a value stands for
+    /// the folder of [`files`](Self::files).
     pub environment: Vec<(String, String)>,
     /// Name and text of files that the process can read. They survive [`Process::reset`].
     pub files: Vec<(&'static str, &'static str)>,
-    /// What the process may use.
+    /// The resource limits of the process.
     pub limits: Limits,
-    /// What the process may read. `None` allows all that its user can read.
+    /// The paths that the process may read. `None` allows everything that its user can read.
     pub reads: Option<Reads>,
 }
 
@@ -39,13 +39,13 @@ pub struct Launch {
 /// It has no effect unless the system [`restricts_reads`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reads {
-    /// The further files and folders that it may read.
+    /// The additional files and folders that the process may read.
     pub only: Vec<PathBuf>,
-    /// Files and folders that stay closed even if they are among installed software.
+    /// Files and folders that stay unreadable even if they are in a folder of installed software.
     pub never: Vec<PathBuf>,
 }
 
-/// What a process and its descendants may use together.
+/// The resource limits of a process and its descendants together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Limits {
     /// Resident memory in bytes. The default is 1 GiB.
@@ -72,7 +72,7 @@ impl Default for Limits {
     }
 }
 
-/// Why [`Process::receive`] has no line. Quoted output is cut after 1 KiB.
+/// Why [`Process::receive`] returned no line. Quoted output is truncated after 1 KiB.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Silence {
     /// The deadline has passed.
@@ -80,9 +80,9 @@ pub enum Silence {
         /// The unfinished line. A later call can still complete it.
         partial: String,
     },
-    /// No more lines will come. Later calls say the same.
+    /// No more lines will come. Later calls return the same error.
     Ended {
-        /// What the process did, such as "exited with code 1".
+        /// How the process ended, such as "exited with code 1".
         how: String,
         /// The unfinished line.
         partial: String,

@@ -11,11 +11,11 @@ use crate::{Launch, Silence};
 pub struct Cleanup(PathBuf);
 
 impl Cleanup {
-    /// Takes charge of `folder`.
+    /// Takes responsibility for removing `folder`.
     ///
     /// # Errors
     ///
-    /// Never on this system.
+    /// Never returns an error on this system.
     pub fn of(folder: &Path) -> std::io::Result<Self> {
         Ok(Self(folder.into()))
     }
@@ -36,7 +36,7 @@ impl Process {
     ///
     /// # Errors
     ///
-    /// Always, with the advice to use WSL.
+    /// Always returns an error, which recommends WSL.
     pub fn start(_launch: &Launch) -> Result<Self, String> {
         Err("processes run only on Linux and macOS; on Windows, run Orrery in WSL".to_owned())
     }
@@ -50,7 +50,7 @@ impl Process {
     ///
     /// # Errors
     ///
-    /// The reason why there is none.
+    /// Returns the reason why there is no line.
     pub fn receive(&mut self, _deadline: Instant) -> Result<String, Silence> {
         match self.0 {}
     }
@@ -98,7 +98,7 @@ pub fn restricts_reads() -> bool {
     false
 }
 
-/// What this system does not isolate.
+/// Returns the isolation gaps of this system.
 pub fn gaps() -> Vec<String> {
     vec!["everything (processes run only on Linux and macOS)".to_owned()]
 }

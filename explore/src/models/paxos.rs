@@ -113,7 +113,7 @@ impl Clone for PaxosState {
     }
 }
 
-// The functions below pack a state into few words. Every second state reached is already known, and hashing dominates
+// The functions below pack a state into few words. Every other state reached is already known, and hashing dominates
 // the cost of recognizing it.
 impl Vote {
     /// Seven bits; 0 means no vote.

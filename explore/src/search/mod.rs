@@ -55,7 +55,7 @@ pub(crate) struct Search<'e, 'm, M: Model> {
     is_stopped: bool,
 }
 
-/// The listener is called each time that this many more states were found.
+/// The number of new states between two calls of the listener.
 const HEARD: u32 = 1 << 12;
 /// The largest number of spare states.
 const SPARES: usize = 1 << 10;

@@ -1,10 +1,11 @@
 //! The search that may examine a state again. It is used with sleep sets, and depth-first with a depth bound.
 //!
-//! Why every state is found, in whatever order states are examined: consider the actions that lead to a state. In each
-//! state on the way, some of the remaining actions could come first without changing the final state. The first of
-//! these that the state takes is not asleep, because a sleeping action is independent of everything done since a state
-//! where it was taken before. If a state is reached again with a smaller sleep set, it takes the actions that woke up
-//! as if they came before all those that it took earlier. So what still sleeps remains covered.
+//! Every state is found, in whatever order states are examined. To see why, consider the actions that lead to a state.
+//! In each state on the way, some of the remaining actions could come first without changing the final state. The
+//! first of these that the state takes is not asleep, because a sleeping action is independent of everything done
+//! since a state where it was taken before. If a state is reached again with a smaller sleep set, it takes the actions
+//! that woke up as if they came before all those that it took earlier. So the actions that are still asleep remain
+//! covered.
 
 use super::Search;
 use crate::explorer::Refusal;
@@ -140,7 +141,7 @@ impl<M: Model> Reduced<M> {
         self.sets.number(&mut still)
     }
 
-    /// Visits a state, and queues it if it has something left to do.
+    /// Visits a state, and queues it if it has actions left to take.
     fn arrive(
         &mut self,
         search: &mut Search<'_, '_, M>,

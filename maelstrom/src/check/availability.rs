@@ -28,7 +28,7 @@ pub(super) fn share(test: &Test, history: &[Operation]) -> Checked {
     Err(violated("availability", what, first, &[]))
 }
 
-/// Gives an unknown result for a history that is safe only because the nodes did nothing.
+/// Returns an unknown result for a history that is safe only because the nodes did nothing.
 pub(super) fn evidence(test: &Test, history: &[Operation], healed_at: Option<u64>) -> Checked {
     let lacking = |what: &str| {
         Err(Finding::Unknown(format!(
@@ -50,7 +50,8 @@ pub(super) fn evidence(test: &Test, history: &[Operation], healed_at: Option<u64
     if let Some((name, _)) = succeeded.iter().find(|(_, succeeded)| !**succeeded) {
         return lacking(&format!("no {name} succeeded"));
     }
-    // A fault excuses a node, so only requests after the last one count against it.
+    // A node may fail requests during a fault, so only requests after the last fault count against
+    // it.
     let Some(healed_at) = healed_at.filter(|_| !test.as_maelstrom) else { return Ok(()) };
     let serving: BTreeSet<_> = history
         .iter()

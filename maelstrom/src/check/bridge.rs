@@ -1,7 +1,7 @@
-//! Hands a history to `orrery-check`, and translates its finding back.
+//! Passes a history to `orrery-check`, and translates its finding back.
 //!
-//! An operation's id there is its index here. Positions serve as times, since `orrery-check`
-//! takes operations that touch in one instant as concurrent.
+//! The index of an operation in the history serves as its id. Positions serve as times, since
+//! `orrery-check` treats operations that touch in one instant as concurrent.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ pub(super) struct Entry {
 /// Returns the entries in order. After an unknown outcome, a client continues as a new process.
 pub(super) fn entries(history: &[Operation]) -> Vec<Entry> {
     let mut entries = Vec::new();
-    // By client: its process, and since which position that is idle.
+    // For each client: its process, and the position since which that process is idle.
     let mut idle = BTreeMap::new();
     for (index, operation) in history.iter().enumerate() {
         let time = operation.invoked.position as u64;

@@ -25,7 +25,7 @@ impl Sums {
         Self { ranges: vec![(sum, sum)], is_exact: true }
     }
 
-    /// Takes in an add that may or may not count.
+    /// Includes an add that may or may not have taken effect.
     fn allow(&mut self, delta: i128) {
         let shifted: Vec<_> =
             self.ranges.iter().map(|(low, high)| (low + delta, high + delta)).collect();
@@ -65,7 +65,7 @@ fn delta(add: &Operation) -> i128 {
 }
 
 pub(super) fn check(test: &Test, history: &[Operation], finals: &Finals) -> Checked {
-    // Maelstrom takes every error of an add as an unknown outcome.
+    // Maelstrom treats every error of an add as an unknown outcome.
     let adds: Vec<_> =
         of_kind(history, "add").filter(|add| test.as_maelstrom || !add.is_failed()).collect();
     let mut reads = answered(history, "read");

@@ -20,7 +20,7 @@ pub(super) fn is_update(operation: &Operation) -> bool {
 pub(super) enum Finals {
     /// The history is a prefix, which needs no final reads.
     NotDue,
-    /// A fault lasts, so no read is final.
+    /// A fault is still active, so no read is final.
     Unhealed,
     /// Reads that are invoked from this time on are final.
     From(u64),
@@ -44,7 +44,7 @@ impl Finals {
     }
 
     /// Requires a final read of every node among these answered reads. Maelstrom's rules require
-    /// one of any node. `what` names the read.
+    /// only one, from any node. `what` names the read.
     pub(super) fn require(&self, test: &Test, what: &str, reads: &[&Operation]) -> Checked {
         let from = match *self {
             Self::NotDue => return Ok(()),

@@ -110,7 +110,8 @@ fn input(request: &Json) -> Input {
     Input { key: canonical(&request["key"]), action }
 }
 
-/// Returns what a reply says. For Maelstrom, errors and null say nothing about the key.
+/// Returns the output that a reply stands for. Under Maelstrom's rules, errors and null carry no information
+/// about the key.
 fn output(test: &Test, reply: &Json) -> Option<Output> {
     match kind(reply) {
         "error" if test.as_maelstrom => None,

@@ -1,4 +1,4 @@
-//! Puts operations and violations into words.
+//! Formats operations and violations as text.
 
 use crate::json::{brief, entries, kind};
 use crate::template::FILL;

@@ -24,7 +24,7 @@ impl<'a> Element<'a> {
         acknowledged.chain(self.seen_by).min_by_key(|operation| operation.end().position)
     }
 
-    /// Returns the operation because of which a final read must have the element.
+    /// Returns the operation that obliges a final read to contain the element.
     fn promised_by(&self, test: &Test, read: &Operation) -> Option<&'a Operation> {
         // An add of unknown outcome can take effect late, and then needs time to spread.
         let has_spread =

@@ -18,7 +18,7 @@ use super::{Checked, Finals, answered, bridge, origin, violated, worst, write_cy
 /// The budget at levels that need no search. It cuts short the searches for stronger levels.
 const WEAK_STEPS: u64 = 100_000;
 
-/// What transactions did with one key.
+/// The writes and final reads of one key.
 #[derive(Default)]
 pub(super) struct Key<'a> {
     /// The transaction that wrote each value.
@@ -156,7 +156,7 @@ fn check_model(test: &Test, history: &[Operation], model: &str, level: &str) -> 
     {
         return worst(parts.values().map(|part| check_level(test, part, model, level)));
     }
-    // It implies every other level, whose search cannot be split.
+    // Strict serializability implies every other level. The search for the other levels cannot be split.
     if !matches!(level, STRICT | READ_UNCOMMITTED | READ_COMMITTED)
         && let Some(parts) = generations_with_finals(test, history)
         && 1 < parts.len()

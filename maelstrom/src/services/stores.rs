@@ -1,4 +1,4 @@
-//! Three key-value stores that differ in which value a request finds.
+//! Three key-value stores that differ in which value a request observes.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::Json;
 
 use super::Request;
 
-/// How many states of `seq-kv` a request can find, including the newest.
+/// How many states of `seq-kv` a request can observe, including the newest.
 const STATES: usize = 32;
 
 /// A stored value. It is serialized as text, since a node may store floats.
@@ -32,7 +32,7 @@ impl Serialize for Stored {
     }
 }
 
-/// A store in which every request finds the newest value.
+/// A store in which every request observes the newest value.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub(super) struct Linearizable(Arc<BTreeMap<Arc<str>, Stored>>);
 
@@ -55,7 +55,7 @@ impl Linearizable {
     }
 }
 
-/// A store in which a request that changes nothing may find an old state.
+/// A store in which a request that changes nothing may observe an old state.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub(super) struct Sequential {
     newest: Linearizable,
@@ -63,7 +63,7 @@ pub(super) struct Sequential {
     version: u64,
     /// The last writes, oldest first, each with its key and the value that it replaced.
     undo: VecDeque<(Arc<str>, Option<Stored>)>,
-    /// The version that each node has seen. A node never finds an older one.
+    /// The version that each node has seen. A node never observes an older one.
     seen: BTreeMap<String, u64>,
 }
 

@@ -1,4 +1,4 @@
-//! Reads from `/proc` what process groups use.
+//! Reads the resource usage of process groups from `/proc`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -18,7 +18,7 @@ pub(super) struct Usage {
 
 #[derive(Default)]
 pub(super) struct Census {
-    /// Processes that need not be read again. The inode tells a reused process ID apart.
+    /// Processes that need not be read again. The inode distinguishes a reused process ID.
     unrelated: BTreeSet<(RawPid, u64)>,
 }
 
@@ -49,7 +49,7 @@ impl Census {
     }
 }
 
-/// Whether this system shows what a process uses.
+/// Whether this system reports the resource usage of a process.
 pub(super) fn is_possible() -> bool {
     Status::of(getpid().as_raw_pid()).is_some_and(|status| status.usage.memory > 0)
 }

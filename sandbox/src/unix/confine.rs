@@ -1,4 +1,4 @@
-//! Restricts the calling thread for good. The processes that it starts inherit the restrictions.
+//! Restricts the calling thread permanently. The processes that it starts inherit the restrictions.
 //!
 //! Linux keeps credentials, Landlock domains and seccomp filters per thread. A short-lived thread
 //! can therefore do what otherwise needs `unsafe` code between `fork` and `exec`.
@@ -20,7 +20,7 @@ use super::enclosure::random;
 
 const DEVICES: [&str; 5] = ["/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"];
 
-/// Applies what the system offers. A missing feature is no error, because `gaps` reports it.
+/// Applies what the system offers. A missing feature is not an error, because `gaps` reports it.
 pub(super) fn this_thread(
     folder: &Path,
     readable: Option<&[PathBuf]>,

@@ -24,17 +24,17 @@ pub struct Cleanup {
 }
 
 impl Cleanup {
-    /// Takes charge of `folder`.
+    /// Takes responsibility for removing `folder`.
     ///
     /// # Errors
     ///
-    /// If no shell starts.
+    /// Returns an error if no shell can be started.
     pub fn of(folder: &Path) -> io::Result<Self> {
         Ok(Self { _watchdog: Helper::start(shell(WATCHDOG).env("FOLDER", folder))? })
     }
 }
 
-/// Dropping it kills the group and removes the folder.
+/// A process group and its folder. Dropping it kills the group and removes the folder.
 #[derive(Debug)]
 pub(super) struct Enclosure {
     root: PathBuf,
@@ -68,7 +68,7 @@ impl Enclosure {
         self.root.join("work")
     }
 
-    /// The folder of the files that it was given.
+    /// The folder of the files that were given to the process.
     pub(super) fn files(&self) -> PathBuf {
         self.root.join("files")
     }
@@ -113,7 +113,7 @@ struct Helper(Child);
 impl Helper {
     fn start(command: &mut Command) -> io::Result<Self> {
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
-        // Ctrl-C does not reach a group of its own.
+        // The helper gets its own process group, so that Ctrl-C does not reach it.
         command.process_group(0).spawn().map(Self)
     }
 }

@@ -1,4 +1,4 @@
-//! Finds out what is not isolated, by trying it under the restrictions of a process.
+//! Detects isolation gaps by trying forbidden operations under the restrictions of a process.
 
 use std::os::unix::net::UnixDatagram;
 use std::sync::LazyLock;
@@ -11,7 +11,7 @@ use rustix::process::{getuid, setpgid, test_kill_process};
 use super::enclosure::Enclosure;
 use super::{census, spawn};
 
-/// What this system does not isolate, such as "the network (needs Linux with seccomp)".
+/// Returns the isolation gaps of this system, such as "the network (needs Linux with seccomp)".
 ///
 /// The list is empty if everything is isolated. Only the first call measures.
 pub fn gaps() -> Vec<String> {

@@ -1,6 +1,6 @@
 //! One thread measures all process groups, and kills those that exceed a limit.
 //!
-//! The kernel's resource limits do not fit. They count address space, of which the JVM and Go
+//! The kernel's resource limits are unsuitable. They count address space, of which the JVM and Go
 //! reserve far more than they use. A hard CPU limit cannot be renewed, and Go ignores a soft one.
 //! Neither adds up the descendants of a process.
 
@@ -30,7 +30,7 @@ fn ledger() -> MutexGuard<'static, Ledger> {
     LEDGER.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Holds a process group to its limits until it is dropped.
+/// Enforces the limits of a process group until it is dropped.
 #[derive(Debug)]
 pub(super) struct Meter(RawPid);
 

@@ -29,7 +29,7 @@ impl Reader {
         Self { pipe: Some(nonblocking(pipe)), buffer: Vec::with_capacity(PAGES * page_size()) }
     }
 
-    /// What is in the pipe now.
+    /// Returns the bytes that are in the pipe now.
     pub(super) fn read(&mut self) -> &[u8] {
         self.buffer.clear();
         if let Some(pipe) = &self.pipe {

@@ -17,7 +17,7 @@ use crate::{Launch, Limits, Silence};
 const BACKLOG: usize = 64 << 20;
 /// How often to look for an exit. The pipes do not show one while a descendant holds them.
 const EXIT_CHECK: Duration = Duration::from_millis(50);
-/// The same after standard output has closed, when the exit is near.
+/// The same interval after standard output has closed, when an exit is imminent.
 const EXIT_CHECK_CLOSED: Duration = Duration::from_millis(1);
 /// How long after closing its standard output a process is expected to exit.
 const EXIT_GRACE: Duration = Duration::from_millis(500);
@@ -39,7 +39,7 @@ pub struct Process {
     next_exit_check: Instant,
     closed_at: Option<Instant>,
     ended: Option<String>,
-    /// It is dropped before the enclosure gives up the number of the group.
+    /// The meter is dropped before the enclosure releases the process group ID.
     meter: Meter,
     enclosure: Enclosure,
 }
@@ -56,7 +56,7 @@ impl Process {
     ///
     /// # Errors
     ///
-    /// A sentence that says why the command cannot run, and what would help.
+    /// Returns a sentence that says why the command cannot run, and how to fix it.
     pub fn start(launch: &Launch) -> Result<Self, String> {
         let name = launch.command.first().filter(|name| !name.is_empty());
         let name = name.ok_or("the command is empty; name a program")?;
@@ -71,7 +71,7 @@ impl Process {
         let meter = Meter::start(enclosure.group(), launch.limits).map_err(failed)?;
         let mut child = spawn::gated(&program, launch, &environment, &enclosure).map_err(failed)?;
         let mut stdin = Writer::new(child.stdin.take());
-        // This line opens the gate.
+        // This empty line tells the waiting shell to run the command.
         stdin.send("");
         Ok(Self {
             stdin,
@@ -111,7 +111,8 @@ impl Process {
     ///
     /// # Errors
     ///
-    /// The reason why there is no line. An end is reported after all lines before it.
+    /// Returns the reason why there is no line. The end of the process is reported after all lines
+    /// before it.
     pub fn receive(&mut self, deadline: Instant) -> Result<String, Silence> {
         // Spinning or yielding before the wait makes calls far slower when all cores are busy.
         let mut expired = false;
@@ -173,7 +174,7 @@ impl Process {
     fn interest(&self, stream: Stream) -> Option<PollFd<'_>> {
         match stream {
             Stream::Input => self.stdin.interest(),
-            // A flood of lines stays in the pipe until the caller has taken the earlier ones.
+            // Further lines stay in the pipe until the caller has taken the earlier ones.
             Stream::Output if self.lines.has_line() => None,
             Stream::Output => self.stdout.interest(),
             Stream::Error => self.stderr.interest(),
@@ -217,11 +218,12 @@ impl Drop for Process {
     }
 }
 
-/// Waits until processes have a line, text on standard error or an end, and returns their indices.
+/// Waits until some processes have a line, have text on standard error or have ended, and returns
+/// their indices.
 ///
 /// The list is empty if the deadline comes first. A process that has ended is in every list.
 pub fn wait_for_any(processes: &mut [&mut Process], deadline: Instant) -> Vec<usize> {
-    // The others are read even if one has news already, so that it cannot starve them.
+    // The others are read even if one is already ready, so that it cannot starve them.
     let has_news = processes.iter().any(|process| process.has_news());
     let deadline = if has_news { Instant::now() } else { deadline };
     loop {

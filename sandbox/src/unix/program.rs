@@ -54,7 +54,7 @@ fn is_executable(path: &Path) -> bool {
     path.is_file() && access(path, Access::EXEC_OK).is_ok()
 }
 
-/// What is wrong with the first line, if the file is a script.
+/// The error in the first line, if the file is a script with such an error.
 fn script_fault(path: &Path, environment: &Environment) -> Option<String> {
     let mut header = Vec::new();
     File::open(path).ok()?.take(HEADER).read_to_end(&mut header).ok()?;

@@ -1,7 +1,7 @@
 //! The paths that a process may read, if its reads are restricted.
 //!
-//! Landlock can only allow. A folder that contains a forbidden path is therefore replaced by its
-//! other entries.
+//! Landlock rules can only allow access. A folder that contains a forbidden path is therefore
+//! replaced by its other entries.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -31,7 +31,7 @@ const SYSTEM: &[&str] = &[
     "/sys/devices/system/cpu",
 ];
 
-/// How the names of readable entries in `/etc` begin. Others may hold secrets.
+/// The name prefixes of readable entries in `/etc`. Other entries may hold secrets.
 const SETTINGS: &[&str] =
     &["crypto-policies", "java", "ld.so", "locale", "localtime", "nsswitch", "passwd", "python"];
 
@@ -57,7 +57,8 @@ const MARKERS: &[&str] = &["lib/jrt-fs.jar", "pkg/tool"];
 
 pub(super) fn of(reads: &Reads, environment: &Environment, enclosure: &Enclosure) -> Vec<PathBuf> {
     let mut never = reads.never.clone();
-    // Other processes have their folders in the first. The second may embed tests and solutions.
+    // The temporary folder contains the folders of other processes. The executable may embed tests
+    // and solutions.
     never.push(std::env::temp_dir());
     never.extend(std::env::current_exe());
     let never = resolved(&never);

@@ -13,8 +13,8 @@ use super::environment::Environment;
 use super::readable;
 use crate::Launch;
 
-/// Sets the limits and becomes the command. A `ulimit` fails if a lower limit holds already.
-/// The option for processes is `-u` in bash and `-p` in dash.
+/// Sets the limits and then replaces itself with the command. A `ulimit` fails if a lower limit
+/// holds already. The option for processes is `-u` in bash and `-p` in dash.
 ///
 /// The shell first waits for an empty line. The thread that started it has ended by then, which
 /// matters because Landlock would let the command signal that thread.
@@ -36,7 +36,8 @@ pub(super) fn gated(
     let blocks = launch.limits.file_size.min(1 << 60).div_ceil(512);
     let readable = launch.reads.as_ref().map(|reads| readable::of(reads, environment, enclosure));
     confined(enclosure, readable.as_deref(), || {
-        // The meter enforces the limit itself. This ceiling stops what grows faster than it looks.
+        // The meter enforces the limit itself. This ceiling stops a group that grows too fast for
+        // the meter's polling.
         let others = if getuid() == owner { threads_on_system() + OTHER_THREADS } else { 0 };
         let ceiling = launch.limits.processes.saturating_mul(2).saturating_add(others);
         shell(GATE)

@@ -63,7 +63,7 @@ const IGNORED_LEGACY: &[i64] = &[];
 
 /// The bits of a socket's type that are not flags.
 const SOCKET_TYPE: u64 = 0xf;
-/// Marks the second number that a call has on x86-64.
+/// Marks the x32 number of a system call on x86-64.
 const X32: i64 = 0x4000_0000;
 
 /// A call matches if any of its rules does, or if it has none.
@@ -73,7 +73,7 @@ type Rules = BTreeMap<i64, Vec<SeccompRule>>;
 pub(super) fn apply(group: Pid) -> Result<(), Error> {
     let mut refused = always(REFUSED);
     refused.insert(libc::SYS_setpgid, vec![argument(1, Ne, group.as_raw_pid())?]);
-    // A lowered limit can kill another process.
+    // Lowering the limit of another process can kill it.
     refused.insert(libc::SYS_prlimit64, vec![argument(0, Ne, 0)?]);
     // One end of a datagram pair can still send to a named socket.
     let pairs = vec![
@@ -82,7 +82,7 @@ pub(super) fn apply(group: Pid) -> Result<(), Error> {
         argument(1, MaskedEq(SOCKET_TYPE), libc::SOCK_RAW)?,
     ];
     refused.insert(libc::SYS_socketpair, pairs);
-    // These type into the user's terminal, or take it over.
+    // These inject input into the user's terminal, or take control of it.
     let terminal =
         vec![argument(1, Eq, libc::TIOCSTI as i32)?, argument(1, Eq, libc::TIOCSPGRP as i32)?];
     refused.insert(libc::SYS_ioctl, terminal);
