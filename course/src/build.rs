@@ -1,4 +1,4 @@
-//! Builds submissions. No file of a submission chooses a command.
+//! Builds submissions. A submission cannot choose the commands that are run.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -8,10 +8,10 @@ use crate::files::{Files, Scratch};
 use crate::submission::{BUILD, CHECKER_FILE};
 use crate::{Assignment, Error, Language, Submission};
 
-/// The most lines of a compiler that an error quotes.
+/// The maximum number of lines of compiler output that an error quotes.
 pub(crate) const QUOTED: usize = 40;
 
-/// Go uses neither the network, nor a C compiler, nor files above the folder.
+/// Keeps Go from using the network, a C compiler, and files above the folder.
 pub(crate) const ENVIRONMENT: [(&str, &str); 4] =
     [("CGO_ENABLED", "0"), ("GOPROXY", "off"), ("GOTOOLCHAIN", "local"), ("GOWORK", "off")];
 
@@ -26,28 +26,29 @@ pub struct Built {
 }
 
 impl Built {
-    /// The files in a new temporary folder.
+    /// Writes the files to a new temporary folder.
     pub(crate) fn temporary(command: String, files: Files) -> Result<Self, Error> {
         let scratch = Scratch::with(&files)?;
         Ok(Self { command, files, folder: scratch.path().into(), _scratch: Some(scratch) })
     }
 
-    /// The files that are in `folder` already.
+    /// Uses the files that are already in `folder`.
     pub(crate) const fn in_place(command: String, files: Files, folder: PathBuf) -> Self {
         Self { command, files, folder, _scratch: None }
     }
 
-    /// The absolute path of its folder.
+    /// The absolute path of the submission's folder.
     pub fn folder(&self) -> &Path {
         &self.folder
     }
 }
 
 impl Submission {
-    /// Builds a copy in a temporary folder.
+    /// Builds a copy of the submission in a temporary folder.
     ///
     /// # Errors
-    /// [`Error::Submission`] if its main file is missing or does not compile. Another error if the compiler is missing.
+    /// Returns [`Error::Submission`] if the main file is missing or does not compile, and another error if the compiler
+    /// is missing.
     pub fn build(&self, assignment: &Assignment) -> Result<Built, Error> {
         let built = Built::temporary(self.command(assignment)?, self.files.clone())?;
         if let Some(compiler) = self.compiler(assignment) {
@@ -73,7 +74,7 @@ impl Submission {
         )))
     }
 
-    /// The command that compiles it in its folder, if it needs one.
+    /// The command that compiles the submission in its folder, if one is needed.
     pub(crate) fn compiler(&self, assignment: &Assignment) -> Option<Vec<&'static str>> {
         let line = match self.language.filter(|_| assignment.answer == Answer::Node)? {
             Language::Python => return None,

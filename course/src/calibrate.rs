@@ -12,7 +12,7 @@ use crate::{
     evaluate,
 };
 
-/// How the solutions of an assignment fare.
+/// The results of an assignment's own solutions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Calibration {
     /// The results of the reference, which must earn all points.
@@ -23,22 +23,22 @@ pub struct Calibration {
     pub wrong: Vec<Rejection>,
 }
 
-/// How a wrong solution fares in a requirement that must reject it.
+/// The result of a wrong solution on a requirement that must reject it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rejection {
     /// The name of the wrong solution.
     pub solution: String,
-    /// Its result on the public seeds.
+    /// The result on the public seeds.
     pub outcome: Outcome,
 }
 
 impl Rejection {
-    /// The seed of the run that rejects it, if it is rejected.
+    /// The seed of the run that rejects the solution, if it is rejected.
     pub fn seed(&self) -> Option<u64> {
         self.outcome.failure.as_ref().filter(|_| self.problem().is_none())?.seed
     }
 
-    /// Why it does not count as rejected.
+    /// The reason why the solution does not count as rejected, if it does not.
     pub fn problem(&self) -> Option<String> {
         let (solution, name) = (&self.solution, &self.outcome.name);
         let Some(failure) = &self.outcome.failure else {
@@ -58,7 +58,7 @@ impl Rejection {
 }
 
 impl Calibration {
-    /// What the author must correct, each in one sentence.
+    /// The problems that the author must correct, each in one sentence.
     pub fn problems(&self) -> Vec<String> {
         let lost = self.reference.requirements.iter().filter_map(|own| {
             let failure = own.failure.as_ref()?;
@@ -79,7 +79,7 @@ impl Calibration {
 /// Evaluates the reference with the seeds of `options`, and the skeleton and the wrong solutions with the public ones.
 ///
 /// # Errors
-/// If the assignment is invalid, or a solution is missing.
+/// Returns an error if the assignment is invalid, or a solution is missing.
 pub fn calibrate(
     registry: &Registry,
     assignment: &Assignment,
@@ -114,7 +114,7 @@ impl Assignment {
     /// The solution that earns all points.
     ///
     /// # Errors
-    /// If its file is missing.
+    /// Returns an error if its file is missing.
     pub fn reference(&self) -> Result<Built, Error> {
         match self.answer {
             Answer::Run => Built::temporary(String::new(), self.solutions()),
@@ -125,7 +125,7 @@ impl Assignment {
     /// The wrong solution with this name.
     ///
     /// # Errors
-    /// If its file is missing.
+    /// Returns an error if its file is missing.
     pub fn wrong(&self, name: &str) -> Result<Built, Error> {
         if self.answer != Answer::Run {
             return self.program("wrong.py", &format!(" {name}"));
@@ -145,7 +145,7 @@ impl Assignment {
         files::below(&self.files, "solutions/")
     }
 
-    /// A solution in Python, beside the library and its examples.
+    /// A solution in Python, together with the library and its examples.
     fn program(&self, file: &str, arguments: &str) -> Result<Built, Error> {
         let (mut files, solutions) = (files::of_texts(PYTHON_FILES), self.solutions());
         if !solutions.contains_key(file) {

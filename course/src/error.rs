@@ -6,7 +6,7 @@ use std::path::Path;
 use orrery_harness::CaseError;
 use orrery_scenarios::ScenarioErrors;
 
-/// Why there are no results.
+/// An error that prevents an evaluation.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum Error {
     /// A file is invalid at a line and column.

@@ -28,7 +28,7 @@ pub(crate) fn text(files: &Files, path: &str) -> Option<String> {
     Some(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
 }
 
-/// The files whose paths begin with `prefix`, without it.
+/// The files whose paths begin with `prefix`, with the prefix removed.
 pub(crate) fn below(files: &Files, prefix: &str) -> Files {
     let files = files.iter();
     files.filter_map(|(path, own)| Some((path.strip_prefix(prefix)?.into(), own.clone()))).collect()
@@ -50,7 +50,7 @@ pub(crate) fn read_limited(path: &Path, most: usize) -> io::Result<Vec<u8>> {
     if most < bytes.len() { Err(io::Error::other(too_large())) } else { Ok(bytes) }
 }
 
-/// What happens with symbolic links. Those of a submission could lead to any file of the lecturer.
+/// How symbolic links are handled. A link in a submission could point to any file of the lecturer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Links {
     Follow,
@@ -91,7 +91,7 @@ pub(crate) fn read(root: &Path, links: Links, is_wanted: fn(&str) -> bool) -> io
 /// Writes the files below `root`, and creates their folders.
 ///
 /// # Errors
-/// If one cannot be written.
+/// Returns an error if a file cannot be written.
 pub fn write(root: &Path, files: &Files) -> Result<(), Error> {
     for (path, bytes) in files {
         let path = root.join(path);
@@ -110,10 +110,10 @@ pub struct Scratch {
 }
 
 impl Scratch {
-    /// A new folder with these files.
+    /// Creates a folder with these files.
     ///
     /// # Errors
-    /// If it cannot be written.
+    /// Returns an error if the folder cannot be written.
     pub fn with(files: &Files) -> Result<Self, Error> {
         static NEXT: AtomicU64 = AtomicU64::new(0);
         let parent = std::env::temp_dir();
@@ -122,7 +122,8 @@ impl Scratch {
         #[cfg(unix)]
         std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
         let path = loop {
-            // Names have one length, so that output which contains one is always cut at the same place.
+            // All names have the same length, so that output which contains one is always truncated at
+            // the same place.
             let number = NEXT.fetch_add(1, Ordering::Relaxed);
             let path = parent.join(format!("orrery-work-{:08x}-{number:06x}", std::process::id()));
             match builder.create(&path) {
@@ -136,7 +137,7 @@ impl Scratch {
         Ok(Self { path, _cleanup: cleanup })
     }
 
-    /// Its absolute path.
+    /// The absolute path of the folder.
     pub fn path(&self) -> &Path {
         &self.path
     }

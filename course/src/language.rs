@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// A language. It alone decides how a submission is built and started.
+/// A programming language. It alone determines how a submission is built and started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Language {
@@ -23,7 +23,7 @@ impl Language {
     /// All languages.
     pub const ALL: [Self; 4] = [Self::Python, Self::Java, Self::Go, Self::Rust];
 
-    /// Its name in commands and files.
+    /// The name of the language in commands and files.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Python => "python",
@@ -33,7 +33,7 @@ impl Language {
         }
     }
 
-    /// The file in which a node starts.
+    /// The file with the entry point of a node.
     pub const fn main_file(self) -> &'static str {
         match self {
             Self::Python => "node.py",

@@ -1,4 +1,4 @@
-//! Assignments: their format, the work of students, and the points that it earns.
+//! Assignments: their format, the submissions of students, and grading.
 //!
 //! A [`Submission`] is [built](Submission::build) for an [`Assignment`], and [`evaluate()`] turns the two into
 //! [`Results`]. Students, graders and [`calibrate()`] all take this path. The crate prints nothing.

@@ -1,4 +1,5 @@
-//! What an evaluation found. It contains no times and no temporary paths, so it is the same on every machine.
+//! The results of an evaluation. They contain no times and no temporary paths, so they are the same on every
+//! machine.
 
 use std::fmt;
 
@@ -35,11 +36,11 @@ impl Results {
 /// The result of one requirement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// Its name.
+    /// The name of the requirement.
     pub name: String,
-    /// What it requires.
+    /// A short description of the requirement.
     pub title: String,
-    /// The heading that it stands under.
+    /// The heading under which the requirement is listed.
     pub part: Option<String>,
     /// The points earned.
     pub points: u32,
@@ -47,11 +48,11 @@ pub struct Outcome {
     pub possible: u32,
     /// The verdict.
     pub verdict: Verdict,
-    /// What was tried.
+    /// The numbers of seeds, runs and states that were tried.
     pub counts: Counts,
-    /// Why points were lost, if it was tried.
+    /// The reason why points were lost, if the requirement was tried.
     pub failure: Option<Failure>,
-    /// A sentence about what the next points need, if points were lost.
+    /// A sentence on how to earn more points, if points were lost.
     pub next: Option<String>,
 }
 
@@ -107,15 +108,15 @@ impl Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
-    /// It earned all points.
+    /// The requirement earned all points.
     Pass,
-    /// It earned some points.
+    /// The requirement earned some points.
     Partial,
-    /// It earned no points.
+    /// The requirement earned no points.
     Fail,
     /// No run failed, but points were lost to runs without a verdict.
     Unknown,
-    /// It was not tried.
+    /// The requirement was not tried.
     Skipped,
 }
 
@@ -131,18 +132,18 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// What was tried, up to the run that decided the points.
+/// The amount of testing, up to the run that decided the points.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counts {
-    /// The different seeds.
+    /// The number of distinct seeds.
     pub seeds: u64,
-    /// The runs, including those with a crash point.
+    /// The number of runs, including those with a crash point.
     pub runs: u64,
-    /// The runs with different digests.
+    /// The number of runs with distinct digests.
     pub schedules: u64,
-    /// The explored states.
+    /// The number of explored states.
     pub states: u64,
-    /// The runs and explorations without a verdict.
+    /// The number of runs and explorations without a verdict.
     pub unknown: u64,
 }
 
@@ -163,15 +164,15 @@ impl fmt::Display for Counts {
 pub struct Failure {
     /// What went wrong, in one sentence.
     pub sentence: String,
-    /// Further facts, one in a line.
+    /// Further facts, one per line.
     pub facts: Vec<String>,
-    /// The events that led to it, one in a line.
+    /// The events that led to the failure, one per line.
     pub story: Vec<String>,
     /// The rule that the run violates, if it violates one.
     pub rule: Option<String>,
     /// Whether the run has no verdict.
     pub is_unknown: bool,
-    /// What kept the run from testing the requirement, if anything did.
+    /// The problem that kept the run from testing the requirement, if there was one.
     pub mishap: Option<Mishap>,
     /// The seed of the run.
     pub seed: Option<u64>,
@@ -193,15 +194,15 @@ impl Failure {
     }
 }
 
-/// What keeps a run from testing its requirement.
+/// A problem that keeps a run from testing its requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Mishap {
     /// A node broke the protocol before any time had passed.
     NoStart,
-    /// A program used up its time or its memory.
+    /// A program exceeded its time or memory limit.
     Limit,
-    /// The run used up its events.
+    /// The run exhausted its event budget.
     EventBudget,
     /// A node answered the same input in two ways.
     NotDeterministic,
@@ -212,7 +213,7 @@ pub enum Mishap {
 pub struct SavedRun {
     /// The path of the file in the working folder.
     pub path: String,
-    /// Its text.
+    /// The text of the file.
     pub text: String,
     /// The token.
     pub token: String,

@@ -1,4 +1,4 @@
-//! The files with which students and authors start. Skeletons are written from the contract of an assignment.
+//! Starter files for students and authors. Skeletons are generated from the contract of an assignment.
 
 use orrery_process::libraries;
 use serde_json::{Map, Value as Json};
@@ -104,7 +104,7 @@ impl Assignment {
     /// The files of a new working folder: the public files, a skeleton and the marker.
     ///
     /// # Errors
-    /// If the assignment cannot be answered in this language.
+    /// Returns an error if the assignment cannot be answered in this language.
     pub fn working_files(&self, language: Language) -> Result<Files, Error> {
         let mut files = self.public_files();
         files.extend(match (self.answer, language) {

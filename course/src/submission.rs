@@ -11,11 +11,11 @@ use crate::{Error, Language, zip};
 
 /// The file of a student's checker.
 pub(crate) const CHECKER_FILE: &str = "check.py";
-/// The folder of the runs that a student hands in.
+/// The folder of the runs that a student submits.
 pub(crate) const ANSWERS: &str = "answers/";
 /// The folder of the failing runs that a test saves.
 pub(crate) const FAILURES: &str = "failures/";
-/// The folder of what compilers write.
+/// The folder for compiler output.
 pub(crate) const BUILD: &str = "build/";
 /// The extensions of the files that belong to a submission.
 const SOURCES: [&str; 9] = ["py", "java", "go", "mod", "rs", "toml", "token", "md", "txt"];
@@ -57,11 +57,11 @@ impl Marker {
 /// The work of a student.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Submission {
-    /// Its marker, if it has a valid one.
+    /// The marker, if the submission has a valid one.
     pub marker: Option<Marker>,
-    /// The language of its node, if it has a main file.
+    /// The language of the node, if the submission has a main file.
     pub language: Option<Language>,
-    /// Its source files. Tests and built programs are not among them.
+    /// The source files. Tests and built programs are not among them.
     pub files: Files,
 }
 
@@ -69,7 +69,7 @@ impl Submission {
     /// Reads a folder or a zip file. The work may be in a subfolder.
     ///
     /// # Errors
-    /// [`Error::Submission`] if it is unreadable, damaged or too large.
+    /// Returns [`Error::Submission`] if the submission is unreadable, damaged or too large.
     pub fn open(path: &Path) -> Result<Self, Error> {
         let files = if path.is_dir() {
             files::read(path, Links::Ignore, is_source).map_err(|error| error.to_string())
@@ -85,7 +85,7 @@ impl Submission {
         Ok(Self::from_files(&files.map_err(unreadable)?))
     }
 
-    /// The submission among these files.
+    /// Finds the submission among these files.
     pub fn from_files(files: &Files) -> Self {
         let roots = files.keys().filter_map(|path| root_of(path));
         let root = roots.min_by_key(|root| root.matches('/').count());

@@ -14,7 +14,7 @@ use crate::{Assignment, Built, Error, Marker, Requirement, Results, Submission, 
 /// A folder with a [`Marker`].
 #[derive(Clone, Debug)]
 pub struct WorkingFolder {
-    /// Its absolute path.
+    /// The absolute path of the folder.
     pub path: PathBuf,
     /// The built-in assignment that the marker names, or else the copy in the folder.
     pub assignment: Assignment,
@@ -22,10 +22,10 @@ pub struct WorkingFolder {
 }
 
 impl WorkingFolder {
-    /// The working folder that is `inside`, or above it.
+    /// Finds the working folder that is `inside` or one of its ancestors.
     ///
     /// # Errors
-    /// If there is none, or if its marker or its assignment is invalid.
+    /// Returns an error if there is no working folder, or if its marker or its assignment is invalid.
     pub fn around(inside: &Path) -> Result<Self, Error> {
         let inside = inside.canonicalize().map_err(|error| Error::io("read", inside, &error))?;
         let Some(path) = inside.ancestors().find(|own| own.join(Marker::FILE).is_file()) else {
@@ -49,7 +49,7 @@ impl WorkingFolder {
     /// Builds the work in this folder, where tokens expect it, unless it is unchanged since the last build.
     ///
     /// # Errors
-    /// As [`Submission::build`].
+    /// Returns the same errors as [`Submission::build`].
     pub fn build(&self) -> Result<Built, Error> {
         let submission = Submission::open(&self.path)?;
         let command = submission.command(&self.assignment)?;
@@ -71,7 +71,7 @@ impl WorkingFolder {
     /// Writes the tests that are missing, because tokens need them. Returns the paths of those that were changed.
     ///
     /// # Errors
-    /// If a file cannot be written.
+    /// Returns an error if a file cannot be written.
     pub fn restore_tests(&self) -> Result<Vec<String>, Error> {
         let mut tests = self.assignment.public_files();
         tests.retain(|path, _| path.starts_with("tests/"));
@@ -88,7 +88,7 @@ impl WorkingFolder {
     /// Writes the files that the tokens in `results` need.
     ///
     /// # Errors
-    /// If a file cannot be written.
+    /// Returns an error if a file cannot be written.
     pub fn save_runs(&self, results: &Results) -> Result<(), Error> {
         let failures = results.requirements.iter().filter_map(|own| own.failure.as_ref());
         failures
@@ -104,7 +104,7 @@ impl WorkingFolder {
     /// Records the use of the next hint, if there is one.
     ///
     /// # Errors
-    /// If the marker cannot be written.
+    /// Returns an error if the marker cannot be written.
     pub fn use_hint(&mut self, requirement: &Requirement) -> Result<(), Error> {
         let used = Hints::LEVELS.min(self.hints_used(requirement) + 1);
         self.marker.hints.insert(requirement.name.clone(), used);

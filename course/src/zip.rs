@@ -42,7 +42,7 @@ pub fn pack(files: &Files) -> Vec<u8> {
 /// Unpacks the regular files whose paths are wanted. Hidden files, and paths that leave the folder, are left out.
 ///
 /// # Errors
-/// If the archive is damaged or too large.
+/// Returns an error if the archive is damaged or too large.
 pub fn unpack(archive: &[u8], is_wanted: fn(&str) -> bool) -> Result<Files, String> {
     let (mut files, mut room) = (Files::new(), MOST_BYTES);
     let entries = entries(archive).ok_or(DAMAGED)?;

@@ -5,8 +5,8 @@ use crate::files::Files;
 /// All files below `assignments`, sorted by path. The build script lists them.
 static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assignments.rs"));
 
-/// The beginnings of names, in teaching order. Names with the same beginning are in alphabetical order, and other
-/// names come last.
+/// Name prefixes, in teaching order. Names with the same prefix are in alphabetical order, and other names come
+/// last.
 const ORDER: [&str; 12] = [
     "echo",
     "delivery",

@@ -23,23 +23,23 @@ pub(crate) const HANDOUT: &str = "handout.md";
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Assignment {
-    /// The name of its folder.
+    /// The name of the assignment's folder.
     #[serde(skip)]
     pub name: String,
-    /// Whether it comes with Orrery.
+    /// Whether the assignment is built in.
     #[serde(skip)]
     pub is_builtin: bool,
-    /// Its files, including the solutions.
+    /// The files of the assignment, including the solutions.
     #[serde(skip)]
     pub files: Files,
     format: u32,
     /// The task in a few words.
     pub title: String,
-    /// What it teaches, in one sentence.
+    /// The concept that the assignment teaches, in one sentence.
     pub idea: String,
     /// The estimated working time.
     pub hours: u32,
-    /// What students hand in.
+    /// The kind of answer that students submit.
     #[serde(default)]
     pub answer: Answer,
     /// The requests that a node must answer.
@@ -48,11 +48,11 @@ pub struct Assignment {
     /// The facts that a node must report.
     #[serde(default)]
     pub notes: Vec<Note>,
-    /// The requirements, in the order in which students meet them.
+    /// The requirements, in the order in which students work on them.
     pub requirements: Vec<Requirement>,
 }
 
-/// What students hand in.
+/// The kind of answer that students submit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Answer {
@@ -69,11 +69,11 @@ pub enum Answer {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Request {
-    /// A body with a `type`.
+    /// An example body, which has a `type`.
     pub example: Map<String, Json>,
-    /// The body of a reply to it.
+    /// The body of the reply to the example.
     pub reply: Map<String, Json>,
-    /// What the node must do.
+    /// A description of how the node must handle the request.
     pub about: String,
 }
 
@@ -81,9 +81,9 @@ pub struct Request {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Note {
-    /// A body with a `type`.
+    /// An example body, which has a `type`.
     pub example: Map<String, Json>,
-    /// When the node must report it.
+    /// A description of when the node must report the note.
     pub about: String,
 }
 
@@ -93,10 +93,11 @@ impl Assignment {
         builtin::names()
     }
 
-    /// Loads a built-in assignment or a folder. A built-in name wins, so `./raft` names the folder.
+    /// Loads a built-in assignment or a folder. A built-in name takes precedence, so `./raft` names the
+    /// folder.
     ///
     /// # Errors
-    /// If there is no such assignment, or if it is invalid.
+    /// Returns an error if there is no such assignment, or if it is invalid.
     pub fn load(name_or_folder: &str) -> Result<Self, Error> {
         let (names, folder) = (builtin::names(), Path::new(name_or_folder));
         if names.contains(&name_or_folder) {
@@ -115,7 +116,7 @@ impl Assignment {
     /// Loads the assignment in `folder`.
     ///
     /// # Errors
-    /// If it cannot be read, or is invalid.
+    /// Returns an error if the folder cannot be read or the assignment is invalid.
     pub fn from_folder(folder: &Path) -> Result<Self, Error> {
         let failed = |error| Error::io("read", folder, &error);
         let manifest = folder.join(MANIFEST);
@@ -150,7 +151,7 @@ impl Assignment {
     /// The requirement with this name.
     ///
     /// # Errors
-    /// If there is none.
+    /// Returns an error if there is no such requirement.
     pub fn requirement(&self, name: &str) -> Result<&Requirement, Error> {
         self.requirements.iter().find(|own| own.name == name).ok_or_else(|| {
             let names: Vec<&str> = self.requirements.iter().map(|own| &*own.name).collect();
@@ -169,7 +170,7 @@ impl Assignment {
         files
     }
 
-    /// One of its scenario files, or a built-in scenario.
+    /// Loads one of the assignment's scenario files, or a built-in scenario.
     pub(crate) fn scenario(&self, name: &str) -> Result<Scenario, Error> {
         if let Some(text) = files::text(&self.files, name).filter(|_| is_public(name)) {
             return Ok(Scenario::from_text(name, &text)?);

@@ -1,4 +1,4 @@
-//! A requirement, as `assignment.toml` has it.
+//! A requirement, as `assignment.toml` declares it.
 
 use std::collections::BTreeMap;
 
@@ -8,29 +8,30 @@ use orrery_scenarios::Override;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-/// Something that earns points.
+/// A graded requirement of an assignment.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Requirement {
-    /// Its name in commands.
+    /// The name of the requirement in commands.
     pub name: String,
-    /// The heading that it stands under.
+    /// The heading under which the requirement is listed.
     pub part: Option<String>,
-    /// What it requires.
+    /// A short description of the requirement.
     pub title: String,
-    /// How its points are awarded.
+    /// The rule by which points are awarded.
     pub kind: Kind,
-    /// The most points that it earns.
+    /// The maximum number of points.
     pub points: u32,
-    /// Files of the assignment, or built-in scenarios.
+    /// The scenarios to run: files of the assignment, or built-in scenarios.
     pub scenarios: Vec<String>,
     /// Overrides for these scenarios.
     #[serde(default, deserialize_with = "overrides")]
     pub set: Vec<Override>,
-    /// The number of seeds that students try.
+    /// The number of public seeds, which students test with.
     #[serde(default = "one")]
     pub seeds: u64,
-    /// Earlier requirements. Without all of their points, this one is not tried.
+    /// The earlier requirements that this one depends on. It is skipped unless they all earn full
+    /// points.
     #[serde(default)]
     pub needs: Vec<String>,
     /// The wrong solutions that must lose points here.
@@ -44,12 +45,12 @@ pub struct Requirement {
     /// The limits of a budget.
     #[serde(default)]
     pub bands: Vec<Band>,
-    /// What a run that is handed in must do.
+    /// The task that a submitted run must complete.
     pub task: Option<Task>,
     /// The wrong nodes that a checker must detect.
     #[serde(default)]
     pub detects: Vec<String>,
-    /// Its hints.
+    /// The hints for the requirement.
     pub hints: Hints,
 }
 
@@ -57,7 +58,7 @@ impl Requirement {
     /// The largest number of seeds.
     pub const MOST_SEEDS: u64 = 100_000;
 
-    /// The seeds that students try.
+    /// The public seeds, which students test with.
     pub fn public_seeds(&self) -> Vec<u64> {
         (0..self.seeds).collect()
     }
@@ -67,15 +68,15 @@ impl Requirement {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// All if every run passes, otherwise none.
+    /// Full points if every run passes, otherwise none.
     Safety,
-    /// In proportion to the runs that pass.
+    /// Points in proportion to the runs that pass.
     Liveness,
-    /// Those of the best band, if every run passes.
+    /// The points of the best band that is met, if every run passes.
     Budget,
-    /// All if the student's run completes the task.
+    /// Full points if the student's run completes the task.
     Task,
-    /// In proportion to the wrong nodes that the student's checker detects.
+    /// Points in proportion to the wrong nodes that the student's checker detects.
     Detection,
 }
 
@@ -85,7 +86,7 @@ pub enum Kind {
 pub struct Band {
     /// The points.
     pub points: u32,
-    /// The largest mean of each statistic.
+    /// The upper limit on the mean of each statistic.
     pub most: BTreeMap<String, Millionths>,
 }
 
@@ -102,7 +103,8 @@ pub struct Bounds {
     pub(crate) states: Option<u32>,
 }
 
-/// What a run must do. The keys are those of a lesson's task, and `actions`.
+/// The conditions that a submitted run must meet. The keys are those of a lesson's task, and
+/// `actions`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Task {
@@ -115,7 +117,7 @@ pub struct Task {
     pub(crate) actions: Vec<String>,
 }
 
-/// Four hints, each of which tells more.
+/// Four hints, each more revealing than the previous one.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hints {
@@ -129,7 +131,7 @@ impl Hints {
     /// The number of hints.
     pub const LEVELS: u32 = 4;
 
-    /// The name and text of each, in the order in which they are given.
+    /// The name and text of each hint, in the order in which they are given.
     pub fn levels(&self) -> [(&'static str, &str); Self::LEVELS as usize] {
         [
             ("symptom", &self.symptom),

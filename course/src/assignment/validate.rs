@@ -17,7 +17,7 @@ pub(super) struct Mistake {
 }
 
 impl Mistake {
-    /// The error at the last value on the path that the file has.
+    /// Returns the error, located at the last value on the path that exists in the file.
     pub(super) fn located(&self, name: &str, text: &str) -> Error {
         let document = DeValue::Table(DeTable::parse_recoverable(text).0.into_inner());
         let (mut value, mut span) = (&document, 0..0);

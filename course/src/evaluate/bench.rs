@@ -1,4 +1,5 @@
-//! Makes the cases of a test. Their parameters name temporary folders, and their tokens the student's working folder.
+//! Builds the cases of a test. Their parameters refer to temporary folders, and their tokens refer to the student's
+//! working folder.
 
 use std::path::Path;
 
@@ -11,7 +12,7 @@ use crate::assignment::Answer;
 use crate::build::relative;
 use crate::{Assignment, Built, Error, Failure, Requirement};
 
-/// What the requirements of one evaluation share.
+/// The state that the requirements of one evaluation share.
 pub(super) struct Bench<'a> {
     pub registry: Registry,
     /// The processes of that registry.
@@ -23,7 +24,7 @@ pub(super) struct Bench<'a> {
     pub options: Options<'a>,
 }
 
-/// A run, as its token names it.
+/// The description of a run, with the same information as its token.
 #[derive(Clone)]
 pub(super) struct Recipe<'a> {
     pub scenario: &'a Scenario,
@@ -93,7 +94,7 @@ impl Bench<'_> {
         self.registry.get(&case.protocol).expect("the case was made with this registry").as_ref()
     }
 
-    /// The text with the paths that its files have in a working folder.
+    /// Rewrites the paths in the text to those of a working folder.
     pub(super) fn relative(&self, text: &str) -> String {
         relative(&relative(text, self.tests), self.built.folder())
     }

@@ -37,8 +37,8 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
     Ok(Outcome::lost(requirement, counts, share(requirement, found, wrong), failure, next))
 }
 
-/// Shows the runs of one node to the checker, until it objects. Each node gets one new process of the checker, so a
-/// checker cannot tell the nodes apart by counting runs.
+/// Passes the runs of one node to the checker, until the checker rejects one. Each node gets one new process of the
+/// checker, so a checker cannot tell the nodes apart by counting runs.
 fn try_node<'s>(
     bench: &Bench<'_>,
     requirement: &Requirement,

@@ -54,7 +54,7 @@ pub(super) fn of_report(report: &Report) -> Failure {
     }
 }
 
-/// The shrunk run with its file. `None` if the run cannot be shrunk or written: then the whole run is told.
+/// The shrunk run with its file. `None` if the run cannot be shrunk or written: the whole run is then reported.
 fn smallest(
     bench: &Bench<'_>,
     requirement: &Requirement,

@@ -21,20 +21,20 @@ use crate::{Assignment, Built, Error, Outcome, Requirement, Results, Verdict};
 
 use bench::Bench;
 
-/// What is tried, and how.
+/// The options of an evaluation.
 #[derive(Clone, Copy)]
 pub struct Options<'a> {
-    /// The seeds of a requirement: at least one. The default is the public ones.
+    /// Returns the seeds of a requirement, at least one. The default returns the public seeds.
     pub seeds: &'a (dyn Fn(&Requirement) -> Vec<u64> + Sync),
-    /// More parameters for programs, such as limits. Tokens and saved runs do not contain them.
+    /// Additional parameters for programs, such as limits. Tokens and saved runs do not contain them.
     pub overrides: &'a [Override],
-    /// The number of runs at one time. The results do not depend on it.
+    /// The number of concurrent runs. The results do not depend on it.
     pub jobs: usize,
     /// Whether the requirements after the first one that loses points are skipped.
     pub stop_at_first: bool,
-    /// The names of the requirements to try; all if empty. Needs that are not among them count as met.
+    /// The names of the requirements to try; all if empty. Prerequisites that are not among them count as met.
     pub only: &'a [String],
-    /// The largest number of runs that shrink one failure. Long runs get fewer.
+    /// The maximum number of runs for shrinking one failure. Long runs get fewer.
     pub shrink: u64,
     /// The number of failing requirements that are shrunk and get a story.
     pub stories: usize,
@@ -60,7 +60,8 @@ impl Default for Options<'_> {
 /// Tests a submission with a fresh copy of the assignment's tests. It starts its own processes, and ends them.
 ///
 /// # Errors
-/// If the assignment or the options are invalid. What a submission does wrong is a result, not an error.
+/// Returns an error if the assignment or the options are invalid. A faulty submission yields a result, not an
+/// error.
 pub fn evaluate(
     registry: &Registry,
     assignment: &Assignment,

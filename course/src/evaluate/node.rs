@@ -42,7 +42,8 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
     })
 }
 
-/// The points for the trials that pass, of `all` that were planned, and what the next points need.
+/// The points for the trials that pass, of `all` that were planned, and a sentence on how to earn
+/// more.
 fn in_proportion(requirement: &Requirement, trials: &[Trial<'_>], all: usize) -> (u32, String) {
     let passed = trials.iter().filter(|trial| trial.passes()).count();
     let points = share(requirement, passed, all);

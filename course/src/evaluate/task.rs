@@ -1,4 +1,4 @@
-//! Judges a run that a student hands in. The student chooses the seed and the interventions, and nothing else.
+//! Judges a run that a student submits. The student chooses the seed and the interventions, and nothing else.
 
 use orrery_harness::{Case, RunOptions, Verdict, shrink};
 use orrery_scenarios::lesson::{Attempt, Conditions};
@@ -44,7 +44,8 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
     })
 }
 
-/// Why the run does not complete the task, and what happens in it. If it has to pass, its own failure says the most.
+/// Explains why the run does not complete the task, and what happens in it. If the task requires a pass and the run
+/// does not pass, the run's own failure is reported.
 fn explained(bench: &Bench<'_>, task: &Task, case: &Case, why: &str) -> Result<Failure, Error> {
     let report = bench.subject(case).run(case, &RunOptions::default())?;
     let is_own = task.verdict == Some(Verdict::Pass) && report.verdict != Verdict::Pass;

@@ -1,4 +1,4 @@
-//! Makes the runs of a requirement on several threads, with the result that one thread would have.
+//! Executes the runs of a requirement on several threads. The result is the same as with one thread.
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -11,7 +11,7 @@ use orrery_process::{AT_LIMIT, NODE_PROTOCOL};
 use super::bench::{Bench, Recipe};
 use crate::{Counts, Error, Mishap};
 
-/// The largest number of crash points in one run. More are thinned out evenly.
+/// The largest number of crash points in one run. If there are more, they are sampled evenly.
 const MOST_CRASH_POINTS: usize = 500;
 
 /// One scenario with one seed, and its repetitions with crash points.
@@ -93,7 +93,8 @@ fn crash_points<'a>(
     Ok(recipes.collect())
 }
 
-/// The trials of the recipes in order, up to the first one that ends the test or `is_last`.
+/// Runs the recipes and returns their trials in order, up to the first one that ends the test or satisfies
+/// `is_last`.
 pub(super) fn run<'a>(
     bench: &Bench<'_>,
     recipes: &[Recipe<'a>],

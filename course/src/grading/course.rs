@@ -81,7 +81,7 @@ impl Course {
     /// Writes a course file with a new secret into `folder`, and a folder for the submissions to each assignment.
     ///
     /// # Errors
-    /// If an assignment is unknown, or if the file exists or cannot be written.
+    /// Returns an error if an assignment is unknown, or if the file exists or cannot be written.
     pub fn create(folder: &Path, assignments: &[String]) -> Result<(), Error> {
         let path = folder.join(Self::FILE);
         if path.exists() {
@@ -113,7 +113,7 @@ impl Course {
     /// Reads a course file and its assignments.
     ///
     /// # Errors
-    /// If one of them is missing or invalid.
+    /// Returns an error if the course file or an assignment is missing or invalid.
     pub fn load(path: &Path) -> Result<Self, Error> {
         if !path.is_file() {
             return Err(Error::Other(format!(
@@ -187,7 +187,7 @@ impl Course {
     /// The assignment with this name.
     ///
     /// # Errors
-    /// If the course has none.
+    /// Returns an error if the course has no such assignment.
     pub fn unit(&self, name: &str) -> Result<&Unit, Error> {
         self.units.iter().find(|unit| unit.assignment.name == name).ok_or_else(|| {
             let names: Vec<_> = self.units.iter().map(|unit| &*unit.assignment.name).collect();
@@ -203,11 +203,11 @@ impl Course {
         0 < self.hidden_factor && assignment.answer != Answer::Run
     }
 
-    /// The seeds of that test.
+    /// The seeds of the hidden test.
     pub fn hidden_seeds(&self, assignment: &Assignment, requirement: &Requirement) -> Vec<u64> {
         let seed = |index| secret::seed(&self.secret, &assignment.name, &requirement.name, index);
         let mut seeds: Vec<_> = (0..requirement.seeds * self.hidden_factor).map(seed).collect();
-        // A wrong node is known to show its mistake to a checker only on the public seeds.
+        // Only the public seeds are known to expose the mistake of a wrong node to a checker.
         if assignment.answer == Answer::Checker {
             seeds.extend(requirement.public_seeds());
         }
@@ -215,7 +215,7 @@ impl Course {
     }
 }
 
-/// The text with stars for the secret, at the same offsets. Errors quote neighboring lines, and end up in logs.
+/// Masks the secret with asterisks, and keeps all offsets. Errors quote neighboring lines, and end up in logs.
 fn without_secret(text: &str) -> String {
     let lines = text.split('\n').map(|line| match line.split_once('=') {
         Some((key, value)) if key.contains("secret") => {

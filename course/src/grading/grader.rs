@@ -1,4 +1,4 @@
-//! Tests submissions, and saves each result under a fingerprint of all that it depends on.
+//! Tests submissions, and saves each result under a fingerprint of all its inputs.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,18 +17,18 @@ use crate::{
     Results, Submission, evaluate,
 };
 
-/// The folder of saved results, within that of the marks.
+/// The folder of saved results, inside the folder of the marks.
 pub(super) const SAVED: &str = "saved-results";
 
-/// What the tests of a submission found.
+/// The test results of a submission.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Record {
-    /// Why no test could run, for the student.
+    /// The reason why no test could run, worded for the student.
     pub refusal: Option<String>,
     pub public: Results,
     /// The outcomes on hidden seeds, of the requirements that earned points on the public ones.
     pub hidden: Vec<Outcome>,
-    /// What the machine that ran the tests did not isolate.
+    /// The isolation gaps of the machine that ran the tests.
     pub gaps: Vec<String>,
 }
 
@@ -56,7 +56,7 @@ pub struct Graded<'c> {
 }
 
 impl Graded<'_> {
-    /// Why it has no mark, if it has none.
+    /// The error that prevented a mark, if there is one.
     pub fn error(&self) -> Option<&Error> {
         self.record.as_ref().err()
     }
@@ -71,10 +71,10 @@ pub struct Grader<'c> {
 }
 
 impl<'c> Grader<'c> {
-    /// A grader that saves its results in `out`.
+    /// Creates a grader that saves its results in `out`.
     ///
     /// # Errors
-    /// If `out` is among the submissions, holds other files, or cannot be created.
+    /// Returns an error if `out` is among the submissions, holds other files, or cannot be created.
     pub fn new(
         registry: &'c Registry,
         course: &'c Course,
@@ -142,7 +142,7 @@ impl<'c> Grader<'c> {
                 };
             }
         };
-        // Used hints change no test.
+        // The number of hints used does not affect any test.
         submission.files.remove(Marker::FILE);
         let fingerprint = self.fingerprint(assignment, &submission);
         let path = self.saved.join(format!("{fingerprint}.json"));
@@ -196,7 +196,7 @@ impl<'c> Grader<'c> {
     fn test(&self, assignment: &Assignment, submission: &Submission) -> Result<Record, Error> {
         let built = self.isolation.build(submission, assignment)?;
         let overrides = self.isolation.overrides(assignment, &built);
-        // With one job, even a node with global variables always meets its runs in the same order.
+        // With one job, even a node with global variables always sees its runs in the same order.
         let options = Options { overrides: &overrides, jobs: 1, ..Options::default() };
         let mut public = evaluate(self.registry, assignment, &built, &options)?;
         let earning = public.requirements.iter().filter(|own| 0 < own.points);

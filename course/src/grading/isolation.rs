@@ -13,13 +13,14 @@ use crate::files::{self, Files, Links};
 use crate::submission::BUILD;
 use crate::{Assignment, Built, Error, Language, Submission};
 
-/// The real time for a build. A busy compiler reaches its limit of CPU time first.
+/// The wall-clock timeout of a build. A busy compiler reaches its limit of CPU time first.
 const PATIENCE: Duration = Duration::from_mins(10);
-/// Waits for the sources, and becomes the tool. A shared cache would let one submission affect the next.
+/// Waits for the sources, and then replaces itself with the tool. A shared cache would let one submission
+/// affect the next.
 const SCRIPT: &str = r#"read -r _ && mkdir -p source/build && cd source &&
 GOCACHE="$TMPDIR/cache" GOPATH="$TMPDIR/go" GOENV=off GOFLAGS=-trimpath XDG_CONFIG_HOME="$TMPDIR" exec "$@" 2>&1 </dev/null"#;
 
-/// What this system does not isolate during grading.
+/// Returns the isolation gaps of this system during grading.
 pub fn gaps() -> Vec<String> {
     let mut gaps = orrery_sandbox::gaps();
     if !orrery_sandbox::restricts_reads() {
@@ -29,7 +30,7 @@ pub fn gaps() -> Vec<String> {
 }
 
 pub(super) struct Isolation {
-    /// The lecturer's files. They stay closed even if they are among installed software.
+    /// The lecturer's files. They stay unreadable even if they are in a folder of installed software.
     pub private: Vec<PathBuf>,
 }
 
@@ -85,7 +86,7 @@ impl Isolation {
         Ok(())
     }
 
-    /// Runs a tool among `sources`. Returns what it built, or else what it printed.
+    /// Runs a tool in a folder with `sources`. Returns the built files, or the tool's output if it failed.
     fn run(&self, tool: &[&str], sources: &Files) -> Result<Result<Files, String>, Error> {
         let launch = Launch {
             command: ["sh", "-c", SCRIPT, "sh"]

@@ -6,11 +6,11 @@ use super::Course;
 use crate::files::{self, Files};
 use crate::{Assignment, Error, Language, zip};
 
-/// How a service gets Orrery.
+/// How a grading service installs Orrery.
 pub enum Installation {
-    /// It builds the repository at this address.
+    /// The service builds the repository at this address.
     Git(String),
-    /// It gets this program for Linux.
+    /// The service receives this Linux executable.
     Program(Vec<u8>),
 }
 
@@ -20,7 +20,7 @@ pub struct Kit<'a> {
     pub course: &'a Course,
     /// One of its assignments.
     pub assignment: &'a Assignment,
-    /// How the service gets Orrery.
+    /// How the service installs Orrery.
     pub installation: Installation,
 }
 
@@ -43,7 +43,7 @@ impl Kit<'_> {
     /// A template repository for GitHub Classroom: a working folder with a workflow, and without the secret.
     ///
     /// # Errors
-    /// If the assignment has no skeleton in this language.
+    /// Returns an error if the assignment has no skeleton in this language.
     pub fn classroom(&self, language: Language) -> Result<Files, Error> {
         let common = self.common("hidden_factor = 0");
         let names: Vec<_> = self.assignment.requirements.iter().map(|own| &*own.name).collect();

@@ -19,7 +19,7 @@ pub(super) struct Mark<'a> {
     pub unit: &'a Unit,
     pub record: &'a Record,
     pub items: Vec<Item<'a>>,
-    /// Sentences about the whole submission. They tell nothing about hidden seeds.
+    /// Sentences about the whole submission. They reveal nothing about hidden seeds.
     pub remarks: Vec<String>,
     /// The points after deductions.
     pub points: Millionths,
@@ -48,7 +48,7 @@ impl<'a> Item<'a> {
 }
 
 impl<'a> Marks<'a> {
-    /// The marks for these results.
+    /// Creates the marks for these results.
     pub const fn new(course: &'a Course, graded: &'a [Graded<'a>]) -> Self {
         Self { course, graded }
     }

@@ -10,12 +10,12 @@ use super::time::Moment;
 use super::{Course, Unit, secret};
 use crate::{Error, Marker, Submission};
 
-/// The file with the times of hand-ins, beside the submissions to an assignment.
+/// The file with the submission times, beside the submissions to an assignment.
 pub(super) const TIMES: &str = "times.csv";
 /// The file that Gradescope adds to an export.
 const METADATA: &str = "submission_metadata.yml";
 
-/// What one student has handed in for one assignment.
+/// The submission of one student for one assignment.
 #[derive(Clone, Debug)]
 pub struct Entry<'c> {
     /// The name, without control characters.
@@ -46,7 +46,7 @@ impl Entry<'_> {
 /// Lists `folder/ASSIGNMENT/STUDENT`, or `folder/STUDENT` if an assignment is named.
 ///
 /// # Errors
-/// If there are no submissions, or if the folder has another layout.
+/// Returns an error if there are no submissions, or if the folder has another layout.
 pub fn find<'c>(
     course: &'c Course,
     folder: &Path,
@@ -150,7 +150,7 @@ fn name_of(path: &Path) -> String {
     }
 }
 
-/// A student's own file name, also on a file system that ignores case.
+/// A file name that is unique to the student, even on a file system that ignores case.
 pub(super) fn file_name(student: &str) -> String {
     let is_plain = |own: char| own.is_ascii_alphanumeric() || "-_.@".contains(own);
     let plain =

@@ -8,9 +8,10 @@ use hmac_sha256::{HMAC, Hash};
 
 use crate::Error;
 
-/// The characters of a secret: 128 bits in hexadecimal.
+/// The length of a secret in characters: 128 bits in hexadecimal.
 pub(super) const LENGTH: usize = 32;
-/// Hidden seeds are from here to twice as much: above all public seeds, and exact in JSON.
+/// Hidden seeds range from this value to twice this value. They are above all public seeds, and
+/// JSON represents them exactly.
 const FIRST_SEED: u64 = 1 << 52;
 
 pub(super) fn generate() -> Result<String, Error> {
@@ -21,7 +22,7 @@ pub(super) fn generate() -> Result<String, Error> {
     Ok(hex(bytes))
 }
 
-/// A hidden seed. It tells nothing about the secret, or about other seeds.
+/// A hidden seed. It reveals nothing about the secret, or about other seeds.
 pub(super) fn seed(secret: &str, assignment: &str, requirement: &str, index: u64) -> u64 {
     let code = HMAC::mac(format!("{assignment}/{requirement}/{index}"), secret);
     FIRST_SEED + u64::from_be_bytes(first(code)) % FIRST_SEED

@@ -1,4 +1,4 @@
-//! Due dates, and the times of hand-ins. Grading never reads the clock.
+//! Due dates, and submission times. Grading never reads the clock.
 
 use serde::Deserialize;
 use toml::value::{Datetime, Offset};
@@ -16,7 +16,7 @@ impl Moment {
         text.parse::<Datetime>().map_err(|_| ADVICE)?.try_into()
     }
 
-    /// The number of started days after `due`.
+    /// The number of days after `due`, rounded up.
     pub(super) fn days_after(self, due: Self) -> u64 {
         u64::try_from(self.0 - due.0).unwrap_or(0).div_ceil(DAY)
     }

@@ -1,4 +1,4 @@
-//! What a student reads about a requirement, as plain text.
+//! The feedback for a student on one requirement, as plain text.
 
 use orrery_harness::text::{shell_word, shown};
 
@@ -8,7 +8,8 @@ use crate::{Outcome, Verdict};
 /// The longest story that is quoted in full.
 const STORY: usize = 30;
 
-/// Explains the points that count. All text of a hidden run waits for `is_revealed`, because a node can print what it saw.
+/// Explains the points that count. Text from a hidden run is shown only if `is_revealed`, because a node can print what
+/// it saw.
 pub(super) fn of_item(mark: &Mark<'_>, item: &Item<'_>, is_revealed: bool) -> String {
     let public = || of_public(mark, item);
     match (item.hidden_loss(), item.hidden) {

@@ -9,7 +9,7 @@ use crate::{Outcome, Verdict};
 
 struct Case<'a> {
     name: &'a str,
-    /// The element that says how it did not pass.
+    /// The name of the XML element that classifies the failure, if the case did not pass.
     problem: Option<&'static str>,
     message: String,
     text: String,

@@ -17,10 +17,10 @@ use crate::Error;
 use crate::files::{self, Files};
 
 impl Marks<'_> {
-    /// Writes all formats into `out`, in place of earlier ones.
+    /// Writes all formats into `out`, replacing earlier files.
     ///
     /// # Errors
-    /// If a file cannot be written.
+    /// Returns an error if a file cannot be written.
     pub fn write(&self, out: &Path) -> Result<(), Error> {
         for folder in ["students", "gradescope", "classroom"].map(|name| out.join(name)) {
             if folder.exists() {

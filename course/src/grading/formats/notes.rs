@@ -1,4 +1,4 @@
-//! What the lecturer should look at.
+//! Notes on submissions that the lecturer should review.
 
 use std::collections::BTreeSet;
 
@@ -10,11 +10,12 @@ use crate::grading::roster::TIMES;
 use crate::grading::{Graded, Marks};
 use crate::{Marker, Mishap, Outcome};
 
-/// The most characters that a note quotes.
+/// The maximum number of characters that a note quotes.
 const QUOTED: usize = 200;
 
 impl Marks<'_> {
-    /// One note in a line. Only the private form has tokens, and text from runs with hidden seeds.
+    /// Returns the notes, one per line. Only the private form has tokens, and text from runs with
+    /// hidden seeds.
     pub fn notes(&self, is_private: bool) -> String {
         let records = self.graded.iter().flat_map(|graded| &graded.record);
         let gaps: BTreeSet<_> = records.flat_map(|record| &record.gaps).collect();

@@ -68,7 +68,7 @@ fn losses(mark: &Mark<'_>) -> Vec<String> {
     blocks
 }
 
-/// An indented code block. Unlike a fenced one, no text can end it.
+/// An indented code block. Unlike a fenced one, it cannot be closed by the text inside.
 fn verbatim(text: &str) -> String {
     format!("    {}", shown(text).replace('\n', "\n    "))
 }
