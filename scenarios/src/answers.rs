@@ -24,11 +24,11 @@ const BUILTIN: &[(&str, &str)] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AnswerTable {
-    /// What it is about.
+    /// The title of the table.
     pub title: String,
-    /// The source of its numbers.
+    /// The source of the numbers.
     pub source: String,
-    /// The scenario that measures it.
+    /// The scenario that measures the statistics.
     pub scenario: String,
     /// The number of runs. Their seeds start at 0.
     pub runs: u64,
@@ -37,8 +37,8 @@ pub struct AnswerTable {
     pub set: Vec<String>,
     /// The statistics that are compared, in the order of the cells.
     pub columns: Vec<String>,
-    /// Whether a run can only have the values 0 and 1. The binomial distribution then decides, which also works if a 1
-    /// is very rare.
+    /// Whether a run can only have the values 0 and 1. The comparison then uses the binomial distribution, which also
+    /// works if a 1 is very rare.
     #[serde(default)]
     pub is_proportion: bool,
     /// The rows.
@@ -70,17 +70,17 @@ impl AnswerTable {
     /// The tables that come with Orrery, by family, in the order in which they are printed.
     ///
     /// # Panics
-    /// Never, because a test reads these tables.
+    /// Never panics, because a test reads these tables.
     pub fn builtin() -> Vec<(&'static str, Vec<Self>)> {
         let read = |text| Self::read(text).unwrap_or_else(|error| unreachable!("{error}"));
         BUILTIN.iter().map(|(family, text)| (*family, read(text))).collect()
     }
 
-    /// The tables of a file's text.
+    /// Parses the tables in the text of a file.
     ///
     /// # Errors
-    /// If the text is not valid TOML or not a list of tables, with the line and column, or if a row does not have one
-    /// cell for each column.
+    /// Returns an error if the text is not valid TOML or not a list of tables, with the line and column, or if a row
+    /// does not have one cell for each column.
     pub fn read(text: &str) -> Result<Vec<Self>, String> {
         let file: File = toml::from_str(text).map_err(|error| error.to_string())?;
         for table in &file.table {
@@ -120,7 +120,7 @@ impl AnswerTable {
 /// A decimal number. Its digits determine its precision.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Answer {
-    /// Its value.
+    /// The value.
     pub value: f64,
     /// Half a unit of its last digit; 0 for a whole number.
     pub rounding: f64,

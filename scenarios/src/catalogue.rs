@@ -446,7 +446,7 @@ impl Catalogue {
     /// The scenario of that name, or in the file at that path.
     ///
     /// # Errors
-    /// If there is no such scenario or file, or if the file cannot be read or is invalid.
+    /// Returns an error if there is no such scenario or file, or if the file cannot be read or is invalid.
     pub fn load(&self, name_or_path: &str) -> Result<Scenario, ScenarioErrors> {
         if let Some((name, text)) = self.texts().find(|(known, _)| *known == name_or_path) {
             return Scenario::from_text(name, text);

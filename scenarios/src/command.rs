@@ -7,12 +7,12 @@ use crate::tree::{Entry, Table, Text, Tree, Value};
 
 /// The key, at the top level and among the parameters.
 pub(crate) const COMMAND: &str = "command";
-/// The same for the program that judges runs.
+/// The key of the program that judges runs.
 pub(crate) const CHECKER: &str = "checker";
 const PARAMETERS: &str = "parameters";
 
-/// Makes the top-level commands of the scenario `file` parameters. The paths of a command in the file are relative to
-/// the file, and those of a command among the `overrides` to the current folder.
+/// Moves the top-level commands of the scenario `file` into its parameters. The paths of a command in the file are
+/// relative to the file, and those of a command among the `overrides` to the current folder.
 pub(crate) fn move_to_parameters(document: &mut Tree, file: &str, overrides: &[Override]) {
     for keys in [(COMMAND, "folder"), (CHECKER, "checker_folder")] {
         move_one(document, keys, file, overrides);

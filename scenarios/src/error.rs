@@ -1,4 +1,4 @@
-//! Errors in a scenario, with their place and a correction.
+//! Errors in a scenario, with their location and a suggested fix.
 
 use std::fmt;
 use std::ops::Range;
@@ -26,7 +26,7 @@ pub(crate) enum Source {
     Argument(Arc<str>),
 }
 
-/// The place of a value.
+/// The location of a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Place {
     pub source: Source,
@@ -142,12 +142,12 @@ impl ScenarioError {
         Self { message, help, label, source: Some(source), span: place.span }
     }
 
-    /// What is wrong.
+    /// The description of the error.
     pub fn message(&self) -> &str {
         &self.message
     }
 
-    /// How to correct it.
+    /// A hint on how to correct the error.
     pub fn help(&self) -> Option<&str> {
         self.help.as_deref()
     }

@@ -38,7 +38,7 @@ pub(crate) type Lookup<'l> = dyn FnMut(&str, Range<usize>) -> Result<Knob, Expre
 pub(crate) enum Evaluated {
     /// The whole string was an expression.
     Quantity(Quantity),
-    /// Knobs stood inside a text.
+    /// The string was a text with knobs inside.
     Text(String),
 }
 

@@ -59,7 +59,7 @@ impl Override {
         Place::in_argument(&self.argument(), OPTION.len()..OPTION.len() + self.key.len())
     }
 
-    /// Its value.
+    /// Parses the value of the override.
     pub(crate) fn tree(&self, problems: &mut Problems) -> Tree {
         let argument = self.argument();
         let start = OPTION.len() + self.key.len() + 1;
@@ -81,7 +81,7 @@ impl Override {
         [COMPARE, PROTOCOL].contains(&self.key.as_str())
     }
 
-    /// Changes `document`.
+    /// Applies the override to `document`.
     pub(crate) fn apply(
         &self,
         document: &mut Tree,
@@ -98,7 +98,7 @@ impl Override {
         }
         let knobs = table_keys(document, "knobs");
         let parameters = subject.map(parameter_names).unwrap_or_default();
-        // `node-count` is `node_count`, as it is in the option of that name.
+        // `node-count` means `node_count`, as in the command line option of that name.
         let underscored = self.key.replace('-', "_");
         let is_exact = knobs.contains(&self.key) || parameters.contains(&self.key);
         let key = if is_exact { &self.key } else { &underscored }.as_str();

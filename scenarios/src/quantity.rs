@@ -158,7 +158,7 @@ impl Quantity {
         }
     }
 
-    /// Its text, exactly.
+    /// Formats the quantity without loss.
     pub(crate) fn exact_text(self) -> Result<String, ArithmeticError> {
         match self {
             Self::Number(number) => number

@@ -31,7 +31,8 @@ impl Scenario {
     /// Parses the document `text`. Its `name` is either like `raft/figure-8`, or the path of a file.
     ///
     /// # Errors
-    /// If it is not valid TOML, or lacks a required key. The rest is checked by [`Scenario::case`].
+    /// Returns an error if it is not valid TOML, or lacks a required key. The rest is checked by
+    /// [`Scenario::case`].
     pub fn from_text(name: &str, text: &str) -> Result<Self, ScenarioErrors> {
         let mut problems = Problems::default();
         let text: Arc<str> = plain_text(text).into();
@@ -75,7 +76,7 @@ impl Scenario {
         &self.header.title
     }
 
-    /// What to watch for; empty if the scenario does not say.
+    /// A description of what to watch for; empty if the scenario has none.
     pub fn about(&self) -> &str {
         &self.header.about
     }
@@ -114,10 +115,10 @@ impl Scenario {
         entries.iter().map(|entry| (entry.key.clone(), shown(&entry.value))).collect()
     }
 
-    /// The case of this scenario with everything decided.
+    /// Builds the case of this scenario for a seed, overrides and bugs.
     ///
     /// # Errors
-    /// All errors in the scenario, the overrides and the bugs, each with its place.
+    /// Returns all errors in the scenario, the overrides and the bugs, each with its location.
     pub fn case(
         &self,
         registry: &Registry,

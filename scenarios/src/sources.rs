@@ -1,4 +1,4 @@
-//! The location of Orrery's sources, on this computer and for others.
+//! The location of Orrery's sources: the local folder and the public git address.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -21,7 +21,7 @@ pub fn local_sources() -> Option<PathBuf> {
 
 /// The `origin` of the checkout that contains the sources.
 fn origin() -> Option<String> {
-    // Not that of a repository further up, into which the sources were copied.
+    // Use only this checkout, not an enclosing repository into which the sources were copied.
     let git = local_sources()?.with_file_name(".git");
     let mut command = Command::new("git");
     command.arg("--git-dir").arg(git).args(["config", "--get", "remote.origin.url"]);
@@ -40,7 +40,7 @@ fn for_cargo(address: &str) -> String {
     }
 }
 
-/// Whether others can use an address, and it contains no password.
+/// Whether an address is usable by others and contains no password.
 fn is_for_all(address: &str) -> bool {
     let Some((scheme, rest)) = address.split_once("://") else { return false };
     let host = rest.split('/').next().unwrap_or_default();

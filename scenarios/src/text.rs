@@ -7,7 +7,7 @@ use std::{fs, io};
 /// Reads a text file in UTF-8 or UTF-16.
 ///
 /// # Errors
-/// If it cannot be read, or has another encoding. The error names the line that shows this.
+/// Returns an error if it cannot be read, or has another encoding. The error names the line that shows this.
 pub fn read_text(path: &Path) -> io::Result<String> {
     let bytes = fs::read(path)?;
     decode(&bytes).map_err(|problem| io::Error::new(io::ErrorKind::InvalidData, problem))

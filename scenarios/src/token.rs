@@ -50,10 +50,10 @@ pub enum TokenError {
     Malformed {
         /// The text.
         token: String,
-        /// What is wrong with it.
+        /// A description of the syntax error.
         problem: &'static str,
     },
-    /// Its scenario cannot be loaded.
+    /// The scenario of the token cannot be loaded.
     #[error(transparent)]
     Scenario(#[from] ScenarioErrors),
     /// The scenario or the engine has changed since the run.
@@ -62,14 +62,14 @@ pub enum TokenError {
          to run it all the same: orrery run {command}"
     )]
     Mismatch {
-        /// What differs.
+        /// A description of what changed.
         by: &'static str,
-        /// The arguments of `orrery run` that make the run with the current scenario and engine.
+        /// The arguments of `orrery run` that repeat the run with the current scenario and engine.
         command: String,
     },
 }
 
-/// A token resolved: the scenario, the seed, the overrides and the bugs.
+/// A resolved token: the scenario, the seed, the overrides and the bugs.
 pub type Resolved = (Scenario, u64, Vec<Override>, Vec<String>);
 
 impl Token {
@@ -88,7 +88,7 @@ impl Token {
     /// The run that the token identifies, if nothing has changed.
     ///
     /// # Errors
-    /// If the scenario cannot be loaded, or if it or the engine has changed.
+    /// Returns an error if the scenario cannot be loaded, or if it or the engine has changed.
     pub fn resolve(&self, catalogue: &Catalogue) -> Result<Resolved, TokenError> {
         let mut scenario = catalogue.load(&self.scenario)?;
         if let Some(path) = &self.plan {

@@ -13,13 +13,13 @@ pub enum WriteError {
     /// There is no such protocol.
     #[error("there is no protocol `{0}`")]
     NoProtocol(String),
-    /// It cannot be run.
+    /// The case cannot be run.
     #[error(transparent)]
     Case(#[from] CaseError),
     /// The file cannot be parsed.
     #[error("the scenario does not read back: {0}")]
     Unreadable(Box<ScenarioErrors>),
-    /// The file would make another run.
+    /// The file would produce a different run.
     #[error(
         "the scenario reads back as another run: something in it cannot be said in a file; \
          please report it"
@@ -27,11 +27,11 @@ pub enum WriteError {
     AnotherRun,
 }
 
-/// The text of a scenario file that makes exactly the run of `case`. `name` will be its path, and its `about` contains
-/// these lines.
+/// The text of a scenario file that reproduces exactly the run of `case`. `name` will be its path, and its `about`
+/// contains these lines.
 ///
 /// # Errors
-/// If the case contains something that a file cannot express.
+/// Returns an error if the case contains something that a file cannot express.
 pub fn write_case(
     case: &Case,
     name: &str,

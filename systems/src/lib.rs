@@ -1,5 +1,5 @@
-//! The systems that introductions to distributed systems name. Each has invariants, planted bugs, and a statistic that
-//! theory predicts.
+//! The systems that introductory courses on distributed systems cover. Each has invariants, planted bugs, and a
+//! statistic that theory predicts.
 //!
 //! - [`service`]: services under load, composed of balancers, queues, caches, brokers and other parts
 //! - [`store`]: databases that replicate, shard and repair their data

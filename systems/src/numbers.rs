@@ -1,4 +1,4 @@
-//! The numbers that all systems handle alike: bounds of settings, random decisions and statistics with decimal places.
+//! Numeric helpers for all systems: bounds of settings, random decisions and statistics with decimal places.
 
 use std::fmt;
 use std::ops::RangeInclusive;

@@ -1,4 +1,4 @@
-//! What computation, learning and ledgers share: imports and declarations.
+//! The imports and declarations that computation, learning and ledgers share.
 
 pub(crate) use std::{collections::BTreeMap, fmt, ops::RangeInclusive, sync::Arc};
 

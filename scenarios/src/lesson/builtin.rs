@@ -3,7 +3,7 @@
 /// The lessons on one subject.
 #[derive(Clone, Copy, Debug)]
 pub struct Family {
-    /// What they are about.
+    /// The subject of the lessons.
     pub title: &'static str,
     /// The names and texts, in the recommended order.
     pub(super) lessons: &'static [(&'static str, &'static str)],

@@ -37,9 +37,9 @@ pub use task::{Attempt, Conditions};
 pub struct Lesson {
     name: String,
     text: Arc<str>,
-    /// What it is called.
+    /// The title of the lesson.
     pub title: String,
-    /// What the learner knows afterwards, in one sentence.
+    /// The learning goal, in one sentence.
     pub idea: String,
     /// The approximate duration.
     pub minutes: u32,
@@ -64,7 +64,7 @@ struct Run {
 /// A value with its place in the file, because some errors are only found in the run.
 #[derive(Clone, Debug)]
 pub struct Written<T> {
-    /// What was read.
+    /// The parsed value.
     pub value: T,
     tree: Tree,
 }
@@ -72,17 +72,17 @@ pub struct Written<T> {
 /// One step.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// Its place in the run.
+    /// The position of the step in the run.
     pub at: At,
     /// The explanation. Blank lines separate paragraphs, and backquotes mark code.
     pub text: String,
     /// The pane to highlight, by the name of its action, such as `nodes`.
     pub pane: Option<String>,
-    /// What is asked.
+    /// The question of the step, if it has one.
     pub question: Option<Question>,
 }
 
-/// A place in a run.
+/// A position in a run.
 #[derive(Clone, Debug)]
 #[expect(clippy::large_enum_variant, reason = "a lesson has a few of them")]
 pub enum At {
@@ -113,9 +113,9 @@ pub struct Question {
 #[derive(Clone, Debug)]
 #[expect(clippy::large_enum_variant, reason = "a lesson has a few of them")]
 pub enum Kind {
-    /// The learner only thinks and looks.
+    /// The learner gives no answer, and only thinks about the question.
     Thought,
-    /// A node: the one at which this happens.
+    /// The answer is the node at which this predicate matches.
     Node(Written<Predicate>),
     /// A number: how often the first predicate matches after the question, until the second matches or the run ends. An
     /// answer is correct if it differs by at most the third value.
@@ -152,35 +152,35 @@ impl Kind {
     }
 }
 
-/// Something to choose.
+/// One choice of a multiple-choice question.
 #[derive(Clone, Debug)]
 pub struct Choice {
-    /// Its text.
+    /// The text of the choice.
     pub text: String,
     /// The message for a learner who selected it although it is wrong; may be empty.
     pub why: String,
-    /// When it is correct.
+    /// The condition under which the choice is correct.
     pub rule: Rule,
 }
 
-/// When a choice is correct.
+/// The condition under which a choice is correct.
 #[derive(Clone, Debug)]
 #[expect(clippy::large_enum_variant, reason = "a lesson has a few of them")]
 pub enum Rule {
-    /// If this happens before the events of the other choices.
+    /// The choice is correct if this happens before the events of the other choices.
     When(Written<Predicate>),
-    /// If the run ends with this verdict.
+    /// The choice is correct if the run ends with this verdict.
     Verdict(Verdict),
-    /// Always, because the run cannot decide it.
+    /// The choice is always correct. This is for questions that the run cannot decide.
     Right,
-    /// If no other choice is correct.
+    /// The choice is correct if no other choice is.
     Otherwise,
 }
 
 /// The task at the end, usually a change to the run of the lesson.
 #[derive(Clone, Debug)]
 pub struct Task {
-    /// What is to be done.
+    /// The description of the task.
     pub text: String,
     /// Hints, shown one after the other.
     pub hints: Vec<String>,
@@ -195,7 +195,7 @@ pub struct Task {
 }
 
 impl Lesson {
-    /// The lessons that come with Orrery, in the order in which they are best taken.
+    /// The lessons that come with Orrery, in the recommended order.
     pub fn names() -> impl Iterator<Item = &'static str> {
         FAMILIES.iter().flat_map(|family| family.lessons).map(|(name, _)| *name)
     }
@@ -203,7 +203,7 @@ impl Lesson {
     /// The lesson of that name, or in the file at that path.
     ///
     /// # Errors
-    /// If there is no such lesson or file, or if the file cannot be read or is invalid.
+    /// Returns an error if there is no such lesson or file, or if the file cannot be read or is invalid.
     pub fn load(name_or_path: &str) -> Result<Self, ScenarioErrors> {
         let mut all = FAMILIES.iter().flat_map(|family| family.lessons);
         if let Some((name, text)) = all.find(|(name, _)| *name == name_or_path) {
@@ -231,10 +231,10 @@ impl Lesson {
         }
     }
 
-    /// Reads the lesson `text`, which people know as `name`.
+    /// Parses the lesson `text`, whose name is `name`.
     ///
     /// # Errors
-    /// All errors in the lesson, each with its place.
+    /// Returns all errors in the lesson, each with its location.
     pub fn from_text(name: &str, text: &str) -> Result<Self, ScenarioErrors> {
         let mut problems = Problems::default();
         let text: Arc<str> = plain(text).into();
@@ -255,7 +255,7 @@ impl Lesson {
         &self.name
     }
 
-    /// The name of the scenario whose run it explains, as written.
+    /// The name of the scenario whose run the lesson explains, as written.
     pub fn scenario_name(&self) -> &str {
         &self.run.scenario.value
     }
@@ -282,7 +282,7 @@ impl Lesson {
         catalogue.load(&path.to_string_lossy())
     }
 
-    /// All predicates, to be changed.
+    /// Mutable references to all predicates.
     fn written(&mut self) -> impl Iterator<Item = &mut Written<Predicate>> {
         self.steps.iter_mut().flat_map(Step::written).chain(self.task.aim.when.as_mut())
     }

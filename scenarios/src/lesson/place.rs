@@ -22,7 +22,7 @@ const SOME: u32 = 64;
 pub struct Prepared {
     /// The lesson.
     pub lesson: Lesson,
-    /// Its run.
+    /// The run that the lesson explains.
     pub case: Case,
     /// The place of each step.
     pub stops: Vec<Stop>,
@@ -58,7 +58,8 @@ impl Lesson {
     /// Finds the lesson's places in its run.
     ///
     /// # Errors
-    /// The errors in its scenario, and every place and answer that the run does not have.
+    /// Returns the errors in the scenario, and an error for every position and answer that the run does not
+    /// have.
     pub fn prepare(
         mut self,
         registry: &Registry,
@@ -143,10 +144,10 @@ impl Lesson {
 }
 
 impl Prepared {
-    /// The run, with no events made yet.
+    /// Starts the run, before its first event.
     ///
     /// # Errors
-    /// If the case cannot be run.
+    /// Returns an error if the case cannot be run.
     pub fn begin(&self) -> Result<Box<dyn Session>, CaseError> {
         self.subject.begin(&self.case)
     }

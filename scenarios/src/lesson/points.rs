@@ -20,7 +20,7 @@ impl Prepared {
     /// Checks that the figure has every part that a step highlights.
     ///
     /// # Errors
-    /// Each part that it does not have at that step.
+    /// Returns an error for each highlighted part that the figure lacks at that step.
     pub fn check_points(&self) -> Result<(), ScenarioErrors> {
         let lesson = &self.lesson;
         let failed = |why: String| lesson.error(Problem::nowhere(why));

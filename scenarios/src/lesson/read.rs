@@ -82,7 +82,7 @@ fn missing(tree: &Tree, key: &str, help: &str) -> Problem {
     tree.problem(format!("`{key}` is missing here")).help(help)
 }
 
-/// The text of `key`, which `tree` cannot do without.
+/// The text of the required `key` of `tree`.
 fn needed_text(
     fields: &mut Fields<'_>,
     key: &'static str,

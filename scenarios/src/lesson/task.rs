@@ -17,11 +17,11 @@ use super::{Lesson, Written};
 /// The conditions for completing a task. All of them must be true.
 #[derive(Clone, Debug)]
 pub(super) struct Aim {
-    /// This must happen.
+    /// A predicate that must match during the run.
     pub when: Option<Written<Predicate>>,
     /// The run must end with this verdict.
     pub verdict: Option<Verdict>,
-    /// This rule must be violated, or this goal missed.
+    /// A rule that must be violated, or a goal that must be missed.
     pub broken: Option<String>,
     pub place: Place,
 }
@@ -39,13 +39,13 @@ pub(super) struct Solution {
 /// The result of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Attempt {
-    /// The task is complete. With the event that shows it, if there is one.
+    /// The task is complete. The value is the event that shows this, if there is one.
     Done(Option<u64>),
     /// The task is not complete, for this reason.
     NotYet(String),
 }
 
-/// What a run must do to complete a task, of a lesson or of an assignment.
+/// The conditions that a run must meet to complete the task of a lesson or of an assignment.
 #[derive(Clone, Copy)]
 pub struct Conditions<'a> {
     /// The protocol.
@@ -54,11 +54,11 @@ pub struct Conditions<'a> {
     pub given: &'a Case,
     /// The largest number of interventions.
     pub most: Option<u32>,
-    /// This must happen.
+    /// A predicate that must match during the run.
     pub when: Option<&'a Predicate>,
     /// The run must end with this verdict.
     pub verdict: Option<Verdict>,
-    /// This rule must be violated, or this goal missed.
+    /// A rule that must be violated, or a goal that must be missed.
     pub broken: Option<&'a str>,
 }
 
@@ -66,7 +66,7 @@ impl Conditions<'_> {
     /// Whether the run of `case` completes the task.
     ///
     /// # Errors
-    /// If the case cannot be run.
+    /// Returns an error if the case cannot be run.
     pub fn attempt(&self, case: &Case) -> Result<Attempt, CaseError> {
         let not_yet = |why: String| Ok(Attempt::NotYet(why));
         if case.scenario != self.given.scenario {
@@ -146,7 +146,7 @@ impl Prepared {
     /// Whether the run of `case` completes the task.
     ///
     /// # Errors
-    /// If the case cannot be run.
+    /// Returns an error if the case cannot be run.
     pub fn attempt(&self, case: &Case) -> Result<Attempt, CaseError> {
         Ok(match self.conditions().attempt(case)? {
             Attempt::NotYet(why) => Attempt::NotYet(self.wrong_time(case).unwrap_or(why)),
@@ -157,7 +157,7 @@ impl Prepared {
     /// Checks that the lesson's own run does not complete the task, and that its solution does.
     ///
     /// # Errors
-    /// Which of the two is not the case.
+    /// Returns an error that says which of the two checks failed.
     pub fn check_task(
         &self,
         registry: &Registry,

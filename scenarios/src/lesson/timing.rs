@@ -1,4 +1,4 @@
-//! The moment at which the task of a lesson can be solved, and attempts that only miss that moment.
+//! The moment at which the task of a lesson can be solved, and attempts that fail only because of their timing.
 
 use orrery_harness::{Case, Session};
 use orrery_sim::plan::Trigger;

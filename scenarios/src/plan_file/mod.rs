@@ -34,7 +34,7 @@ impl PlanFile {
     /// Reads the plan file at `path`, relative to the current folder.
     ///
     /// # Errors
-    /// If it cannot be read, or is not a plan file.
+    /// Returns an error if it cannot be read, or is not a plan file.
     pub fn load(path: &str) -> Result<Self, ScenarioErrors> {
         match read_text(Path::new(path)) {
             Ok(text) => Self::from_text(path, &text),
@@ -50,7 +50,7 @@ impl PlanFile {
     /// [`Scenario::case`](crate::Scenario::case).
     ///
     /// # Errors
-    /// If it is not a plan file.
+    /// Returns an error if it is not a plan file.
     pub fn from_text(name: &str, text: &str) -> Result<Self, ScenarioErrors> {
         let mut problems = Problems::default();
         let text: Arc<str> = plain(text).into();
@@ -77,7 +77,7 @@ impl PlanFile {
     /// Otherwise, the items follow those of the scenario.
     ///
     /// # Errors
-    /// If an item contains something that a file cannot express, such as a name with a blank.
+    /// Returns an error if an item contains something that a file cannot express, such as a name with a blank.
     pub fn write(
         scenario: &str,
         replaces: bool,
@@ -86,7 +86,7 @@ impl PlanFile {
         write::checked(scenario, replaces, items)
     }
 
-    /// Its path.
+    /// The path of the file.
     pub fn name(&self) -> &str {
         &self.name
     }

@@ -17,11 +17,11 @@ pub enum PlanFileError {
     /// An item would be parsed as another one, or not at all.
     #[error("item {place} of the plan, a `{word}`, cannot be written: {problem}")]
     Item {
-        /// Its index, from 0.
+        /// The index of the item, from 0.
         place: usize,
-        /// The name of its action.
+        /// The name of the item's action.
         word: &'static str,
-        /// What is wrong with it.
+        /// A description of the problem.
         problem: String,
     },
 }

@@ -115,7 +115,8 @@ fn workload(
     }
     let workload = Workload { keys: keys?, mix: shares };
     if let Some(Err(message)) = subject.map(|subject| subject.check_workload(&workload)) {
-        // The protocol's message names the operation. If the table has this key, the error points at it.
+        // The protocol's error message names the operation. If the table has this key, the error points
+        // at it.
         let guilty = table.0.iter().find(|entry| message.contains(&format!("`{}`", entry.key)));
         let place = guilty.map_or(&clients.place, |entry| &entry.key_place);
         let (wrong, right) = message.split_once(": ").unwrap_or((&message, ""));

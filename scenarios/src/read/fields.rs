@@ -48,7 +48,7 @@ impl<'t> Fields<'t> {
         self.finish_with(Vec::new, problems);
     }
 
-    /// The same, with a hint for keys that are among the protocol's `parameters`.
+    /// Like `finish`, with a hint for keys that are among the protocol's `parameters`.
     pub(crate) fn finish_with(self, parameters: impl Fn() -> Vec<String>, problems: &mut Problems) {
         for entry in &self.table.0 {
             if !self.asked.contains(&entry.key.as_str()) {

@@ -57,7 +57,7 @@ impl<'t> Written<'t> {
         }
     }
 
-    /// `fifo`, `reorder` and `connection` all set the order of messages.
+    /// `fifo`, `reorder` and `connection` each determine the order of messages.
     fn order(&self, problems: &mut Problems) -> Option<Order> {
         let fifo = self.fifo.and_then(|entry| boolean(&entry.value, problems));
         let window = self.reorder.and_then(|entry| super::fields::duration(&entry.value, problems));

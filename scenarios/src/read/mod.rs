@@ -54,14 +54,14 @@ pub(crate) struct Header {
     pub is_about_one_seed: bool,
 }
 
-/// What the parts of a document need to know about each other.
+/// The context that the parts of a document are read in.
 pub(crate) struct Surroundings<'a> {
     pub nodes: Option<u32>,
     pub clients: u32,
     pub subject: Option<&'a dyn Subject>,
     /// The items of the plan by name.
     pub items: BTreeMap<String, Named>,
-    /// Which other names items may have.
+    /// The other item names that are accepted.
     pub others: Others,
 }
 
@@ -70,7 +70,7 @@ pub(crate) struct Surroundings<'a> {
 pub(crate) enum Others {
     /// None.
     None,
-    /// Names that a swarm gives, such as `crash-1`.
+    /// Names that a swarm generates, such as `crash-1`.
     Drawn,
     /// Any.
     Any,
@@ -214,7 +214,7 @@ pub(crate) fn case(
     for key in ["format", "title", "about", "protocol", "seed", ONE_SEED, "knobs"] {
         fields.get(key);
     }
-    // A protocol that takes a command has it among its parameters by now.
+    // At this point, the command of a protocol that takes one has been moved to its parameters.
     if let Some((entry, subject)) = fields.entry(COMMAND).or(fields.entry(CHECKER)).zip(subject) {
         let message = format!("the protocol `{}` runs no programs", subject.name());
         problems

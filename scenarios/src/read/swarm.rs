@@ -101,7 +101,7 @@ fn check_aimed(fields: &mut Fields<'_>, swarm: &Swarm, problems: &mut Problems) 
     }
 }
 
-/// Reads `moments` of the swarm `tree`, as the plan items that make it aim at them.
+/// Reads `moments` of the swarm `tree`, as the plan items that aim its faults at these moments.
 pub(super) fn moments(
     tree: Option<&Tree>,
     around: &Surroundings<'_>,

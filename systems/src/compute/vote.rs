@@ -52,7 +52,7 @@ labelled! { Note:
     Finished,
 }
 
-/// The right result of a unit. Only hosts and statistics compute it.
+/// The correct result of a unit. Only hosts and statistics compute it.
 fn square(unit: u32) -> u64 {
     u64::from(unit).pow(2)
 }

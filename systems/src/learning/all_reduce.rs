@@ -187,7 +187,7 @@ impl Worker {
     }
 
     /// Sends the chunks from step `first` on, as far as they are known. A chunk is overwritten only after its sum has
-    /// gone round the ring, so the successor has it by then and ignores a repetition.
+    /// travelled around the ring, so the successor has it by then and ignores a repetition.
     fn send(&mut self, first: usize, ctx: &mut Ctx<'_>) {
         for step in first..self.steps().min(self.received + 1) {
             let (chunk, places) = self.chunk(step);

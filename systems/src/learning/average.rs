@@ -13,7 +13,7 @@ const SERVER: NodeId = NodeId(1);
 const ONE: i64 = 1_000_000_000_000_000;
 /// Training has converged when a round moves the model by at most this many of its smallest units.
 const TOLERANCE: u64 = 10;
-/// The least distance of rate × curvature from 0 and from 2. Training at this bound takes some 500,000 rounds.
+/// The minimum distance of rate × curvature from 0 and from 2. Training at this bound takes some 500,000 rounds.
 const MARGIN: i64 = ONE / 20_000;
 
 easy_bugs! {
@@ -164,7 +164,7 @@ impl Registration for FederatedAveraging {
     }
 }
 
-/// A round has the result that one machine with the data of all clients computes.
+/// A round must have the same result as one machine that has the data of all clients.
 fn exact_average(
     (): &mut (),
     step: &Step<FederatedAveraging>,

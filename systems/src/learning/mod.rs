@@ -8,5 +8,5 @@ use orrery_sim::Duration;
 pub use all_reduce::AllReduce;
 pub use average::FederatedAveraging;
 
-/// A message that has no answer after this time is sent again.
+/// A message that is unanswered after this time is sent again.
 const RETRY: Duration = Duration::from_millis(500);

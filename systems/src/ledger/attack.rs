@@ -26,7 +26,7 @@ pub(super) struct Attack {
 }
 
 impl Attack {
-    /// Reacts to a new block, after the attacker's chain has. Returns whether the experiment is over.
+    /// Reacts to a new block, after the attacker's chain has processed it. Returns whether the experiment is over.
     pub(super) fn react(
         &mut self,
         block: &Arc<Block>,

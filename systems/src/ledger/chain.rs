@@ -96,7 +96,7 @@ pub(super) struct Chain {
     pub(super) blocks: Vec<Arc<Block>>,
     /// The blocks whose ancestors are all known.
     pub(super) known: BTreeMap<Hash, Arc<Block>>,
-    /// The most work of a known block.
+    /// The greatest total work of any known block.
     pub(super) most_work: u64,
 }
 

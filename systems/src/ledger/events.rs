@@ -24,7 +24,7 @@ labelled! { Note:
     Reorganised { depth: usize, height: usize } "{depth} deep, to height {height}",
     Confirmed { payer: NodeId, amount: i64 } "{amount} from {payer}",
     Reversed { payer: NodeId, amount: i64 } "{amount} from {payer}",
-    /// `lead` is by how much the published branch is longer than the honest one.
+    /// `lead` is the number of blocks by which the published branch is longer than the honest one.
     Published { blocks: usize, lead: usize } "{blocks}, lead {lead}",
     Abandoned { behind: usize } "{behind} behind",
     Stopped { height: usize } "at height {height}",

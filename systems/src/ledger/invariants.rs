@@ -1,4 +1,4 @@
-//! The invariants of a ledger. Each looks at the miner that handled the event.
+//! The invariants of a ledger. Each checks the miner that handled the event.
 
 use super::chain::{Accounts, Chain, ENDOWMENT, REWARD};
 use super::{Ledger, Miner, Note};

@@ -122,7 +122,8 @@ impl Miner {
         self.chain.next_difficulty(self.parameters.retarget as usize, interval)
     }
 
-    /// Proof of work is an exponential wait. It has no memory, so a miner may start it again at any time.
+    /// Proof of work is an exponential wait. The distribution is memoryless, so a miner may restart the wait at any
+    /// time.
     fn mine(&self, ctx: &mut Ctx<'_>) {
         if !self.is_mining {
             return;

@@ -49,7 +49,7 @@ impl Default for Parameters {
 }
 
 impl Parameters {
-    /// The most keys that a server has with bounded loads.
+    /// The maximum number of keys of a server with bounded loads.
     fn capacity(&self, servers: u32) -> u64 {
         (self.bound.0 * u64::from(self.keys)).div_ceil(Millionths::ONE.0 * u64::from(servers))
     }

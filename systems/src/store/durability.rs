@@ -76,8 +76,8 @@ impl Default for Parameters {
 }
 
 impl Parameters {
-    /// Refuses settings whose runs could be cut short, which would bias the mean. The scenario's event budget and end are
-    /// more than 30 times the means that pass.
+    /// Refuses settings whose runs could be cut short, which would bias the mean. The scenario's event budget and end
+    /// are more than 30 times the mean values of the accepted settings.
     fn check_length(self, copies: u32, life: u128) -> Result<(), String> {
         // The time that it takes to lose one more copy, and to lose all.
         let (mut step, mut lifetime) = (0, 0);
@@ -116,7 +116,7 @@ pub enum Timer {
     Repair(NodeId),
 }
 
-/// What the master reports.
+/// A note of the master.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
     /// This many copies are left after a failure.
@@ -186,7 +186,7 @@ impl Node for Machine {
                 self.copies = 0;
                 ctx.send(MASTER, Message::Failed);
             }
-            // A repair needs a copy to read from until its end.
+            // A repair needs a source copy until it completes.
             Timer::Repair(_) if self.copies == 0 => {}
             Timer::Repair(disk) => {
                 self.copies += usize::from(!ctx.bug(&Y48));

@@ -52,17 +52,17 @@ impl Default for Parameters {
 /// A message between the client and a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
-    /// Store this version.
+    /// Asks the replica to store this version.
     Write(u32),
-    /// It is stored.
+    /// Acknowledges a write.
     Written,
-    /// Send your version.
+    /// Asks the replica for its version.
     Read,
-    /// This is it.
+    /// The version of the replica.
     Value(u32),
 }
 
-/// What the client reports.
+/// A note of the client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
     /// A read has returned this version, which is new enough.

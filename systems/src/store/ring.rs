@@ -84,7 +84,7 @@ fn stale(notes: &[NoteEntry<Dynamo>]) -> Option<i64> {
                 current.retain(|(other, old)| other != key || !lineage.covers(&[*name], *old));
                 current.push((key, *name));
             }
-            // A key without its tombstones is as deleted as with them.
+            // A key stays deleted when its tombstones are collected.
             Note::Collected { names, .. } => {
                 current.retain(|(_, old)| !lineage.covers(names, *old));
                 owed.retain(|(_, old)| !lineage.covers(names, *old));

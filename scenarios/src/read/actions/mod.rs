@@ -85,7 +85,7 @@ pub(in crate::read) fn crash_inside_problem(entry: &Entry, why: &str) -> Problem
     entry.value.problem(format!("`after_effects` {why}")).help(help)
 }
 
-/// What a `heal` or `release` ends.
+/// The items that a `heal` or `release` ends.
 enum Ended {
     All,
     Item(String),

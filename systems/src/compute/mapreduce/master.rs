@@ -60,7 +60,7 @@ impl Master {
             Message::Pong { computing, holds } => {
                 self.missed[worker.index()] = 0;
                 self.rerun_maps(worker, &holds, ctx);
-                // Any message of a task may have been lost. The worker continues from where it is.
+                // Any message of a task may have been lost. The worker resumes from its current state.
                 for entry in self.maps.iter().chain(&self.reduces) {
                     if entry.running_on.contains(&worker) && !computing.contains(&entry.task) {
                         self.send_run(entry.task, worker, ctx);
@@ -110,7 +110,7 @@ impl Master {
         }
     }
 
-    /// The first execution that completes counts. One record commits its whole output, as an atomic rename does.
+    /// The first execution that completes is used. One record commits its whole output, as an atomic rename does.
     fn complete(&mut self, worker: NodeId, task: Task, output: Option<Counts>, ctx: &mut Ctx<'_>) {
         let entry = self.entry(task);
         if entry.is_done && !ctx.bug(&Y2) {

@@ -3,7 +3,7 @@
 use super::{Ctx, Parameters, QUEUE, STORE, WorkQueue, Y60, Y61};
 use crate::prelude::*;
 
-/// A worker repeats a request that has no answer after this time. It also polls an empty queue at this interval.
+/// A worker repeats a request that is unanswered after this time. It also polls an empty queue at this interval.
 const RETRY: Duration = Duration::from_millis(500);
 
 labelled! { Message:

@@ -10,7 +10,7 @@ use super::peer::{Message, Note, Timer};
 /// How often a request is sent. With one attempt, each lost message would remove a live node from a table.
 pub(super) const ATTEMPTS: u64 = 3;
 
-/// The open calls of a node. `T` says what the node does when a call ends.
+/// The open calls of a node. `T` describes what the node does when a call ends.
 #[derive(Clone, Serialize)]
 pub(super) struct Calls<T> {
     timeout: Duration,
@@ -46,7 +46,7 @@ impl<T> Calls<T> {
         self.open.push(Call { attempts: call.attempts + 1, ..call });
     }
 
-    /// Ends a call, and returns its purpose. `None` if the answer is late or a copy.
+    /// Ends a call, and returns its purpose. `None` if the answer is late or a duplicate.
     pub(super) fn answered(&mut self, number: u64, ctx: &mut Ctx<'_>) -> Option<T> {
         let place = self.open.iter().position(|call| call.number == number)?;
         ctx.cancel_timer(Timer::Call(number));

@@ -95,7 +95,7 @@ impl Rules for Chord {
                 }
             }
             Message::Pong { call, .. } => _ = self.calls.answered(call, ctx),
-            // To the others, a node that has not joined is dead.
+            // A node that has not joined does not answer, so the others consider it dead.
             _ if self.successors.is_empty() => {}
             Message::Route { call, key, avoid } => {
                 let (next, is_owner) = self.route(key, &avoid, ctx);
@@ -205,7 +205,7 @@ impl Chord {
         self.calls.send(to.node, Purpose::Stabilise(to), |call| Message::Stabilise { call }, ctx);
     }
 
-    /// Makes `successor` the head of the list, with its own list behind it, and notifies it.
+    /// Makes `successor` the head of the list, followed by its own list, and notifies it.
     fn adopt(&mut self, successor: Contact, list: &[Contact], ctx: &mut Ctx<'_>) {
         if self.successors.is_empty() {
             ctx.note(Note::Joined);

@@ -14,7 +14,7 @@ use crate::placement::hash;
 /// The node that keeps the directory.
 pub(super) const KEEPER: NodeId = NodeId(1);
 
-/// What a node knows about another.
+/// The identifier and the address of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Contact {
     pub(super) id: u64,

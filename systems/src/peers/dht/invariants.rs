@@ -53,7 +53,7 @@ impl Churn {
         vec![]
     }
 
-    /// The directory, if the nodes have had the time to repair their tables.
+    /// The directory, if the nodes have had time to repair their tables.
     fn settled(&self, world: World<'_>) -> Option<&Directory> {
         let own = world.config(KEEPER);
         let needed = own.period.max(own.timeout * ATTEMPTS) * ROUNDS;
@@ -113,7 +113,7 @@ fn members(world: World<'_>) -> Vec<&Chord> {
     world.up().filter_map(|(_, peer)| peer.chord.as_ref().filter(|_| peer.is_member())).collect()
 }
 
-/// Every member has a live successor, and the first live successors form one cycle, which goes round once.
+/// Every member has a live successor, and the first live successors form one cycle, which goes around the ring once.
 fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
     let is_changed = matches!(step.event, Event::Deed(_))
         || step.notes.iter().any(|note| matches!(note, Note::Successor { .. }));

@@ -59,7 +59,8 @@ impl Rules for Kademlia {
         for node in nodes.filter(|node| *node != self.me.node).collect::<Vec<_>>() {
             self.ping(node, None, ctx);
         }
-        // It looks up itself, and a random key in each bucket that has room and is beyond its closest contact.
+        // The node looks up its own identifier, and a random key in each bucket that has room and is beyond its closest
+        // contact.
         let Some(near) = self.contacts.iter().map(|own| self.bucket_of(own)).min() else { return };
         self.begin(self.me.id, false, ctx);
         for number in near + 1..self.bits {

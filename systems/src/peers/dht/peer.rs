@@ -18,7 +18,7 @@ pub(super) trait Rules {
     /// Makes a round of repairs, or tries to join. `entry` is another node, which may be down.
     fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>);
     fn receive(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>);
-    /// An attempt of a call is unanswered.
+    /// Handles an attempt of a call that timed out.
     fn expired(&mut self, call: u64, ctx: &mut Ctx<'_>);
 }
 
@@ -61,7 +61,7 @@ pub enum Note {
 pub struct Peer {
     #[serde(skip)]
     parameters: Parameters,
-    /// Only `n1` has one. It follows from the record in the journal.
+    /// The directory, which only `n1` has. It is derived from the record in the journal.
     #[serde(skip)]
     pub(super) directory: Option<Arc<Directory>>,
     /// Whether it has to join. Otherwise it starts with complete tables.
@@ -114,7 +114,8 @@ impl Node for Peer {
             }
             (Timer::Call(call), _, Some(rules)) => rules.expired(call, ctx),
             (Timer::Maintain, _, Some(rules)) => {
-                // Every node knows the addresses of the first nodes, as programs come with a list of well-known ones.
+                // Every node knows the addresses of the first nodes, just as real programs ship with a list of
+                // bootstrap nodes.
                 let drawn = ctx.below((nodes - joiners).into()) as u32 + 1;
                 rules.maintain(NodeId(if drawn == id { id % nodes + 1 } else { drawn }), ctx);
                 ctx.set_timer(Timer::Maintain, period);

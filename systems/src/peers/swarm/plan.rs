@@ -1,8 +1,8 @@
 //! Plans that say in advance which pieces each node uploads.
 //!
-//! The optimal plan is the binomial pipeline of P. Ganesan and M. Seshadri, *On Cooperative Content Distribution and the
-//! Price of Barter*, 2005. The nodes are the corners of a hypercube. In each round, the corners exchange their newest pieces
-//! along the next dimension. If the number of nodes is no power of two, some corners have two nodes.
+//! The optimal plan is the binomial pipeline of P. Ganesan and M. Seshadri, *On Cooperative Content Distribution and
+//! the Price of Barter*, 2005. The nodes are the corners of a hypercube. In each round, the corners exchange their
+//! newest pieces along the next dimension. If the number of nodes is not a power of two, some corners have two nodes.
 
 use orrery_sim::NodeId;
 

@@ -24,7 +24,7 @@ pub(super) trait Host: Protocol<Record = Record<<Self as Host>::Command>> {
     type Command: Data;
     /// The first command of every primary.
     const NO_OP: Self::Command;
-    /// Its words for primary, candidate and secondary.
+    /// The role names for primary, candidate and secondary.
     const ROLES: &'static [&'static str; 3];
 
     fn message(message: Message<Self::Command>) -> Self::Message;

@@ -7,7 +7,7 @@ use crate::store::{bugs::Y41, include};
 
 use super::{Ctx, Entry, Group, Host, Message, Note, OpTime, Record, Role};
 
-/// The most entries in one message.
+/// The maximum number of entries in one message.
 const BATCH: usize = 64;
 
 impl<H: Host> Group<H> {
@@ -40,7 +40,7 @@ impl<H: Host> Group<H> {
             let size = self.members.len();
             self.source = Some(self.members[(self.place(ctx.id()) + size - 1) % size]);
         } else if is_new || self.last() < self.announced {
-            // A source that has fallen a whole heartbeat behind is given up.
+            // The member abandons a source that has fallen a whole heartbeat behind.
             self.source = Some(from);
         }
         (self.role, self.announced) = (Role::Secondary, last);
@@ -111,7 +111,7 @@ impl<H: Host> Group<H> {
         self.pull(ctx);
     }
 
-    /// Takes over another member's commit point, as far as this log is on the same branch.
+    /// Adopts another member's commit point, as far as this log is on the same branch.
     fn learn(&mut self, commit: OpTime) {
         if self.has(commit) || self.last().term == commit.term {
             self.commit = self.commit.max(commit.index.min(self.log.len()));

@@ -1,4 +1,4 @@
-//! What the members of a group send, store and report, with labels.
+//! The messages, records and notes of the members of a group, with labels.
 
 use std::fmt;
 
@@ -30,7 +30,7 @@ pub enum Message<C> {
     Vote { term: u64, is_granted: bool, is_dry: bool },
     /// From the primary. It carries no entries.
     Heartbeat { term: u64, last: OpTime, commit: OpTime },
-    /// Asks for the entries after one. The source answers as soon as it has any.
+    /// Asks for the entries after `after`. The source answers as soon as it has any.
     Pull { term: u64, after: OpTime },
     Entries { term: u64, after: OpTime, entries: Vec<Entry<C>>, commit: OpTime },
     /// The source has a newer log without `after`. `ends` has its last entry of each term.

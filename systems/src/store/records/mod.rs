@@ -80,7 +80,7 @@ impl Parameters {
         key.split_once('/').is_none_or(|(region, _)| region == self.region(node))
     }
 
-    /// The number of nodes that are no archives. They come first.
+    /// The number of nodes that are not archives. They come first.
     const fn servers(&self) -> u32 {
         self.nodes.saturating_sub(if self.backups { self.regions } else { 0 })
     }

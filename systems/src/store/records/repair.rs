@@ -1,4 +1,4 @@
-//! Brings every record to where it should be. One rule re-replicates, hands hints over, backs up and restores.
+//! Moves every record to its owners. One rule re-replicates, hands hints over, backs up and restores.
 
 use orrery_sim::NodeId;
 
@@ -10,7 +10,7 @@ use super::{Ctx, Server};
 /// A new record is left alone for this many heartbeats, until the other owners have reported theirs.
 const SETTLING: u64 = 2;
 
-/// What a holder should do about one record.
+/// The repair work of a holder for one record.
 struct Work {
     copies: Vec<(NodeId, Purpose)>,
     /// The number of live servers that have the record.
@@ -59,7 +59,8 @@ impl Server {
                 (_, true) => Purpose::Handoff,
                 _ => Purpose::Repair,
             };
-            // A backup should survive the loss of a region, so it goes to another one if the record may.
+            // A backup should survive the loss of a region, so it goes to another one if the record may leave its
+            // region.
             let archive = (self.parameters.servers() + 1..=self.parameters.nodes)
                 .map(NodeId)
                 .filter(|it| self.parameters.permits(*it, key) || ctx.bug(&Y49))

@@ -45,7 +45,7 @@ pub struct Server {
     pub(super) records: BTreeMap<String, u64>,
     /// The copies of its records that live owners or archives lacked at the last heartbeat.
     pub(super) lacking: usize,
-    /// Its records of which it is no owner.
+    /// The number of its records that it does not own.
     pub(super) spare: usize,
     pending: Vec<Pending>,
     pub(super) peers: Vec<Peer>,

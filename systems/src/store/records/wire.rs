@@ -18,7 +18,7 @@ pub enum Purpose {
     Write,
     /// The node stands in for an owner that does not answer.
     Hint,
-    /// From a server that is no owner.
+    /// From a server that is not an owner.
     Handoff,
     Repair,
     Backup,
@@ -53,7 +53,7 @@ pub enum Note {
     Dead { peer: NodeId },
 }
 
-/// What a client asks. A key such as `eu/anna` is restricted to that region, and one without a `/` is not.
+/// An operation of a client. A key such as `eu/anna` is restricted to that region, and one without a `/` is not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {

@@ -41,7 +41,7 @@ fn distinct(groups: &[usize]) -> Vec<usize> {
     groups
 }
 
-/// How long it takes at least until `timestamp` has certainly passed; `None` if it has (`TT.after`, §3).
+/// The minimum time until `timestamp` has certainly passed; `None` if it has (`TT.after`, §3).
 fn remaining(timestamp: WallTime, ctx: &Ctx<'_>) -> Option<Duration> {
     let earliest = ctx.wall_interval().earliest;
     let wait = timestamp.since(earliest).min(Duration::from_secs(1)) + Duration::from_nanos(1);
@@ -49,7 +49,8 @@ fn remaining(timestamp: WallTime, ctx: &Ctx<'_>) -> Option<Duration> {
 }
 
 impl Server {
-    /// The first owner of the first key coordinates, also after a move. So a retry finds the commit record.
+    /// The initial owner of the first key coordinates, even after its shard has moved. So a retry finds the commit
+    /// record.
     pub(super) fn coordinate(&mut self, id: OperationId, steps: Vec<Step>, ctx: &mut Ctx<'_>) {
         let Some(first) = steps.first() else { return ctx.complete(id, Output::Results(steps)) };
         let home = self.parameters.home(self.tablet.shard_of(first.key()));

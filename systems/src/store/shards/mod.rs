@@ -81,7 +81,7 @@ impl Parameters {
         ((group - 1) * size..group * size).map(NodeId::from_index)
     }
 
-    /// The first owner of a shard.
+    /// The initial owner of a shard.
     const fn home(&self, shard: usize) -> usize {
         (shard - 1) % self.groups as usize + 1
     }

@@ -15,7 +15,7 @@ use super::tablet::Tablet;
 use super::wire::{Answer, Attempt, Command, Message, Operation, Refusal, Step, Timer};
 use super::{Ctx, Parameters, Shards};
 
-/// What a leader keeps in memory only. It ends with the leader's term.
+/// The volatile state of a leader. It is discarded when the leader's term ends.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Leader {
     pub(super) transactions: BTreeMap<OperationId, Transaction>,
@@ -69,7 +69,7 @@ impl Node for Server {
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         match message {
             Message::Group(message) => self.group.on_message(from, message, ctx),
-            // Everything else is meant for the leader. Senders repeat what has had no answer.
+            // Everything else is meant for the leader. Senders retry unanswered messages.
             _ if !self.group.is_ready() => {}
             Message::Prepare { attempt, steps } => {
                 self.group.propose(Command::Prepare { attempt, steps }, ctx);
@@ -141,7 +141,7 @@ impl Node for Server {
 }
 
 impl Server {
-    /// Whether this server is the leader of `group`. If not, it sends the client on its way there.
+    /// Whether this server is the leader of `group`. If not, it redirects the client to that group.
     pub(super) fn leads(&self, group: usize, id: OperationId, ctx: &mut Ctx<'_>) -> bool {
         let is_own = group == self.number;
         if is_own && self.group.is_ready() {
@@ -175,7 +175,7 @@ impl Server {
         self.group.is_primary() && self.group.at(self.applied).term == self.group.term
     }
 
-    /// Applies the committed entries. A server that no longer leads sends its clients on.
+    /// Applies the committed entries. A server that no longer leads redirects its clients.
     fn advance(&mut self, ctx: &mut Ctx<'_>) {
         while self.applied < self.group.commit
             && let Some(entry) = self.group.entry(self.applied + 1).cloned()

@@ -12,7 +12,7 @@ use crate::store::bugs::{Y44, Y45};
 use super::wire::{Attempt, Batch, Decision, Read, Refusal, Step, Version};
 use super::{Ctx, Parameters};
 
-/// What a group does with a shard.
+/// The phase of a shard in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(super) enum Phase {
     /// The last owner that this group knows is another one.
@@ -48,7 +48,8 @@ pub(super) struct Tablet {
     pub(super) prepared: Vec<Prepared>,
     /// Every transaction that prepares from now on gets a higher timestamp.
     pub(super) floor: WallTime,
-    /// The transactions that have committed here. They recognise a late copy of a `Prepare`. The log shows them.
+    /// The transactions that have committed here. They are used to detect a late duplicate of a `Prepare`. The log
+    /// shows them.
     #[serde(skip)]
     committed: BTreeSet<OperationId>,
     /// The commit records of the transactions that this group coordinated. The log shows them.

@@ -1,4 +1,5 @@
-//! What clients ask, what groups send to each other, and what their logs contain. Shards and groups count from 1.
+//! The operations of clients, the messages between groups, and the commands in their logs. Shards and groups
+//! count from 1.
 
 use std::sync::Arc;
 
@@ -45,7 +46,7 @@ impl Step {
     }
 }
 
-/// What a client asks.
+/// An operation of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
@@ -166,7 +167,7 @@ pub enum Timer {
     /// The attempt has taken too long, or the pause before the next one is over.
     Retry(OperationId),
     CommitWait(OperationId),
-    /// A leader repeats what has had no answer.
+    /// A leader retries unanswered messages.
     Resend,
     #[serde(untagged)]
     Group(oplog::Timer),
