@@ -7,8 +7,8 @@
 //!
 //! A configuration is the set of operations linearized so far and the state that they lead to. In
 //! each configuration, an operation can be next if its invocation comes before the first response
-//! of an operation that is not yet linearized. The following reductions are original to this crate.
-//! All are sound:
+//! of an operation that is not yet linearized. The following reductions are this project's own. All
+//! are sound:
 //!
 //! - A *pure* operation changes no state. As soon as its response is right, the search linearizes
 //!   it permanently: if the search then fails, the configuration fails, and nothing else is tried

@@ -1,6 +1,6 @@
 //! Counters whose adds all have the same amount, so that a sum shows how many adds took effect.
 //!
-//! This algorithm is original to this crate. The adds take effect one after the other, at moments
+//! This algorithm is this project's own. The adds take effect one after the other, at moments
 //! `p(1) < p(2) < ...`. A read that counts `k` adds shows that `p(k)` comes before its response and
 //! `p(k + 1)` after its invocation. So each place has a window, and both ends of the windows grow
 //! with the place. An add fits a place if its interval overlaps the window. Of all adds that fit,

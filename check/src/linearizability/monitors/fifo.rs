@@ -2,8 +2,8 @@
 //!
 //! **Source:** the patterns that violate linearizability are those of Abdulla et al., *Efficient
 //! Linearizability Monitoring* (2025), and of Henzinger, Sezgin & Vafeiadis, *Aspect-oriented
-//! linearizability proofs* (2013). The linearization is original to this crate: the values are in
-//! an order that both their puts and their takes allow, puts take effect as late as possible, and
+//! linearizability proofs* (2013). The linearization is this project's own: the values are in an
+//! order that both their puts and their takes allow, puts take effect as late as possible, and
 //! takes as early as possible.
 
 use std::hash::Hash;

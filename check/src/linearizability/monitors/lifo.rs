@@ -11,7 +11,7 @@
 //! **Source:** Lee & Mathur, *Efficient Decrease-and-Conquer Linearizability Monitoring* (2025),
 //! show that removing such a value changes nothing. Abdulla et al., *Efficient Linearizability
 //! Monitoring* (2025), decide stacks in quadratic time too. The construction of the order and of a
-//! small contradiction is original to this crate.
+//! small contradiction is this project's own.
 
 use std::hash::Hash;
 

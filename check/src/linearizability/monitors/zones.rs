@@ -9,7 +9,7 @@
 //! zone lies inside a forward one. Then the clusters in the order of the starts of their zones are
 //! a linearization.
 //!
-//! The extension to compare-and-swap is original to this crate. A compare-and-swap writes directly
+//! The extension to compare-and-swap is this project's own. A compare-and-swap writes directly
 //! after the value that it expects, so nothing comes between the two clusters. Such clusters form a
 //! chain, which is treated like one cluster.
 

@@ -7,9 +7,9 @@
 //!
 //! **Source:** the rules are those of Henzinger, Sezgin & Vafeiadis, *Aspect-oriented
 //! linearizability proofs* (2013), for histories without pending operations. The assignment of
-//! pending takes is original to this crate. Each value that they must have taken is due at some
-//! moment, and values are due in the order of their puts. So the first pending take can always be
-//! assigned to the first of these values.
+//! pending takes is this project's own. Each value that they must have taken is due at some moment,
+//! and values are due in the order of their puts. So the first pending take can always be assigned
+//! to the first of these values.
 
 use std::collections::VecDeque;
 use std::mem;

@@ -12,7 +12,7 @@
 //! since. If there is no such moment, a pending take must have taken the value. All assignments of
 //! takes to values are tried; there are few of both.
 //!
-//! This algorithm is original to this crate. It builds on what Lee & Mathur, *Efficient
+//! This algorithm is this project's own. It builds on what Lee & Mathur, *Efficient
 //! Decrease-and-Conquer Linearizability Monitoring* (2025), show for histories without pending
 //! operations.
 
