@@ -11,20 +11,20 @@ pub fn schema() -> Json {
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "Orrery lesson",
-        "description": "A run told step by step, with questions that are answered before the run goes on, and a task at the end.",
+        "description": "A run explained step by step, with questions to answer before it continues, and a task at the end.",
         "type": "object",
         "additionalProperties": false,
         "required": ["format", "title", "idea", "scenario", "steps", "task"],
         "properties": {
             "format": { "const": 1, "description": "The version of this format." },
-            "title": text("What the lesson is called."),
-            "idea": text("What one knows afterwards, in a sentence."),
-            "minutes": whole("How long it takes, about."),
-            "scenario": text("Whose run is told: a name, or a path beside this file."),
-            "seed": whole("The seed of the run; the scenario's where absent."),
-            "set": settings("What `--set` would change."),
-            "bugs": list(json!({ "type": "string" }), "Planted bugs in the run."),
-            "steps": list(step(), "What is told, in the order of the run."),
+            "title": text("The title of the lesson."),
+            "idea": text("The learning goal, in one sentence."),
+            "minutes": whole("The approximate duration in minutes."),
+            "scenario": text("The scenario of the run: a name, or a path relative to this file."),
+            "seed": whole("The seed of the run. The default is the scenario's seed."),
+            "set": settings("Changes to the scenario, as with `--set`."),
+            "bugs": list(json!({ "type": "string" }), "The planted bugs that are enabled in the run."),
+            "steps": list(step(), "The steps, in the order of the run."),
             "task": task(),
         },
     })
@@ -48,53 +48,54 @@ fn verdict(about: &str) -> Json {
 
 fn step() -> Json {
     let choice = table(
-        "Something to choose.",
+        "One choice of a multiple-choice question.",
         &["text"],
         json!({
-            "text": text("What it says."),
-            "why": text("What is said to who chose it, if it is wrong."),
-            "when": predicate("It is right if this happens before what the others wait for."),
-            "verdict": verdict("It is right if the run ends so."),
-            "right": { "type": "boolean", "description": "It is right whatever happens: the run cannot say it." },
+            "text": text("The text of the choice."),
+            "why": text("The message for a learner who selects this choice when it is wrong."),
+            "when": predicate("The choice is correct if this happens before the events of the other choices."),
+            "verdict": verdict("The choice is correct if the run ends with this verdict."),
+            "right": { "type": "boolean", "description": "The choice is always correct. Use this for questions that the run cannot decide." },
         }),
     );
     table(
-        "One thing to be told.",
+        "One step of the lesson.",
         &["text"],
         json!({
-            "at": predicate("Where in the run: what happens there, `violation`, or `end`. Absent: where the step before ended."),
-            "text": text("What is told. Blank lines separate paragraphs, backquotes stand around code."),
-            "pane": { "enum": PANES, "description": "The pane to look at." },
+            "at": predicate("The position in the run: a predicate, `violation` or `end`. The default is where the previous step ended."),
+            "text": text("The explanation. Blank lines separate paragraphs, and backquotes mark code."),
+            "pane": { "enum": PANES, "description": "The pane to highlight." },
             "point": list(json!({ "type": "string" }), "Parts of the figure to highlight: a node (`n1`), a heading (`log`) or both (`n1 log`)."),
-            "ask": text("A question. Without `node`, `count` or `choices` one only thinks."),
+            "ask": text("A question. Without `node`, `count` or `choices`, the learner enters no answer."),
             "node": predicate("The answer is the node where this happens next."),
-            "count": predicate("The answer is how often this happens from here on."),
-            "choices": list(choice, "The answer is one of these."),
-            "until": predicate("Nothing counts after this; the end of the run where absent."),
-            "near": whole("A number that is no farther off is right, too."),
-            "why": text("Why it is so: told after the answer."),
-            "source": text("Where that is stated: a rule, a section of a paper."),
+            "count": predicate("The answer is the number of times that this happens after the question."),
+            "choices": list(choice, "The choices of a multiple-choice question."),
+            "until": predicate("Events after this one do not affect the answer. The default is the end of the run."),
+            "near": whole("The tolerance of `count`: an answer is correct if it differs by at most this much."),
+            "why": text("The explanation, shown after the answer."),
+            "source": text("The source of the explanation: a rule, or a section of a paper."),
         }),
     )
 }
 
 fn task() -> Json {
-    let plan = list(json!({ "type": "object" }), "Interventions, written as a scenario's plan.");
+    let plan =
+        list(json!({ "type": "object" }), "The interventions, in the format of a scenario's plan.");
     table(
-        "What one does oneself in the end.",
+        "The task at the end of the lesson.",
         &["text", "solution"],
         json!({
-            "text": text("What is to be done."),
-            "hints": list(json!({ "type": "string" }), "Help, told one after the other."),
-            "most": whole("How many interventions it may take."),
-            "when": predicate("It is done when this happens."),
-            "verdict": verdict("It is done when the run ends so."),
-            "broken": text("It is done when this rule is broken or this goal missed, by the name that a report has: `Election Safety`."),
-            "why": text("What is told when it is done."),
-            "source": text("Where that is stated."),
-            "solution": table("A run that does it.", &[], json!({
-                "seed": whole("Its seed."),
-                "set": settings("What `--set` would change."),
+            "text": text("The description of the task."),
+            "hints": list(json!({ "type": "string" }), "Hints, shown one after the other."),
+            "most": whole("The maximum number of interventions."),
+            "when": predicate("An event or condition that must occur in the run."),
+            "verdict": verdict("The verdict that the run must have."),
+            "broken": text("The rule that must be violated or the goal that must be missed, named as in a report: `Election Safety`."),
+            "why": text("The explanation, shown when the task is done."),
+            "source": text("The source of the explanation."),
+            "solution": table("A run that solves the task.", &[], json!({
+                "seed": whole("The seed of the run."),
+                "set": settings("Changes to the scenario, as with `--set`."),
                 "plan": plan,
             })),
         }),
