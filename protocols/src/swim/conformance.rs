@@ -68,7 +68,7 @@ fn log_of_members(turn: &Turn<'_>) -> u32 {
     (turn.nodes + 1).next_power_of_two().ilog2()
 }
 
-/// The other members that this one does not hold for failed.
+/// The other members that this one has not declared failed.
 fn trusted(turn: &Turn<'_>) -> Vec<NodeId> {
     turn.others(NodeId::all(turn.nodes).filter(|id| !turn.after.faulty.contains(id)))
 }

@@ -3,8 +3,8 @@
 //! | monitor | property | where |
 //! |---|---|---|
 //! | [`TimeBoundedCompleteness`] | every member suspects who has failed within [`completeness_bound`], whatever the network does | §4.3 |
-//! | the same, as Time-Bounded Confirmation | and holds it for failed within [`confirmation_bound`] | §4.2, §4.3 |
-//! | [`DenialsAreHeard`] | once the network is calm and all are up, who was wrongly suspected or held for failed is trusted again within [`denial_bound`] | §4.2 |
+//! | the same, as Time-Bounded Confirmation | and declares it failed within [`confirmation_bound`] | §4.2, §4.3 |
+//! | [`DenialsAreHeard`] | once the network is calm and all are up, a member that was wrongly suspected or declared failed is trusted again within [`denial_bound`] | §4.2 |
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ struct Due {
 }
 
 /// Time-Bounded Completeness (§4.3): with targets in turn, each member that goes on undisturbed suspects a failed one,
-/// and later holds it for failed, within a bound, whatever the network does.
+/// and later declares it failed, within a bound, whatever the network does.
 #[derive(Clone, Debug, Serialize)]
 pub struct TimeBoundedCompleteness {
     rule: &'static str,

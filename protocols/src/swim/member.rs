@@ -17,13 +17,13 @@ use super::targets::RoundRobin;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Swim;
 
-/// How a member chooses whom it pings.
+/// How a member chooses the target of a ping.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Targets {
-    /// Each period anew, any of the others (§3.1).
+    /// A random other member in each period (§3.1).
     Random,
-    /// Each in turn, in a random order that changes after each turn (§4.3).
+    /// Round-robin, in a random order that is shuffled after each pass (§4.3).
     RoundRobin,
 }
 
@@ -46,7 +46,7 @@ pub struct Settings {
     pub retransmit: u32,
     /// Pieces of news on one message.
     pub piggyback: u32,
-    /// Periods between pings of those that are held for failed; 0 for never.
+    /// Periods between pings of members that are declared failed; 0 for never.
     pub reconnect: u64,
     /// S of Lifeguard.
     pub local_health: u32,
@@ -83,7 +83,7 @@ pub enum Note {
         /// The target.
         member: NodeId,
     },
-    /// Holds a member for suspect.
+    /// Suspects a member.
     Suspects {
         /// The member.
         member: NodeId,
@@ -92,7 +92,7 @@ pub enum Note {
         /// Who accused it first.
         by: NodeId,
     },
-    /// Holds a member for failed.
+    /// Declares a member failed.
     Confirms {
         /// The member.
         member: NodeId,
@@ -160,7 +160,7 @@ pub struct Member {
     pub(super) incarnation: Incarnation,
     /// Its opinions about others, except "alive, in incarnation 0".
     pub(super) opinions: BTreeMap<NodeId, Opinion>,
-    /// Whom it holds for failed.
+    /// The members that it has declared failed.
     pub(super) faulty: BTreeSet<NodeId>,
     /// Whom it suspects.
     pub(super) suspects: BTreeMap<NodeId, Suspicion>,
@@ -292,7 +292,7 @@ impl Member {
         self.incarnation
     }
 
-    /// Whom it holds for failed.
+    /// The members that it has declared failed.
     pub const fn faulty(&self) -> &BTreeSet<NodeId> {
         &self.faulty
     }

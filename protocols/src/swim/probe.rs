@@ -79,7 +79,7 @@ impl Member {
         }
     }
 
-    /// Any member that is not held for failed and not among these, each as likely.
+    /// A uniformly random member that is not declared failed and not among these.
     fn any_but(&self, excluded: &[NodeId], ctx: &mut Context<'_, Swim>) -> Option<NodeId> {
         let more: BTreeSet<NodeId> =
             excluded.iter().copied().filter(|id| !self.faulty.contains(id)).collect();

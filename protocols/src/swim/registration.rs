@@ -22,11 +22,11 @@ const PROBES: &[&str] = &[
     "denial",
     // A second member accused a suspect.
     "second-accuser",
-    // One of those that are held for failed was pinged.
+    // A member that was declared failed was pinged.
     "reconnect",
 ];
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
