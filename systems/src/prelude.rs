@@ -41,7 +41,7 @@ macro_rules! protocol {
 /// Declares the `Parameters` that a scenario may set, each with its default.
 macro_rules! parameters {
     ($($(#[$doc:meta])* $scope:vis $name:ident: $type:ty = $default:expr,)+) => {
-        /// What a scenario may set.
+        /// The parameters that a scenario may set.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
         pub struct Parameters { $($(#[$doc])* $scope $name: $type,)+ }

@@ -29,7 +29,7 @@ const PROBES: &[&str] = &[
     "resent",
 ];
 
-/// What a scenario may set, for chain replication and for CRAQ.
+/// The parameters of chain replication and CRAQ.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -7,7 +7,7 @@ use orrery_sim::Duration;
 
 use super::Outcome;
 
-/// A protocol of the family.
+/// An atomic commit protocol.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
@@ -16,15 +16,15 @@ pub enum Form {
     /// Basic two-phase commit (R\*, §2).
     #[serde(alias = "basic")]
     TwoPhase,
-    /// Presumed abort (R\*, §3): what nobody remembers was aborted.
+    /// Presumed abort (R\*, §3): a transaction without a record counts as aborted.
     PresumedAbort,
-    /// Presumed commit (R\*, §4): what nobody remembers was committed.
+    /// Presumed commit (R\*, §4): a transaction without a record counts as committed.
     PresumedCommit,
-    /// Two-phase commit that a participant begins: it is prepared before anybody is asked, and nobody acknowledges (Gray & Lamport 2006, §3).
+    /// Two-phase commit that a prepared participant initiates. The decision is not acknowledged (Gray & Lamport 2006, §3).
     InitiatedTwoPhase,
     /// The participants form a chain (BHG, §7.4).
     Linear,
-    /// Everybody tells everybody (BHG, §7.4).
+    /// Each participant sends its vote to all others (BHG, §7.4).
     Decentralised,
     /// Three-phase commit (Skeen 1981; BHG, §7.5).
     ThreePhase,
@@ -161,18 +161,18 @@ impl Form {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum TerminationRule {
-    /// One of them takes its place and asks the others.
+    /// One participant becomes the coordinator and asks the others for their states.
     Elected,
-    /// Each commits if it knows that all voted yes, and aborts if not. Wrong with more than two sites, and under partitions.
+    /// Each commits if it knows that all voted yes, and aborts otherwise. This is unsafe with more than two sites or a partition.
     Naive,
 }
 
-/// What an uncertain participant does in the end, by itself.
+/// The unilateral decision of an uncertain participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Heuristic {
-    /// How long it waits.
+    /// How long the participant waits before it decides.
     pub after: Duration,
-    /// What it does then.
+    /// The outcome that it chooses.
     pub outcome: Outcome,
 }

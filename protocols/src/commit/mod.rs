@@ -101,15 +101,15 @@ impl Protocol for Commit {
     type Output = Output;
 }
 
-/// What became of a transaction.
+/// The outcome of a transaction.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
-    /// It takes effect, everywhere.
+    /// The transaction takes effect at all participants.
     Commit,
-    /// It does not, anywhere.
+    /// The transaction takes effect at no participant.
     Abort,
 }
 

@@ -41,7 +41,7 @@ pub struct Wait {
     pub to: Vec<NodeId>,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]

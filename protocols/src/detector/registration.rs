@@ -25,7 +25,7 @@ const PROBES: &[&str] = &[
 /// The highest threshold. The table of the normal distribution ends slightly above it.
 const MOST: u32 = 20;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -55,7 +55,7 @@ const FAMILIES: [Family; 14] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AtLeastOnce;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

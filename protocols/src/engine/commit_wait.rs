@@ -39,7 +39,7 @@ const DRIFT_PPB: u64 = 200_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommitWait;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

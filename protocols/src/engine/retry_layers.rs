@@ -32,7 +32,7 @@ const TOP: NodeId = NodeId(1);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RetryLayers;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -17,9 +17,9 @@ const UNIT: Duration = Duration::from_secs(1);
 pub enum Times {
     /// The distribution of that shape with a mean of one second.
     Shape(Shape),
-    /// Always this time.
+    /// A constant time.
     Always(Duration),
-    /// Any law.
+    /// Any distribution.
     Law(Law),
 }
 

@@ -52,7 +52,7 @@ const STATISTICS: &[Statistic] = &[
     Statistic { name: "rounds", scale: 1, unit: "", about: "rounds that were begun" },
 ];
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

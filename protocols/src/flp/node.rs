@@ -25,7 +25,7 @@ const LONGEST_WAIT: u64 = 64;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Flp;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

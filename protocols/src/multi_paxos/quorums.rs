@@ -8,43 +8,43 @@ use orrery_sim::NodeId;
 
 use crate::quorum::majority;
 
-/// A rule that makes quorums out of the members of a configuration.
+/// The rule that defines the quorums of a configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Quorums {
     /// More than half of the members, in both phases.
     #[default]
     Majority,
-    /// So many members, whichever (Flexible Paxos, §5.2).
+    /// Any set of members of a given size (Flexible Paxos, §5.2).
     Sizes {
-        /// In phase 1.
+        /// The size of a phase 1 quorum.
         phase_1: u32,
-        /// In phase 2. Together they are more than there are members.
+        /// The size of a phase 2 quorum. The sum of both sizes must exceed the number of members.
         phase_2: u32,
     },
-    /// The members stand in rows, `n1` first. In phase 1 all of a row, in phase 2 all of a column: any row meets any
+    /// The members form a grid, row by row from `n1`. A phase 1 quorum is a row, and a phase 2 quorum is a
     /// column (Flexible Paxos, §5.3).
     Grid {
-        /// How many rows.
+        /// The number of rows.
         rows: u32,
-        /// How many members in each.
+        /// The number of members in each row.
         columns: u32,
     },
-    /// Members have votes, `n1` first (Gifford 1979).
+    /// Weighted voting (Gifford 1979).
     Weights {
-        /// The votes of each.
+        /// The votes of each member, `n1` first.
         weights: Vec<u32>,
-        /// How many votes it takes in phase 1.
+        /// The votes that a phase 1 quorum needs.
         phase_1: u32,
-        /// How many in phase 2. Together they are more than there are votes.
+        /// The votes that a phase 2 quorum needs. The sum for both phases must exceed the total of all votes.
         phase_2: u32,
     },
-    /// These and no others, each by the names of its members (Flexible Paxos, §3: any sets that meet will do). Other acceptors are a
-    /// configuration only if they hold all of these.
+    /// Explicit quorums, each a list of members (Flexible Paxos, §3). A new configuration must contain all of
+    /// these members.
     Sets {
-        /// In phase 1.
+        /// The phase 1 quorums.
         phase_1: Vec<Vec<NodeId>>,
-        /// In phase 2. Each of them shares a member with each of phase 1.
+        /// The phase 2 quorums. Each must intersect every phase 1 quorum.
         phase_2: Vec<Vec<NodeId>>,
     },
 }

@@ -41,16 +41,16 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReadBy {
-    /// As commands, each in a slot of its own.
+    /// Each read is a command with its own slot.
     Log,
-    /// By the leader, after a round of heartbeats that a quorum of phase 2 answered.
+    /// The leader serves a read after a phase 2 quorum has answered a round of heartbeats.
     #[default]
     Quorum,
-    /// By the leader alone, as long as its lease lasts; after a round otherwise. Needs `lease`.
+    /// The leader serves reads locally while it has a lease, and after a round of heartbeats otherwise. Needs `lease`.
     Lease,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -77,14 +77,14 @@ pub struct Settings {
     pub remembers: bool,
 }
 
-/// Whom acceptors tell what they accept (§2.3).
+/// The nodes that an acceptor notifies when it accepts a proposal (§2.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Learning {
-    /// The proposer, which is the distinguished learner of its own proposals and tells the others: few
-    /// messages, one delay more.
+    /// The proposer, which notifies the other learners. This takes fewer messages, but one more
+    /// message delay.
     Proposer,
-    /// Every learner, and the proposer: many messages, no further delay.
+    /// Every learner and the proposer. This takes more messages, but no further delay.
     Everybody,
 }
 

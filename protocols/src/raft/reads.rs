@@ -20,7 +20,7 @@ use super::numbers::{Index, Round};
 use super::role::{Read, Reader, Role};
 use super::server::{Raft, Server};
 
-/// How a server makes sure that what it reads is not of the past.
+/// How a server prevents stale reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
@@ -28,7 +28,7 @@ pub enum Reads {
     ReadIndex,
     /// It trusts a lease while it has one, and asks a majority otherwise (dissertation, §6.4.1).
     Lease,
-    /// It puts the read into the log, as it does writes.
+    /// It appends the read to the log, like a write.
     Log,
 }
 

@@ -19,7 +19,7 @@ const PROBES: &[&str] = &[
     "ahead-of-physical",
 ];
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -30,7 +30,7 @@ const PROBES: &[&str] = &[
     "no-primary-to-recover-from",
 ];
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -3,7 +3,7 @@
 use super::ATTACKER;
 use crate::prelude::*;
 
-/// What `n1` does.
+/// The mining strategy of `n1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Strategy {
@@ -43,9 +43,9 @@ parameters! {
     pub(super) retarget: u32 = 0,
     /// Whether each miner makes a random payment about once per interval.
     pub(super) payments: bool = false,
-    /// A payee accepts a payment when its block and the later ones are this many.
+    /// The number of blocks that confirm a payment, including its own, before the payee accepts it.
     pub(super) confirmations: u32 = 3,
-    /// What `n1` does.
+    /// The mining strategy of `n1`.
     pub(super) strategy: Strategy = Strategy::Honest,
     /// The attacker's share of the mining power. Honest miners have equal parts of the rest.
     share: Probability = Probability::ratio(3, 10),

@@ -27,11 +27,11 @@ const CONTROLLER: NodeId = NodeId(1);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Placement;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How a key finds its server.
+    /// The scheme that assigns keys to servers.
     scheme: Scheme,
     /// The number of points that each server has on the ring.
     #[serde(rename = "virtual")]

@@ -11,7 +11,7 @@ use orrery_sim::NodeId;
 
 use super::Parameters;
 
-/// How a key finds its server.
+/// The scheme that assigns keys to servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Scheme {

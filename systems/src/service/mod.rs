@@ -57,7 +57,7 @@ type World<'a> = WorldRef<'a, Member>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Service;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]

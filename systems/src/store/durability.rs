@@ -56,7 +56,7 @@ impl Rate {
     }
 }
 
-/// What a scenario may set. Every node but `n1` is a disk with one copy.
+/// The parameters that a scenario may set. Every node but `n1` is a disk with one copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

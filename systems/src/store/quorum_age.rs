@@ -29,7 +29,7 @@ type Ctx<'a> = Context<'a, QuorumAge>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QuorumAge;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

@@ -21,7 +21,7 @@ use crate::note_monitor::{Finding, NoteMonitor};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BenOr;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

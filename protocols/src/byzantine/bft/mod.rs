@@ -45,7 +45,7 @@ pub enum Algorithm {
     Hotstuff,
 }
 
-/// What traitors do.
+/// The behaviour of traitors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Lies {
@@ -59,7 +59,7 @@ pub enum Lies {
     Any,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
@@ -69,7 +69,7 @@ pub struct Parameters {
     pub traitors: u32,
     /// The traitors are consecutive nodes from this one; the last nodes if absent. `n1` leads first.
     pub first_traitor: Option<NodeId>,
-    /// What traitors do.
+    /// The behaviour of traitors.
     pub lies: Lies,
     /// The number f of faults that quorums allow for. If absent, it is (n − 1) / 3, or `traitors` if that is more.
     pub faults: Option<u32>,

@@ -43,7 +43,7 @@ pub enum Algorithm {
     DolevStrong,
 }
 
-/// What traitors do.
+/// The behaviour of traitors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Lies {
@@ -57,7 +57,7 @@ pub enum Lies {
     Any,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
@@ -67,7 +67,7 @@ pub struct Parameters {
     pub traitors: u32,
     /// The traitors are consecutive nodes from this one; the last nodes if absent. The commander is `n1`.
     pub first_traitor: Option<NodeId>,
-    /// What traitors do.
+    /// The behaviour of traitors.
     pub lies: Lies,
     /// The number of rounds, m + 1; `traitors` + 1 if absent.
     pub rounds: Option<u32>,

@@ -9,14 +9,14 @@ use orrery_sim::Duration;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Method {
-    /// Half of sum and weight goes to a random site (Kempe).
+    /// A site sends half of its sum and weight to a random site (Kempe).
     PushSum,
     /// Two sites take the mean of their values (Jelasity).
     #[default]
     Pairwise,
 }
 
-/// When sites ask, in pairwise averaging.
+/// When sites make requests in pairwise averaging.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Order {
@@ -37,11 +37,11 @@ pub enum Values {
     /// Independent values, uniform from 0 to 1000.
     #[default]
     Uniform,
-    /// `n1` has the number of sites, all others 0: the mean is 1.
+    /// `n1` starts with the number of sites and all others with 0, so the mean is 1.
     Peak,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

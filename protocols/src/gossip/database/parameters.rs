@@ -22,14 +22,14 @@ pub enum Distribution {
     Rumor,
 }
 
-/// How two sites find out where they differ.
+/// How two sites compare their databases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Compare {
     /// All entries are sent.
     #[default]
     Full,
-    /// Recent updates and a checksum of everything; all entries if the checksums differ then.
+    /// Recent updates and a checksum are sent. If the checksums still differ, all entries are sent.
     Recent,
     /// Updates from the newest to the oldest, until the checksums agree.
     PeelBack,
@@ -37,7 +37,7 @@ pub enum Compare {
     Merkle,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

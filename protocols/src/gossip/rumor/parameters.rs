@@ -5,14 +5,14 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::Duration;
 
-/// Who contacts whom, and for what.
+/// The direction in which updates are exchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
-    /// Infective sites contact others and tell them.
+    /// Infective sites send the update to others.
     #[default]
     Push,
-    /// All sites contact others and ask them.
+    /// All sites ask others for the update.
     Pull,
     /// Infective sites push, all others pull.
     PushPull,
@@ -49,7 +49,7 @@ pub enum Counting {
     /// Consecutive needless cycles. A needed update resets the counter.
     #[default]
     Consecutive,
-    /// All of them.
+    /// All needless cycles.
     Cumulative,
 }
 
@@ -64,7 +64,7 @@ pub enum Knowledge {
     Sequential,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

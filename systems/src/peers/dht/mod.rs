@@ -32,11 +32,11 @@ enum Algorithm {
     Kademlia,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How nodes route.
+    /// The routing algorithm.
     algorithm: Algorithm,
     /// The length of identifiers. If absent, it follows from the number of nodes.
     bits: Option<u32>,
@@ -46,7 +46,7 @@ pub struct Parameters {
     lookups: u32,
     /// The time over which the look-ups are spread.
     span: Duration,
-    /// How many nodes, the last ones, join one `period` after the other. The others start with complete tables.
+    /// The number of nodes that join later, one per `period`. They are the last nodes. The others start with complete tables.
     joiners: u32,
     /// The time between two rounds in which a node repairs its tables.
     period: Duration,

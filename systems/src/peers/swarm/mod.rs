@@ -33,11 +33,11 @@ enum Strategy {
     Rarest,
 }
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Who sends which piece to whom.
+    /// The strategy for distributing the pieces.
     strategy: Strategy,
     /// The number of pieces of the file.
     pieces: u32,

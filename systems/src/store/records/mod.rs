@@ -42,7 +42,7 @@ type Ctx<'a> = Context<'a, Records>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Records;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {

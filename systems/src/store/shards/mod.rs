@@ -43,7 +43,7 @@ type Ctx<'a> = Context<'a, Shards>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shards;
 
-/// What a scenario may set.
+/// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
