@@ -268,7 +268,7 @@ impl Witness {
 }
 
 /// The summary of a history in which no operation completed.
-const NOTHING_SEEN: &str = "Holds, but no operation completed, so nobody saw anything.";
+const NOTHING_SEEN: &str = "Holds, but no operation completed, so nothing was checked.";
 
 /// An order in which the operations may have taken effect, for each key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

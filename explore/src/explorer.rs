@@ -84,20 +84,20 @@ pub enum Refusal {
     )]
     EventuallyDepthFirst(String),
     /// If a state is reached again on a shorter path, its paths would mix up the processes.
-    #[error("symmetry does not go with a depth bound depth-first: explore breadth-first")]
+    #[error("symmetry cannot be used depth-first with a depth bound: explore breadth-first")]
     SymmetryDepthFirst,
     /// Sleep sets would have to be renamed together with the processes.
-    #[error("symmetry and partial-order reduction do not go together: choose one")]
+    #[error("symmetry and partial-order reduction cannot be combined: choose one")]
     BothReductions,
     /// One of two equivalent orders of actions may lead through states outside of the boundary.
     #[error(
-        "partial-order reduction does not go with a boundary, and this model has states outside of its own: \
-             bound the depth instead, or let actions that lead outside not be listed"
+        "partial-order reduction cannot be used with a boundary, and this model has states outside its boundary: \
+             bound the depth instead, or omit the actions that cross the boundary"
     )]
     PartialOrderBoundary,
     /// Repeating the actions of a path led to other states.
     #[error(
-        "the same actions came to another state when they were taken again: `initial`, `actions` and `step` must be \
+        "the same actions led to a different state when they were repeated: `initial`, `actions` and `step` must be \
              functions of their arguments"
     )]
     Impure,

@@ -297,7 +297,7 @@ impl Registration for Ping {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if parameters.resend == Duration::ZERO {
-            return Err(String::from("`resend` is 0s: any positive time will do, such as `100ms`"));
+            return Err(String::from("`resend` is 0s: it needs a positive time, such as `100ms`"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
     }

@@ -102,7 +102,7 @@ impl AnswerTable {
             for answer in row.answers.iter().filter(|answer| !answer.is_empty()) {
                 if Answer::read(answer).is_none() {
                     return Err(format!(
-                        "`{}`, {point}: `{answer}` is no decimal number: write it as in `0.0523`",
+                        "`{}`, {point}: `{answer}` is not a decimal number: write it as in `0.0523`",
                         self.title
                     ));
                 }

@@ -20,15 +20,14 @@ const OF_PROTOCOL: [&str; 3] = ["parameters", COMMAND, CHECKER];
 /// Reports errors in the list itself. The content of an entry is checked when the entry is selected.
 pub(crate) fn check(document: &Tree, problems: &mut Problems) {
     let Some(tree) = value_of(document, COMPARE) else { return };
-    let help =
-        "write `[[compare]]` and below it `protocol = \"..\"`, once for each that takes part";
+    let help = "write `[[compare]]` and below it `protocol = \"..\"`, once for each entry";
     let Value::List(entries) = &tree.value else {
         let message = format!("`compare` is {}, not a list of tables", tree.kind());
         problems.push(tree.problem(message).help(help));
         return;
     };
     if entries.is_empty() {
-        problems.push(tree.problem("`compare` is empty: nothing takes part").help(help));
+        problems.push(tree.problem("`compare` has no entries").help(help));
     }
     let mut names: Vec<&str> = Vec::new();
     for entry in entries {
@@ -38,7 +37,7 @@ pub(crate) fn check(document: &Tree, problems: &mut Problems) {
             continue;
         };
         for key in table.0.iter().filter(|entry| COMMON.contains(&entry.key.as_str())) {
-            let message = format!("`{}` is the same for all that take part", key.key);
+            let message = format!("`{}` must be the same for all entries of `compare`", key.key);
             let help = "write it outside of `compare`";
             problems.push(Problem::at(&key.key_place, message).help(help));
         }

@@ -108,8 +108,8 @@ impl Problems {
         problems.dedup_by(|next, first| next.place == first.place && next.message == first.message);
         if PROBLEMS_MAX < problems.len() {
             problems.truncate(PROBLEMS_MAX);
-            let more = Problem::nowhere("more is wrong than these");
-            problems.push(more.help("mend them first, and run the command again"));
+            let more = Problem::nowhere("there are more errors");
+            problems.push(more.help("fix these first, and run the command again"));
         }
         let errors = problems.into_iter().map(|problem| ScenarioError::new(name, text, problem));
         ScenarioErrors { name: name.into(), errors: errors.collect() }

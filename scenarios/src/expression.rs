@@ -285,6 +285,6 @@ mod tests {
     fn errors_point_into_the_string() {
         assert_eq!(run("crash + $outag").unwrap_err(), "unknown 8..14");
         assert!(run("$outage + 3").unwrap_err().starts_with("a time and the number 3 cannot"));
-        assert!(run("x $outage / 7").unwrap_err().contains("no whole number of nanoseconds"));
+        assert!(run("x $outage / 7").unwrap_err().contains("not a whole number of nanoseconds"));
     }
 }

@@ -119,7 +119,7 @@ impl Override {
             knobs.iter().chain(parameters).map(String::as_str).chain(TOP_LEVEL).collect();
         let deeper = paths_to(&self.key);
         let hint = match (deeper.is_empty(), closest(&self.key, &all)) {
-            (false, _) => format!("it stands inside a table: write {}\n", quoted_list(&deeper)),
+            (false, _) => format!("it belongs inside a table: write {}\n", quoted_list(&deeper)),
             (true, Some(near)) => format!("did you mean `{near}`?\n"),
             (true, None) => String::new(),
         };

@@ -163,10 +163,10 @@ impl Quantity {
         match self {
             Self::Number(number) => number
                 .as_decimal()
-                .ok_or_else(|| ArithmeticError("the value is no decimal number".into())),
+                .ok_or_else(|| ArithmeticError("the value is not a decimal number".into())),
             Self::Time(time) => {
                 let Some(nanos) = time.as_whole() else {
-                    return refuse("the value is no whole number of nanoseconds");
+                    return refuse("the value is not a whole number of nanoseconds");
                 };
                 let sign = if nanos < 0 { "-" } else { "" };
                 let magnitude = fits(u64::try_from(nanos.unsigned_abs()).ok())

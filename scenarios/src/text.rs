@@ -17,7 +17,7 @@ fn decode(bytes: &[u8]) -> Result<String, String> {
     let utf_16 = |bytes: &[u8], word: fn([u8; 2]) -> u16| {
         let words: Vec<u16> = bytes.chunks_exact(2).map(|pair| word([pair[0], pair[1]])).collect();
         String::from_utf16(&words).map_err(|_| {
-            String::from("it begins as UTF-16 and goes on otherwise: save it as UTF-8")
+            String::from("it begins as UTF-16 but is not valid UTF-16: save it as UTF-8")
         })
     };
     match bytes {

@@ -46,7 +46,9 @@ pub struct Token {
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum TokenError {
     /// The text is not a valid token.
-    #[error("`{token}` is no token: {problem}; one looks like `raft/figure-8@42+bug=R1~3f2a91bc`")]
+    #[error(
+        "`{token}` is not a token: {problem}; one looks like `raft/figure-8@42+bug=R1~3f2a91bc`"
+    )]
     Malformed {
         /// The text.
         token: String,
@@ -59,7 +61,7 @@ pub enum TokenError {
     /// The scenario or the engine has changed since the run.
     #[error(
         "the token was made {by}, so the run may differ; \
-         to run it all the same: orrery run {command}"
+         to run it anyway: orrery run {command}"
     )]
     Mismatch {
         /// A description of what changed.
@@ -234,7 +236,7 @@ impl Token {
             .ok_or("the fingerprint is missing: `~` and eight digits")?;
         let is_hex = |byte: u8| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
         if fingerprint.len() != DIGITS || !fingerprint.bytes().all(is_hex) {
-            return Err("after `~` stand eight hexadecimal digits");
+            return Err("`~` must be followed by eight hexadecimal digits");
         }
         let mut parts = run.split('+');
         let head = parts.next().unwrap_or_default();
@@ -245,10 +247,10 @@ impl Token {
             return Err("the scenario is missing before `@`");
         }
         let seed =
-            seed.parse().map_err(|_| "the seed after `@` is no number from 0 to 2^64 - 1")?;
+            seed.parse().map_err(|_| "the seed after `@` is not a number from 0 to 2^64 - 1")?;
         let (mut overrides, mut bugs, mut plan) = (Vec::new(), Vec::new(), None);
         for part in parts {
-            let (key, value) = part.split_once('=').ok_or("after `+` stands KEY=VALUE")?;
+            let (key, value) = part.split_once('=').ok_or("`+` must be followed by KEY=VALUE")?;
             let (key, value) = (decode(key).ok_or(ENCODING)?, decode(value).ok_or(ENCODING)?);
             match key.as_str() {
                 "" => return Err("a key is missing between `+` and `=`"),
@@ -293,7 +295,7 @@ mod tests {
         assert!(problem("raft/figure-8@42").contains("the fingerprint is missing"));
         assert!(problem("raft/figure-8@42~3f2a").contains("eight hexadecimal digits"));
         assert!(problem("raft/figure-8~3f2a91bc").contains("the seed is missing"));
-        assert!(problem("raft/figure-8@x~3f2a91bc").contains("no number"));
+        assert!(problem("raft/figure-8@x~3f2a91bc").contains("not a number"));
         assert!(problem("raft/figure-8@1+loss~3f2a91bc").contains("KEY=VALUE"));
         assert!(problem("raft/a b@1~3f2a91bc").contains("hexadecimal digits"));
     }

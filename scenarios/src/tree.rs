@@ -197,11 +197,9 @@ fn syntax_problem(
     let is_bare = message.contains("string values must be quoted");
     match message {
         _ if message.contains("duplicate key") => {
-            problem.help("each key stands once in its table: remove one of the two")
+            problem.help("a key may appear only once in a table: remove one of the two")
         }
-        _ if is_bare => {
-            problem.help("texts, durations and node ids stand in quotes, as in \"150ms\"")
-        }
+        _ if is_bare => problem.help("texts, durations and node ids need quotes, as in \"150ms\""),
         _ => problem,
     }
 }

@@ -21,7 +21,7 @@ pub enum WriteError {
     Unreadable(Box<ScenarioErrors>),
     /// The file would produce a different run.
     #[error(
-        "the scenario reads back as another run: something in it cannot be said in a file; \
+        "the scenario reads back as another run: the file format cannot express part of it; \
          please report it"
     )]
     AnotherRun,

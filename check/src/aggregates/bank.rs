@@ -141,7 +141,7 @@ pub fn check(history: &History<Input, Output>, rules: Rules) -> Report {
             Some(Output::Done) | None => None,
         })
         .collect();
-    let nothing = reads.is_empty().then_some("no read completed, so nobody saw a balance");
+    let nothing = reads.is_empty().then_some("no read completed, so no balance was checked");
     let violation = reads.first().and_then(|&first| {
         let expected = rules.total.unwrap_or_else(|| total(first.1));
         reads.iter().find_map(|&read| violation(first, read, expected, rules))

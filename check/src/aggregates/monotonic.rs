@@ -103,7 +103,8 @@ fn value(operation: &Op) -> Option<i64> {
 pub fn check(history: &History<Input, Output>, order: Order) -> Report {
     let asked = |o: &&Op| o.input.write.is_none() && o.output().is_some();
     let answered = history.operations().iter().filter(asked).count();
-    let nothing = (answered == 0).then_some("no question was answered, so nobody saw a value");
+    let nothing =
+        (answered == 0).then_some("no operation returned a value, so nothing was checked");
     let violation = match order {
         Order::RealTime => after_return(history),
         Order::Session => in_sessions(history),

@@ -336,7 +336,7 @@ fn missing<'a>(
 /// The checker of this workload.
 pub const SUBJECT: Checker = Checker {
     name: "set-full",
-    summary: "a set to which `add` VALUE adds and that `read` shows as a list: nothing lost, doubled or out \
+    summary: "a set to which `add` VALUE adds and that `read` shows as a list: nothing lost, duplicated or out \
               of thin air; with `linearizable`, no stale read either",
     consistencies: &["eventual", "linearizable"],
     judge,

@@ -219,12 +219,12 @@ impl<'a> Edn<'a> {
             _ => match number(token) {
                 Some(value) => value,
                 None if token.starts_with(|first: char| first.is_ascii_digit()) => {
-                    return Err(wrong(start, format!("`{token}` is no number")));
+                    return Err(wrong(start, format!("`{token}` is not a number")));
                 }
                 None if token.ends_with(':') => {
                     return Err(wrong(
                         start,
-                        format!("`{token}` is no name: the colon comes first"),
+                        format!("`{token}` is not a name: the colon comes first"),
                     ));
                 }
                 None => Value::Keyword(token.to_owned()),

@@ -105,7 +105,7 @@ fn parse(line: &str) -> Result<Line, (usize, String)> {
     let (type_, at, rest) = word(line, rest);
     let Some(kind) = kind(type_) else {
         let message =
-            format!("`{type_}` is no type of entry: it is one of :invoke, :ok, :fail, :info");
+            format!("`{type_}` is not an entry type: it is one of :invoke, :ok, :fail, :info");
         return Err((at, message));
     };
     let (function, at, rest) = word(line, rest);

@@ -145,7 +145,7 @@ fn kind_of<'a, N: Notation<'a>>(source: &mut N, at: usize) -> Result<RecordKind,
         Some("info") => Ok(RecordKind::Info),
         Some(other) => {
             let message =
-                format!("`{other}` is no type of entry: it is one of invoke, ok, fail, info");
+                format!("`{other}` is not an entry type: it is one of invoke, ok, fail, info");
             Err(wrong(at, message))
         }
         None => Err(wrong(at, "the type of an entry is one of invoke, ok, fail, info")),

@@ -251,7 +251,7 @@ impl<'a> Json<'a> {
             // The number is kept as text, since no verdict depends on a floating-point number.
             Value::Text(String::from_utf8_lossy(text).into_owned())
         } else {
-            return Err(wrong(self.at - text.len(), "this is no number"));
+            return Err(wrong(self.at - text.len(), "this is not a number"));
         };
         Ok(value)
     }

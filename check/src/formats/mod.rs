@@ -174,10 +174,10 @@ fn unlike(start: &[u8]) -> String {
         return NOTHING.to_owned();
     }
     if start.starts_with(&[0x1f, 0x8b]) || start.starts_with(b"PK") || start.contains(&0) {
-        return "this is no text: is the file packed? Unpack it first".to_owned();
+        return "this is not text: if the file is compressed, decompress it first".to_owned();
     }
     let names: Vec<&str> = Format::ALL.iter().map(|format| format.name()).collect();
-    format!("this looks like no format that is known here; they are {}", names.join(", "))
+    format!("the format is not recognised; the known formats are {}", names.join(", "))
 }
 
 /// The start of a file.

@@ -113,7 +113,8 @@ fn parse(line: &str) -> Result<Option<Line>, (usize, String)> {
     let parts: Vec<&str> =
         rest.strip_suffix(')').ok_or_else(expected)?.split(',').map(str::trim).collect();
     let [key, value, session, transaction] = *parts else { return Err(expected()) };
-    let no_number = |part: &str| (at(part), format!("`{part}` is no whole number, as Plume has"));
+    let no_number =
+        |part: &str| (at(part), format!("`{part}` is not a whole number, which Plume requires"));
     let value = whole_or_nil(value).ok_or_else(|| no_number(value))?;
     let access =
         Access { is_write, key: key.parse().map_err(|_| no_number(key))?, value: value.int() };

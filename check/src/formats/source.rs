@@ -154,8 +154,9 @@ impl<'a> Source<'a> {
         let held = self.window().len();
         if held > MAX_FORM_BYTES {
             let limit = MAX_FORM_BYTES >> 20;
-            let message =
-                format!("what starts here is longer than {limit} MiB: one operation cannot be");
+            let message = format!(
+                "what starts here is longer than {limit} MiB: that is too long for one operation"
+            );
             return Err(ReadError::new(self.place, message));
         }
         self.buffer.drain(..self.start);

@@ -279,7 +279,7 @@ fn semaphore(options: &Options) -> Understood<words::Semaphore, semaphore::Model
     options.only_settings(&[])?;
     let permits = number(options, "semaphore")?
         .and_then(|permits| u64::try_from(permits).ok())
-        .ok_or_else(|| refuse("how many permits there are is for --init to say".to_owned()))?;
+        .ok_or_else(|| refuse("set the number of permits with --init".to_owned()))?;
     Ok((words::Semaphore, semaphore::Model { permits }))
 }
 

@@ -194,7 +194,7 @@ impl Reader {
     fn micros(&mut self, value: &Value, is_answer: bool) -> Result<Vec<Micro>, String> {
         let Some(list) = value.list() else {
             return Err(format!(
-                "`{value}` is no transaction: a list of [function key value] is one"
+                "`{value}` is not a transaction: write a list of [function key value]"
             ));
         };
         let mut micros = Vec::with_capacity(list.len());
@@ -209,7 +209,7 @@ impl Reader {
         let lists = self.history.family == Family::Lists;
         let wrong = || {
             let write = if lists { "append key value" } else { "w key value" };
-            format!("`{micro}` is no step of a transaction: [r key nil] or [{write}] is one")
+            format!("`{micro}` is not a step of a transaction: write [r key nil] or [{write}]")
         };
         let [function, key, rest @ ..] = micro.list().ok_or_else(wrong)? else {
             return Err(wrong());

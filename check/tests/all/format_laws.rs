@@ -405,7 +405,8 @@ fn what_is_too_long_is_refused() {
     let endless = Endless { head: b"{\"type\": \"", text: b"long ", at: 0, left: u64::MAX };
     let error = formats::read(endless, None).unwrap().next().unwrap().unwrap_err();
     let limit = MAX_FORM_BYTES >> 20;
-    let expected =
-        format!("1:1: what starts here is longer than {limit} MiB: one operation cannot be");
+    let expected = format!(
+        "1:1: what starts here is longer than {limit} MiB: that is too long for one operation"
+    );
     assert_eq!(error.to_string(), expected);
 }

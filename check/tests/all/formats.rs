@@ -164,7 +164,10 @@ fn plumes_transactions_have_names_in_any_order_and_lines_apart() {
             "3 0 ok txn [[w 1 8]]",
         ]
     );
-    assert_eq!(error("w(1,5,0,1)\nr(x,5,0,1)"), "2:3: `x` is no whole number, as Plume has");
+    assert_eq!(
+        error("w(1,5,0,1)\nr(x,5,0,1)"),
+        "2:3: `x` is not a whole number, which Plume requires"
+    );
 }
 
 #[test]
@@ -299,7 +302,7 @@ fn what_begins_like_a_value_and_is_none_is_refused() {
         ),
         (
             "{x: 0}",
-            "`{x: 0}` begins like a map, and at character 2, `x:` is no name: the colon comes first",
+            "`{x: 0}` begins like a map, and at character 2, `x:` is not a name: the colon comes first",
         ),
         (
             "{x=0 y=0}",
@@ -330,7 +333,7 @@ fn an_operation_without_a_name_is_told_so() {
 #[test]
 fn what_stands_in_a_file_steers_no_terminal_and_is_not_repeated_at_length() {
     let escape = error("{:type \"\u{1b}[2J\u{9b}31m\"}");
-    assert!(escape.contains("`\\u{1b}[2J\\u{9b}31m` is no type"), "{escape}");
+    assert!(escape.contains("`\\u{1b}[2J\\u{9b}31m` is not an entry type"), "{escape}");
     let long = error(&format!("{{\"type\": \"{}\"}}", "é".repeat(100_000)));
     assert!(long.len() < 1_200 && long.ends_with("it is one of invoke, ok, fail, info"), "{long}");
 }
@@ -346,10 +349,13 @@ fn a_file_of_nothing_is_an_error() {
         let error = records("\n\n", Some(format)).unwrap_err();
         assert_eq!(error.message, nothing, "{format}");
     }
-    assert_eq!(error("\x1f\u{8b}\0"), "1:1: this is no text: is the file packed? Unpack it first");
+    assert_eq!(
+        error("\x1f\u{8b}\0"),
+        "1:1: this is not text: if the file is compressed, decompress it first"
+    );
     assert!(
         error("Hello, world")
-            .starts_with("1:1: this looks like no format that is known here; they are jsonl, edn")
+            .starts_with("1:1: the format is not recognised; the known formats are jsonl, edn")
     );
 }
 
@@ -359,7 +365,7 @@ fn errors_say_where_and_what_would_be_right() {
         ("{\"type\": \"invoke\",\n \"process\": x}", "2:13: a value is expected here"),
         (
             "{\"type\": \"did\"}",
-            "1:10: `did` is no type of entry: it is one of invoke, ok, fail, info",
+            "1:10: `did` is not an entry type: it is one of invoke, ok, fail, info",
         ),
         ("{\"process\": 1}", "1:1: this entry has no `type`: it is one of invoke, ok, fail, info"),
         ("{\"type\": \"ok\", \"process\": -1}", "1:27: processes are numbered from 0"),
@@ -386,7 +392,7 @@ fn errors_say_where_and_what_would_be_right() {
             "{:type :ok :time 1}\n{:type :ok}",
             "2:1: this entry has no `time`: all of them have one or none",
         ),
-        ("{:type :ok :value 12x}", "1:19: `12x` is no number"),
+        ("{:type :ok :value 12x}", "1:19: `12x` is not a number"),
     ] {
         assert_eq!(error(text), expected, "{text}");
     }

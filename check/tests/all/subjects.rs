@@ -241,6 +241,6 @@ fn what_cannot_be_read_is_refused_with_its_place() {
     assert_eq!(refused("queue", "0 invoke enqueue"), "1:1: `enqueue` needs a value");
     assert_eq!(
         refused("semaphore", "0 invoke acquire"),
-        "1:1: how many permits there are is for --init to say"
+        "1:1: set the number of permits with --init"
     );
 }

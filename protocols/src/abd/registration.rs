@@ -84,7 +84,7 @@ impl Registration for Abd {
             return Err(format!("`writer` is {writer}: the nodes are n1 to n{nodes}"));
         }
         if resend == Duration::ZERO {
-            return Err(String::from("`resend` is 0s: any positive time will do, such as `100ms`"));
+            return Err(String::from("`resend` is 0s: it needs a positive time, such as `100ms`"));
         }
         Ok(vec![Settings { writer, replicas, resend }; nodes as usize])
     }

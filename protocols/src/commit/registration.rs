@@ -137,7 +137,7 @@ impl Parameters {
             ));
         }
         if self.coordinators == 0 {
-            return Err(String::from("`coordinators` is 0: somebody has to coordinate"));
+            return Err(String::from("`coordinators` is 0: write at least 1"));
         }
         if self.balance < 0 {
             return Err(format!("`balance` is {}: accounts are never overdrawn", self.balance));

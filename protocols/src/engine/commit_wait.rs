@@ -258,9 +258,7 @@ impl Registration for CommitWait {
             return Err(String::from("`transactions` is 0: at least 1 has to be made"));
         }
         if nodes < 2 {
-            return Err(String::from(
-                "one server has no other to be consistent with: take 2 or more",
-            ));
+            return Err(String::from("there is only one server: use 2 or more"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
     }

@@ -456,7 +456,7 @@ fn settings(parameters: &Parameters, servers: u32) -> Result<(Settings, Law), St
     let parts = utilisation.as_ppb();
     if parts == 0 || BILLION <= parts {
         return Err(format!(
-            "`utilisation` is {utilisation}: a queue comes to rest only between 0% and 100%, both excluded"
+            "`utilisation` is {utilisation}: a queue has a steady state only between 0% and 100%, both excluded"
         ));
     }
     if jobs == 0 {

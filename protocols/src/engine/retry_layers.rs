@@ -282,9 +282,7 @@ impl Registration for RetryLayers {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         if nodes < 2 {
-            return Err(String::from(
-                "there is 1 node: one that calls and one that is called make 2",
-            ));
+            return Err(String::from("there is 1 node: a caller and a callee need at least 2"));
         }
         if parameters.requests == 0 {
             return Err(String::from("`requests` is 0: at least 1 request has to be made"));

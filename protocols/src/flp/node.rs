@@ -326,7 +326,7 @@ impl Registration for Flp {
         }
         if !parameters.detector && !Configuration::initial(parameters.inputs, None).is_bivalent() {
             return Err(String::from(
-                "`inputs` are all the same, so that the outcome is settled: one has to differ",
+                "`inputs` are all equal, so the outcome is fixed: change one of them",
             ));
         }
         Ok(vec![parameters.clone(); nodes as usize])

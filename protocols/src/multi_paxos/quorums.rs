@@ -186,7 +186,7 @@ fn sets(
         let stranger = quorums.iter().flatten().find(|id| !acceptors.contains(id));
         if let Some(stranger) = stranger {
             return Err(format!(
-                "{stranger} is in a quorum of phase {phase} and is no acceptor: these are {}",
+                "{stranger} is in a quorum of phase {phase} but is not an acceptor: the acceptors are {}",
                 names(acceptors)
             ));
         }
@@ -196,7 +196,7 @@ fn sets(
     match apart.next() {
         None => Ok(()),
         Some((one, two)) => Err(format!(
-            "the quorum {} of phase 1 and the quorum {} of phase 2 have no member in common: what the second chose, the first would not hear of",
+            "the quorum {} of phase 1 and the quorum {} of phase 2 have no member in common: phase 1 could miss a chosen value",
             names(one),
             names(two)
         )),

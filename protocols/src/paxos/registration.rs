@@ -108,7 +108,7 @@ impl Parameters {
         if let Some(only) = self.distinguished
             && !listed(self.proposers.as_ref(), nodes).contains(&only)
         {
-            return Err(format!("`distinguished` is {only}, which is no proposer"));
+            return Err(format!("`distinguished` is {only}, which is not a proposer"));
         }
         if self.timeout.min == Duration::ZERO {
             return Err(String::from(

@@ -170,7 +170,7 @@ impl Parameters {
         {
             return Err(format!("`voters` names {id}, and there are n1 to n{nodes}"));
         } else if self.reads == Reads::Lease && !self.sticky {
-            "`reads = \"lease\"` needs `sticky = true`: a lease counts on voters that keep their vote from rivals of a leader that they have just heard"
+            "`reads = \"lease\"` needs `sticky = true`: a lease is safe only if servers ignore vote requests after hearing from a leader"
         } else if self.reads == Reads::Log && self.follower_reads {
             "`follower_reads` ask the leader for a read index: with them, `reads` is `read-index` or `lease`, not `log`"
         } else if self.live.is_some_and(|live| live == 0 || nodes < live) {
@@ -197,7 +197,9 @@ impl Parameters {
         let terms = self.logs.as_ref().and_then(|logs| logs.get(id.index()));
         let initial_log: Vec<Term> = terms.into_iter().flatten().map(|term| Term(*term)).collect();
         if !initial_log.is_sorted() || initial_log.first() == Some(&Term(0)) {
-            return Err(format!("the log of {id} is no log: its terms begin at 1 and never fall"));
+            return Err(format!(
+                "the log of {id} is invalid: its terms must be at least 1 and never decrease"
+            ));
         }
         let last = initial_log.last().copied().unwrap_or_default();
         let listed = self.terms.as_ref().and_then(|terms| terms.get(id.index()));

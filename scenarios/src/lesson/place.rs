@@ -320,8 +320,7 @@ impl<'s> Survey<'s> {
             }
             if MOST <= most {
                 let message = format!("this happens more than {MOST} times");
-                let help =
-                    "nobody counts so far: ask for something rarer, or `until` an earlier event";
+                let help = "that is too many to count: ask for something rarer, or `until` an earlier event";
                 return Err(Box::new(counted.tree.problem(message).help(help)));
             }
             most *= 4;

@@ -38,8 +38,9 @@ pub(super) fn lesson(document: &Tree, problems: &mut Problems) -> Option<Lesson>
     }
     let mut line = |key, help: &str| needed_text(&mut fields, key, &head, help, problems);
     let title = line("title", "say what it is called: `title = \"Who leads?\"`");
-    let idea = line("idea", "say in a sentence what one knows afterwards");
-    let scenario = line("scenario", "name the run that is told: `scenario = \"raft/election\"`");
+    let idea = line("idea", "state the learning goal in one sentence");
+    let scenario =
+        line("scenario", "name the scenario of the lesson: `scenario = \"raft/election\"`");
     let minutes = fields.get("minutes").and_then(|tree| whole(tree, 1, problems));
     let run = Run {
         scenario: Written {
@@ -60,7 +61,7 @@ pub(super) fn lesson(document: &Tree, problems: &mut Problems) -> Option<Lesson>
         problems.push(missing(&head, "steps", help));
     }
     if task_tree.is_none() {
-        let help = "write what one does oneself in the end: `[task]`, and below it `text = \"..\"`";
+        let help = "write the final task: `[task]`, and below it `text = \"..\"`";
         problems.push(missing(&head, "task", help));
     }
     let task = task(task_tree?, problems)?;

@@ -174,7 +174,7 @@ impl Prepared {
         match self.conditions().attempt(&case).map_err(failed)? {
             Attempt::Done(_) => Ok(()),
             Attempt::NotYet(why) => {
-                let message = format!("this is no solution: {why}");
+                let message = format!("this is not a solution: {why}");
                 Err(lesson.error(Problem::at(&solution.place, message)))
             }
         }

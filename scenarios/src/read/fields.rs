@@ -60,7 +60,7 @@ impl<'t> Fields<'t> {
                 let help = if deeper.is_empty() {
                     did_you_mean(&entry.key, &self.asked, "keys")
                 } else {
-                    format!("it stands inside a table: write {}", quoted_list(&deeper))
+                    format!("it belongs inside a table: write {}", quoted_list(&deeper))
                 };
                 let problem = crate::error::Problem::at(&entry.key_place, message);
                 problems.push(problem.help(help));
@@ -267,7 +267,8 @@ pub(crate) fn drift(tree: &Tree, problems: &mut Problems) -> Option<i64> {
         DRIFT_UNITS.iter().find_map(|(unit, ppb)| scaled(trimmed.strip_suffix(unit)?, *ppb));
     let Some(ppb) = found else {
         problems.push(
-            tree.problem(format!("`{text}` is no drift of whole parts per billion")).help(EXAMPLE),
+            tree.problem(format!("`{text}` is not a drift in whole parts per billion"))
+                .help(EXAMPLE),
         );
         return None;
     };

@@ -65,7 +65,7 @@ fn plain_topology(tree: &Tree, help: &str, problems: &mut Problems) -> Option<To
             .problem("this tree does not say how many children each node has")
             .help("write `{ tree = 2 }`"),
         "grid" => tree
-            .problem("this grid does not say how many nodes stand in a row")
+            .problem("this grid does not say how many nodes a row has")
             .help("write `{ grid = 4 }`"),
         word => tree.problem(format!("there is no topology `{word}`")).help(did_you_mean(
             word,
@@ -120,7 +120,7 @@ fn cycled(
     }
     if written.is_empty() && known == problems.len() {
         let help = "name the place of n1, n2, and so on; the list is used again from its start";
-        problems.push(tree.problem("no node is anywhere").help(help));
+        problems.push(tree.problem("no node has a place").help(help));
     }
     (known == problems.len()).then(|| cycle.into_iter().cycle().take(nodes as usize).collect())
 }

@@ -123,7 +123,7 @@ fn empirical(tree: &Tree, problems: &mut Problems) -> Option<Law> {
         written.iter().filter_map(|tree| duration(tree, problems)).collect();
     if written.is_empty() {
         let help = "write what was measured, as in `{ empirical = [\"1ms\", \"2ms\", \"9ms\"] }`";
-        problems.push(tree.problem("a table of no durations says nothing").help(help));
+        problems.push(tree.problem("the list of durations is empty").help(help));
     }
     let is_whole = !measured.is_empty() && measured.len() == written.len();
     measured.sort_unstable();

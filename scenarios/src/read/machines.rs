@@ -66,7 +66,7 @@ fn wall(tree: &Tree, problems: &mut Problems) -> Option<WallClock> {
     }
     if let (Some(tree), Some(0)) = (every_tree, every.map(Duration::as_nanos)) {
         let help = "write how much time lies between two corrections, as in `64s`";
-        problems.push(tree.problem("a clock cannot be corrected all the time").help(help));
+        problems.push(tree.problem("the time between corrections must be positive").help(help));
         return None;
     }
     let bound = bound_tree.and_then(|tree| drift(tree, problems)).unwrap_or(0);

@@ -66,7 +66,7 @@ fn misfit(name: &str) -> Option<&'static str> {
         .strip_prefix(['n', 'c'])
         .is_some_and(|rest| !rest.is_empty() && rest.bytes().all(|byte| byte.is_ascii_digit()));
     match name {
-        _ if !is_word => Some("is no name"),
+        _ if !is_word => Some("is not a name"),
         _ if is_id => Some("would be taken for a node or client"),
         "all" => Some("would be taken for all cuts or holds"),
         _ => None,

@@ -99,7 +99,7 @@ pub(super) fn places(written: &Written<'_>, problems: &mut Problems) -> Vec<u32>
 pub(super) fn no_places(written: &Written<'_>, problems: &mut Problems) {
     for (_, tree) in written {
         if let Some(entry) = tree.as_table().and_then(|table| table.get("place")) {
-            let message = "an item of a plan file draws at its own place";
+            let message = "an item of a plan file cannot have `place`";
             let help = "leave `place` out, or write the item into the scenario";
             problems.push(Problem::at(&entry.key_place, message).help(help));
         }

@@ -172,7 +172,7 @@ pub(super) fn liveness(
             (at, harsh.unwrap_or(false))
         }
         Value::Text(_) | Value::Integer(_) | Value::Decimal(_) | Value::List(_) => {
-            problems.push(tree.problem("this says not what must go on").help(HELP));
+            problems.push(tree.problem("this is not a valid value for `liveness`").help(HELP));
             return None;
         }
     };

@@ -75,7 +75,7 @@ runs = 1
 columns = ["messages"]
 rows = [{ set = [], answers = ["ten"] }]"#;
     let error = AnswerTable::read(text).unwrap_err();
-    assert!(error.contains("`ten` is no decimal number"), "{error}");
+    assert!(error.contains("`ten` is not a decimal number"), "{error}");
     let error = AnswerTable::read(&text.replace("[\"ten\"]", "[]")).unwrap_err();
     assert!(error.contains("0 answers for 1 columns"), "{error}");
 }

@@ -151,7 +151,7 @@ fn a_task_must_be_one() {
     let solved = with_step("") + "plan = [{ at = \"1s\", cut = { isolate = \"leader\" } }]\n";
     assert_eq!(check(&solved), Ok(()));
     let unsolved = check(&with_step("")).expect_err("nothing is done");
-    assert!(unsolved.contains("this is no solution"), "{unsolved}");
+    assert!(unsolved.contains("this is not a solution"), "{unsolved}");
     let done = check(&solved.replace(">= 2", ">= 1")).expect_err("it is done already");
     assert!(done.contains("does this already"), "{done}");
     let wrong = solved.replace("isolate", "isolat");

@@ -93,7 +93,7 @@ fn another_protocol_does_not_inherit_parameters() {
 fn what_is_wrong_with_a_comparison_is_told_at_its_place() {
     let all = "\
 x.toml:5:11: `compare` is a whole number, not a list of tables
-  help: write `[[compare]]` and below it `protocol = \"..\"`, once for each that takes part
+  help: write `[[compare]]` and below it `protocol = \"..\"`, once for each entry
 x.toml:1:1: the scenario has no `protocol`
   help: name the protocol: `protocol = \"raft\"`";
     let mut found: Vec<String> = errors("compare = 3", &[]).lines().map(String::from).collect();
@@ -107,7 +107,7 @@ x.toml:1:1: the scenario has no `protocol`
     let seed = errors("[[compare]]\nprotocol = \"raft\"\nseed = 4\n", &[]);
     assert_eq!(
         seed,
-        "x.toml:7:1: `seed` is the same for all that take part\n  help: write it outside of `compare`"
+        "x.toml:7:1: `seed` must be the same for all entries of `compare`\n  help: write it outside of `compare`"
     );
     let nameless = errors("[[compare]]\nnodes = 3\n", &[]);
     assert!(nameless.contains("has neither a name nor a protocol"), "{nameless}");

@@ -272,7 +272,7 @@ fn signs_of_word_processors_are_named() {
 #[test]
 fn a_key_of_a_table_is_told_with_its_table() {
     let errors = errors("latency = \"5ms\"");
-    assert!(errors.contains("it stands inside a table: write `link.latency`"), "{errors}");
+    assert!(errors.contains("it belongs inside a table: write `link.latency`"), "{errors}");
     let set = ["crashes=3"].map(|text| text.parse().unwrap());
     let scenario = Scenario::from_text("a.toml", &scenario("")).unwrap();
     let errors = scenario.case(&registry(), None, &set, &[]).unwrap_err().plain();
@@ -284,7 +284,7 @@ fn many_errors_are_told_in_part_and_deep_brackets_not_at_all() {
     let log = "12:00:00 INFO a line of a log\n".repeat(1_000);
     let errors = Scenario::from_text("a.toml", &log).unwrap_err();
     assert_eq!(errors.errors().len(), 21);
-    assert!(errors.plain().contains("more is wrong than these"));
+    assert!(errors.plain().contains("there are more errors"));
     let deep = format!("knobs = {{ a = 1 }}\nlink = {{ latency = \"{}$a\" }}", "(".repeat(20_000));
     let errors = case_of(&scenario(&deep), &[]).map(|_| ()).unwrap_err();
     // The message contains the place, because the line is too long to be shown.

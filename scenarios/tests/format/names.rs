@@ -17,7 +17,7 @@ fn another_name_is_refused_at_its_place_with_what_there_is() {
     for (rest, expected) in [
         (
             "plan = [{ at = \"1s\", crash = \"leadr\" }]",
-            "7:30: `leadr` is no node\n  help: did you mean `leader`?",
+            "7:30: `leadr` is not a node\n  help: did you mean `leader`?",
         ),
         (
             "plan = [{ when = \"note Electd\", crash = \"n1\" }]",

@@ -75,7 +75,7 @@ fn wrong_laws_say_what_would_be_right() {
     );
     check(
         "link = { latency = { empirical = [] } }",
-        "x.toml:6:34: a table of no durations says nothing\n  help: write what was measured, as in `{ empirical = [\"1ms\", \"2ms\", \"9ms\"] }`",
+        "x.toml:6:34: the list of durations is empty\n  help: write what was measured, as in `{ empirical = [\"1ms\", \"2ms\", \"9ms\"] }`",
     );
     let deep = (0..9).fold(String::from("\"1ms\""), |law, _| {
         format!("{{ shifted = {{ by = \"1ms\", law = {law} }} }}")
@@ -227,7 +227,7 @@ x.toml:6:70: there are 2 places, but 1 rows here
     );
     check(
         "geography = { cloud = [] }",
-        "x.toml:6:23: no node is anywhere\n  help: name the place of n1, n2, and so on; the list is used again from its start",
+        "x.toml:6:23: no node has a place\n  help: name the place of n1, n2, and so on; the list is used again from its start",
     );
     check(
         "geography = { cloud = [\"us-east\"], racks = 2 }",

@@ -365,7 +365,7 @@ fn what_no_file_can_say_is_refused() {
     let write = |item: Item<Json>| PlanFile::write("raft/x", false, &[item]);
     let item = |action| Item { name: None, trigger: Trigger::Behind(1), within: None, action };
     let named = Item { name: Some("two words".into()), ..item(Action::Calm) };
-    assert!(write(named).unwrap_err().to_string().contains("is no name"));
+    assert!(write(named).unwrap_err().to_string().contains("is not a name"));
     let role = Action::Pause(Target::Role("n1".into()));
     assert!(write(item(role)).unwrap_err().to_string().contains("read back as another"));
     let request = |operation| item(Action::Request { client: ClientId(1), operation, to: None });

@@ -131,7 +131,7 @@ pub(super) fn recorded(
 ) -> Result<Resolved, CliError> {
     if let Some(problem) = unknown_protocol(cli, &header.protocol) {
         return Err(CliError::Input(format!(
-            "{path} cannot be made again: {problem}. `orrery tui {}` opens it all the same",
+            "{path} cannot be made again: {problem}. `orrery tui {}` can still open it",
             shell_path(path)
         )));
     }

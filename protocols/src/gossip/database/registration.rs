@@ -90,7 +90,7 @@ impl Registration for Database {
         let tells = [parameters.distribute, parameters.redistribute];
         if parameters.anti_entropy.is_none() && tells[0] == Distribution::None {
             return Err(String::from(
-                "nobody would hear of anything: set `distribute` or `anti_entropy`",
+                "updates would never spread: set `distribute` or `anti_entropy`",
             ));
         }
         Ok(vec![parameters.clone(); nodes as usize])

@@ -70,9 +70,7 @@ impl Registration for Rumor {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         if nodes < 2 {
-            return Err(String::from(
-                "there is one node: it has nobody to tell, so `nodes` is at least 2",
-            ));
+            return Err(String::from("there is one node: `nodes` must be at least 2"));
         }
         if parameters.k == 0 {
             return Err(String::from("`k` is 0: a site loses interest after 1 or more"));
@@ -81,9 +79,7 @@ impl Registration for Rumor {
             return Err(String::from("`cycle` is 0s: it needs a positive time, such as `1s`"));
         }
         if parameters.connection_limit == Some(0) {
-            return Err(String::from(
-                "`connection_limit` is 0: sites that accept nobody learn nothing; it is 1 or more, or absent",
-            ));
+            return Err(String::from("`connection_limit` is 0: write at least 1, or leave it out"));
         }
         let compares = parameters.mode == Mode::PushPull
             && parameters.feedback == Feedback::Feedback

@@ -34,7 +34,7 @@ pub(super) fn clock(
         (None, Some(freeze), None) => {
             let is_frozen = boolean(freeze, problems)?;
             if !is_frozen {
-                let help = "write `drift = \"0ppm\"` to let it run true";
+                let help = "write `drift = \"0ppm\"` to remove the drift";
                 problems
                     .push(freeze.problem("this says only what the clock does not do").help(help));
                 return None;
@@ -77,7 +77,7 @@ pub(super) fn disk(
     fields.finish(problems);
     let node = node.and_then(|tree| target(tree, around, problems));
     if let Some(tree) = fault.filter(|tree| tree.as_text() == Some("mend")) {
-        problems.push(tree.problem("mending is no fault").help("write `mend = \"n1\"`"));
+        problems.push(tree.problem("mending is not a fault").help("write `mend = \"n1\"`"));
         return None;
     }
     let fault = fault.and_then(|tree| word(tree, &DISK_FAULTS, "fault", problems));

@@ -138,7 +138,7 @@ pub(super) fn flap(
         let range = span(tree, problems)?;
         if range.min.as_nanos() == 0 {
             let help = "write how long it lasts at least, as in `500ms..1s`";
-            problems.push(tree.problem("a cut that lasts no time changes nothing").help(help));
+            problems.push(tree.problem("a cut of zero duration has no effect").help(help));
         }
         Some(range)
     });

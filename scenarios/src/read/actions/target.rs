@@ -25,7 +25,7 @@ pub(super) fn target(
     if let Some((item, field)) = written.split_once('.') {
         if field != "node" {
             let help = format!("write `{item}.node` for the node that the item `{item}` acted on");
-            problems.push(tree.problem(format!("`{written}` is no node")).help(help));
+            problems.push(tree.problem(format!("`{written}` is not a node")).help(help));
             return None;
         }
         let is_there = around.check_item_node(item, problems, |message| tree.problem(message));
@@ -58,7 +58,7 @@ pub(super) fn target(
                 "write a node (`n1`), a role (`leader`), or the node of an item (`crash.node`)",
             ),
         };
-        problems.push(tree.problem(format!("`{written}` is no node")).help(help));
+        problems.push(tree.problem(format!("`{written}` is not a node")).help(help));
     }
     role.map(|role| Target::Role(role.into()))
 }

@@ -77,7 +77,7 @@ impl Searches {
             let entry = serde_json::from_str(line).map_err(|error| {
                 let place = format!("{}:{}", path.display(), number + 1);
                 CliError::Input(format!(
-                    "{place} is no search: {error}; remove the file to begin anew"
+                    "{place} is not a saved search: {error}; remove the file to begin anew"
                 ))
             })?;
             match entry {

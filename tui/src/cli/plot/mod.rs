@@ -54,7 +54,9 @@ impl Options {
         let found = known.values().find(|own| own.name.eq_ignore_ascii_case(name)).copied();
         found.map(Some).ok_or_else(|| {
             let names = known.into_keys().collect::<Vec<_>>().join(", ");
-            CliError::Input(format!("`{name}` is no statistic here: --plot takes one of {names}"))
+            CliError::Input(format!(
+                "`{name}` is not a statistic here: --plot takes one of {names}"
+            ))
         })
     }
 
