@@ -71,6 +71,12 @@ class RepliesBeforeSync(NeverSyncs):
         self.sync()
 
 
+class GivesUpAfterARestart(Reference):
+    def on_request(self, request: Message) -> None:
+        if not self.restarts:
+            super().on_request(request)
+
+
 MISTAKES: dict[str, type[Node]] = {
     "echoes-the-whole-body": EchoesTheWholeBody,
     "echoes-as-text": EchoesAsText,
@@ -82,6 +88,7 @@ MISTAKES: dict[str, type[Node]] = {
     "forgets-the-count": ForgetsTheCount,
     "never-syncs": NeverSyncs,
     "replies-before-sync": RepliesBeforeSync,
+    "gives-up-after-a-restart": GivesUpAfterARestart,
 }
 
 if __name__ == "__main__":
