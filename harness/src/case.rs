@@ -108,7 +108,8 @@ impl Default for Clients {
 /// The properties that are checked.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Checks {
-    /// The names of the invariants to check; all of the protocol's if absent.
+    /// The names of the invariants to check; all of the protocol's if absent. The list also records
+    /// [`add_conformance`](Self::add_conformance), so read it with [`invariants`](Self::invariants).
     pub always: Option<Vec<String>>,
     /// The model for which the clients' history must be linearizable, such as `kv`.
     pub linearizable: Option<String>,
@@ -128,7 +129,28 @@ pub struct Checks {
     pub statistics: Vec<String>,
 }
 
+/// The entries of [`Checks::always`] that name no single invariant. The released struct cannot gain a field for them.
+const ALL_INVARIANTS: &str = "(all invariants)";
+const CONFORMANCE: &str = "(conformance rules)";
+
 impl Checks {
+    /// Makes runs check the protocol's [conformance rules](orrery_sim::Conformance) too.
+    pub fn add_conformance(&mut self) {
+        self.always.get_or_insert_with(|| vec![ALL_INVARIANTS.into()]).push(CONFORMANCE.into());
+    }
+
+    /// Whether runs check the protocol's conformance rules.
+    pub fn has_conformance(&self) -> bool {
+        self.always.iter().flatten().any(|name| name == CONFORMANCE)
+    }
+
+    /// The names of the invariants to check; `None` for all of them.
+    pub fn invariants(&self) -> Option<Vec<String>> {
+        let mut names = self.always.clone()?;
+        names.retain(|name| name != CONFORMANCE);
+        names.iter().all(|name| name != ALL_INVARIANTS).then_some(names)
+    }
+
     /// The models for which the clients' history is checked, each with the required consistency.
     pub fn judged(&self) -> impl Iterator<Item = (&str, &str)> {
         let linearizable = self.linearizable.iter().map(|model| (&**model, "linearizable"));

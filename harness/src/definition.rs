@@ -13,7 +13,8 @@ use orrery_sim::client::{Completion, Generator};
 use orrery_sim::erased::{self, AnyConfig, AnyData, AnyNode, AnyProtocol};
 use orrery_sim::registration::{FaultModel, NoteEntry, Registration, Statistic, Workload};
 use orrery_sim::{
-    Bug, Monitors, Node, NodeId, Panel, Protocol, SimTime, Summarize, Vocabulary, WorldRef,
+    Bug, Conformance, Monitors, Node, NodeId, Panel, Protocol, SimTime, Summarize, Vocabulary,
+    WorldRef,
 };
 
 use crate::case::Case;
@@ -84,6 +85,10 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String>;
     /// As [`Registration::monitors`].
     fn monitors(&self, nodes: u32) -> Box<dyn Panel<N>>;
+    /// As [`Registration::conformance`].
+    fn conformance(&self) -> Option<Box<dyn Conformance>> {
+        None
+    }
     /// As [`Registration::SUMMARIZE`].
     fn summarize(&self) -> Option<Summarize<N>> {
         #[expect(deprecated, reason = "programs written for release 0.1.0 define it")]
@@ -240,6 +245,9 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn monitors(&self, nodes: u32) -> Box<dyn Panel<R::Node>> {
         Box::new(R::monitors(&self.0, nodes).into_iter().collect::<Monitors<_>>())
     }
+    fn conformance(&self) -> Option<Box<dyn Conformance>> {
+        R::conformance()
+    }
     fn summarize(&self) -> Option<Summarize<R::Node>> {
         R::SUMMARIZE
     }
@@ -332,6 +340,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn monitors(&self, nodes: u32) -> Box<dyn Panel> {
         erased::panel(self.0.monitors(nodes), self.0.summarize())
+    }
+    fn conformance(&self) -> Option<Box<dyn Conformance>> {
+        self.0.conformance()
     }
     fn measure(
         &self,

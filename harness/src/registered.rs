@@ -83,6 +83,9 @@ impl Subject for SubjectOf {
     fn invariants(&self) -> Vec<&'static str> {
         self.0.monitors(1).names()
     }
+    fn has_conformance_rules(&self) -> bool {
+        self.0.conformance().is_some()
+    }
     fn models(&self) -> Vec<String> {
         self.0.models()
     }

@@ -45,6 +45,10 @@ pub trait Subject: Send + Sync {
     fn statistics(&self) -> Vec<Statistic>;
     /// The names of its invariants.
     fn invariants(&self) -> Vec<&'static str>;
+    /// Whether it has [conformance rules](orrery_sim::Conformance).
+    fn has_conformance_rules(&self) -> bool {
+        false
+    }
     /// The names of its own models for the history of its clients.
     fn models(&self) -> Vec<String> {
         vec![]

@@ -70,7 +70,7 @@ fn any_mixed_inputs_will_do() {
         assert_eq!(run.stats[1], Some(100), "{inputs:?}");
     }
     let same = Parameters { inputs: [1, 1, 1], ..Parameters::default() };
-    assert!(Flp::set_up(&same, 4).unwrap_err().contains("same"));
+    assert!(Flp::set_up(&same, 4).unwrap_err().contains("all equal"));
     assert!(Flp::set_up(&Parameters::default(), 3).is_err());
 }
 

@@ -27,7 +27,6 @@ mod starter;
 mod suggest;
 mod text;
 mod token;
-pub mod traced;
 mod tree;
 mod write;
 mod written;

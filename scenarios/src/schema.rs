@@ -97,7 +97,7 @@ fn properties(protocols: &[&str]) -> Json {
         "command": { "type": ["string", "array"], "items": { "type": "string" }, "description": "The program of the protocol `process`, with paths relative to this file." },
         "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process`." },
         "nodes": whole("How many nodes: n1 to nN."),
-        "seed": whole("The seed of runs that name none. All that is random follows from it."),
+        "seed": whole("The default seed. It determines all random values."),
         "one_seed": flag("Whether only the run of `seed` must have the expected verdict."),
         "stop_at": described("duration", "The end of the run, in simulated time."),
         "event_budget": whole("More events than this make the verdict unknown."),
@@ -107,8 +107,8 @@ fn properties(protocols: &[&str]) -> Json {
             "additionalProperties": { "type": ["string", "number", "boolean"] },
         },
         "parameters": { "type": "object", "description": "The protocol's own parameters." },
-        "bugs": list(json!({ "type": "string" }), "The planted bugs that are in every run, beside those of `--bug`."),
-        "tie": { "enum": ["fifo", "shuffled"], "description": "The order of events of one nanosecond: as they were decided, or drawn from the seed." },
+        "bugs": list(json!({ "type": "string" }), "The planted bugs that are on in every run, in addition to those of `--bug`."),
+        "tie": { "enum": ["fifo", "shuffled"], "description": "The order of simultaneous events: as they were scheduled, or drawn from the seed." },
         "topology": reference("topology"),
         "geography": reference("geography"),
         "link": described("link", "The settings of all links."),
@@ -118,28 +118,28 @@ fn properties(protocols: &[&str]) -> Json {
         "clients": reference("clients"),
         "swarm": reference("swarm"),
         "liveness": {
-            "description": "Whether a core alone must make progress once the faults are over; `harsh` lets others still reach some of it.",
+            "description": "Whether a core of nodes must make progress alone after the faults. With `harsh`, other nodes can still reach some of its members.",
             "anyOf": [
                 { "type": "boolean" },
                 { "const": "harsh" },
-                table("When, where there is no swarm.", &["at"], json!({
+                table("The time at which the core is healed, if there is no swarm.", &["at"], json!({
                     "at": described("duration", "When a core is healed and all others are shut out."),
-                    "harsh": { "type": "boolean", "description": "Whether others may still reach some of it." },
+                    "harsh": { "type": "boolean", "description": "Whether other nodes can still reach some members of the core." },
                 })),
             ],
         },
         "check": reference("check"),
-        "expect": table("What the run is to come to.", &[], json!({
-            "verdict": { "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` where absent." },
+        "expect": table("The expected result of the run.", &[], json!({
+            "verdict": { "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." },
         })),
         "notes": list(
-            table("A sentence told when something happens.", &["when", "say"], json!({
+            table("A sentence that is shown when something happens.", &["when", "say"], json!({
                 "when": reference("predicate"),
-                "say": text("What is told. Words in braces are fields of what happened: `{node}`."),
+                "say": text("The sentence. Words in braces are replaced by fields of the event: `{node}`."),
             })),
-            "What is told to people.",
+            "The narration of the run.",
         ),
-        "plan": list(reference("item"), "What happens to the world."),
+        "plan": list(reference("item"), "The faults and requests of the run."),
         "compare": compared(protocols),
     })
 }
@@ -152,7 +152,7 @@ fn compared(protocols: &[&str]) -> Json {
         "description": "A name, a protocol, its parameters, and any other key of a scenario that is not the same for all.",
     });
     entry["properties"] = json!({
-        "name": text("What the table calls it; its protocol's name where absent."),
+        "name": text("Its name in the table; its protocol's name by default."),
         "protocol": { "enum": protocols, "description": "The protocol that the nodes run." },
         "parameters": { "type": "object", "description": "The protocol's own parameters." },
         "nodes": whole("How many nodes: n1 to nN."),
@@ -232,7 +232,7 @@ fn basic_definitions() -> Map<String, Json> {
         "duration": { "type": "string", "description": "A number and its unit: h, min, s, ms, us or ns.", "examples": ["150ms", "1.5s"] },
         "probability": { "type": ["string", "number"], "description": "From 0 to 1, or a percentage.", "examples": ["5%", 0.05] },
         "number": { "type": ["string", "number"], "description": "A positive number with at most six places.", "examples": [1.5] },
-        "range": { "type": "string", "description": "Two durations, the second never drawn; one for exactly that.", "examples": ["1s..2s", "1s"] },
+        "range": { "type": "string", "description": "A range of durations without its end, or one exact duration.", "examples": ["1s..2s", "1s"] },
         "flag": { "anyOf": [{ "type": "boolean" }, reference("knob")] },
         "drift": { "type": "string", "description": "How much faster than true time a clock runs.", "examples": ["200ppm", "-10%", "5ppb"] },
         "predicate": {
@@ -250,20 +250,20 @@ fn basic_definitions() -> Map<String, Json> {
 fn client_definitions() -> Map<String, Json> {
     map(json!({
         "clients": table("The clients.", &["count"], json!({
-            "count": { "anyOf": [whole("How many: c1 to cN."), { "type": "string", "pattern": "^[0-9]+n$", "description": "So many for each node." }] },
+            "count": { "anyOf": [whole("How many: c1 to cN."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] },
             "mix": {
                 "type": "object",
-                "description": "What they ask of their own accord: how often each operation, relative to the others.",
+                "description": "The relative frequency of each operation that the clients invoke.",
                 "additionalProperties": whole("Its share."),
             },
-            "keys": whole("How many keys the operations spread over; 1 where absent."),
+            "keys": whole("How many keys the operations spread over; 1 by default."),
             "think": described("law", "How long they pause before each operation."),
             "rate": { "type": ["number", "string"], "description": "In place of `think`: operations per second of all clients together." },
             "timeout": described("duration", "How long they wait for an answer before they ask the next node."),
             "patience": described("duration", "How long after its invocation they give an operation up."),
-            "retry": described("duration", "How long they wait before they go where they were sent."),
-            "entries": list(reference("node"), "The nodes that they ask; the protocol's own choice where absent."),
-            "until": described("duration", "From then on they ask nothing new."),
+            "retry": described("duration", "How long they wait before they follow a redirect."),
+            "entries": list(reference("node"), "The nodes that they ask; the protocol's own choice by default."),
+            "until": described("duration", "The time from which they invoke no new operation."),
         })),
         "swarm": swarm(),
     }))
@@ -277,16 +277,16 @@ fn swarm() -> Json {
             "description": "How long a single fault lasts at most, or a range from the shortest to the longest.",
             "anyOf": [reference("duration"), reference("range")],
         },
-        "moments": list(reference("predicate"), "The events at which faults are aimed; the protocol's and derived ones where absent."),
-        "swizzles": whole("At most so many times are the links of some nodes clogged one by one, and freed in another order."),
-        "service": described("duration", "A slow node takes at most so long for an event, on average."),
-        "delay": described("duration", "Messages travel at most so much longer, on average, while it is bad."),
+        "moments": list(reference("predicate"), "The events at which faults are aimed; the protocol's and derived ones by default."),
+        "swizzles": whole("The largest number of swizzles. A swizzle clogs the links of some nodes one by one, and frees them in another order."),
+        "service": described("duration", "The largest mean time that a slow node needs for an event."),
+        "delay": described("duration", "The largest mean of the additional delay of messages."),
         "bandwidth": reference("bandwidth"),
-        "buggify": flag("Whether nodes do what they seldom do, at some of the protocol's sites."),
-        "jump": described("duration", "Wall clocks jump at most so far."),
+        "buggify": flag("Whether nodes take rare paths more often, at some of the protocol's sites."),
+        "jump": described("duration", "The largest jump of a wall clock."),
         "drift": described("drift", "Clocks run at most this much faster or slower."),
         "workload": { "type": "boolean", "description": "Whether the clients' mix and timeouts are drawn, too." },
-        "nodes": whole("There are at least so many nodes, and at most `nodes` of the scenario."),
+        "nodes": whole("The smallest number of nodes. The largest is the scenario's `nodes`."),
     }));
     for family in Family::ALL {
         let about = family.about().trim();
@@ -311,24 +311,25 @@ fn swarm() -> Json {
 fn check_definitions(models: &[String]) -> Map<String, Json> {
     let names = list(json!({ "type": "string" }), "");
     map(json!({
-        "check": table("What is judged.", &[], json!({
-            "always": { "description": "The invariants that are watched; `all` where absent.", "anyOf": [{ "const": "all" }, names] },
-            "history": table("What the clients' history must be.", &[], json!({
+        "check": table("The properties that are checked.", &[], json!({
+            "always": { "description": "The invariants that are checked; `all` by default.", "anyOf": [{ "const": "all" }, names] },
+            "conformance": flag("Whether each call of a handler is checked against the protocol's conformance rules."),
+            "history": table("The consistency that the clients' history must have.", &[], json!({
                 "linearizable": { "enum": models, "description": "Linearizable against this model." },
-                "at_once": flag("Whether a run ends at the event that breaks that, rather than being judged at its end."),
-                "model": { "enum": history::all_models().collect::<Vec<_>>(), "description": "As what else it is judged." },
-                "consistency": text("What is asked of it as that model, as `orrery check --model list` names it; the model's first where absent."),
+                "at_once": flag("Whether a run ends at the event that breaks linearizability. Otherwise the history is checked at the end."),
+                "model": { "enum": history::all_models().collect::<Vec<_>>(), "description": "The model for a consistency other than linearizability." },
+                "consistency": text("The consistency, as `orrery check --model list` names it; the model's first by default."),
             })),
             "goals": list(reference("goal"), "What must happen in every run."),
             "sometimes": list(json!({ "type": "string" }), "Probes that some run of a sweep must reach."),
             "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "Families of faults that may change nothing in any run of a sweep."),
-            "stats": list(json!({ "type": "string" }), "The statistics that are shown; all where absent."),
+            "stats": list(json!({ "type": "string" }), "The statistics that are shown; all by default."),
         })),
         "goal": table("Something that must happen in every run.", &["name", "when"], json!({
-            "name": text("What people call it."),
+            "name": text("Its name in reports."),
             "when": reference("predicate"),
-            "after": text("The plan item from which the bound counts; the start of the run where absent."),
-            "within": described("duration", "The bound; the end of the run where absent."),
+            "after": text("The plan item from which the bound counts; the start of the run by default."),
+            "within": described("duration", "The bound; the end of the run by default."),
         })),
     }))
 }

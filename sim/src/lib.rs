@@ -120,7 +120,9 @@ pub use journal::{Journal, Position};
 pub use law::{Law, Millionths};
 pub use link::{Bandwidth, Burst, Link, Order};
 pub use measure::Kind;
-pub use monitor::{Changes, Monitor, Monitors, NodeSummary, Panel, Summarize, Violation};
+pub use monitor::{
+    Changes, Conformance, Monitor, Monitors, NodeSummary, Panel, Summarize, Violation,
+};
 #[expect(deprecated, reason = "names of release 0.1.0")]
 pub use monitor::{Glance, GlanceAt, Signs};
 pub use network::{Geography, Links, Topology};

@@ -11,6 +11,7 @@ use crate::id::NodeId;
 use crate::node::{Node, Protocol};
 use crate::step::Step;
 use crate::value::Value;
+use crate::world::World;
 
 /// A violated invariant: the rule, its source, the conflicting facts and the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -90,6 +91,24 @@ impl<N: Node, M: Monitor<N> + Clone + Serialize + 'static> MonitorState<N> for M
 }
 
 impl<N: Node> Clone for Box<dyn Monitor<N>> {
+    fn clone(&self) -> Self {
+        (**self).copy()
+    }
+}
+
+/// Checks each call of a handler against the rules of its protocol. Unlike a [`Monitor`], it reads the payloads and
+/// outcomes of a step, so the world must [trace](World::set_tracing) from its first event on.
+pub trait Conformance: Send {
+    /// Checks the last event of `world`.
+    ///
+    /// # Errors
+    /// If the node that handled the event broke a rule.
+    fn after(&mut self, world: &World<AnyNode>) -> Result<(), Violation>;
+    /// A copy that continues independently.
+    fn copy(&self) -> Box<dyn Conformance>;
+}
+
+impl Clone for Box<dyn Conformance> {
     fn clone(&self) -> Self {
         (**self).copy()
     }

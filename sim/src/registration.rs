@@ -14,7 +14,7 @@ use crate::buggify::Site;
 use crate::client::Generator;
 use crate::id::NodeId;
 use crate::ledger::Family;
-use crate::monitor::{Monitor, Summarize};
+use crate::monitor::{Conformance, Monitor, Summarize};
 use crate::node::{Node, Protocol};
 use crate::time::SimTime;
 use crate::vocabulary::Vocabulary;
@@ -79,6 +79,11 @@ pub trait Registration: Send + Sync + 'static {
 
     /// The monitors, which check the protocol's invariants after every event.
     fn monitors(parameters: &Self::Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Self::Node>>>;
+
+    /// The checker of its conformance rules, if it has any. Only runs that ask for them check them.
+    fn conformance() -> Option<Box<dyn Conformance>> {
+        None
+    }
 
     /// The values of [`Registration::STATISTICS`] for a finished run, in the same order; `None` for a statistic that
     /// does not apply to the run.

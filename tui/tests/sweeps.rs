@@ -161,3 +161,54 @@ fn a_matrix_of_github_has_an_end() {
     assert_eq!(refused.status.code(), Some(2));
     assert!(err(&refused).contains("--shards 256"), "{}", err(&refused));
 }
+
+#[test]
+fn a_pattern_sweeps_every_scenario_that_matches() {
+    let folder = scratch("pattern");
+    let sweep = |more: &[&str]| run(&folder, &[&["sweep", "--seeds", "0..20"], more].concat());
+    let good = sweep(&["Ping/*"]);
+    assert_eq!(good.status.code(), Some(0), "{}", err(&good));
+    assert!(out(&good).contains("as expected  ping/lossy  seeds 0..20: 20 pass"), "{}", out(&good));
+    assert!(out(&good).ends_with("2 of 2 sweeps as expected, 40 runs\n"), "{}", out(&good));
+
+    // Only `ping` has this bug.
+    let bad = sweep(&["*/lossy", "--bug", "H1"]);
+    assert_eq!(bad.status.code(), Some(1), "{}", err(&bad));
+    assert!(out(&bad).contains("orrery tui ping/lossy@0+bug=H1~"), "{}", out(&bad));
+
+    for (arguments, message) in [
+        (&["nothing/*"][..], "no scenario matches"),
+        (&["ping/*", "--conformance"], "`ping` has no conformance rules"),
+        (&["ping/*", "--progress", "file"], "need one scenario"),
+    ] {
+        let refused = sweep(arguments);
+        assert_eq!(refused.status.code(), Some(2), "{arguments:?}");
+        assert!(err(&refused).contains(message), "{}", err(&refused));
+    }
+}
+
+#[test]
+fn a_broken_conformance_rule_fails_a_sweep_and_its_token_repeats_and_shrinks() {
+    let folder = scratch("conformance");
+    let sweep = ["sweep", "raft/election", "--seeds", "0..2", "--bug", "R2"];
+    assert_eq!(run(&folder, &sweep).status.code(), Some(0));
+    let text = out(&run(&folder, &[&sweep[..], &["--conformance"]].concat()));
+    assert!(text.contains("seed 0: fail Persistent State"), "{text}");
+    let token = text.split_whitespace().find(|word| word.contains('~')).unwrap();
+    for command in [
+        &["replay", token][..],
+        &["why", token],
+        &["shrink", token, "--out", "small.toml"],
+        &["run", "small.toml"],
+    ] {
+        let told = run(&folder, command);
+        assert!(
+            out(&told).contains("Persistent State"),
+            "{command:?}: {}{}",
+            out(&told),
+            err(&told)
+        );
+    }
+    let explored = run(&folder, &["explore", token]);
+    assert!(err(&explored).contains("cannot check conformance rules"), "{}", err(&explored));
+}

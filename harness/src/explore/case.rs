@@ -138,6 +138,11 @@ pub fn explore(
     case: &Case,
     options: &ExploreOptions<'_>,
 ) -> Result<Exploration, CaseError> {
+    if case.checks.has_conformance() {
+        return Err(CaseError(String::from(
+            "an exploration cannot check conformance rules: add `--set check.conformance=false`, or use a sweep",
+        )));
+    }
     let runner = begin(definition, case, options.from)?;
     let nodes = nodes(case, &runner, options)?;
     let mut explorer = Explorer::new(&nodes).order(options.order).max_states(options.states);

@@ -12,8 +12,8 @@ use orrery_sim::plan::{Item, Trigger};
 use orrery_sim::predicate::{EventFacts, EventKind, Occurrences, Predicate};
 use orrery_sim::registration::NoteEntry;
 use orrery_sim::step::Event;
-use orrery_sim::world::facts;
-use orrery_sim::{Panel, Sequence, SimTime, World};
+use orrery_sim::world::{facts, may_match};
+use orrery_sim::{Conformance, Panel, Sequence, SimTime, World};
 
 use crate::at_once::AtOnce;
 use crate::case::{Case, Goal};
@@ -26,7 +26,10 @@ use crate::statistics;
 use crate::stuck;
 use crate::subject::{CaseError, RunOptions};
 
-use setup::{drawn, monitors, set_up, typed_item};
+use setup::{conformance, drawn, monitors, set_up, typed_item};
+
+/// The name of the conformance rules among the invariants of a report.
+const CONFORMANCE: &str = "Conformance Rules";
 
 /// The progress of a goal.
 #[derive(Clone)]
@@ -57,6 +60,8 @@ pub struct Runner {
     monitors: Box<dyn Panel>,
     /// The indexes of the monitors that found a violation.
     broken: BTreeSet<usize>,
+    /// The checker of the conformance rules if the case asks for them, and whether they have held.
+    conformance: Option<(Box<dyn Conformance>, bool)>,
     goals: Vec<GoalState>,
     sights: Vec<Sight>,
     at_once: AtOnce,
@@ -95,7 +100,8 @@ impl Runner {
             world.complete_operations(completion);
         }
         let predicates = case.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
-        world.set_tracing(predicates.into_iter().any(needs_tracing));
+        let conformance = conformance(&*definition, &case)?.map(|rules| (rules, true));
+        world.set_tracing(conformance.is_some() || predicates.into_iter().any(needs_tracing));
         let goals = case.checks.goals.iter().map(|goal| goal_state(&*definition, goal));
         let goals = goals.collect::<Result<_, _>>()?;
         let sights = case.checks.sometimes.iter().filter_map(|name| {
@@ -107,6 +113,7 @@ impl Runner {
             sights: sights.collect(),
             monitors: monitors(&*definition, &case)?,
             broken: BTreeSet::new(),
+            conformance,
             hosted: definition.host().map(|host| Hosted::new(host.begin(&case, &mut world))),
             definition,
             case: Arc::new(case),
@@ -287,6 +294,9 @@ impl Runner {
             }
             self.has_ended = true;
         }
+        if self.conformance.is_some() {
+            self.judge_conformance();
+        }
         if !self.goals.is_empty() {
             self.look_for_goals();
         }
@@ -319,6 +329,15 @@ impl Runner {
         }
     }
 
+    #[inline(never)]
+    fn judge_conformance(&mut self) {
+        let Some((rules, have_held)) = &mut self.conformance else { return };
+        let Err(violation) = rules.after(&self.world) else { return };
+        let (event, time) = (self.world.events(), self.world.now().as_nanos());
+        self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
+        (*have_held, self.has_ended) = (false, true);
+    }
+
     fn look_for_goals(&mut self) {
         let (world, case) = (&self.world, &self.case);
         let happened = done_item(world, case);
@@ -342,10 +361,12 @@ impl Runner {
                 Some(when) if when.event.is_none() => {
                     is_reached = state.occurrences.after_event(when, world);
                 }
-                Some(when) => facts(world, &mut |fact: &EventFacts<'_>| {
-                    is_reached |= state.occurrences.after_fact(when, fact, world);
-                }),
-                None => {}
+                Some(when) if may_match(world, when) => {
+                    facts(world, &mut |fact: &EventFacts<'_>| {
+                        is_reached |= state.occurrences.after_fact(when, fact, world);
+                    });
+                }
+                Some(_) | None => {}
             }
             if is_reached {
                 state.reached = Some((world.events(), world.now()));
@@ -493,6 +514,7 @@ impl Runner {
         for (place, name) in self.monitors.names().into_iter().enumerate() {
             invariants.insert(name.to_string(), !self.broken.contains(&place));
         }
+        invariants.extend(self.conformance.iter().map(|(_, held)| (CONFORMANCE.into(), *held)));
         let mut probes = report::probes(self.definition.probes(), world.probes());
         probes.extend(self.sights.iter().map(|s| (s.name.clone(), u64::from(s.is_seen))));
         let mut report = Report {

@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 use orrery_sim::client::ClientSetup;
 use orrery_sim::erased::{AnyData, AnyProtocol};
 use orrery_sim::plan::{Item, Plan};
-use orrery_sim::{Bugs, Duration, NodeId, Panel, Setup};
+use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup};
 
 use crate::case::Case;
 use crate::definition::Definition;
@@ -19,7 +19,7 @@ pub(super) fn monitors(
     case: &Case,
 ) -> Result<Box<dyn Panel>, CaseError> {
     let mut monitors = definition.monitors(case.nodes);
-    let Some(names) = &case.checks.always else {
+    let Some(names) = case.checks.invariants() else {
         return Ok(monitors);
     };
     let known = monitors.names();
@@ -32,6 +32,15 @@ pub(super) fn monitors(
     }
     monitors.retain(&|name| names.iter().any(|wanted| wanted == name));
     Ok(monitors)
+}
+
+/// The checker of the conformance rules, if the case asks for them.
+pub(super) fn conformance(
+    definition: &dyn Definition,
+    case: &Case,
+) -> Result<Option<Box<dyn Conformance>>, CaseError> {
+    let none = || CaseError(format!("`{}` has no conformance rules", definition.name()));
+    case.checks.has_conformance().then(|| definition.conformance().ok_or_else(none)).transpose()
 }
 
 /// The case with everything drawn that its seed decides before the run, and the definition for that run.

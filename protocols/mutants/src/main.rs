@@ -27,7 +27,7 @@ use orrery_harness::{Case, Registry, RunOptions, registered};
 use protocols::{commit::Commit, multi_paxos::MultiPaxos, paxos::Paxos, raft::Raft, swim::Swim};
 use reasons::Kind;
 use schedule::Schedule;
-use search::{Fate, Run, Trial, conforming};
+use search::{Fate, Trial};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -41,20 +41,14 @@ struct Mutant {
 
 /// All mutants, in the order of their switches.
 const MUTANTS: &[Mutant] = include!(concat!(env!("OUT_DIR"), "/mutants.rs"));
-const PROTOCOLS: [(&str, Run); 5] = [
-    ("raft", conforming::<Raft>),
-    ("paxos", conforming::<Paxos>),
-    ("multi-paxos", conforming::<MultiPaxos>),
-    ("commit", conforming::<Commit>),
-    ("swim", conforming::<Swim>),
-];
+const PROTOCOLS: [&str; 5] = ["raft", "paxos", "multi-paxos", "commit", "swim"];
 
 /// Changes one condition, bound or statement of a protocol at a time, runs its scenarios, and prints a page of results.
 #[derive(Parser)]
 #[command(name = "cargo mutate")]
 struct Options {
     /// The protocols to measure [default: all]
-    #[arg(value_parser = PossibleValuesParser::new(PROTOCOLS.map(|(name, _)| name)))]
+    #[arg(value_parser = PossibleValuesParser::new(PROTOCOLS))]
     protocols: Vec<String>,
     /// The most runs for a mutant
     #[arg(long, default_value_t = 1000)]
@@ -65,7 +59,7 @@ struct Options {
     /// Only mutants whose file, function or change contains this text
     #[arg(long, default_value = "", hide_default_value = true)]
     only: String,
-    /// Leave out the conformance rules, as `orrery sweep` does
+    /// Leave out the conformance rules, as `orrery sweep` does without `--conformance`
     #[arg(long)]
     without_rules: bool,
     /// Print one line for each mutant, with the run that detected it, instead of the page
@@ -99,7 +93,7 @@ fn measure(options: &Options) -> Result<ExitCode, Box<dyn Error>> {
     let is_chosen =
         |name: &&str| options.protocols.is_empty() || options.protocols.iter().any(|p| p == name);
     let mut protocols = vec![];
-    for (protocol, conforming) in PROTOCOLS.into_iter().filter(|(name, _)| is_chosen(name)) {
+    for protocol in PROTOCOLS.into_iter().filter(is_chosen) {
         let folder = format!("{}/", protocol.replace('-', "_"));
         let is_tried = |name: &str| name.starts_with(&folder) && name.contains(&options.only);
         let trial = |id| {
@@ -112,11 +106,11 @@ fn measure(options: &Options) -> Result<ExitCode, Box<dyn Error>> {
         let schedule = Schedule::new(&registry, protocol, &home.join("../../scenarios/catalogue"))?;
         let subject = registry.get(protocol).ok_or("the protocol is not registered")?;
         let run = |case: &Case| {
-            if options.without_rules {
-                subject.run(case, &RunOptions::default())
-            } else {
-                conforming(case)
+            let mut case = case.clone();
+            if !options.without_rules {
+                case.checks.add_conformance();
             }
+            subject.run(&case, &RunOptions::default())
         };
         schedule.scripts().try_for_each(|case| search::compare(&registry, &real, case))?;
         search::decide(run, schedule, &mut trials, |run, open| {

@@ -2,24 +2,9 @@
 
 use rayon::prelude::*;
 
-use orrery_harness::definition::{definition, erased};
-use orrery_harness::{Case, CaseError, Registry, Report, RunOptions, Testable, Verdict};
-use orrery_scenarios::traced;
-use orrery_sim::Registration;
+use orrery_harness::{Case, CaseError, Registry, Report, RunOptions, Verdict};
 
-use crate::protocols::conformance::{Checker, Conforming};
 use crate::switch;
-
-/// Runs a case with the rewritten protocol.
-pub(crate) type Run = fn(&Case) -> Result<Report, CaseError>;
-
-/// Runs a case of `R` under its invariants and its conformance rules.
-pub(crate) fn conforming<R: Registration<Node: Conforming + Testable>>(
-    case: &Case,
-) -> Result<Report, CaseError> {
-    let mut checker = Checker::<R::Node>::default();
-    traced::run(&*erased(definition::<R>()), case, &mut |world| checker.after(world))
-}
 
 /// A mutant is detected if a run has this many times the events of the correct one, and a thousand more.
 /// Most such runs are storms of messages, which would take minutes to use up a scenario's own budget.

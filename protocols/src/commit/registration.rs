@@ -8,7 +8,7 @@ use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
 
 use crate::bank::{self, Operation};
 
@@ -224,6 +224,10 @@ impl Registration for Commit {
         // The monitors' names are requested before the number of nodes is known.
         let settings = parameters.settings(nodes).or_else(|_| Parameters::default().settings(2));
         settings.map_or_else(|_| vec![], |settings| invariants::all(&settings))
+    }
+
+    fn conformance() -> Option<Box<dyn Conformance>> {
+        Some(crate::conformance::checker::<Site>())
     }
 
     fn statistics(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {

@@ -30,6 +30,21 @@ pub(super) struct Life<N: Conforming> {
     requests: BTreeMap<OperationId, u32>,
 }
 
+// A derived implementation would require `Clone` of the protocol's marker type.
+impl<N: Conforming> Clone for Life<N> {
+    fn clone(&self) -> Self {
+        Self {
+            state: self.state.clone(),
+            memory: self.memory.clone(),
+            journal: self.journal.clone(),
+            timers: self.timers.clone(),
+            unanswered: self.unanswered.clone(),
+            requests: self.requests.clone(),
+            ..*self
+        }
+    }
+}
+
 /// The effects of one handler, as [`Turn`] has them.
 struct Effects<'a, N: Conforming> {
     sent: Vec<Sent<'a, MessageOf<N>>>,

@@ -4,8 +4,8 @@
 //! for, such as a lost answer that a timeout replaces. A conformance rule looks at one [`Turn`] of one node, so it
 //! fails at the event in which the node leaves its paper, and names the rule.
 //!
-//! The rules read payloads and outcomes, which a world records only while it [traces](World::set_tracing). So they are
-//! no monitors, and ordinary runs do not pay for them. They assume that no node is Byzantine.
+//! The rules read payloads and outcomes, which a world records only while it [traces](World::set_tracing). So only
+//! runs with `check.conformance = true` check them. They assume that no node is Byzantine.
 
 mod common;
 mod life;
@@ -14,7 +14,7 @@ mod turn;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::journal::Change;
 use orrery_sim::ledger::Family;
-use orrery_sim::{Node, Protocol, Violation, World};
+use orrery_sim::{Conformance, Node, Protocol, Violation, World};
 
 pub(crate) use common::{answers_clients, is_distinct, sends_to_others, syncs_when_needed};
 pub use turn::{Input, Sent, Turn, Written};
@@ -41,9 +41,9 @@ pub struct Rule<N: Conforming> {
 }
 
 /// A node whose protocol has conformance rules.
-pub trait Conforming: Node + Clone {
+pub trait Conforming: Node + Clone + Send {
     /// What the rules remember of a node's earlier turns since its last start.
-    type Memory: Default;
+    type Memory: Clone + Default + Send;
 
     /// The rules, in the order in which they are checked.
     const RULES: &'static [Rule<Self>];
@@ -57,25 +57,25 @@ pub trait Conforming: Node + Clone {
     }
 }
 
+/// The checker of the rules of `N`, for [`Registration::conformance`](orrery_sim::Registration::conformance).
+pub fn checker<N: Conforming>() -> Box<dyn Conformance> {
+    Box::new(Checker::<N> { lives: vec![], buggified: 0 })
+}
+
 /// Checks the rules of a protocol in one run.
-pub struct Checker<N: Conforming> {
+#[derive(Clone)]
+struct Checker<N: Conforming> {
     lives: Vec<Option<Life<N>>>,
     /// The number of handlers that took a rare path at a site.
     buggified: u64,
 }
 
-impl<N: Conforming> Default for Checker<N> {
-    fn default() -> Self {
-        Self { lives: vec![], buggified: 0 }
+impl<N: Conforming> Conformance for Checker<N> {
+    fn copy(&self) -> Box<dyn Conformance> {
+        Box::new(self.clone())
     }
-}
 
-impl<N: Conforming> Checker<N> {
-    /// Checks the last event of a world that has traced all its events. Panics if its nodes are not of the type `N`.
-    ///
-    /// # Errors
-    /// If the node that handled the event broke a rule.
-    pub fn after(&mut self, world: &World<AnyNode>) -> Result<(), Violation> {
+    fn after(&mut self, world: &World<AnyNode>) -> Result<(), Violation> {
         let buggified = world.ledger().tally(Family::Buggify).effective;
         let is_buggified = std::mem::replace(&mut self.buggified, buggified) < buggified;
         let Some(id) = world.last().handled_by else { return Ok(()) };

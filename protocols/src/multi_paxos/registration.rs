@@ -11,7 +11,8 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Vocabulary, WorldRef,
+    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize,
+    Vocabulary, WorldRef,
 };
 
 use crate::kv::{self, Administered, Administration as _};
@@ -207,6 +208,10 @@ impl Registration for MultiPaxos {
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
         invariants::all(parameters, nodes)
+    }
+
+    fn conformance() -> Option<Box<dyn Conformance>> {
+        Some(crate::conformance::checker::<Server>())
     }
 
     fn is_measured(note: &Note) -> bool {

@@ -14,7 +14,7 @@ use super::{Ballot, Learning, Message, Note, Process, Record, Timer};
 type Turn<'a> = conformance::Turn<'a, Process>;
 
 /// What the rules remember of a process.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Memory {
     /// The highest ballot that its acceptor has promised, or that a refusal has named.
     highest: Option<Ballot>,

@@ -10,7 +10,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
+    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
 };
 
 use crate::quorum::majority;
@@ -165,6 +165,10 @@ impl Registration for Paxos {
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
         invariants::all(nodes, listed(parameters.acceptors.as_ref(), nodes).len())
+    }
+
+    fn conformance() -> Option<Box<dyn Conformance>> {
+        Some(crate::conformance::checker::<Process>())
     }
 
     fn statistics(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {

@@ -9,7 +9,8 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Vocabulary, WorldRef,
+    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize,
+    Vocabulary, WorldRef,
 };
 
 use crate::kv::{self, Administration};
@@ -276,6 +277,10 @@ impl Registration for Raft {
 
     fn monitors(_parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
         invariants::all(nodes)
+    }
+
+    fn conformance() -> Option<Box<dyn Conformance>> {
+        Some(crate::conformance::checker::<Server>())
     }
 
     fn is_measured(note: &Note) -> bool {

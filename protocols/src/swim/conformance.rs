@@ -12,7 +12,7 @@ use super::{Member, Message, Note, Status, Timer, Update};
 type Turn<'a> = conformance::Turn<'a, Member>;
 
 /// What the rules remember of a member.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Memory {
     /// The number of periods that it has begun.
     periods: u64,

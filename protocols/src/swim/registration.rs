@@ -6,7 +6,7 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
 
 use super::member::{Member, Note, Settings, Swim, Targets, Timer};
 use super::message::Message;
@@ -146,6 +146,10 @@ impl Registration for Swim {
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
         invariants::all(&parameters.settings(), nodes)
+    }
+
+    fn conformance() -> Option<Box<dyn Conformance>> {
+        Some(crate::conformance::checker::<Member>())
     }
 
     fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {

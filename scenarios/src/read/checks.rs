@@ -30,6 +30,17 @@ pub(super) fn checks(
         let known = subject.map(Subject::invariants);
         checks.always = Some(names(always, "`always`", "invariant", known.as_deref(), problems));
     }
+    if let Some(tree) = fields.get("conformance")
+        && boolean(tree, problems) == Some(true)
+    {
+        checks.add_conformance();
+        if let Some(subject) = subject.filter(|subject| !subject.has_conformance_rules()) {
+            let help =
+                "leave this out; docs/protocols/conformance.md lists the protocols that have rules";
+            let problem = tree.problem(format!("`{}` has no conformance rules", subject.name()));
+            problems.push(problem.help(help));
+        }
+    }
     if let Some(history) = fields.get("history") {
         history_checks(history, &mut checks, subject, problems);
     }

@@ -270,8 +270,9 @@ pub(crate) fn item(item: &Item<Json>) -> Vec<(&'static str, String)> {
 
 fn checks(own: &Checks) -> String {
     let names = |names: &[String]| list(names.iter().map(|name| quoted(name)));
-    let always = own.always.as_ref().map_or_else(|| quoted("all"), |always| names(always));
+    let always = own.invariants().map_or_else(|| quoted("all"), |always| names(&always));
     let mut lines = vec![String::from("\n[check]"), format!("always = {always}")];
+    lines.extend(own.has_conformance().then(|| String::from("conformance = true")));
     let mut history = Vec::new();
     history.extend(own.linearizable.iter().map(|model| ("linearizable", quoted(model))));
     history.extend(own.at_once.then(|| ("at_once", String::from("true"))));

@@ -1,21 +1,15 @@
 //! The scenarios of five protocols obey their conformance rules. `ORRERY_CASES=100` tries so many seeds of each.
 
-use orrery_harness::definition::{definition, erased};
-use orrery_harness::{Case, Report, Testable, Verdict};
-use orrery_protocols::conformance::{Checker, Conforming};
-use orrery_protocols::{
-    commit::Commit, multi_paxos::MultiPaxos, paxos::Paxos, raft::Raft, swim::Swim,
-};
-use orrery_scenarios::{Catalogue, Override, registry, traced};
-use orrery_sim::Registration;
+use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_scenarios::{Catalogue, Override, Scenario, registry};
 
 /// Longer runs are cut short here, which leaves them without a verdict.
 const EVENTS: u64 = 4000;
 
-fn run<R: Registration<Node: Conforming + Testable>>(case: &Case) -> Report {
-    let case = Case { event_budget: EVENTS, ..case.clone() };
-    let mut checker = Checker::<R::Node>::default();
-    traced::run(&*erased(definition::<R>()), &case, &mut |world| checker.after(world)).unwrap()
+fn run(case: &Case) -> Report {
+    let mut case = Case { event_budget: EVENTS, ..case.clone() };
+    case.checks.add_conformance();
+    registry().get(&case.protocol).unwrap().run(&case, &RunOptions::default()).unwrap()
 }
 
 #[expect(clippy::disallowed_methods, reason = "the number of seeds changes no run")]
@@ -23,11 +17,11 @@ fn seeds() -> u64 {
     std::env::var("ORRERY_CASES").map_or(1, |seeds| seeds.parse().unwrap())
 }
 
-fn sweep<R: Registration<Node: Conforming + Testable>>() {
+fn sweep(protocol: &str) {
     let (catalogue, registry) = (Catalogue::builtin(), registry());
     let scenarios = catalogue.names().map(|name| catalogue.load(name).unwrap());
     let mut runs = 0;
-    for scenario in scenarios.filter(|scenario| scenario.protocol() == R::NAME) {
+    for scenario in scenarios.filter(|scenario| scenario.protocol() == protocol) {
         let parts = scenario.compared().into_iter();
         let parts: Vec<_> =
             parts.map(|value| vec![Override { key: "compare".into(), value }]).collect();
@@ -35,41 +29,45 @@ fn sweep<R: Registration<Node: Conforming + Testable>>() {
             let seeds = if scenario.is_about_one_seed() { 1 } else { seeds() };
             for seed in (scenario.default_seed()..).take(seeds as usize) {
                 let case = scenario.case(&registry, Some(seed), &set, &[]).unwrap();
-                if case.protocol != R::NAME || case.expect != Verdict::Pass {
+                if case.protocol != protocol || case.expect != Verdict::Pass {
                     continue;
                 }
-                let Report { verdict, token, violation, .. } = run::<R>(&case);
-                assert_ne!(verdict, Verdict::Fail, "orrery tui {token}\n{violation:#?}");
+                let Report { verdict, token, violation, .. } = run(&case);
+                assert_ne!(
+                    verdict,
+                    Verdict::Fail,
+                    "orrery tui {token} --conformance\n{violation:#?}"
+                );
                 runs += 1;
             }
         }
     }
-    assert!(10 < runs, "{runs} runs of {}", R::NAME);
+    assert!(10 < runs, "{runs} runs of {protocol}");
 }
 
 #[test]
 fn raft_conforms() {
-    sweep::<Raft>();
+    sweep("raft");
 }
 
 #[test]
 fn paxos_conforms() {
-    sweep::<Paxos>();
+    sweep("paxos");
 }
 
 #[test]
 fn multi_paxos_conforms() {
-    sweep::<MultiPaxos>();
+    sweep("multi-paxos");
 }
 
 #[test]
 fn commit_conforms() {
-    sweep::<Commit>();
+    sweep("commit");
 }
 
 #[test]
 fn swim_conforms() {
-    sweep::<Swim>();
+    sweep("swim");
 }
 
 /// Invariants find these bugs only after a crash at the right moment.
@@ -78,7 +76,23 @@ fn a_rule_names_a_bug_in_a_run_without_faults() {
     let scenario = Catalogue::builtin().load("raft/election").unwrap();
     let case = scenario.case(&registry(), None, &[], &[]).unwrap();
     for (bug, rule) in [("R2", "Persistent State"), ("R5", "Durable before Answering")] {
-        let report = run::<Raft>(&Case { bugs: vec![bug.into()], ..case.clone() });
+        let report = run(&Case { bugs: vec![bug.into()], ..case.clone() });
         assert_eq!(report.violation.map(|failure| failure.rule).as_deref(), Some(rule), "{bug}");
     }
+}
+
+#[test]
+fn the_key_adds_the_rules_to_the_chosen_invariants_and_changes_no_run() {
+    let report = |check: &str| {
+        let text = format!(
+            "format = 1\ntitle = 'x'\nprotocol = 'raft'\nnodes = 3\nstop_at = '1s'\n{check}"
+        );
+        let case = Scenario::from_text("x", &text).unwrap().case(&registry(), None, &[], &[]);
+        registry().get("raft").unwrap().run(&case.unwrap(), &RunOptions::default()).unwrap()
+    };
+    let (plain, all) = (report("check.conformance = false"), report("check.conformance = true"));
+    assert_eq!(all.digest, plain.digest);
+    assert_eq!(all.invariants.len(), plain.invariants.len() + 1);
+    let one = report("check = { always = ['Log Matching'], conformance = true }");
+    assert_eq!(one.invariants.keys().collect::<Vec<_>>(), ["Conformance Rules", "Log Matching"]);
 }

@@ -165,7 +165,7 @@ fn every_word_for_a_fault_is_read() {
 
 #[test]
 fn every_row_of_laws_is_a_law_of_that_name() {
-    for row in table("law", "written") {
+    for row in table("distribution", "written") {
         for form in code(row[1]) {
             let case = case_of(&format!("{}link = {{ latency = {form} }}\n", head()));
             let case = case.unwrap_or_else(|errors| panic!("{form}\n{}", errors.plain()));

@@ -50,7 +50,7 @@ pub use calls::Impurity;
 pub use disks::DiskCondition;
 pub use setup::{DamageBudget, Disk, Setup, SetupError};
 pub use stage::Stage;
-pub use triggers::facts;
+pub use triggers::{facts, may_match};
 
 use actions::byzantine::Byzantine;
 use actions::connections::Connections;

@@ -59,6 +59,19 @@ pub fn facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)) 
     handler_facts(world, visit);
 }
 
+/// Whether a fact of the last step can match `predicate`. Most steps have no notes and end no operation, and this test is
+/// cheaper than [`facts`].
+#[inline]
+pub fn may_match<N: Node>(world: &World<N>, predicate: &Predicate) -> bool {
+    match predicate.event.as_ref().map(|event| event.kind) {
+        Some(EventKind::Note) => !world.step.notes.is_empty(),
+        Some(EventKind::Complete | EventKind::Fail | EventKind::Unknown) => {
+            !world.step.ended.is_empty()
+        }
+        _ => true,
+    }
+}
+
 /// The probes that the handler of the last step reached, and the new role of its node.
 fn handler_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)) {
     let (event, before) = world.observed;
@@ -305,7 +318,7 @@ impl<N: Node> World<N> {
         };
         if is_before {
             event_facts(self, &mut visit);
-        } else {
+        } else if may_match(self, predicate) {
             facts(self, &mut visit);
         }
         fires

@@ -1,7 +1,7 @@
 //! The commands and options of the program.
 
 mod bench;
-mod program;
+mod shorthands;
 mod values;
 
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ use crate::export::Format;
 use crate::ui::Place;
 
 pub(super) use bench::{Bench, Measured};
-pub(super) use program::{Program, as_text};
+pub(super) use shorthands::{Shorthands, as_text};
 pub(super) use values::{Seeds, ShardChoice};
 
 /// A deterministic simulator and teaching lab for distributed systems.
@@ -113,7 +113,7 @@ pub(super) struct Which {
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]
-    pub program: Program,
+    pub shorthands: Shorthands,
     /// Switch a planted bug on (repeatable); `orrery bugs` lists them
     #[arg(long = "bug", value_name = "ID")]
     pub bugs: Vec<String>,
@@ -316,8 +316,8 @@ pub(super) struct Replay {
 
 #[derive(Debug, Args)]
 pub(super) struct Sweep {
-    /// A scenario's name or a path to a .toml file
-    #[arg(value_name = "SCENARIO|FILE")]
+    /// A scenario's name, a path to a .toml file, or a pattern for many scenarios such as 'raft/*'
+    #[arg(value_name = "SCENARIO|FILE|PATTERN")]
     pub what: String,
     /// The seeds from A up to, but not including, B
     #[arg(long, value_name = "A..B")]
@@ -326,7 +326,7 @@ pub(super) struct Sweep {
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]
-    pub program: Program,
+    pub shorthands: Shorthands,
     /// Switch a planted bug on (repeatable)
     #[arg(long = "bug", value_name = "ID")]
     pub bugs: Vec<String>,
@@ -336,9 +336,9 @@ pub(super) struct Sweep {
     /// Stop at the first seed whose run is not as expected
     #[arg(long)]
     pub stop_at_failure: bool,
-    /// How many of the runs that are not as expected to show
-    #[arg(long, value_name = "N", default_value_t = 10)]
-    pub failures: usize,
+    /// How many of the runs that are not as expected to show [default: 10; with a pattern, 1 for each scenario]
+    #[arg(long, value_name = "N")]
+    pub failures: Option<usize>,
     /// Save every run in a file, so that the same command resumes the sweep; `tui FILE` shows its progress
     #[arg(long, value_name = "FILE")]
     pub progress: Option<PathBuf>,
@@ -424,7 +424,7 @@ pub(super) struct Compare {
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]
-    pub program: Program,
+    pub shorthands: Shorthands,
     /// How many runs to make at a time [default: one per core]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     pub jobs: usize,
@@ -626,7 +626,7 @@ pub(super) struct Tui {
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]
-    pub program: Program,
+    pub shorthands: Shorthands,
     /// Switch a planted bug on (repeatable)
     #[arg(long = "bug", value_name = "ID")]
     pub bugs: Vec<String>,

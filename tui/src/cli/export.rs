@@ -65,8 +65,9 @@ pub(super) fn complete(mut model: Model) -> Model {
 
 /// The run or recording that is meant.
 pub(super) fn session(cli: &Cli, which: &Which) -> Result<Box<dyn Session>, CliError> {
-    let is_plain =
-        which.seed.is_none() && which.program.and(&which.set).is_empty() && which.bugs.is_empty();
+    let is_plain = which.seed.is_none()
+        && which.shorthands.and(&which.set).is_empty()
+        && which.bugs.is_empty();
     if is_plain && is_recording(cli, &which.what) {
         return Ok(Box::new(open_recording(cli, &which.what)?));
     }

@@ -96,14 +96,14 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     }
     if !is_token(&which.what) {
         let scenario = with_plan(load(cli, &which.what)?, which)?;
-        let (overrides, bugs) = (which.program.and(&which.set), which.bugs.clone());
+        let (overrides, bugs) = (which.shorthands.and(&which.set), which.bugs.clone());
         return complete(cli, scenario, which.seed, overrides, bugs);
     }
     let token: Token = which.what.parse().map_err(|error| CliError::Input(format!("{error}")))?;
     let (scenario, seed, mut overrides, mut bugs) =
         token.resolve(&cli.catalogue).map_err(|error| CliError::Input(error.to_string()))?;
     let scenario = with_plan(scenario, which)?;
-    overrides.extend(which.program.and(&which.set));
+    overrides.extend(which.shorthands.and(&which.set));
     bugs.extend(which.bugs.iter().filter(|bug| !bugs.contains(bug)).cloned().collect::<Vec<_>>());
     complete(cli, scenario, Some(which.seed.unwrap_or(seed)), overrides, bugs)
 }

@@ -14,7 +14,7 @@ use orrery_scenarios::{Catalogue, PlanFile, Token};
 use crate::ui::model::Model;
 use crate::{terminal, ui};
 
-use super::args::{Class, Program, Tui, Which};
+use super::args::{Class, Shorthands, Tui, Which};
 use super::kept::Kept;
 use super::output::Output;
 use super::resolve::{is_recording, resolve, unknown_protocol};
@@ -30,7 +30,7 @@ pub(super) fn bare(cli: &Cli, output: &mut Output) -> Result<Exit, CliError> {
             what: None,
             seed: None,
             set: vec![],
-            program: Program::default(),
+            shorthands: Shorthands::default(),
             bugs: vec![],
             plan: None,
             at: None,
@@ -56,7 +56,7 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
             what: what.to_string(),
             seed: arguments.seed,
             set: arguments.set.clone(),
-            program: arguments.program.clone(),
+            shorthands: arguments.shorthands.clone(),
             bugs: arguments.bugs.clone(),
             plan: arguments.plan.clone(),
         };
@@ -218,8 +218,8 @@ fn new_file(stem: &str, ending: &str) -> Result<(File, String), String> {
 
 /// Opens a recording. Seeds, overrides and bugs do not apply to it.
 fn recorded(cli: &Cli, path: &str, arguments: &Tui) -> Result<Box<dyn Session>, CliError> {
-    let Tui { seed, set, program, bugs, plan, .. } = arguments;
-    if seed.is_some() || !program.and(set).is_empty() || !bugs.is_empty() || plan.is_some() {
+    let Tui { seed, set, shorthands, bugs, plan, .. } = arguments;
+    if seed.is_some() || !shorthands.and(set).is_empty() || !bugs.is_empty() || plan.is_some() {
         return Err(CliError::Input(format!(
             "`{path}` is a recording and cannot be changed: leave out --seed, --set, --bug and --plan, or name its scenario"
         )));

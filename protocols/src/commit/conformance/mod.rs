@@ -24,7 +24,7 @@ use super::{Coordinator, Message, Outcome, Participant, Site, State, Timer};
 type Turn<'a> = conformance::Turn<'a, Site>;
 
 /// What the rules remember of a node.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Memory {
     /// The participants that it has asked to prepare.
     asked: BTreeSet<(TxId, NodeId)>,

@@ -16,7 +16,7 @@ use super::{Ballot, Leadership, Lease, Message, Note, Record, Role, Round, Serve
 type Turn<'a> = conformance::Turn<'a, Server>;
 
 /// What the rules remember of a process. Times are by its own clock.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Memory {
     /// The lease that its acceptor has granted.
     lease: Option<Lease>,

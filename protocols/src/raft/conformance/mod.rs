@@ -18,7 +18,7 @@ use super::{Leadership, Message, Note, Record, Role, Round, Server, Term, Timer}
 type Turn<'a> = conformance::Turn<'a, Server>;
 
 /// What the rules remember of a server. Times are by its own clock.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Memory {
     /// When it may last have heard from a leader.
     heard: Option<LocalTime>,

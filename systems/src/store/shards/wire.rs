@@ -12,7 +12,7 @@ use crate::store::oplog;
 
 /// A step of a transaction, in the notation of `orrery check --model list-append`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(untagged, expecting = "this is no step: write `['append', 'x', 1]` or `['r', 'x']`")]
+#[serde(untagged, expecting = "this is not a step: write `['append', 'x', 1]` or `['r', 'x']`")]
 pub enum Step {
     /// Appends a number to the list of a key.
     Append(Append, String, u64),

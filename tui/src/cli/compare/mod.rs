@@ -155,7 +155,7 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
                 None => what.clone(),
             };
             for setting in &settings {
-                let set = choice.iter().cloned().chain(arguments.program.and(&arguments.set));
+                let set = choice.iter().cloned().chain(arguments.shorthands.and(&arguments.set));
                 let set = set.chain(setting.clone()).collect();
                 let which =
                     Which { what: what.clone(), seed: arguments.seed, set, ..Which::default() };

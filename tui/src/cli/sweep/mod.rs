@@ -1,6 +1,7 @@
 //! `orrery sweep`: many seeds.
 
 mod emit;
+mod many;
 mod merge;
 mod report;
 mod surroundings;
@@ -26,9 +27,12 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
             "a token names one run; a sweep takes a scenario and `--seeds A..B`",
         )));
     }
+    if many::is_pattern(&arguments.what) {
+        return many::sweep(cli, arguments, output);
+    }
     let which = Which {
         what: arguments.what.clone(),
-        set: arguments.program.and(&arguments.set),
+        set: arguments.shorthands.and(&arguments.set),
         bugs: arguments.bugs.clone(),
         ..Which::default()
     };
@@ -55,7 +59,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let options = SweepOptions {
         jobs: arguments.jobs,
         stops_at_failure: arguments.stop_at_failure,
-        failures_shown: arguments.failures,
+        failures_shown: arguments.failures.unwrap_or(10),
         progress: &heard,
     };
     let mut sweep =

@@ -17,15 +17,17 @@ pub(super) fn print(
     if is_json {
         output.json(report)?;
     } else if is_quiet {
-        output.line(word(report))?;
+        output.line(word(report.as_expected))?;
     } else {
-        tell(header, report, output)?;
+        verdicts(report, output)?;
+        statistics(header, report, output)?;
+        rates(report, output)?;
     }
     Ok(())
 }
 
-const fn word(report: &SweepReport) -> &'static str {
-    if report.as_expected { "as expected" } else { "not as expected" }
+pub(super) const fn word(is_as_expected: bool) -> &'static str {
+    if is_as_expected { "as expected" } else { "not as expected" }
 }
 
 /// The duration, and the runs per second. The first `before` runs were already done.
@@ -38,13 +40,14 @@ pub(super) fn pace(report: &SweepReport, before: u64) -> String {
     format!("{runs} runs in {}.{:03} s, {rate} a second", millis / 1_000, millis % 1_000)
 }
 
-fn tell(header: &SweepHeader, report: &SweepReport, output: &mut Output) -> Result<(), CliError> {
+/// Prints the counts of the verdicts, the problems, and the runs that were not as expected.
+pub(super) fn verdicts(report: &SweepReport, output: &mut Output) -> Result<(), CliError> {
     let command = environment::command();
     let [from, to] = report.seeds;
     let counts: Vec<String> =
         report.counts.iter().map(|(word, count)| format!("{} {word}", grouped(*count))).collect();
     let tone = if report.as_expected { Tone::Good } else { Tone::Bad };
-    let word = output.paint(tone, word(report));
+    let word = output.paint(tone, word(report.as_expected));
     let shard = report.shard.map_or(String::new(), |shard| format!(", shard {shard}"));
     let counts = counts.join(", ");
     output.line(format!("{word}  {}  seeds {from}..{to}{shard}: {counts}", report.scenario))?;
@@ -67,8 +70,7 @@ fn tell(header: &SweepHeader, report: &SweepReport, output: &mut Output) -> Resu
     if 0 < hidden {
         output.line(format!("  ... and {} more; `--failures N` shows N", grouped(hidden)))?;
     }
-    statistics(header, report, output)?;
-    rates(report, output)
+    Ok(())
 }
 
 fn statistics(

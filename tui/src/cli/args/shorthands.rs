@@ -1,4 +1,4 @@
-//! The options for nodes that are programs. Each is short for a `--set`, so tokens contain it.
+//! The options that are short for a `--set`, so that tokens contain them. Most are for nodes that are programs.
 
 use clap::Args;
 use orrery_scenarios::Override;
@@ -7,10 +7,13 @@ const PROGRAM: &str = "Nodes in any language";
 const MAELSTROM: &str = "Maelstrom's settings, for the scenarios maelstrom/*";
 
 /// Declares the options, with Maelstrom's settings as `field "VALUE" "help"`.
-macro_rules! program {
+macro_rules! shorthands {
     ($($field:ident $value:literal $help:literal)*) => {
         #[derive(Clone, Debug, Default, Args)]
-        pub(in crate::cli) struct Program {
+        pub(in crate::cli) struct Shorthands {
+            /// Also check each call of a handler against the protocol's conformance rules
+            #[arg(long)]
+            conformance: bool,
             /// The program that each node runs, with its arguments
             #[arg(long, visible_alias = "bin", value_name = "COMMAND", help_heading = PROGRAM)]
             command: Option<String>,
@@ -26,7 +29,7 @@ macro_rules! program {
             )*
         }
 
-        impl Program {
+        impl Shorthands {
             fn settings(&self) -> Vec<(&'static str, Option<String>)> {
                 vec![$((stringify!($field), self.$field.clone())),*]
             }
@@ -34,7 +37,7 @@ macro_rules! program {
     };
 }
 
-program! {
+shorthands! {
     node_count "N" "The number of nodes"
     time_limit "SECONDS" "How long clients make requests"
     rate "N" "The requests per second of all clients together"
@@ -51,11 +54,12 @@ program! {
     max_writes_per_key "N" "The number of writes after which a key is replaced"
 }
 
-impl Program {
+impl Shorthands {
     /// The options as overrides, followed by those of `--set`.
     pub(in crate::cli) fn and(&self, set: &[Override]) -> Vec<Override> {
         let switch = |is_on: bool| is_on.then(|| is_on.to_string());
         let own = [
+            ("check.conformance", switch(self.conformance)),
             ("command", self.command.as_deref().map(as_text)),
             ("turns", switch(self.turns)),
             ("as_maelstrom", switch(self.as_maelstrom)),
