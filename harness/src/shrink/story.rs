@@ -33,6 +33,8 @@ enum Rank {
     Cause,
     /// A note or a new role of a node that can have contributed to the failure.
     Milestone,
+    /// Any other message that can have contributed. A story has all of these or none.
+    Message,
 }
 
 /// The events that led to the failure of the run of `case`, one in a line: faults, operations with their answers, and
@@ -67,6 +69,9 @@ pub fn story(
         if let Some(rank) = rank {
             ranks.entry(rank).or_default().push(number);
         }
+    }
+    if LINES < ranks.values().map(Vec::len).sum() {
+        ranks.remove(&Rank::Message);
     }
     let ranked = ranks.into_values().flat_map(|events| events.into_iter().rev());
     let shown: BTreeSet<u64> = ranked.take(LINES).collect();
@@ -120,8 +125,10 @@ fn rank(row: &Row, mark: &Mark, is_cause: bool, is_last: bool) -> Option<Rank> {
         }
         _ if answers(row).next().is_some() => Some(Rank::Answer),
         RowKind::Timer if !has_effect => None,
+        RowKind::Ask { .. } if !has_effect && row.effects.is_empty() => None,
         _ if is_cause => Some(Rank::Cause),
         _ if !row.notes.is_empty() || mark.has_begun_to_lead() => Some(Rank::Milestone),
+        RowKind::Arrive { fate: Arrival::Handled, .. } => Some(Rank::Message),
         _ => None,
     }
 }
