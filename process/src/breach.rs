@@ -7,6 +7,8 @@ use orrery_sim::Duration;
 
 /// The largest number of characters of a line that a verdict quotes.
 const QUOTED: usize = 300;
+/// The label of an unfinished line.
+const PARTIAL: &str = "it wrote, without a line break";
 
 /// A breach of the protocol. It ends the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,6 +39,11 @@ impl Breach {
         Self::new("did not start", "a program that reads `init`").quoting("reason", reason)
     }
 
+    pub(crate) fn unfinished_line(partial: &str) -> Self {
+        Self::new("stopped in the middle of a line", "a line break, and standard output flushed")
+            .quoting(PARTIAL, partial)
+    }
+
     pub(crate) fn too_much_output(bytes: usize, when: &str) -> Self {
         Self::new(format!("wrote too much {when}"), format!("at most {} MiB", bytes >> 20))
     }
@@ -48,7 +55,6 @@ impl Breach {
         awaited: &str,
         limit: Duration,
     ) -> Self {
-        const PARTIAL: &str = "it wrote, without a line break";
         let is_at_limit =
             matches!(silence, Silence::Timeout { .. }) || process.has_exceeded_limit();
         let breach = match silence {

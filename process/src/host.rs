@@ -25,7 +25,7 @@ use crate::names::Names;
 use crate::node::Stage;
 use crate::program::{Command, Mode, Program};
 use crate::real_time::RealTime;
-use crate::{AT_LIMIT, clients, lock, phases, probe};
+use crate::{AT_LIMIT, clients, lock, phases, probe, silence};
 
 /// What all runs share.
 #[derive(Default)]
@@ -184,6 +184,9 @@ impl Host for Processes {
         if matches!(&step.event, Event::Deed(deed) if deed.changed && deed.client.is_none()) {
             observed.last_fault = step.time;
         }
+        if self.parameters.real_time == Some(true) && self.parameters.as_maelstrom != Some(true) {
+            silence::observe(world, observed);
+        }
         let node = step.handled_by.and_then(|id| world.node(id));
         observed.had_leader |= node.is_some_and(|node| node.role() == "leader");
         if let Some(checker) = self.checker() {
@@ -203,10 +206,14 @@ impl Host for Processes {
             .test()
             .map_or(Judgement::Holds, |test| clients::judge(test, typed.history(), extent));
         let of_checker = self.checker().map_or(Judgement::Holds, |own| own.judge(world, observed));
-        match (of_workload, of_checker) {
+        let judgement = match (of_workload, of_checker) {
             (first @ Judgement::Violated(_), _) | (first, Judgement::Holds) => first,
             (_, second) => second,
-        }
+        };
+        let may_hang = is_healed && !matches!(judgement, Judgement::Violated(_));
+        silence::of_a_node(world, observed)
+            .filter(|_| may_hang)
+            .map_or(judgement, Judgement::Unknown)
     }
 
     fn amend(&self, world: &World<AnyNode>, observed: &Observed, report: &mut Report) {

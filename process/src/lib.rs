@@ -34,6 +34,7 @@ mod pool;
 mod probe;
 mod program;
 mod real_time;
+mod silence;
 pub mod starter;
 pub mod traces;
 mod wire;
@@ -44,6 +45,7 @@ use orrery_harness::Subject;
 
 pub use monitors::NODE_PROTOCOL;
 pub use pool::Pool;
+pub use real_time::cancellation;
 
 /// The probe of a run in which a node or the checker used up its time or its memory.
 pub const AT_LIMIT: &str = "a program reached a limit";

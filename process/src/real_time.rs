@@ -2,8 +2,9 @@
 #![expect(clippy::disallowed_types, reason = "these programs live by the wall clock")]
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::time::Instant;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, LazyLock};
+use std::time::{Duration, Instant};
 
 use orrery_harness::host::Outside;
 use orrery_sandbox::{Process, Silence, wait_for_any};
@@ -17,6 +18,16 @@ use crate::wire::{Line, Output};
 
 /// The most lines of one process in one event, so that no process keeps the others waiting.
 const BATCH: usize = 256;
+/// The time between two checks for a cancellation and for unfinished lines, neither of which ends a wait.
+const CHECK: Duration = Duration::from_millis(100);
+
+static CANCELLATION: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
+
+/// The flag that ends all runs in real time when it is set, as by a signal handler. They keep what has happened, and have
+/// the verdict unknown unless they have failed.
+pub fn cancellation() -> Arc<AtomicBool> {
+    Arc::clone(&CANCELLATION)
+}
 
 pub(crate) struct RealTime<'a> {
     command: &'a Command,
@@ -27,6 +38,7 @@ pub(crate) struct RealTime<'a> {
     /// Output that the run has not been told yet.
     outputs: Vec<(NodeId, AnyTimer)>,
     count: u64,
+    next_check: Instant,
 }
 
 struct Running {
@@ -35,6 +47,8 @@ struct Running {
     bytes: usize,
     /// The end of its standard error. A process usually prints its trace some time before it exits.
     printed: String,
+    /// The length of its unfinished line, and when it reached that length.
+    unfinished: Option<(usize, Instant)>,
 }
 
 impl Running {
@@ -44,10 +58,14 @@ impl Running {
         for _ in 0..BATCH {
             match self.process.receive(now) {
                 Ok(text) => {
+                    self.unfinished = None;
                     self.bytes += size_of::<Line>() + text.len();
                     output.add(&text, command.is_lenient);
                 }
-                Err(Silence::Timeout { .. }) => break,
+                Err(Silence::Timeout { partial }) => {
+                    output.breach = self.stalled(&partial, now, command);
+                    break;
+                }
                 Err(silence) => {
                     output.breach =
                         Some(Breach::of_silence(&self.process, silence, "", command.turn_limit));
@@ -69,6 +87,15 @@ impl Running {
         output
     }
 
+    /// The breach of a process whose unfinished line has not grown for half of the turn limit. The whole limit would
+    /// outlast the patience of its clients.
+    fn stalled(&mut self, partial: &str, now: Instant, command: &Command) -> Option<Breach> {
+        let known = self.unfinished.filter(|(length, _)| *length == partial.len());
+        self.unfinished = known.or((!partial.is_empty()).then_some((partial.len(), now)));
+        let limit = Duration::from_nanos(command.turn_limit.as_nanos() / 2);
+        known.filter(|(_, since)| *since + limit <= now).map(|_| Breach::unfinished_line(partial))
+    }
+
     fn remember(&mut self, stderr: &str) {
         const KEPT: usize = 4_096;
         self.printed.push_str(stderr);
@@ -79,7 +106,8 @@ impl Running {
 
 impl<'a> RealTime<'a> {
     pub(crate) fn new(command: &'a Command) -> Self {
-        Self { command, origin: Instant::now(), nodes: BTreeMap::new(), outputs: vec![], count: 0 }
+        let (origin, nodes) = (Instant::now(), BTreeMap::new());
+        Self { command, origin, nodes, outputs: vec![], count: 0, next_check: origin }
     }
 
     /// Starts a process, and waits for its first line.
@@ -88,8 +116,8 @@ impl<'a> RealTime<'a> {
         let output = command.start().map_or_else(Output::of_breach, |mut process| {
             process.send(init);
             let output = command.read(&mut process, "init_ok", command.start_limit(), |_| true);
-            self.nodes
-                .insert(node, Some(Running { process, bytes: 0, printed: output.stderr.clone() }));
+            let printed = output.stderr.clone();
+            self.nodes.insert(node, Some(Running { process, bytes: 0, printed, unfinished: None }));
             output
         });
         self.origin += begun.elapsed();
@@ -110,7 +138,15 @@ impl<'a> RealTime<'a> {
         let running =
             self.nodes.iter_mut().filter_map(|(id, own)| Some((*id, &mut own.as_mut()?.process)));
         let (ids, mut processes): (Vec<NodeId>, Vec<&mut Process>) = running.unzip();
-        for node in wait_for_any(&mut processes, deadline).into_iter().map(|place| ids[place]) {
+        let ready = wait_for_any(&mut processes, deadline.min(self.next_check));
+        let now = Instant::now();
+        let due = if now < self.next_check {
+            ready.into_iter().map(|place| ids[place]).collect()
+        } else {
+            self.next_check = now + CHECK;
+            ids
+        };
+        for node in due {
             if let Some(Some(running)) = self.nodes.get_mut(&node) {
                 let output = running.read(self.command);
                 self.report(node, output);
@@ -122,7 +158,7 @@ impl<'a> RealTime<'a> {
 impl Outside for RealTime<'_> {
     fn wait(&mut self, until: SimTime) -> (SimTime, Vec<(NodeId, AnyTimer)>) {
         if self.outputs.is_empty() {
-            self.listen(self.origin + std::time::Duration::from_nanos(until.as_nanos()));
+            self.listen(self.origin + Duration::from_nanos(until.as_nanos()));
         }
         let now = SimTime::from_nanos(self.origin.elapsed().as_nanos() as u64);
         (now, std::mem::take(&mut self.outputs))
@@ -141,5 +177,9 @@ impl Outside for RealTime<'_> {
             Some(Some(running)) => node.outbox.iter().for_each(|line| running.process.send(line)),
         }
         node.breach.is_none()
+    }
+
+    fn is_cancelled(&self) -> bool {
+        CANCELLATION.load(Ordering::Relaxed)
     }
 }

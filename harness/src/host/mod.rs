@@ -7,8 +7,7 @@ use std::sync::Arc;
 
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
-use orrery_sim::queue::QueueError;
-use orrery_sim::{NodeId, Sequence, SimTime, World};
+use orrery_sim::{NodeId, OperationId, Sequence, SimTime, World};
 
 use crate::case::Case;
 use crate::definition::Definition;
@@ -61,6 +60,8 @@ pub struct Observed {
     pub last_fault: SimTime,
     /// The last known role and epoch of each node that is up.
     pub roles: BTreeMap<NodeId, (&'static str, u64)>,
+    /// For each node, the first request since its last output and since the last fault, with the time of its arrival.
+    pub unanswered: BTreeMap<NodeId, (OperationId, SimTime)>,
     /// Whether a node has been a leader.
     pub had_leader: bool,
     /// The number of entries of the history that are observed.
@@ -101,7 +102,7 @@ impl Hosted {
         &mut self,
         definition: &dyn Definition,
         world: &mut World<AnyNode>,
-    ) -> Result<(), QueueError> {
+    ) -> Result<(), String> {
         if let Some(host) = definition.host() {
             host.observe(world, &mut self.observed);
         }

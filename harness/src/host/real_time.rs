@@ -13,17 +13,24 @@ use crate::case::Case;
 
 /// Programs that run in real time.
 pub trait Outside {
-    /// Waits until the time `until`, or until programs have written something. Returns the time, and their output as
+    /// Waits until programs have written something, but not beyond the time `until`. Returns the time, and their output as
     /// timers for their nodes.
     fn wait(&mut self, until: SimTime) -> (SimTime, Vec<(NodeId, AnyTimer)>);
 
     /// Passes the last event on to the programs. Returns false if the run cannot continue.
     fn after_event(&mut self, world: &World<AnyNode>) -> bool;
+
+    /// Whether the user has asked to end the run.
+    fn is_cancelled(&self) -> bool;
 }
 
 /// What programs did in real time. It is empty for programs that take turns.
 #[derive(Clone, Default)]
-pub struct Tape(Arc<[Interrupt]>);
+pub struct Tape {
+    interrupts: Arc<[Interrupt]>,
+    /// The number of events after which the user ended the run.
+    cancelled: Option<u64>,
+}
 
 struct Interrupt {
     /// The number of events before it was known.
@@ -45,16 +52,23 @@ impl Tape {
     /// Runs a copy of `world`, which is at the start of `case`, in real time.
     pub fn record(world: &World<AnyNode>, case: &Case, outside: &mut dyn Outside) -> Self {
         let mut interrupts = vec![];
+        let world = &mut world.clone();
         // If the queue overflows, it does so again when the tape is played, and that run reports it.
-        let _ = run(&mut world.clone(), case, outside, &mut interrupts);
-        Self(interrupts.into())
+        let _ = run(world, case, outside, &mut interrupts);
+        let cancelled = outside.is_cancelled().then(|| world.events());
+        Self { interrupts: interrupts.into(), cancelled }
     }
 
-    /// Queues the interrupts that became known after the last event of `world`.
-    pub(super) fn play(&self, world: &mut World<AnyNode>) -> Result<(), QueueError> {
+    /// Queues the interrupts that became known after the last event of `world`. The error says why the run ends here
+    /// without a verdict.
+    pub(super) fn play(&self, world: &mut World<AnyNode>) -> Result<(), String> {
         let events = world.events();
-        let later = &self.0[self.0.partition_point(|own| own.after < events)..];
-        later.iter().take_while(|own| own.after == events).try_for_each(|own| own.queue(world))
+        if self.cancelled.is_some_and(|last| last <= events) {
+            return Err(format!("the run was interrupted at {}", world.now()));
+        }
+        let later = &self.interrupts[self.interrupts.partition_point(|own| own.after < events)..];
+        let mut due = later.iter().take_while(|own| own.after == events);
+        due.try_for_each(|own| own.queue(world)).map_err(|error| error.to_string())
     }
 }
 
@@ -65,7 +79,8 @@ fn run(
     interrupts: &mut Vec<Interrupt>,
 ) -> Result<(), QueueError> {
     let mut last_events = vec![0; world.node_count() as usize];
-    while world.events() < case.event_budget && !is_decided(world, case) {
+    while world.events() < case.event_budget && !is_decided(world, case) && !outside.is_cancelled()
+    {
         let next = world.next_time().unwrap_or(SimTime::MAX).min(case.stop_at);
         let (now, outputs) = outside.wait(next);
         let at = now.min(next).max(world.now());

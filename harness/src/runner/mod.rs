@@ -234,7 +234,7 @@ impl Runner {
             if let Some(hosted) = &mut self.hosted {
                 hosted.between_events(&*self.definition, &mut self.world)?;
             }
-            self.world.step(until).map(|step| step.is_some())
+            self.world.step(until).map(|step| step.is_some()).map_err(|error| error.to_string())
         };
         match panics::catch(step) {
             Ok(Ok(true)) => self.judge(),
@@ -242,8 +242,8 @@ impl Runner {
                 self.has_ended = true;
                 return false;
             }
-            Ok(Err(error)) => {
-                self.doubts.push(error.to_string());
+            Ok(Err(reason)) => {
+                self.doubts.push(reason);
                 self.has_ended = true;
                 return false;
             }

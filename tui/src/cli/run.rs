@@ -57,8 +57,11 @@ pub(super) fn execute(
     let started = std::time::Instant::now();
     let is_told = !(arguments.json || arguments.quiet);
     let (real_time, mut recording) = (resolved.is_real_time(), arguments.record.clone());
+    if real_time {
+        cancel_on_interrupt()?;
+    }
     if real_time && recording.is_none() {
-        // The run comes first, so that one that is refused or interrupted leaves no empty file.
+        // The run comes first, so that one that is refused leaves no empty file.
         resolved.subject.run(&resolved.case, &RunOptions::default())?;
         recording = Some(super::tui::new_recording(&resolved.case)?);
     }
@@ -103,6 +106,17 @@ pub(super) fn execute(
         }
     }
     Ok(Exit::of(report.verdict, report.as_expected))
+}
+
+/// Makes Ctrl-C end a run in real time, which is then recorded and judged. A second Ctrl-C ends the program.
+fn cancel_on_interrupt() -> std::io::Result<()> {
+    #[cfg(unix)]
+    {
+        use signal_hook::{consts::SIGINT, flag};
+        flag::register_conditional_default(SIGINT, orrery_process::cancellation())?;
+        flag::register(SIGINT, orrery_process::cancellation())?;
+    }
+    Ok(())
 }
 
 /// The default consistency of all models.

@@ -27,7 +27,9 @@ pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
         count => format!(", {count} clients"),
     };
     let name = output.paint(Tone::Strong, &header.scenario);
-    output.line(format!("{name}  seed {}, {} nodes{clients}{bugs}", header.seed, header.nodes))?;
+    let (seed, nodes, plural) =
+        (header.seed, header.nodes, if header.nodes == 1 { "" } else { "s" });
+    output.line(format!("{name}  seed {seed}, {nodes} node{plural}{clients}{bugs}"))?;
     output.line(format!("  {}", one_line(&header.title)))
 }
 
@@ -220,8 +222,9 @@ pub(super) fn failure(
 /// The counts and the results of the checks.
 pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
     let sim_ms = report.sim_ns / 1_000_000;
+    let time = if resolved.is_real_time() { "real" } else { "simulated" };
     output.line(format!(
-        "  run:      {} events, {} messages, {}.{:03} s of simulated time",
+        "  run:      {} events, {} messages, {}.{:03} s of {time} time",
         grouped(report.events),
         grouped(report.messages),
         sim_ms / 1_000,

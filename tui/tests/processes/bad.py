@@ -24,6 +24,8 @@ def answer(client: str, request: dict[str, Any]) -> None:
     elif mistake == "half-line":
         os.write(1, b'{"src":')
         time.sleep(60)
+    elif mistake == "hangs" and request["msg_id"] > 1:
+        time.sleep(60)
     elif mistake == "nonsense":
         print("hello \x1b[31m")
     elif mistake == "bytes":

@@ -52,6 +52,29 @@ fn a_node_that_hangs_in_half_a_line_is_quoted() {
 }
 
 #[test]
+fn a_node_that_hangs_in_real_time_does_not_pass() {
+    let folder = Folder::python("hangs-in-real-time");
+    let run = |mistake| {
+        format!(
+            "{ECHO} --command 'python3 bad.py {mistake}' --set real_time=true --set turn_limit=3s"
+        )
+    };
+    folder.run(&run("half-line"), 1, &["n1 stopped in the middle of a line", r#"break: {"src":"#]);
+    folder.run(&run("hangs"), 3, &["n1 has written nothing since it got the request c"]);
+}
+
+#[test]
+fn an_interrupted_run_in_real_time_is_recorded_and_has_no_verdict() {
+    let folder = Folder::python("interrupted");
+    let run = "orrery run maelstrom/echo --time-limit 600 --command 'python3 echo.py' --set real_time=true";
+    // The note about real time comes just before the run.
+    let interrupt = "until [ -s note ]; do sleep 0.1; done; sleep 2; kill -INT $$";
+    let line = format!("({interrupt}) & exec {run} --record run.orrery 2>note");
+    folder.run(&line, 3, &["the run was interrupted at "]);
+    folder.run("orrery export screen run.orrery", 0, &["maelstrom/echo"]);
+}
+
+#[test]
 fn a_node_that_does_not_start_is_explained() {
     let folder = Folder::python("start");
     folder.run(&format!("{ECHO} --command ./missing"), 1, &["n1 did not start", "missing"]);
