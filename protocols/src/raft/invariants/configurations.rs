@@ -15,6 +15,7 @@ use crate::raft::server::{Note, Raft, Server};
 ///
 /// A leader uses the latest configuration in its log. Its quorums must intersect those of the last committed
 /// configuration, which other servers may still use. There must be at most one uncommitted configuration after that.
+/// A leader of an earlier term than that commitment has been deposed, and is exempt: it can commit nothing new.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ConfigurationSafety {
     /// The committed configuration that is furthest in the log.
@@ -27,12 +28,14 @@ struct Known {
     index: Index,
     configuration: Arc<Configuration>,
     by: NodeId,
+    /// The current term of that server.
+    term: Term,
     at: SimTime,
 }
 
 impl Known {
     fn fact(&self) -> String {
-        let Self { index, configuration, by, at } = self;
+        let Self { index, configuration, by, at, .. } = self;
         format!("{by} knew {configuration:?} at {index} to be committed at {at}")
     }
 }
@@ -55,7 +58,7 @@ impl ConfigurationSafety {
     fn leads(&self, id: NodeId, leader: &Server, now: SimTime) -> Result<(), Violation> {
         let Some(committed) = &self.committed else { return Ok(()) };
         let used = leader.configuration();
-        if used.meets(&committed.configuration) {
+        if leader.current_term() < committed.term || used.meets(&committed.configuration) {
             return Ok(());
         }
         let (term, index) = (leader.current_term(), leader.configuration_index());
@@ -99,7 +102,16 @@ impl Monitor<Server> for ConfigurationSafety {
             match note {
                 Note::Reconfigured { index, configuration } => {
                     let configuration = Arc::clone(configuration);
-                    self.commits(Known { index: *index, configuration, by: id, at: step.time });
+                    // A server that has crashed in this event has no term. Others will report the commitment.
+                    if let Some(term) = world.node(id).map(Server::current_term) {
+                        self.commits(Known {
+                            index: *index,
+                            configuration,
+                            by: id,
+                            term,
+                            at: step.time,
+                        });
+                    }
                     let leaders = world.up().filter(|(_, server)| server.is_leader());
                     for (leader, server) in leaders.filter(|(other, _)| *other == id) {
                         self.leads(leader, server, step.time)?;
