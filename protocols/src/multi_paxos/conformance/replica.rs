@@ -42,14 +42,26 @@ pub(super) fn recorded(journal: &[Record]) -> Slot {
     last.unwrap_or(Slot::FIRST)
 }
 
+/// Whether the journal calls `slot` decided before it has a command for it. A leader has no record of the commands that
+/// were chosen without it as an acceptor.
+fn is_gap(journal: &[Record], slot: Slot) -> bool {
+    let first = journal.iter().find_map(|record| match record {
+        Record::Accepted { slot: own, .. } | Record::Chosen { slot: own, .. } if *own == slot => {
+            Some(false)
+        }
+        Record::Decided { slot_out } if slot < *slot_out => Some(true),
+        _ => None,
+    });
+    first == Some(true)
+}
+
 pub(super) fn recording(turn: &Turn<'_>) -> Check {
     let (before, after) = (turn.before, turn.after);
     let is_heartbeat = matches!(followed(turn), Some((_, Message::Heartbeat { .. })))
         || (turn.fired(&Timer::Heartbeat) && after.is_leader());
     if turn.is_start() {
-        // A leader has no record of the commands that it had chosen without being their acceptor.
-        let is_gap = after.acceptor.accepted.get(after.replica.slot_out).is_none();
         let has_all = recorded(turn.journal) <= after.replica.slot_out;
+        let is_gap = is_gap(turn.journal, after.replica.slot_out);
         return require(has_all || is_gap, "a replica recovers the decisions in its journal");
     }
     if !after.acceptor.can_vote {
