@@ -33,6 +33,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "raft/half-a-vote",
     "raft/stale-read",
     "raft/refused-round",
+    "raft/old-round",
     "raft/early-read-index",
     "raft/figure-8",
     "raft/figure-8-e",

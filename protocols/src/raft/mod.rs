@@ -68,7 +68,7 @@
 //! - A response to AppendEntries contains the index up to which the logs agree, and a refusal the index to try next (a
 //!   simple form of the optimisation at the end of §5.3).
 //! - AppendEntries contains a round number. A response to round 5 proves that the sender followed this leader after
-//!   round 5 began. Reads wait for such responses from a majority.
+//!   round 5 began. Reads wait for such responses from a majority. A leader's requests of its earlier terms get round 0.
 //! - A server counts its own vote, and a leader its own entries, only when they are durable, as it does for those of
 //!   others.
 //! - A snapshot is sent in pieces that consist of values and sessions, not bytes. Its receiver reports how many pieces

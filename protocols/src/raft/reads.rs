@@ -14,9 +14,9 @@ use orrery_sim::{Context, NodeId, OperationId};
 
 use crate::kv::Operation;
 
-use super::bugs::{R17, R18, R19};
+use super::bugs::{R17, R18, R19, R42};
 use super::message::{Message, ReadIndexResponse};
-use super::numbers::{Index, Round};
+use super::numbers::{Index, Round, Term};
 use super::role::{Read, Reader, Role};
 use super::server::{Raft, Server};
 
@@ -78,6 +78,22 @@ impl Server {
         leadership.reads.extend(begun);
         self.append_entries_to_all(ctx);
         self.serve_reads(ctx);
+    }
+
+    /// The round that the response to a request of `from` confirms. Rounds count from zero in each term, and a response has
+    /// the current term. So a leader that was elected again would take a round of its earlier term for a new one.
+    pub(super) fn round_to_confirm(
+        &self,
+        from: NodeId,
+        (term, round): (Term, Round),
+        ctx: &Context<'_, Raft>,
+    ) -> Round {
+        // If another server leads, the response only deposes its receiver.
+        let may_lead = match self.role {
+            Role::Follower { leader: Some(leader) } => leader == from,
+            _ => !self.is_leader(),
+        };
+        if term < self.current_term && may_lead && !ctx.bug(&R42) { Round(0) } else { round }
     }
 
     /// A follower answered a round: it followed us after that had begun.

@@ -165,9 +165,11 @@ impl Server {
                 *next = prev_log_index.next();
                 true
             }
-            // Below what was refused, but never into what is known to match.
+            // Below what was refused, but never into what is known to match. The request may be from an earlier term of
+            // this server, when its log was longer.
             Outcome::Refused { prev_log_index, retry_from } => {
-                *next = retry_from.min(prev_log_index).max(matched.next());
+                let end = self.log.last_index().next();
+                *next = retry_from.min(prev_log_index).min(end).max(matched.next());
                 true
             }
         };
@@ -292,12 +294,8 @@ impl Server {
         let is_plain = ctx.buggify(PLAIN_REFUSAL);
         let retry_from =
             if is_plain { prev_log_index } else { self.log.retry_from(prev_log_index) };
-        self.answer_append(
-            from,
-            Outcome::Refused { prev_log_index, retry_from },
-            request.round,
-            ctx,
-        );
+        let round = self.round_to_confirm(from, (request.term, request.round), ctx);
+        self.answer_append(from, Outcome::Refused { prev_log_index, retry_from }, round, ctx);
     }
 
     /// `AcceptAppendEntriesRequest`: takes the entries, and answers once they are on disk.

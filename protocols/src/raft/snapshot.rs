@@ -182,7 +182,7 @@ impl Server {
             last_included_index: index,
             received: 0,
             is_installed: false,
-            round: request.round,
+            round: self.round_to_confirm(from, (request.term, request.round), ctx),
         };
         if request.term == self.current_term && !self.is_leader() {
             self.follow(from, ctx);

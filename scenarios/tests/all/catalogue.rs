@@ -147,6 +147,7 @@ fn scripted_scenarios_catch_their_bugs_at_once() {
         ("paxos/fast-recovery", "P16", "Choosable"),
         ("paxos/duelling-proposers", "P19", "goal `a value is chosen`"),
         ("raft/refused-round", "R16", "linearizability"),
+        ("raft/old-round", "R42", "linearizability"),
         ("raft/early-read-index", "R17", "linearizability"),
         ("raft/late-acks", "R19", "linearizability"),
         ("raft/late-acks", "R20", "linearizability"),

@@ -82,6 +82,24 @@ fn a_rule_names_a_bug_in_a_run_without_faults() {
 }
 
 #[test]
+fn rare_runs_break_no_rule_and_no_invariant() {
+    for (name, part, seed, events) in [
+        // A new leader gets the refusal of a request of its earlier term, when its log was longer.
+        ("raft/replication-chaos", None, 2000, 2100),
+        // A deposed leader appends a configuration after its successor has committed three others.
+        ("raft/options-chaos", Some("membership"), 3072, 250),
+        // A process accepts a command for a slot that its journal already calls decided, and restarts.
+        ("paxos/reconfiguration-chaos", None, 3037, 2000),
+    ] {
+        let set = part.map(|value| Override { key: "compare".into(), value: value.into() });
+        let scenario = Catalogue::builtin().load(name).unwrap();
+        let report = run(&scenario.case(&registry(), Some(seed), set.as_slice(), &[]).unwrap());
+        assert_ne!(report.verdict, Verdict::Fail, "{name}: {:#?}", report.violation);
+        assert!(events < report.events, "{name}");
+    }
+}
+
+#[test]
 fn the_key_adds_the_rules_to_the_chosen_invariants_and_changes_no_run() {
     let report = |check: &str| {
         let text = format!(

@@ -61,3 +61,13 @@ pub const R22: Bug = Bug {
     difficulty: Difficulty::Easy,
     found_by: &["raft/lease-drift", "raft/late-leader"],
 };
+
+/// The refusal of a request of an earlier term confirms the round of that request.
+pub const R42: Bug = Bug {
+    id: "R42",
+    summary: "a server returns the round of a request of an earlier term, and its leader takes that for a round of the current term",
+    breaks: &["linearizability"],
+    source: "dissertation, §6.4, step 3: a new round of heartbeats",
+    difficulty: Difficulty::Hard,
+    found_by: &["raft/old-round"],
+};

@@ -54,6 +54,7 @@ impl Conforming for Server {
         rule("No Message to Itself", "Raft, figure 2", sends_to_others),
         rule("Sending Entries", "Raft, §5.3", replication::sending_entries),
         rule("Tracking Followers", "Raft, §5.3", replication::tracking_followers),
+        rule("Confirming Rounds", "Raft, dissertation, §6.4", replication::confirming_rounds),
         rule("Receiving Entries", "Raft, figure 2", replication::receiving_entries),
         rule("Advancing the Commit Index", "Raft, figure 2", replication::commitment),
         rule("Sending Snapshots", "Raft, §7", replication::sending_snapshots),

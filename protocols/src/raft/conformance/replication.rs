@@ -4,12 +4,21 @@ use orrery_sim::NodeId;
 
 use crate::conformance::{Check, implies, is_distinct, require};
 use crate::raft::message::Outcome;
-use crate::raft::{Index, Leadership, Message, Note, Role};
+use crate::raft::{Index, Leadership, Message, Note, Role, Round};
 
 use super::{Turn, current, is_heartbeat, leadership, led, received, reconfigures};
 
 const fn replicates(message: &Message) -> bool {
     matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot(_))
+}
+
+/// The round that a response confirms.
+const fn confirmed(message: &Message) -> Option<Round> {
+    match message {
+        Message::AppendEntriesResponse(response) => Some(response.round),
+        Message::InstallSnapshotResponse(response) => Some(response.round),
+        _ => None,
+    }
 }
 
 fn matched(leadership: &Leadership, id: NodeId) -> Index {
@@ -57,11 +66,7 @@ pub(super) fn tracking_followers(turn: &Turn<'_>) -> Check {
     let (Some((old, new)), Some((from, message))) = (led(turn), current(turn)) else {
         return Ok(());
     };
-    let round = match message {
-        Message::AppendEntriesResponse(response) => response.round,
-        Message::InstallSnapshotResponse(response) => response.round,
-        _ => return Ok(()),
-    };
+    let Some(round) = confirmed(message) else { return Ok(()) };
     require(Some(&round) <= new.acknowledged.get(from), "each response confirms its round")?;
     let Message::AppendEntriesResponse(response) = message else { return Ok(()) };
     let Outcome::Refused { prev_log_index, retry_from } = response.outcome else { return Ok(()) };
@@ -77,6 +82,22 @@ pub(super) fn tracking_followers(turn: &Turn<'_>) -> Check {
     require(
         retry.is_none_or(|prev| prev < retry_from || prev == matched(old, from)),
         "after a refusal, the leader continues where the follower says",
+    )
+}
+
+pub(super) fn confirming_rounds(turn: &Turn<'_>) -> Check {
+    let (from, term, round) = match received(turn) {
+        Some((from, Message::AppendEntries(request))) => (from, request.term, request.round),
+        Some((from, Message::InstallSnapshot(request))) => (from, request.term, request.round),
+        _ => return Ok(()),
+    };
+    let after = turn.after;
+    let follows_other = matches!(after.role, Role::Follower { leader: Some(id) } if id != from);
+    let is_harmless = term == after.current_term || follows_other || after.is_leader();
+    let due = if is_harmless { round } else { Round(0) };
+    require(
+        turn.sent_to(from).filter_map(confirmed).all(|round| round == due),
+        "a response has the round of its request, but 0 for an earlier term of a server that may lead now",
     )
 }
 
