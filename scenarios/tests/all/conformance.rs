@@ -88,6 +88,8 @@ fn rare_runs_break_no_rule_and_no_invariant() {
         ("raft/replication-chaos", None, 2000, 2100),
         // A deposed leader appends a configuration after its successor has committed three others.
         ("raft/options-chaos", Some("membership"), 3072, 250),
+        // A follower with a rotten record crashes while its confirmation of an entry is in transit.
+        ("raft/rotten-record", None, 1095, 1000),
         // A process accepts a command for a slot that its journal already calls decided, and restarts.
         ("paxos/reconfiguration-chaos", None, 3037, 2000),
     ] {

@@ -172,13 +172,14 @@ fn governing(leader: &Server, step: &Step<Raft>) -> Arc<Configuration> {
     Arc::clone(leader.configuration_at(before))
 }
 
-/// Whether a server has that entry: in its log, or on its disk while it is down.
+/// Whether a server has that entry: in its log, or on its disk while it is down. A damaged record does not hide the
+/// later ones, because the server stays down until the disk is mended.
 fn has(world: WorldRef<'_, Server>, id: NodeId, index: Index, term: Term) -> bool {
     if let Some(server) = world.node(id) {
         return server.log().covers(index, term);
     }
     let mut there = None;
-    for record in world.journal(id).records() {
+    for record in world.journal(id).as_written() {
         match record {
             Record::Append { index: place, entry } if *place == index => there = Some(entry.term),
             Record::TruncateFrom { index: from } if *from <= index => there = None,
