@@ -86,8 +86,13 @@ pub fn calibrate(
     options: &Options<'_>,
 ) -> Result<Calibration, Error> {
     let reference = evaluate(registry, assignment, &assignment.reference()?, options)?;
-    let public =
-        Options { seeds: &Requirement::public_seeds, stories: 0, stop_at_first: false, ..*options };
+    let public = Options {
+        seeds: &Requirement::public_seeds,
+        verify_below: None,
+        stories: 0,
+        stop_at_first: false,
+        ..*options
+    };
     let skeleton = Submission::from_files(&assignment.working_files(Language::Python)?);
     let skeleton = evaluate(
         registry,

@@ -78,6 +78,9 @@ impl Bench<'_> {
         let overrides = [&recipe.overrides, self.options.overrides].concat();
         let mut case = recipe.scenario.case(&self.registry, Some(recipe.seed), &overrides, &[])?;
         case.token = recipe.token();
+        if self.options.verify_below.is_some_and(|end| end <= recipe.seed) {
+            case.parameters["verify"] = false.into();
+        }
         let (of_node, of_checker) = match self.assignment.answer {
             Answer::Checker => (self.tests, self.built.folder()),
             Answer::Node | Answer::Run => (self.built.folder(), self.tests),

@@ -28,6 +28,8 @@ pub struct Options<'a> {
     pub seeds: &'a (dyn Fn(&Requirement) -> Vec<u64> + Sync),
     /// Additional parameters for programs, such as limits. Tokens and saved runs do not contain them.
     pub overrides: &'a [Override],
+    /// Only runs with a smaller seed are repeated to check that the node is deterministic. `None` checks all.
+    pub verify_below: Option<u64>,
     /// The number of concurrent runs. The results do not depend on it.
     pub jobs: usize,
     /// Whether the requirements after the first one that loses points are skipped.
@@ -47,6 +49,7 @@ impl Default for Options<'_> {
         Self {
             seeds: &Requirement::public_seeds,
             overrides: &[],
+            verify_below: None,
             jobs: std::thread::available_parallelism().map_or(1, NonZero::get),
             stop_at_first: false,
             only: &[],

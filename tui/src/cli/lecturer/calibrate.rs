@@ -9,6 +9,9 @@ use super::args::Calibrate;
 use crate::cli::output::{Output, Tone, bar};
 use crate::cli::{Cli, CliError, Exit};
 
+/// The check of determinism takes two fifths of a run. A reference that fails it does so on nearly every seed.
+const VERIFIED_SEEDS: u64 = 20;
+
 pub(super) fn calibrate(
     cli: &Cli,
     arguments: &Calibrate,
@@ -22,6 +25,7 @@ pub(super) fn calibrate(
         let bar = bar(0, "testing {msg}", false);
         let options = Options {
             seeds: &|own: &Requirement| (0..arguments.seeds.max(own.seeds)).collect(),
+            verify_below: Some(VERIFIED_SEEDS),
             progress: &|own| bar.set_message(format!("{}/{}", assignment.name, own.name)),
             jobs: super::jobs(arguments.jobs),
             stories: 0,
@@ -60,7 +64,8 @@ fn hidden_problem(
     assignment: &Assignment,
     options: Options<'_>,
 ) -> Result<Option<String>, Error> {
-    let options = Options { seeds: &|own| course.hidden_seeds(assignment, own), ..options };
+    let seeds = &|own: &Requirement| course.hidden_seeds(assignment, own);
+    let options = Options { seeds, verify_below: None, ..options };
     let results = evaluate(&cli.registry, assignment, &assignment.reference()?, &options)?;
     Ok(results.requirements.iter().find_map(|own| {
         let why = &own.failure.as_ref()?.sentence;

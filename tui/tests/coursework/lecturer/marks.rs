@@ -4,6 +4,9 @@ use serde_json::Value as Json;
 
 use super::class::{Class, SECRET, assert_has};
 
+const NOT_DETERMINISTIC: &str =
+    "self.note('drawn', value=open('/dev/urandom', 'rb').read(8).hex())";
+
 #[test]
 fn hidden_seeds_count_and_stay_hidden_until_they_are_revealed() {
     let class = Class::new("hidden_factor = 10");
@@ -111,9 +114,18 @@ fn a_broken_interpreter_gives_no_mark() {
 }
 
 #[test]
+fn a_reference_that_is_not_deterministic_fails_the_calibration() {
+    let class = Class::new("hidden_factor = 0");
+    assert_has(&class.shell("orrery course calibrate --seeds 30"), "says-it: 30 seeds");
+    class.submit("ada", NOT_DETERMINISTIC);
+    class.shell("cp in/mini/ada/node.py mini/solutions/reference.py");
+    assert_has(&class.exits(1, "orrery course calibrate --seeds 30"), "not deterministic");
+}
+
+#[test]
 fn a_node_that_is_not_deterministic_gets_the_same_files_twice() {
     let class = Class::new("hidden_factor = 1");
-    class.submit("ada", "self.note('drawn', value=open('/dev/urandom', 'rb').read(8).hex())");
+    class.submit("ada", NOT_DETERMINISTIC);
     class.shell("orrery grade in; orrery grade in --out again; diff -r marks again");
     class.assert_nothing_for("ada", "not deterministic");
 }
