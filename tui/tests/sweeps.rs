@@ -171,6 +171,9 @@ fn a_pattern_sweeps_every_scenario_that_matches() {
     assert!(out(&good).contains("as expected  ping/lossy  seeds 0..20: 20 pass"), "{}", out(&good));
     assert!(out(&good).ends_with("2 of 2 sweeps as expected, 40 runs\n"), "{}", out(&good));
 
+    let parts = out(&sweep(&["paxos/roles-*"]));
+    assert!(parts.contains("paxos/roles-chaos --set 'compare=no refusals' "), "{parts}");
+
     // Only `ping` has this bug.
     let bad = sweep(&["*/lossy", "--bug", "H1"]);
     assert_eq!(bad.status.code(), Some(1), "{}", err(&bad));

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use orrery_harness::sweep::{self as engine, Shard, SweepOptions, SweepReport};
+use orrery_harness::text::shell_word;
 use orrery_scenarios::{Override, Scenario};
 
 use crate::cli::args::{Sweep, Which};
@@ -74,7 +75,8 @@ fn select(cli: &Cli, arguments: &Sweep) -> Result<Vec<(String, Resolved)>, CliEr
     let (mut selected, mut refusals) = (vec![], vec![]);
     for name in cli.catalogue.names().filter(|name| matches(&pattern, &name.to_lowercase())) {
         for part in parts(&cli.catalogue.load(name)?, &set) {
-            let label = part.as_ref().map_or(name.into(), |part| format!("{name} --set {part}"));
+            let word = part.as_ref().map(|part| shell_word(&part.to_string()));
+            let label = word.map_or(name.into(), |word| format!("{name} --set {word}"));
             let set = part.into_iter().chain(set.iter().cloned()).collect();
             let bugs = arguments.bugs.clone();
             match resolve(cli, &Which { what: name.into(), set, bugs, ..Which::default() }) {
