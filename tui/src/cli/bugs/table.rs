@@ -23,17 +23,17 @@ const BASE: u64 = 1_000_000;
 const CHUNK: u64 = 5_000;
 
 const HEAD: &str = "# Planted bugs\n\n\
-    Each bug is one wrong condition at one rule, off unless `--bug ID` asks for it. It counts as caught only by an\n\
+    Each bug is one wrong condition in one rule. It is off unless `--bug ID` switches it on. It counts as caught only by an\n\
     invariant, a checker or a goal, never by an assertion or a panic.\n\n\
-    How hard it is to find: *E* within 1 000 seeds, *M* within 100 000, *H* by a script. What the numbers beside it do not\n\
-    bear out is marked `missed`; `by script` is said of an E or M that no random scenario was tried on.\n\n\
-    *script*: a fixed schedule, one run with the scenario's own seed. *random*: searches that begin a million seeds apart, by\n\
-    a scenario whose faults or times are drawn from the seed. *Seeds* is the median number of seeds that a search tries until\n\
-    the bug is caught, *events* the median number of events in all these runs. A search that gave up counts as longer than\n\
-    all others, and `(12 of 20)` says how many did not. *Seconds*, to one digit, is what a core takes for these events where\n\
-    the table was written. *Caught by* names who fired, most often first. *Replay* is the first catch; `orrery tui TOKEN --at\n\
-    violation` opens it. *Shrunk* is the size of that run before and after `orrery shrink TOKEN`: items of its plan +\n\
-    operations of its clients.\n\n";
+    The letter says how hard a bug is to find: *E* within 1 000 seeds, *M* within 100 000, *H* by a script. `missed` means that\n\
+    the measurements contradict the letter. `by script` marks an E or M that no random scenario was tried on.\n\n\
+    A *script* is a fixed schedule: one run with the scenario's own seed. A *random* scenario draws its faults or times from the\n\
+    seed, and its searches begin a million seeds apart. *Seeds* is the median number of seeds that a search tries until the bug\n\
+    is caught. *Events* is the median number of events in all these runs. A search that gave up counts as longer than all\n\
+    others, and `(12 of 20)` says how many did not. *Seconds* is the time that one core took for these events, to one digit.\n\
+    *Caught by* names the checks that failed, the most frequent first. *Replay* is the first failing run, which\n\
+    `orrery tui TOKEN --at violation` opens. *Shrunk* is the size of that run before and after `orrery shrink TOKEN`: items of\n\
+    its plan + operations of its clients.\n\n";
 
 const COLUMNS: &str = "| bug | protocol | | what it does wrong | found by | | caught by | seeds | events | seconds | shrunk | replay |\n\
     |---|---|---|---|---|---|---|---|---|---|---|---|\n";
@@ -97,16 +97,26 @@ pub(super) fn table(
         tokens.put(bug.id, token.map_or(String::new(), |token| format!("{} {token}\n", bug.id)));
     }
     let order: Vec<&str> = bugs.iter().map(|(_, bug)| bug.id).collect();
-    let made = format!(
-        "Written by `orrery bugs --table docs/bugs.md --tokens tui/bug-tokens.txt`: {} searches each, of at most {} seeds.\n\n",
-        arguments.bases,
-        grouped(arguments.limit)
-    );
-    write(path, &[HEAD, &made, COLUMNS, &rows.text(&order)].concat())?;
+    write(path, &[HEAD, &origin(arguments, path), COLUMNS, &rows.text(&order)].concat())?;
     if let Some(path) = tokens_path {
         write(path, &tokens.text(&order))?;
     }
     Ok(exit)
+}
+
+/// The paragraph that says how the rows were measured. It stays as it is in the file if most rows do.
+fn origin(arguments: &Bugs, path: &Path) -> String {
+    const START: &str = "Written by ";
+    let old = std::fs::read_to_string(path).unwrap_or_default();
+    let old = old.split_once(COLUMNS).and_then(|(head, _)| Some(&head[head.find(START)?..]));
+    match old {
+        Some(old) if arguments.costs || !arguments.only.is_empty() => old.to_string(),
+        _ => format!(
+            "{START}`orrery bugs --table docs/bugs.md --tokens tui/bug-tokens.txt`: {} searches each, of at most {} seeds.\n\n",
+            arguments.bases,
+            grouped(arguments.limit)
+        ),
+    }
 }
 
 fn write(path: &Path, text: &str) -> Result<(), CliError> {

@@ -126,6 +126,7 @@ fn one_bug_can_be_measured_alone() {
     let rows_with_changes: Vec<usize> = (0..4).filter(|row| before[*row] != after[*row]).collect();
     // One search has another median number of events than three.
     assert_eq!((rows_with_changes, read(&files.tokens)), (vec![2], tokens));
+    assert!(read(&files.table).contains(": 3 searches each"), "the other rows still have three");
     let searches = read(&files.searches);
     assert_eq!(searches.lines().filter(|line| line.contains("\"J2\"")).count(), 1);
     assert_eq!(searches.lines().count(), 14);
