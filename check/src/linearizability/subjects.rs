@@ -27,7 +27,14 @@ const BOUNDS: &str = "bounds";
 const FAILED_CAS: &str = "failed-cas";
 
 /// All checkers whose histories consist of single operations.
-pub static SUBJECTS: [Checker; 11] = [
+#[cfg(not(test))]
+pub static SUBJECTS: [Checker; 11] = CHECKERS;
+
+/// A constant is compiled only where it is used. A static would add a minute to the build of the unit tests.
+#[cfg(test)]
+pub const SUBJECTS: [Checker; 11] = CHECKERS;
+
+const CHECKERS: [Checker; 11] = [
     Checker {
         name: "register",
         summary: "one register: read, write; --init V is its value at first",
