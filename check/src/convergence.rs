@@ -122,7 +122,7 @@ impl Vocabulary for Words {
             "read" => Ok(Input::Read),
             "final-read" => Ok(Input::FinalRead),
             other => Err(format!(
-                "`{other}` is none of `add`, `update`, `deliver`, `read`, `final-read`"
+                "`{other}` is not one of `add`, `update`, `deliver`, `read`, `final-read`"
             )),
         }
     }
@@ -181,7 +181,7 @@ pub fn check(history: &History<Input, Output>, level: Level) -> Report {
     let is_early = finals.first().is_some_and(|read| Some(read.invoked.position) < last_update);
     let (same, compared) = same_updates(history, is_set);
     let nothing = if is_early {
-        Some("an update is made after a final read, so that it was not final")
+        Some("an update follows a final read, so that read was not final")
     } else if finals.len() < 2 && compared == 0 {
         Some("there are no two `final-read`s, and no two reads of replicas with the same updates")
     } else {
@@ -388,7 +388,7 @@ pub static SUBJECTS: [Checker; 1] = [Checker {
 
 fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadError> {
     let name = options.consistency_among(SUBJECTS[0].consistencies)?;
-    options.without_initial("replicas are empty at first")?;
+    options.without_initial("replicas start empty")?;
     options.only_settings(&[])?;
     let level = Level::ALL.into_iter().find(|level| level.name() == name).expect("all are listed");
     let history = read_history(records, &Words)?;

@@ -171,8 +171,8 @@ impl fmt::Display for Unknown {
             Self::Ambiguous(what) => f.write_str(what),
             Self::NoOrderFound { level, transactions } => write!(
                 f,
-                "nothing rules out {level}, but nobody knows in which order the {transactions} \
-                 transactions wrote, and the budget does not suffice to try all of them"
+                "nothing rules out {level}, but the write order of the {transactions} transactions \
+                 is unknown, and the budget is too small to try every order"
             ),
             Self::BudgetSpent { budget, undecided, keys, steps } => {
                 let names: Vec<&str> =

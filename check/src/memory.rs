@@ -309,7 +309,7 @@ fn ambiguous(write: &MemoryOperation, value: &Value, other: Option<&MemoryOperat
         None => format!("{} writes {value}, which key {key} has from the start", show(write)),
     };
     format!(
-        "{what}, so that nobody can tell which one a read of {value} saw; the check needs every write \
+        "{what}, so it is unknown which one a read of {value} saw; the check needs every write \
          of a key to have a value of its own"
     )
 }

@@ -62,7 +62,7 @@ impl Options {
             return Ok(());
         };
         Err(refuse(if known.is_empty() {
-            format!("there is no setting `{name}` here, nor any other")
+            format!("there is no setting `{name}` here: this model has no settings")
         } else {
             format!("there is no setting `{name}` here: it is one of {}", known.join(", "))
         }))

@@ -109,7 +109,7 @@ impl<I: Clone> Translator<I> {
         } else {
             let Some((operation, input)) = self.open.remove(&record.process) else {
                 return Err(at(format!(
-                    "`{}` of process {} returns nothing: an `invoke` of that process comes first",
+                    "`{}` of process {} has no invocation: an `invoke` of that process must come first",
                     record.kind.name(),
                     record.process,
                 )));

@@ -50,9 +50,9 @@ impl fmt::Display for Bound {
         match self {
             Self::Depth(depth) => write!(f, "paths of more than {depth} actions were not followed"),
             Self::States(states) => write!(f, "there are more than {states} states"),
-            Self::Boundary => f.write_str("there are states outside of the boundary"),
+            Self::Boundary => f.write_str("there are states outside the boundary"),
             Self::Violation => f.write_str("it stopped at a violation"),
-            Self::Decided => f.write_str("it stopped when nothing was left to ask"),
+            Self::Decided => f.write_str("it stopped when nothing was left to check"),
         }
     }
 }
@@ -160,7 +160,7 @@ impl<S: fmt::Debug, A: fmt::Debug> fmt::Display for Path<S, A> {
         }
         match self.repeats_from {
             Some(0) => writeln!(f, "       and so on forever, from the beginning"),
-            Some(steps) => writeln!(f, "       and so on forever, from behind step {steps}"),
+            Some(steps) => writeln!(f, "       and so on forever, from after step {steps}"),
             None => Ok(()),
         }
     }
@@ -196,7 +196,7 @@ impl<S: fmt::Debug, A: fmt::Debug> fmt::Display for Report<S, A> {
             self.verdict()
         )?;
         if let Some(bound) = self.bound {
-            writeln!(f, "not everything was looked at: {bound}")?;
+            writeln!(f, "not everything was explored: {bound}")?;
         }
         if self.collisions > 0 {
             writeln!(f, "{} states have the fingerprint of another one", self.collisions)?;

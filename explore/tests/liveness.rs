@@ -85,7 +85,7 @@ fn going_round_forever_is_a_path_without_an_end() {
     let places: Vec<_> = path.steps.iter().map(|(_, state)| state.places[0]).collect();
     assert_eq!((places, path.repeats_from), (vec![1, 2, 1], Some(1)));
     let text = report.to_string();
-    assert!(text.contains("and so on forever, from behind step 1"), "{text}");
+    assert!(text.contains("and so on forever, from after step 1"), "{text}");
 }
 
 #[test]

@@ -218,7 +218,7 @@ fn paths_can_be_read() {
     assert_eq!(
         report.to_string(),
         "violated: 4 states, 4 transitions, depth 2, 0 terminal
-not everything was looked at: it stopped at a violation
+not everything was explored: it stopped at a violation
 always allowed: violated
        0
     1. 1

@@ -120,7 +120,7 @@ pub fn first_difference<E>(
         None => Difference {
             event: 0,
             facts: vec![format!(
-                "the digests part between the events {} and {}, but nothing that is shown of them differs",
+                "the digests diverge between events {} and {}, but the events show no difference",
                 stretch.start, stretch.end
             )],
         },
@@ -131,7 +131,7 @@ pub fn first_difference<E>(
 fn silent(a: &Trace, b: &Trace) -> Difference {
     let differs = a.states.iter().zip(&b.states).position(|(one, other)| one != other);
     let node = differs.map_or_else(|| String::from("a node"), |place| format!("n{}", place + 1));
-    let fact = format!("{node} knows something else at the end, though no event has shown it yet");
+    let fact = format!("{node} ends in a different state, although no event shows a difference");
     Difference { event: a.events, facts: vec![fact] }
 }
 

@@ -388,7 +388,7 @@ fn input(mut operation: Value) -> Result<kv::Input, String> {
         }
         _ => {
             return Err(format!(
-                "`{operation}` is no operation of a key-value store: those are Get, Put, Append, Cas and Delete"
+                "`{operation}` is not an operation of a key-value store: use Get, Put, Append, Cas or Delete"
             ));
         }
     })
@@ -411,7 +411,7 @@ fn output(output: Value) -> Result<kv::Output, String> {
                 None => inner,
             };
             return Err(format!(
-                "`{output}` is no output of a key-value store: those are Written, Value, Swapped and Deleted"
+                "`{output}` is not an output of a key-value store: use Written, Value, Swapped or Deleted"
             ));
         }
     })

@@ -177,7 +177,7 @@ impl Inquiry {
         let Some(failed) = failure(session) else {
             let verdict = session.report().verdict;
             return Err(SessionError(format!(
-                "the run's verdict is {verdict}: only of a failure can it be asked when it became inevitable"
+                "the run's verdict is {verdict}: only a failure can become inevitable"
             )));
         };
         let violation = session.report().violation.as_ref();

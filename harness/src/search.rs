@@ -43,7 +43,7 @@ pub fn first(
     let pool = rayon::ThreadPoolBuilder::new()
         .num_threads(jobs)
         .build()
-        .map_err(|error| CaseError(format!("no threads to search with: {error}")))?;
+        .map_err(|error| CaseError(format!("cannot start the search threads: {error}")))?;
     let next = AtomicU64::new(seeds.start);
     // No run with this seed or a later one matters any more.
     let end = AtomicU64::new(seeds.end);

@@ -102,7 +102,7 @@ pub trait Session {
     /// If such a run cannot be repeated, or if its nodes cannot be explored.
     fn explore(&self, _options: &ExploreOptions<'_>) -> Result<Exploration, SessionError> {
         Err(SessionError(String::from(
-            "this run can only be looked at: make it again from its scenario to explore what else could happen",
+            "this run is read-only: rerun its scenario to explore what else could happen",
         )))
     }
 
@@ -111,7 +111,7 @@ pub trait Session {
     /// # Errors
     /// If such a run cannot be repeated, or if the case cannot be run.
     fn reopen(&self, _case: &Case) -> Result<Box<dyn Session>, SessionError> {
-        Err(SessionError(String::from("this run can only be looked at, and no other one be made")))
+        Err(SessionError(String::from("this run is read-only, so no other run can branch from it")))
     }
 
     /// The history of the clients in the whole run, as files have it.
@@ -120,7 +120,7 @@ pub trait Session {
     /// If the session only has the text of operations.
     fn history(&self) -> Result<Vec<Record>, SessionError> {
         Err(SessionError(String::from(
-            "a recording keeps operations as words: make the run again from its scenario to write its history",
+            "a recording stores operations as text: rerun its scenario to write its history",
         )))
     }
 
@@ -136,7 +136,7 @@ pub trait Session {
     /// If the session only has the text of events, which predicates cannot read.
     fn lookout(&self, _motif: Option<Motif>) -> Result<Box<dyn Lookout>, SessionError> {
         Err(SessionError(String::from(
-            "this run is only a text, in which `/` searches: make it again from its scenario to ask where something holds",
+            "this run is only text, which `/` searches: rerun its scenario to search by predicate",
         )))
     }
 
@@ -150,7 +150,7 @@ pub trait Session {
     /// already ended.
     fn fork(&self, _action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
         Err(SessionError(String::from(
-            "this run cannot be changed, only looked at: make it again from its scenario to do so",
+            "this run is read-only: rerun its scenario to change it",
         )))
     }
 }

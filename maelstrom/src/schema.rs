@@ -120,7 +120,7 @@ impl Test {
     pub fn check_request(&self, request: &Json) -> Result<(), String> {
         self.expect_request(request).map_err(|expected| {
             format!(
-                "{} is no request of {}: expected {expected}",
+                "{} is not a request of {}: expected {expected}",
                 brief(request),
                 self.workload.name()
             )

@@ -234,7 +234,7 @@ const KINDS: [&str; 2] = ["transfer", "audit"];
 /// If the workload has fewer than two accounts, no kinds of operation, or unknown ones.
 pub fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
     if let Some(kind) = workload.mix.keys().find(|kind| !KINDS.contains(&kind.as_str())) {
-        return Err(format!("the bank knows no `{kind}`: there are {}", KINDS.join(", ")));
+        return Err(format!("the bank has no operation `{kind}`: it has {}", KINDS.join(", ")));
     }
     let weight = |kind: &str| u64::from(workload.mix.get(kind).copied().unwrap_or(0));
     let (transfers, audits) = (weight("transfer"), weight("audit"));

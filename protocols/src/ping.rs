@@ -313,7 +313,7 @@ impl Registration for Ping {
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         match workload.mix.keys().find(|kind| *kind != "greet") {
-            Some(kind) => Err(format!("ping knows no `{kind}`: there is greet")),
+            Some(kind) => Err(format!("ping has no operation `{kind}`: use greet")),
             None => Ok(std::sync::Arc::new(|_, _, _| Some(Operation::Greet {}))),
         }
     }

@@ -38,7 +38,7 @@ pub(crate) fn check(document: &Tree, problems: &mut Problems) {
         };
         for key in table.0.iter().filter(|entry| COMMON.contains(&entry.key.as_str())) {
             let message = format!("`{}` must be the same for all entries of `compare`", key.key);
-            let help = "write it outside of `compare`";
+            let help = "write it outside `compare`";
             problems.push(Problem::at(&key.key_place, message).help(help));
         }
         match name_of(document, table) {

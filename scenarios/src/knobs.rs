@@ -25,7 +25,7 @@ impl Knobs {
             let mut value = entry.value.clone();
             if TOKEN_WORDS.contains(&entry.key.as_str()) {
                 let message = format!("no knob can be called `{}`", entry.key);
-                let help = "in the token of a run the word means something else: choose another";
+                let help = "this word is reserved in the token of a run: choose another";
                 problems.push(Problem::at(&entry.key_place, message).help(help));
             }
             match value.value {

@@ -146,7 +146,7 @@ fn properties(protocols: &[&str]) -> Json {
 
 /// What an entry of `compare` says in place of the scenario.
 fn compared(protocols: &[&str]) -> Json {
-    let about = "Several scenarios in one, for `orrery compare`: each entry takes the place of the keys that it names.";
+    let about = "Several scenarios in one, for `orrery compare`: each entry replaces the keys that it names.";
     let mut entry = json!({
         "type": "object",
         "description": "A name, a protocol, its parameters, and any other key of a scenario that is not the same for all.",
@@ -260,7 +260,7 @@ fn client_definitions() -> Map<String, Json> {
             "think": described("law", "How long they pause before each operation."),
             "rate": { "type": ["number", "string"], "description": "In place of `think`: operations per second of all clients together." },
             "timeout": described("duration", "How long they wait for an answer before they ask the next node."),
-            "patience": described("duration", "How long after its invocation they give an operation up."),
+            "patience": described("duration", "How long after its invocation they give up on an operation."),
             "retry": described("duration", "How long they wait before they follow a redirect."),
             "entries": list(reference("node"), "The nodes that they ask; the protocol's own choice by default."),
             "until": described("duration", "The time from which they invoke no new operation."),

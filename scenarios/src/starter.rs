@@ -52,7 +52,7 @@ pub fn starter_protocol_from(name: &str, address: &str) -> Vec<(String, String)>
         ("scenarios/first.toml", include_str!("../starters/protocol/scenarios/first.toml")),
     ];
     let hint = if address == PLACEHOLDER {
-        "Put in the address that Orrery was cloned from: this one is a placeholder."
+        "Enter the address that Orrery was cloned from: this one is a placeholder."
     } else {
         "The address that Orrery is cloned from."
     };

@@ -187,7 +187,7 @@ fn syntax_problem(
 ) -> Problem {
     let span = error.span().unwrap_or(text.len()..text.len());
     if let Some((span, letter)) = typographic(text, &span) {
-        let message = format!("`{letter}` is a typographic sign, as word processors write it");
+        let message = format!("`{letter}` is a typographic character from a word processor");
         let straight = if DASHES.contains(letter) { "-" } else { "\"" };
         let problem = Problem::at(&place(span), message);
         return problem.help(format!("write a straight one: {straight}"));
@@ -248,7 +248,7 @@ impl Convert<'_> {
     fn integer(&mut self, number: &toml::de::DeInteger<'_>, place: &Place) -> Value {
         let value = i128::from_str_radix(number.as_str(), number.radix());
         Value::Integer(value.unwrap_or_else(|_| {
-            self.problems.push(Problem::at(place, format!("`{number}` is too large a number")));
+            self.problems.push(Problem::at(place, format!("`{number}` is too large")));
             0
         }))
     }

@@ -113,7 +113,7 @@ impl Bandwidth {
     pub fn check(&self) -> Result<(), String> {
         if self.bytes_per_second == 0 {
             return Err(String::from(
-                "nothing goes through a link of 0 bytes per second: cut it, or let at least 1 through",
+                "no message can pass a link of 0 bytes per second: cut it, or allow at least 1",
             ));
         }
         Ok(())

@@ -25,14 +25,14 @@ impl Probability {
 
     /// `numerator / denominator`, rounded down to a multiple of 2^-32. Panics unless the ratio is between 0 and 1.
     pub const fn ratio(numerator: u32, denominator: u32) -> Self {
-        assert!(0 < denominator && numerator <= denominator, "a probability lies in 0 to 1");
+        assert!(0 < denominator && numerator <= denominator, "a probability is between 0 and 1");
         Self(((numerator as u64) << 32) / denominator as u64)
     }
 
     /// `ppb` parts per billion, rounded up, so that a tiny probability does not become zero. Panics if `ppb` is above a
     /// billion.
     pub const fn from_ppb(ppb: u64) -> Self {
-        assert!(ppb <= BILLION, "a probability lies in 0 to 1");
+        assert!(ppb <= BILLION, "a probability is between 0 and 1");
         Self((ppb * ONE).div_ceil(BILLION))
     }
 
@@ -93,7 +93,7 @@ impl FromStr for Probability {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let problem = || format!("`{text}` is no probability: write `5%` or `0.05`, from 0 to 1");
+        let problem = || format!("`{text}` is not a probability: write `5%` or `0.05`, from 0 to 1");
         let trimmed = text.trim();
         if trimmed.contains('/') {
             return Self::fraction(trimmed).ok_or_else(problem);
@@ -184,7 +184,7 @@ mod tests {
         let read = |json| serde_json::from_str::<Probability>(json).map_err(|it| it.to_string());
         assert_eq!(read("0"), Ok(Probability::NEVER));
         assert_eq!(read("1"), Ok(Probability::ALWAYS));
-        assert!(read("2").unwrap_err().starts_with("`2` is no probability"));
+        assert!(read("2").unwrap_err().starts_with("`2` is not a probability"));
     }
 
     #[test]

@@ -106,7 +106,7 @@ pub trait Registration: Send + Sync + 'static {
     /// If the workload names an operation that the protocol does not have: a message that lists the existing ones.
     fn generator(_workload: &Workload) -> Result<Generator<OperationOf<Self>>, String> {
         Err(format!(
-            "`{}` has no operations that clients could ask of their own accord",
+            "`{}` has no operations that clients can generate",
             Self::NAME
         ))
     }
@@ -165,7 +165,7 @@ impl Statistic {
         name: "elections",
         scale: 1,
         unit: "",
-        about: "how often it was decided anew who leads or who takes part, after the first time",
+        about: "changes of leader or membership, not counting the first",
     };
 }
 

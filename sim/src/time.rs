@@ -136,7 +136,7 @@ fn decimal(value: u64, unit: u64) -> String {
 pub enum DurationError {
     /// It has no unit, or an unknown one.
     #[error(
-        "`{0}` has no unit that is known: write a number and h, min, s, ms, us or ns, as in `150ms`"
+        "`{0}` has no known unit: write a number and h, min, s, ms, us or ns, as in `150ms`"
     )]
     Unit(String),
     /// The text before the unit is not a decimal number.

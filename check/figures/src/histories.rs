@@ -153,7 +153,7 @@ struct RegisterWords {
 }
 
 fn int(value: &Value) -> Result<i64, String> {
-    value.int().ok_or_else(|| format!("`{value}` is no number"))
+    value.int().ok_or_else(|| format!("`{value}` is not a number"))
 }
 
 impl Vocabulary for RegisterWords {

@@ -173,7 +173,7 @@ fn violation<'a>(
     let (pattern, why, needs_first) = if let Some(account) = stranger {
         (
             "unexpected-account",
-            format!("has an account {account}, which the first read had not"),
+            format!("has an account {account}, which the first read did not have"),
             true,
         )
     } else if let Some(account) = missing {
@@ -192,7 +192,7 @@ fn violation<'a>(
     Some(Contradiction {
         rule: "constant total",
         pattern,
-        sentence: format!("The history does not keep the money of the bank: {shown} {why}."),
+        sentence: format!("The history does not conserve the bank's money: {shown} {why}."),
         window: if needs_first { vec![first, read] } else { vec![read] },
         conflict: needs_first.then_some((read, first)),
         is_minimal: true,
@@ -211,7 +211,7 @@ pub const SUBJECT: Checker = Checker {
 
 fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadError> {
     options.consistency_among(SUBJECT.consistencies)?;
-    options.without_initial("the setting `total` says how much a bank has")?;
+    options.without_initial("use the setting `total` for the bank's total")?;
     options.only_settings(&["total", "negative"])?;
     let is_true = |value: &Value| *value == Value::Bool(true) || value.name() == Some("true");
     let rules = Rules {

@@ -57,13 +57,13 @@ impl Vocabulary for Words {
             (value, None) => Err(format!("a whole number is expected, not `{value}`")),
         };
         if let Some(key) = &record.key {
-            return Err(format!("bounds are of one counter, and here is a key, {key}"));
+            return Err(format!("bounds apply to a single counter, but this operation has the key {key}"));
         }
         match &*record.function {
             "read" => Ok(Input::Read),
             "add" | "inc" | "increment" => Ok(Input::Add(amount()?)),
             "dec" | "decrement" => Ok(Input::Add(amount()?.saturating_neg())),
-            other => Err(format!("`{other}` is none of `add`, `inc`, `dec`, `read`")),
+            other => Err(format!("`{other}` is not one of `add`, `inc`, `dec`, `read`")),
         }
     }
 
@@ -200,7 +200,7 @@ fn out_of_bounds<'a>(
         rule: "counter bounds",
         pattern: if is_low { "below-bounds" } else { "above-bounds" },
         sentence: format!(
-            "The history does not keep the bounds of the counter: {show}, but {why}{left_out}."
+            "The history violates the bounds of the counter: {show}, but {why}{left_out}."
         ),
         window,
         conflict: None,

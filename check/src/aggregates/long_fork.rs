@@ -185,7 +185,7 @@ fn fork<'a>(fewer: &'a Op, more: &'a Op) -> Option<Contradiction<'a, Input, Outp
         pattern: "long-fork",
         sentence: format!(
             "The history has a long fork: {} saw the write of {of_fewer} without that of {of_more}, and {} \
-             saw that of {of_more} without that of {of_fewer}, so that there is no one order of the writes.",
+             saw that of {of_more} without that of {of_fewer}, so the writes have no single order.",
             show(fewer),
             show(more)
         ),
@@ -207,7 +207,7 @@ pub const SUBJECT: Checker = Checker {
 
 fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadError> {
     options.consistency_among(SUBJECT.consistencies)?;
-    options.without_initial("no key has a value at first")?;
+    options.without_initial("no key has an initial value")?;
     options.only_settings(&["group"])?;
     let group = options.setting_int("group")?.and_then(|group| usize::try_from(group).ok());
     let history = read_history(records, &Words)?;

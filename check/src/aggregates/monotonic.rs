@@ -66,8 +66,8 @@ impl Vocabulary for Words {
         let key = record.key.as_ref().map_or_else(|| "x".to_owned(), ToString::to_string);
         let write = match &*record.function {
             "read" | "inc" => None,
-            "write" | "add" => Some(record.value.int().ok_or("a write has a whole number")?),
-            other => return Err(format!("`{other}` is none of `read`, `inc`, `write`, `add`")),
+            "write" | "add" => Some(record.value.int().ok_or("the value of a write must be a whole number")?),
+            other => return Err(format!("`{other}` is not one of `read`, `inc`, `write`, `add`")),
         };
         Ok(Input { key, write })
     }
@@ -172,7 +172,7 @@ fn went_back<'a>(read: &'a Op, known: &'a Op) -> Contradiction<'a, Input, Output
         rule: "a value that only grows",
         pattern: "went-back",
         sentence: format!(
-            "The history has a value that went back: {} came after {}.",
+            "The history has a value that decreased: {} came after {}.",
             show(read),
             show(known)
         ),
@@ -196,7 +196,7 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
         "session" => Order::Session,
         _ => Order::RealTime,
     };
-    options.without_initial("any number may be the first")?;
+    options.without_initial("the first value may be any number")?;
     options.only_settings(&[])?;
     let history = read_history(records, &Words)?;
     Ok(drawn(check(&history, order), &history, options, describe))

@@ -282,7 +282,7 @@ fn one<'a>(pattern: &'static str, read: &'a Op, why: &str) -> Contradiction<'a, 
     Contradiction {
         rule: "set",
         pattern,
-        sentence: format!("The history does not keep a set: {why}."),
+        sentence: format!("The history is not valid for a set: {why}."),
         window: vec![read],
         conflict: None,
         is_minimal: true,
@@ -345,7 +345,7 @@ pub const SUBJECT: Checker = Checker {
 
 fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadError> {
     let fresh = options.consistency_among(SUBJECT.consistencies)? == "linearizable";
-    options.without_initial("a set is empty at first")?;
+    options.without_initial("a set starts empty")?;
     options.only_settings(&[])?;
     let history = read_history(records, &Words)?;
     Ok(drawn(check(&history, fresh), &history, options, describe))

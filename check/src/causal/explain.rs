@@ -115,7 +115,7 @@ fn thin_air(memory: &Memory<'_>, level: Level) -> String {
         None => "which nobody wrote".to_owned(),
     };
     let rule = level.rule();
-    format!("The history does not keep {rule}: {} saw a value {why}.", show(memory.operation(read)))
+    format!("The history violates {rule}: {} saw a value {why}.", show(memory.operation(read)))
 }
 
 fn sentence(memory: &Memory<'_>, level: Level, pattern: Pattern, found: &Found) -> String {
@@ -136,15 +136,15 @@ fn sentence(memory: &Memory<'_>, level: Level, pattern: Pattern, found: &Found) 
              the read: {process} saw a consequence without its cause"
         ),
         (Pattern::CyclicHb, Some((process, read, write))) => format!(
-            "no one order of the writes explains what {process} read: {read} puts {write} before the \
+            "no single order of the writes explains what {process} read: {read} puts {write} before the \
              write that it saw, and other reads of {process} put it after"
         ),
         (Pattern::WriteHbInitRead, Some((process, read, write))) => format!(
-            "no one order of the writes explains what {process} read: {read} saw what was there from \
+            "no single order of the writes explains what {process} read: {read} saw what was there from \
              the start, but its other reads put {write} before it"
         ),
         (Pattern::CyclicCf, _) => {
-            "no one order of the writes suits all processes: what they read puts these operations in \
+            "no single order of the writes suits all processes: what they read puts these operations in \
              a cycle"
                 .to_owned()
         }
@@ -155,5 +155,5 @@ fn sentence(memory: &Memory<'_>, level: Level, pattern: Pattern, found: &Found) 
             found.chain.len()
         ),
     };
-    format!("The history does not keep {}: {why}.", level.rule())
+    format!("The history violates {}: {why}.", level.rule())
 }

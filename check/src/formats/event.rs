@@ -302,7 +302,7 @@ impl Joiner {
         }
         let process = MADE_UP + self.made_up;
         if kind == RecordKind::Invoke && self.unnamed_open {
-            let message = "a second operation is open and neither says whose it is: each entry needs a `process`";
+            let message = "a second operation is open and neither names its process: each entry needs a `process`";
             return Err(message.to_owned());
         }
         self.unnamed_open = kind == RecordKind::Invoke;
@@ -328,12 +328,12 @@ impl Joiner {
         let time = match (first, told) {
             (Told::Nothing, Told::At(_)) => {
                 return Err(
-                    "the entries before this one have no `time`: all of them have one or none"
+                    "the entries before this one have no `time`: give every entry a `time`, or none"
                         .to_owned(),
                 );
             }
             (Told::At(_), Told::Nothing) => {
-                return Err("this entry has no `time`: all of them have one or none".to_owned());
+                return Err("this entry has no `time`: give every entry a `time`, or none".to_owned());
             }
             (Told::At(_), Told::At(time)) if !self.is_in_order || self.last < Some(time) => time,
             // A response at the time of the previous entry may have been concurrent with it.

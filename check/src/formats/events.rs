@@ -102,7 +102,7 @@ fn form<'a, N: Notation<'a>>(
         (Stage::Start, b'[') => Ok((Form::Opens(b']'), at + 1)),
         (Stage::Start, b'(') => Ok((Form::Opens(b')'), at + 1)),
         (Stage::List(close), byte) if byte == close => Ok((Form::Closes, at + 1)),
-        (Stage::Closed, _) => Err(wrong(at, "nothing comes after the list of entries")),
+        (Stage::Closed, _) => Err(wrong(at, "unexpected text after the list of entries")),
         (Stage::Start | Stage::Open | Stage::List(_), _) => {
             let event = event::event(notation)?;
             Ok((Form::Entry(Box::new(event)), notation.at()))

@@ -62,7 +62,7 @@ pub fn typed(text: &str) -> Result<Value, String> {
 fn whole<'a, N: Notation<'a>>(bytes: &'a [u8]) -> Result<Value, String> {
     let mut notation = N::new(bytes);
     match notation.value() {
-        Ok(_) if notation.at() < bytes.len() => Err("something comes after its end".to_owned()),
+        Ok(_) if notation.at() < bytes.len() => Err("text follows its end".to_owned()),
         Ok(value) => Ok(value),
         Err(Stop::Incomplete | Stop::Blank) => Err("its end is missing".to_owned()),
         Err(Stop::Wrong(wrong)) => {

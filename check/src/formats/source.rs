@@ -171,7 +171,7 @@ impl<'a> Source<'a> {
         self.bytes += read as u64;
         if self.bytes > MAX_FILE_BYTES {
             let limit = MAX_FILE_BYTES >> 30;
-            let message = format!("the file is larger than {limit} GiB: judge a part of it");
+            let message = format!("the file is larger than {limit} GiB: check a part of it");
             return Err(ReadError::new(self.place, message));
         }
         self.decode(held)
@@ -194,7 +194,7 @@ impl<'a> Source<'a> {
 }
 
 /// The message about bytes that are not UTF-8.
-pub(super) const NOT_TEXT: &str = "this is not UTF-8 text: is the file packed or binary?";
+pub(super) const NOT_TEXT: &str = "this is not UTF-8 text: is the file compressed or binary?";
 
 /// Whether the byte continues a UTF-8 character.
 fn is_continuation(byte: u8) -> bool {

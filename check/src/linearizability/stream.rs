@@ -99,7 +99,7 @@ pub enum Refusal {
         states: Vec<String>,
     },
     /// The checker cannot decide whether the history is linearizable with this entry.
-    #[error("from entry {position} on nobody knows: {reason}")]
+    #[error("from entry {position} on the result is unknown: {reason}")]
     Unknown {
         /// The index of the entry, from 0.
         position: usize,

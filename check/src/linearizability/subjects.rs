@@ -30,7 +30,7 @@ const FAILED_CAS: &str = "failed-cas";
 pub static SUBJECTS: [Checker; 11] = [
     Checker {
         name: "register",
-        summary: "one register: read, write; --init V is its value at first",
+        summary: "one register: read, write; --init V is its initial value",
         consistencies: CONSISTENCIES,
         judge: |records, options| keyed(records, options, register(options, false)?),
         live: Some(|options| Ok(follow(register(options, false)?))),
@@ -45,8 +45,8 @@ pub static SUBJECTS: [Checker; 11] = [
     },
     Checker {
         name: "kv",
-        summary: "a key-value store: get, put, append, cas, delete; --init V is each key's value at \
-                  first; failed-cas as for cas-register",
+        summary: "a key-value store: get, put, append, cas, delete; --init V is each key's initial \
+                  value; failed-cas as for cas-register",
         consistencies: CONSISTENCIES,
         judge: judge_kv,
         live: Some(|options| kv(options).map(|(words, model)| live(words, model))),
@@ -251,7 +251,7 @@ fn multi_register(
 }
 
 fn set(options: &Options) -> Understood<words::Set, set::Model<Token>> {
-    options.without_initial("a set is empty at first")?;
+    options.without_initial("a set starts empty")?;
     options.only_settings(&[])?;
     Ok((words::Set, set::Model::new()))
 }
@@ -270,7 +270,7 @@ fn judge_counter(records: &mut Records<'_>, options: &Options) -> Result<Report,
 }
 
 fn mutex(options: &Options) -> Understood<words::Semaphore, semaphore::Model> {
-    options.without_initial("a mutex is free at first")?;
+    options.without_initial("a mutex starts unlocked")?;
     options.only_settings(&[])?;
     Ok((words::Semaphore, semaphore::Model::mutex()))
 }
@@ -288,8 +288,8 @@ fn container(
     order: Order,
 ) -> Understood<words::Container, container::Model<Token>> {
     let empty = match order {
-        Order::Fifo => "a queue is empty at first",
-        Order::Lifo => "a stack is empty at first",
+        Order::Fifo => "a queue starts empty",
+        Order::Lifo => "a stack starts empty",
     };
     options.without_initial(empty)?;
     options.only_settings(&[])?;
@@ -297,7 +297,7 @@ fn container(
 }
 
 fn bag(options: &Options) -> Understood<words::Container, bag::Model<Token>> {
-    options.without_initial("a bag is empty at first")?;
+    options.without_initial("a bag starts empty")?;
     options.only_settings(&[])?;
     Ok((words::Container, bag::model()))
 }

@@ -115,7 +115,7 @@ impl<V: Vocabulary> Vocabulary for KeyedWords<V> {
         }
         let has_key = record.key.is_some();
         if *self.has_key.get_or_init(|| has_key) != has_key {
-            return Err("some operations have a key and some have none; all or none do".to_owned());
+            return Err("some operations have a key and some have none: give all of them a key, or none".to_owned());
         }
         let key = record.key.as_ref().map(ToString::to_string);
         Ok(keyed::Input { key, input: self.words.input(record)? })
@@ -177,7 +177,7 @@ impl Vocabulary for Register {
                 let (expected, new) = pair(&record.value, &record.function)?;
                 Ok(register::Input::Cas { expected, new })
             }
-            "cas" => Err("a register has no `cas`: the model `cas-register` has".to_owned()),
+            "cas" => Err("a register has no `cas`: use the model `cas-register`".to_owned()),
             _ if self.has_cas => Err(unknown(record, "read, write, cas")),
             _ => Err(unknown(record, "read, write")),
         }
@@ -428,7 +428,7 @@ impl Vocabulary for Semaphore {
         // a fencing token, means one permit.
         let permits = match &record.value {
             Value::Int(permits) => u64::try_from(*permits)
-                .map_err(|_| format!("a number of permits is not negative, as {permits} is"))?,
+                .map_err(|_| format!("the number of permits must not be negative, but is {permits}"))?,
             _ => 1,
         };
         match record.function.as_str() {

@@ -75,7 +75,7 @@ pub(super) fn thin_air(
         operations: memory.operations.len(),
         pattern: "ThinAirRead",
         sentence: format!(
-            "The history does not keep {}: {} saw a value {why}.",
+            "The history violates {}: {} saw a value {why}.",
             in_words(asked),
             show(read)
         ),
@@ -109,7 +109,7 @@ fn sentence(memory: &Memory<'_>, set: Guarantees, musts: &[Must], versions: Vers
         .collect();
     let link = if reasons.len() == 1 { "it would mean that" } else { "it cannot be that" };
     format!(
-        "The history does not keep {} on key {key}: {link} {}.",
+        "The history violates {} on key {key}: {link} {}.",
         in_words(set),
         reasons.join(" and ")
     )

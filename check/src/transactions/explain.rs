@@ -100,7 +100,7 @@ fn cycle_sentence(reasons: &Reasons<'_>, level: Level, cycle: &Cycle) -> String 
         let count = cycle.component;
         return format!(
             "{rule}: each of {count} transactions comes before each other one of them, over some of the \
-             rest; the budget did not suffice to find a short cycle."
+             rest; the budget was too small to find a short cycle."
         );
     }
     if cycle.steps.len() > 4 {

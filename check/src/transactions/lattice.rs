@@ -77,24 +77,24 @@ const LEVELS: [(Level, &str, &str); 18] = [
     (
         ReadUncommitted.alone(),
         "read-uncommitted",
-        "The history does not even keep read uncommitted",
+        "The history violates even read uncommitted",
     ),
-    (Pl2.alone(), "PL-2", "The history does not keep read committed (PL-2)"),
-    (ReadCommitted.alone(), "read-committed", "The history does not keep read committed"),
+    (Pl2.alone(), "PL-2", "The history violates read committed (PL-2)"),
+    (ReadCommitted.alone(), "read-committed", "The history violates read committed"),
     (ReadAtomic.alone(), "read-atomic", "The history is not read atomic"),
     (Causal.alone(), "causal", "The history is not causally consistent"),
     (Prefix.alone(), "prefix", "The history is not prefix consistent"),
     (
         ParallelSnapshot.alone(),
         "parallel-snapshot-isolation",
-        "The history does not keep parallel snapshot isolation",
+        "The history violates parallel snapshot isolation",
     ),
-    (Snapshot.alone(), "snapshot-isolation", "The history does not keep snapshot isolation"),
+    (Snapshot.alone(), "snapshot-isolation", "The history violates snapshot isolation"),
     (Serializable.alone(), "serializable", "The history is not serializable"),
     (
         ReadCommitted.with(Session),
         "strong-session-read-committed",
-        "The history does not keep read committed in the order of its sessions",
+        "The history violates read committed in the order of its sessions",
     ),
     (
         ReadAtomic.with(Session),
@@ -114,12 +114,12 @@ const LEVELS: [(Level, &str, &str); 18] = [
     (
         ParallelSnapshot.with(Session),
         "strong-session-parallel-snapshot-isolation",
-        "The history does not keep strong session parallel snapshot isolation",
+        "The history violates strong session parallel snapshot isolation",
     ),
     (
         Snapshot.with(Session),
         "strong-session-snapshot-isolation",
-        "The history does not keep strong session snapshot isolation",
+        "The history violates strong session snapshot isolation",
     ),
     (
         Serializable.with(Session),
@@ -129,7 +129,7 @@ const LEVELS: [(Level, &str, &str); 18] = [
     (
         Snapshot.with(RealTime),
         "strong-snapshot-isolation",
-        "The history does not keep strong snapshot isolation",
+        "The history violates strong snapshot isolation",
     ),
     (
         Serializable.with(RealTime),

@@ -139,7 +139,7 @@ impl Analysis<'_> {
         let writer = |position: usize| history.writer_of(key, longest[position]).map(|w| w.txn);
         let (Some(aborted), Some(later)) = (writer(failed), writer(last)) else { return };
         let sentence = format!(
-            "{} aborted after it had appended {} to {}, and {} committed an append behind it",
+            "{} aborted after it had appended {} to {}, and {} committed an append after it",
             history.id(aborted),
             history.atom_name(longest[failed]),
             history.key_name(key),
@@ -290,7 +290,7 @@ impl Analysis<'_> {
         }
         let history = self.history;
         let sentence = format!(
-            "{} and {} both read the same {} and then appended to it, so one update is lost on the other",
+            "{} and {} both read the same {} and then appended to it, so one update is lost",
             history.id(first),
             history.id(txn),
             history.key_name(key),
@@ -353,7 +353,7 @@ impl Analysis<'_> {
             .find(shows_longest);
         let Some(other) = other else { return };
         let sentence = format!(
-            "{} read {} as {} and {} as {}: neither is the beginning of the other",
+            "{} read {} as {} and {} as {}: neither is a prefix of the other",
             history.id(txn),
             history.key_name(key),
             history.list_name(elements),

@@ -123,7 +123,7 @@ fn judge_family(
         None => Family::Lists,
         Some(_) => {
             return Err(at_start(
-                "lists are empty at first: leave the initial value out".to_owned(),
+                "lists start empty: leave the initial value out".to_owned(),
             ));
         }
     };

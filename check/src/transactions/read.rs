@@ -63,7 +63,7 @@ impl Reader {
         let Record { process, time, .. } = *record;
         if time < self.time {
             return Err(format!(
-                "time goes back, from {} to {time}: entries are in order",
+                "time goes backwards, from {} to {time}: entries must be in order",
                 self.time
             ));
         }
@@ -75,7 +75,7 @@ impl Reader {
             Some(open) => open,
             None if self.history.has_invocations => {
                 return Err(format!(
-                    "`{}` of process {process} returns nothing: an `invoke` of that process comes first",
+                    "`{}` of process {process} has no invocation: an `invoke` of that process must come first",
                     record.kind.name(),
                 ));
             }
@@ -114,12 +114,12 @@ impl Reader {
         }
         if self.open.contains_key(&process) {
             return Err(format!(
-                "process {process} is still busy: it has one transaction open at a time"
+                "process {process} is still busy: it may have only one open transaction"
             ));
         }
         if self.closed.contains(&process) {
             return Err(format!(
-                "process {process} ended in `info`: its client goes on under a new process"
+                "process {process} ended in `info`: its client must continue as a new process"
             ));
         }
         self.history.has_invocations = true;
@@ -229,7 +229,7 @@ impl Reader {
                 let atom = self.history.names().atom(value);
                 if self.history.family == Family::Registers(atom) {
                     return Err(format!(
-                        "`{micro}` writes what is there at first, so nobody can tell who wrote it: \
+                        "`{micro}` writes the initial value, so the writer of that value is ambiguous: \
                          choose another initial value"
                     ));
                 }
@@ -244,7 +244,7 @@ impl Reader {
         let elements: &[Value] = match value {
             Value::Nil => &[],
             Value::List(elements) => elements,
-            other => return Err(format!("`{other}` was read from a list: `[..]` or nil can be")),
+            other => return Err(format!("`{other}` was read from a list: expected `[..]` or nil")),
         };
         let mut list = std::mem::take(&mut self.list);
         list.clear();
@@ -268,7 +268,7 @@ impl Reader {
             return Ok(());
         }
         Err(format!(
-            "the answer `{}` is not to what was asked, `{}`: it has the same steps",
+            "the answer `{}` does not match the request `{}`: it must have the same steps",
             self.history.describe(answered),
             self.history.describe(asked)
         ))
@@ -286,7 +286,7 @@ impl Reader {
             let history = &self.history;
             let message = format!(
                 "{} writes {} to {}, which {} has written before (at {}): every write to a key needs a \
-                 value of its own, or nobody can tell whose value was read",
+                 value of its own, or the writer of a value is ambiguous",
                 history.id(txn),
                 history.atom_name(atom),
                 history.key_name(key),

@@ -92,7 +92,7 @@ impl Words<'_> {
                         let by = history.id(reader);
                         let text = format!(
                             "{by} read {name} with the {a} of {first}, and nobody read the {b} that \
-                             {second} appended behind it"
+                             {second} appended after it"
                         );
                         return Some((text, vec![reader]));
                     }

@@ -81,7 +81,7 @@ fn elles_files_may_lack_almost_everything() {
     let twice = "{:type :invoke :value 1}\n{:type :invoke :value 2}";
     assert_eq!(
         error(twice),
-        "2:1: a second operation is open and neither says whose it is: each entry needs a `process`"
+        "2:1: a second operation is open and neither names its process: each entry needs a `process`"
     );
 }
 
@@ -308,7 +308,7 @@ fn what_begins_like_a_value_and_is_none_is_refused() {
             "{x=0 y=0}",
             "`{x=0 y=0}` begins like a map, and `x=0` is one word: a map is written {x 0, y 0}",
         ),
-        ("{x 0}}", "`{x 0}}` begins like a map, and something comes after its end"),
+        ("{x 0}}", "`{x 0}}` begins like a map, and text follows its end"),
         ("[1 2", "`[1 2` begins like a list, and its end is missing"),
         ("\"a", "`\"a` begins like a text in quotes, and its end is missing"),
         ("'0'", "`'0'` begins like a text in quotes, and EDN and JSON have double quotes"),
@@ -386,11 +386,11 @@ fn errors_say_where_and_what_would_be_right() {
         ),
         ("[{\"type\": \"ok\"}", "1:16: the file ends before the `]` of its list: is it cut off?"),
         ("[{\"type\": \"ok\"} {}]", "1:17: `,` or `]` is expected here"),
-        ("[{:type :ok}] 1", "1:15: nothing comes after the list of entries"),
+        ("[{:type :ok}] 1", "1:15: unexpected text after the list of entries"),
         ("{:type :ok :value [1 2}}", "1:23: `]` is expected here"),
         (
             "{:type :ok :time 1}\n{:type :ok}",
-            "2:1: this entry has no `time`: all of them have one or none",
+            "2:1: this entry has no `time`: give every entry a `time`, or none",
         ),
         ("{:type :ok :value 12x}", "1:19: `12x` is not a number"),
     ] {

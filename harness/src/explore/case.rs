@@ -154,7 +154,7 @@ pub fn explore(
     let report = report.map_err(|error| match error {
         ExploreError::ReadsClock { node, action } => CaseError(format!(
             "{node} asks for the time, or draws a duration, in `{action}`: there is no time when every order is explored. \
-             With `--freeze-time`, every clock stands still"
+             With `--freeze-time`, every clock is frozen"
         )),
         error @ (ExploreError::Panicked { .. } | ExploreError::Refused(_)) => {
             CaseError(error.to_string())

@@ -81,7 +81,7 @@ pub enum ExploreError {
     /// A node needs the time, but the explorer has none.
     #[error(
         "{node} asks for the time, or draws a duration, in {action}: there is no time when every order is explored. \
-             `freeze_time` lets every clock stand still instead"
+             `freeze_time` freezes every clock instead"
     )]
     ReadsClock {
         /// The node.

@@ -59,7 +59,7 @@ pub(super) fn retrace(
         let found = same.or_else(|| is_turn.then(|| attempt(None))?);
         runner = found.ok_or_else(|| {
             let step = place + 1;
-            CaseError(format!("in a run, step {step}, {action:?}, does not come to the same"))
+            CaseError(format!("in a run, step {step}, {action:?}, has a different result"))
         })?;
         if runner.has_ended() {
             break;

@@ -29,12 +29,12 @@ pub enum NotAlike {
     TooMany,
     /// No two nodes are alike.
     #[error(
-        "no two nodes are alike at the beginning: each has a configuration, a disk or messages of its own"
+        "no two nodes are symmetric at the start: each has a configuration, a disk or messages of its own"
     )]
     None,
     /// The protocol or a monitor distinguishes the nodes.
     #[error(
-        "the nodes begin alike, and do not stay so: with {names} exchanged, `{action}` comes to something else. \
+        "the nodes start symmetric but do not stay symmetric: with {names} exchanged, `{action}` has a different result. \
          The protocol, or a monitor, compares names or counts by them"
     )]
     ToldApart {

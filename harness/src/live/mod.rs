@@ -143,7 +143,7 @@ impl LiveSession {
         self.sight.follow(&self.current, &self.marks, self.has_labels);
         match self.current.event() {
             at if at == event => Ok(()),
-            at => Err(SessionError(format!("made once more, the run ends at event {at}"))),
+            at => Err(SessionError(format!("when repeated, the run ends at event {at}"))),
         }
     }
 

@@ -81,7 +81,7 @@ impl fmt::Display for Failing {
         if 0 < self.runs {
             writeln!(
                 f,
-                "The smallest run that fails so has {} of {} faults, {} of {} operations and {} of {} events ({} runs were tried):",
+                "The smallest run that fails this way has {} of {} faults, {} of {} operations and {} of {} events ({} runs were tried):",
                 after.items,
                 before.items,
                 after.operations,

@@ -56,7 +56,7 @@ impl Test<'_> {
             let message = self.failure(seed, |_| {})?;
             let is_other = digits.is_some_and(|digits| !report.digest.starts_with(digits));
             let note =
-                "\n\nThis is another run than that of the token: the code has changed since.";
+                "\n\nThis run differs from the token's run: the code has changed since.";
             return Err(format!("{message}{}", if is_other { note } else { "" }));
         }
         if self.settings.is_shown {

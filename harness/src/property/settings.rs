@@ -28,14 +28,14 @@ impl Settings {
                 own.split_once('~').map_or((own, None), |(seed, digits)| (seed, Some(digits)));
             let wrong = || {
                 format!(
-                    "ORRERY_SEED={text} is no seed: write a number, or the token of a failing run"
+                    "ORRERY_SEED={text} is not a seed: write a number, or the token of a failing run"
                 )
             };
             number(seed).map(|seed| (seed, digits.map(String::from))).ok_or_else(wrong)
         });
         let count = |name: &str| {
             let counted = variable(name).map(|text| {
-                let wrong = || format!("{name}={text} is no number of runs, as in 10000");
+                let wrong = || format!("{name}={text} is not a number of runs: write one such as 10000");
                 number(&text).ok_or_else(wrong)
             });
             counted.transpose()

@@ -347,7 +347,7 @@ impl FlightsChange {
         *flights = now;
         match gone.next().or(new.next().map(|(place, _)| place)) {
             None => Ok(()),
-            Some(place) => Err(format!("no message on the wire has the place {place}")),
+            Some(place) => Err(format!("no message on the wire has the position {place}")),
         }
     }
 }

@@ -18,12 +18,12 @@ pub enum RecordingError {
     },
     /// The file is not a recording.
     #[error(
-        "{0} is no recording: it does not begin with a recording's header. One is made by `orrery run SCENARIO --record FILE`"
+        "{0} is not a recording: it does not begin with a recording's header. `orrery run SCENARIO --record FILE` writes one"
     )]
     NoRecording(String),
     /// The file is empty.
     #[error(
-        "{0} is empty: whoever wrote it was interrupted, or it is no recording. One is made by `orrery run SCENARIO --record FILE`"
+        "{0} is empty: its writer was interrupted, or it is not a recording. `orrery run SCENARIO --record FILE` writes one"
     )]
     Empty(String),
     /// The recording has another version of the format.
@@ -40,7 +40,7 @@ pub enum RecordingError {
     },
     /// The end of the file is missing.
     #[error(
-        "{path} breaks off after {events} events: its end is missing, so it was cut short, or its writer was. Copy it again, or record the run again; `orrery tui {}` shows the blocks that are whole",
+        "{path} ends early, after {events} events: it was truncated, or its writer was interrupted. Copy it again, or record the run again; `orrery tui {}` shows the intact blocks",
         shell_path(.path)
     )]
     Truncated {
@@ -50,7 +50,7 @@ pub enum RecordingError {
         events: u64,
     },
     /// The content has changed since it was written.
-    #[error("{path} is damaged: {what}. Take the original file, or record the run again")]
+    #[error("{path} is damaged: {what}. Use the original file, or record the run again")]
     Corrupt {
         /// Its path.
         path: String,

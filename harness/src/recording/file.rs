@@ -72,7 +72,7 @@ fn write_to(out: impl Write, lines: impl Iterator<Item = Line>) -> io::Result<Re
     let mut out = finish(frame)?;
     out.write_all(&mark(out.bytes))?;
     out.flush()?;
-    report.ok_or_else(|| io::Error::other("the run did not come to its end"))
+    report.ok_or_else(|| io::Error::other("the run did not finish"))
 }
 
 fn begin<'a, W: Write>(out: W) -> io::Result<Encoder<'a, W>> {

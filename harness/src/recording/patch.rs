@@ -159,9 +159,9 @@ fn entry(tree: &Tree) -> Result<(Value, Value), String> {
     match &tree.0 {
         Value::List(pair) => match &pair[..] {
             [key, value] => Ok((key.clone(), value.clone())),
-            _ => Err(String::from("an entry of a map is no pair")),
+            _ => Err(String::from("an entry of a map is not a pair")),
         },
-        other => Err(format!("`{other}` is no entry of a map")),
+        other => Err(format!("`{other}` is not a map entry")),
     }
 }
 

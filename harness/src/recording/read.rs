@@ -147,7 +147,7 @@ impl Reader {
     /// Parses `text` as a line of some type.
     pub(super) fn parse<T: DeserializeOwned>(&self, text: &str) -> Result<T, RecordingError> {
         let wrong =
-            |error| self.corrupt(format!("`{}` is no line of a recording: {error}", start(text)));
+            |error| self.corrupt(format!("`{}` is not a line of a recording: {error}", start(text)));
         serde_json::from_str(text).map_err(wrong)
     }
 
@@ -211,7 +211,7 @@ impl Reader {
         let line = rest.lines().next().unwrap_or_default().to_string();
         self.read += line.len() + 1;
         if self.end.is_some() {
-            return Err(self.corrupt("it goes on after its end"));
+            return Err(self.corrupt("it has data after its end"));
         }
         Ok(Some(line))
     }
@@ -237,7 +237,7 @@ impl Reader {
             return Err(self.corrupt(what));
         }
         if end.checksum != self.checksum.to_string() {
-            return Err(self.corrupt("its lines do not give the checksum of its end"));
+            return Err(self.corrupt("its lines do not match its checksum"));
         }
         self.end = Some(end);
         Ok(())

@@ -75,7 +75,7 @@ impl RecordedSession {
         let note = if recorded.parameters[crate::host::REAL_TIME] == true {
             String::from("a recording of a run in real time: it cannot be repeated from its seed")
         } else {
-            format!("a recording, made by orrery {}: to look at, not to change", recorded.engine)
+            format!("a recording, made by orrery {}: read-only", recorded.engine)
         };
         let mut session = Self {
             header: recorded.header(),

@@ -168,20 +168,20 @@ fn read_pair(json: Json) -> Result<(Value, Value), String> {
     match json {
         Json::Array(pair) => match <[Json; 2]>::try_from(pair) {
             Ok([key, value]) => Ok((read(key)?, read(value)?)),
-            Err(_) => Err(String::from("an entry of a map is no pair")),
+            Err(_) => Err(String::from("an entry of a map is not a pair")),
         },
-        other => Err(format!("`{other}` is no entry of a map")),
+        other => Err(format!("`{other}` is not a map entry")),
     }
 }
 
 fn text(json: &Json) -> Result<&str, String> {
-    json.as_str().ok_or_else(|| format!("`{json}` is no name"))
+    json.as_str().ok_or_else(|| format!("`{json}` is not a name"))
 }
 
 fn integer(json: &Json) -> Result<i128, String> {
     let small = json.as_i64().map(i128::from).or_else(|| json.as_u64().map(i128::from));
     let large = || json.as_str().and_then(|digits| digits.parse().ok());
-    small.or_else(large).ok_or_else(|| format!("`{json}` is no integer"))
+    small.or_else(large).ok_or_else(|| format!("`{json}` is not an integer"))
 }
 
 #[cfg(test)]

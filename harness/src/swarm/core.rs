@@ -22,7 +22,7 @@ pub(super) fn heal(
 ) -> Result<(), CaseError> {
     if liveness.is_harsh && !limits.model.bears_harsh {
         return Err(CaseError(format!(
-            "`{}` does not claim to make progress while nodes outside of the core reach some of it: write `liveness = true`",
+            "`{}` does not claim to make progress while nodes outside the core reach some of its members: write `liveness = true`",
             case.protocol
         )));
     }
@@ -62,7 +62,7 @@ fn core(
     let least = (1..=order.len()).find(|size| is_core(&order[..*size]));
     let Some(least) = least else {
         return Err(CaseError(String::from(
-            "no set of the nodes can make progress by itself, so none can be demanded of: raise `nodes`, or leave `liveness` out",
+            "no set of the nodes can make progress by itself, so progress cannot be required: raise `nodes`, or leave `liveness` out",
         )));
     };
     let size = if is_least { least } else { (least + extra).min(order.len()) };

@@ -49,7 +49,7 @@ pub(crate) fn moment(text: &str) -> Result<Predicate, CaseError> {
         Ok(_) => String::from("it needs an event, as in `note Elected` or `become leader`"),
         Err(error) => error.message,
     };
-    Err(CaseError(format!("`{text}` is no moment: {problem}")))
+    Err(CaseError(format!("`{text}` is not a moment: {problem}")))
 }
 
 /// Takes the items of [`Swarm::aim_at`](crate::case::Swarm::aim_at) out of a plan, and returns their moments.
@@ -86,7 +86,7 @@ impl Moments {
             None => moment(text),
             Some(vocabulary) => moment(text)?
                 .in_words_of(vocabulary)
-                .map_err(|error| CaseError(format!("`{text}` is no moment: {error}"))),
+                .map_err(|error| CaseError(format!("`{text}` is not a moment: {error}"))),
         };
         let listed = names.moments.iter().map(read).collect::<Result<_, _>>()?;
         Ok(Self { listed, derives: true, vocabulary })

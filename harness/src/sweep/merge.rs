@@ -91,11 +91,11 @@ fn unfinished(ranges: &mut [Range]) -> ProgressError {
             let (shown, path, command) =
                 (path.display(), shell_path(&*path), reader.header.command());
             said.push(format!(
-                "{shown} has {runs} of {all} runs: go on with `{command} --progress {path}`"
+                "{shown} has {runs} of {all} runs: continue with `{command} --progress {path}`"
             ));
         }
     }
-    ProgressError(format!("not every run is there yet.\n{}", said.join("\n")))
+    ProgressError(format!("some runs are still missing.\n{}", said.join("\n")))
 }
 
 /// Opens the files and sorts them. Checks that each range has all its shards and that no seed is in two files.
@@ -104,7 +104,7 @@ fn ranges(paths: &[PathBuf]) -> Result<Vec<Range>, ProgressError> {
     for path in paths {
         let reader = Reader::open(path)?.ok_or_else(|| {
             ProgressError(format!(
-                "{} has no runs yet: make its sweep, or leave it out if it is of another",
+                "{} has no runs yet: run its sweep, or leave it out if it belongs to another",
                 path.display()
             ))
         })?;
@@ -152,8 +152,8 @@ impl Range {
             }
             if first.count() != second.count() {
                 return Err(ProgressError(format!(
-                    "{one} is shard {first} and {other} is shard {second} of the same seeds, so that some are in both: merge \
-                     parts of one cut"
+                    "{one} is shard {first} and {other} is shard {second} of the same seeds, so they overlap: merge shards of \
+                     the same split"
                 )));
             }
         }

@@ -133,7 +133,7 @@ impl<'a> Sweep<'a> {
         let pool = rayon::ThreadPoolBuilder::new()
             .num_threads(options.jobs)
             .build()
-            .map_err(|error| CaseError(format!("no threads to sweep with: {error}")))?;
+            .map_err(|error| CaseError(format!("cannot start the sweep threads: {error}")))?;
         let (seeds, first) = (header.range(), totals.runs());
         let is_over = options.stops_at_failure && 0 < totals.so_far().failed;
         let next = AtomicU64::new(first);

@@ -119,14 +119,14 @@ impl SweepHeader {
             return Some(format!("was made by version {own} of the engine, not by {others}"));
         }
         if self.what != other.what {
-            return Some(format!("is of `{}`, not of `{}`", self.what, other.what));
+            return Some(format!("is a sweep of `{}`, not of `{}`", self.what, other.what));
         }
         if self.text != other.text {
-            return Some(format!("is of `{}` with another text of the scenario", self.what));
+            return Some(format!("is a sweep of `{}` with another text of the scenario", self.what));
         }
         if self.digest != other.digest {
             return Some(format!(
-                "was made by another build, in which `orrery run {}` comes to the digest {}, not to {}",
+                "was made by another build, in which `orrery run {}` has the digest {}, not {}",
                 self.what, self.digest, other.digest
             ));
         }

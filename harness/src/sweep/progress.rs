@@ -124,8 +124,8 @@ impl Reader {
     fn damaged(&self, line: u64) -> ProgressError {
         let path = &self.path;
         ProgressError(format!(
-            "line {line} of {path} is not as it was written. What stands before it is whole: `head -n {} {path}` prints it, \
-             and a sweep goes on from there",
+            "line {line} of {path} is damaged. The lines before it are intact: `head -n {} {path}` prints them, and a sweep \
+             can continue from there",
             line - 1
         ))
     }
@@ -133,8 +133,8 @@ impl Reader {
 
 fn no_progress(path: &Path) -> ProgressError {
     ProgressError(format!(
-        "{} is no progress file of a sweep. One is made by `orrery sweep SCENARIO --seeds A..B --progress FILE`, where FILE is \
-         not there yet",
+        "{} is not a progress file of a sweep. `orrery sweep SCENARIO --seeds A..B --progress FILE` writes one if FILE does not \
+         exist",
         path.display()
     ))
 }
@@ -148,7 +148,7 @@ fn header(path: &Path, text: &str) -> Result<SweepHeader, ProgressError> {
     let version: Version = serde_json::from_str(text).map_err(|_| no_progress(path))?;
     if version.orrery_sweep != FORMAT {
         return Err(ProgressError(format!(
-            "{} has format {}, and this release reads format {FORMAT}: use the release {} that wrote it, or begin anew with \
+            "{} has format {}, and this release reads format {FORMAT}: use the release {} that wrote it, or start over with \
              another file",
             path.display(),
             version.orrery_sweep,
@@ -207,7 +207,7 @@ impl Writer {
         let written = self.file.write_all(lines.as_bytes());
         written.map_err(|error| {
             ProgressError(format!(
-                "cannot write {}: {error}. The runs that are in it stay there: the same command goes on after them",
+                "cannot write {}: {error}. The runs in it are kept: the same command continues after them",
                 self.path
             ))
         })
@@ -222,19 +222,19 @@ fn other_sweep(path: &Path, there: &SweepHeader, wanted: &SweepHeader) -> Option
     let reason = there.differs_from(wanted);
     Some(ProgressError(if let Some(reason) = reason {
         let way = if there.engine == wanted.engine && there.what != wanted.what {
-            format!("or go on with it by {go_on}")
+            format!("or continue it with {go_on}")
         } else {
-            String::from("or remove it to begin anew")
+            String::from("or remove it to start over")
         };
         format!("{file} {reason}. Name another file, {way}")
     } else if there.seeds != wanted.seeds {
         format!(
-            "{file} is of the seeds {from}..{to}. Go on with it by {go_on}; sweep others into a file of their own, and \
+            "{file} covers the seeds {from}..{to}. Continue it with {go_on}; sweep others into a file of their own, and \
              `orrery merge` both"
         )
     } else if there.shard != wanted.shard {
         format!(
-            "{file} is of the shard {}, not of {}: each has a file of its own",
+            "{file} holds shard {}, not {}: each shard needs its own file",
             there.shard, wanted.shard
         )
     } else {
@@ -247,7 +247,7 @@ fn lock(path: &Path, file: &File) -> Result<(), ProgressError> {
     // On other systems, a locked file could not be read by other processes either.
     if cfg!(unix) && matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
         return Err(ProgressError(format!(
-            "another process is writing to {}: wait for its end, or name another file",
+            "another process is writing to {}: wait for it to finish, or name another file",
             path.display()
         )));
     }

@@ -67,7 +67,7 @@ impl FromStr for Shard {
         let numbers =
             parts.and_then(|(number, count)| Some((number.parse().ok()?, count.parse().ok()?)));
         match numbers {
-            None => Err(String::from("write which part of how many, as in 1/4")),
+            None => Err(String::from("write the shard and the number of shards, as in 1/4")),
             Some((number, count)) => Self::new(number, count).ok_or_else(|| {
                 format!("parts are counted from 1: write 1/{0} to {0}/{0}", count.max(1))
             }),

@@ -271,7 +271,7 @@ fn a_node_that_reads_a_clock_is_refused_unless_time_stands_still() {
     assert_eq!(
         error.to_string(),
         "n1 asks for the time, or draws a duration, in n2>n1 1: there is no time when every order is explored. \
-         `freeze_time` lets every clock stand still instead"
+         `freeze_time` freezes every clock instead"
     );
     let frozen = watcher().freeze_time().sometimes("at 0", |view: &View<'_, Part>| {
         view.node(NodeId(1)).is_some_and(|part| part.got == [1])

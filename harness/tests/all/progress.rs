@@ -101,7 +101,7 @@ fn a_file_of_another_sweep_is_refused_with_what_would_be_right() {
         "{said}"
     );
     let said = refused(&case, (0..5, "1/2"));
-    assert!(said.contains("is of the seeds 0..4") && said.contains("orrery merge"), "{said}");
+    assert!(said.contains("covers the seeds 0..4") && said.contains("orrery merge"), "{said}");
     let said = refused(&case, (0..4, "2/2"));
     assert!(said.contains("the shard 1/2, not of 2/2"), "{said}");
     let other_build = Case { event_budget: 5, ..case.clone() };
@@ -113,7 +113,7 @@ fn a_file_of_another_sweep_is_refused_with_what_would_be_right() {
     for text in ["my notes", "{\"orrery_recording\":1}\n", "\n"] {
         std::fs::write(&notes, text).unwrap();
         let said = problem(go_on(&case, (0..4, "1/1"), &notes, &OPTIONS));
-        assert!(said.contains("is no progress file") && !is_progress(&notes), "{said}");
+        assert!(said.contains("is not a progress file") && !is_progress(&notes), "{said}");
         assert_eq!(std::fs::read_to_string(&notes).unwrap(), text);
     }
 }

@@ -208,7 +208,7 @@ fn what_is_no_recording_or_of_another_format_is_told() {
     std::fs::write(&path, "").unwrap();
     assert!(open().contains("is empty"));
     std::fs::write(&path, "title = \"x\"\n").unwrap();
-    assert!(open().contains("is no recording") && !recording::is_recording(&path));
+    assert!(open().contains("is not a recording") && !recording::is_recording(&path));
     std::fs::write(
         &path,
         "{\"orrery_recording\":1,\"engine\":\"0.0.9+rng1\",\"scenario\":\"a\"}\n",

@@ -190,7 +190,7 @@ impl Registration for Dynamo {
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         if let Some(kind) = workload.mix.keys().find(|kind| !KINDS.contains(&kind.as_str())) {
-            return Err(format!("the store knows no `{kind}`: there are {}", KINDS.join(", ")));
+            return Err(format!("the store has no operation `{kind}`: it has {}", KINDS.join(", ")));
         }
         let weights = KINDS.map(|kind| workload.mix.get(kind).copied().unwrap_or(0));
         let total: u64 = weights.iter().map(|weight| u64::from(*weight)).sum();

@@ -12,7 +12,7 @@ const UNIT: Duration = Duration::from_secs(1);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(
     untagged,
-    expecting = "this is no distribution: write `exponential`, `constant` or `uniform`, or a table such as `{ exponential = \"2s\" }`"
+    expecting = "this is not a distribution: write `exponential`, `constant` or `uniform`, or a table such as `{ exponential = \"2s\" }`"
 )]
 pub enum Times {
     /// The distribution of that shape with a mean of one second.

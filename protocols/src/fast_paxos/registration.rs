@@ -155,7 +155,7 @@ impl Registration for FastPaxos {
     /// Each operation proposes a value of its own.
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         match workload.mix.keys().find(|kind| *kind != "propose") {
-            Some(kind) => Err(format!("fast-paxos knows no `{kind}`: there is propose")),
+            Some(kind) => Err(format!("fast-paxos has no operation `{kind}`: use propose")),
             None => Ok(Arc::new(|client, number, _| {
                 Some(Operation::Propose { value: format!("{client}.{number}") })
             })),

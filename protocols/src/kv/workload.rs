@@ -20,7 +20,7 @@ const KINDS: [&str; 5] = ["put", "get", "cas", "append", "delete"];
 /// If the workload has no keys, no kinds of operation, or unknown ones.
 pub fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
     if let Some(kind) = workload.mix.keys().find(|kind| !KINDS.contains(&kind.as_str())) {
-        return Err(format!("the store knows no `{kind}`: there are {}", KINDS.join(", ")));
+        return Err(format!("the store has no operation `{kind}`: it has {}", KINDS.join(", ")));
     }
     let weight = |kind: &str| workload.mix.get(kind).copied().unwrap_or(0);
     let weights: [u32; KINDS.len()] = KINDS.map(weight);

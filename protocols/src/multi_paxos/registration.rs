@@ -124,7 +124,7 @@ impl Parameters {
         } else if self.reads == ReadBy::Lease && self.lease.is_none() {
             "`reads = \"lease\"` needs a `lease`, such as `100ms`, below the election timeout"
         } else if MILLION <= u64::from(self.drift_bound_ppm) {
-            "`drift_bound_ppm` is a million or more: no lease is safe with clocks that may stand still"
+            "`drift_bound_ppm` is a million or more: no lease is safe with clocks that may stop"
         } else if self.snapshot_every == Some(0) {
             "`snapshot_every` is 0: a snapshot covers at least 1 slot"
         } else {

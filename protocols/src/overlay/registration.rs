@@ -212,7 +212,7 @@ impl Registration for Overlay {
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         match workload.mix.keys().find(|kind| *kind != "broadcast") {
-            Some(kind) => Err(format!("hyparview knows no `{kind}`: there is broadcast")),
+            Some(kind) => Err(format!("hyparview has no operation `{kind}`: use broadcast")),
             None => Ok(Arc::new(|client, number, _| {
                 Some(Operation::Broadcast { text: format!("{client}.{number}") })
             })),

@@ -125,7 +125,7 @@ impl FromStr for DriftBound {
     fn from_str(text: &str) -> Result<Self, String> {
         let problem = || {
             format!(
-                "`{text}` is no drift bound: write a number from 1 on with at most six decimals, such as `1.25`"
+                "`{text}` is not a drift bound: write a number of at least 1 with at most six decimals, such as `1.25`"
             )
         };
         let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
@@ -153,7 +153,7 @@ impl<'de> Deserialize<'de> for DriftBound {
         impl de::Visitor<'_> for Number {
             type Value = DriftBound;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a number from 1 on, as in 1.25")
+                f.write_str("a number of at least 1, as in 1.25")
             }
             fn visit_str<E: de::Error>(self, text: &str) -> Result<DriftBound, E> {
                 text.parse().map_err(E::custom)

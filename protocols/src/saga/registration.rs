@@ -115,7 +115,7 @@ impl Registration for Saga {
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         match workload.mix.get("audit") {
-            Some(_) => Err(String::from("sagas have no `audit`: there is transfer")),
+            Some(_) => Err(String::from("sagas have no `audit`: use transfer")),
             None => bank::generator(workload),
         }
     }

@@ -219,7 +219,7 @@ impl<'s> Survey<'s> {
         }
         let message =
             format!("this happens at event {found}, before the question is asked at event {event}");
-        let help = "count on, from the start of the run: `#2` at the end is the second time";
+        let help = "count from the start of the run: `#2` at the end is the second time";
         Err(Box::new(when.tree.problem(message).help(help)))
     }
 

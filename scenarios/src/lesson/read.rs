@@ -33,7 +33,7 @@ pub(super) fn lesson(document: &Tree, problems: &mut Problems) -> Option<Lesson>
             problems.push(tree.problem(message).help("write `format = 1`"));
         }
         None => {
-            problems.push(missing(&head, "format", "write `format = 1` at the head of the file"));
+            problems.push(missing(&head, "format", "write `format = 1` at the top of the file"));
         }
     }
     let mut line = |key, help: &str| needed_text(&mut fields, key, &head, help, problems);
@@ -150,7 +150,7 @@ fn step(tree: &Tree, problems: &mut Problems) -> Option<(Step, Vec<Written<Strin
             _ => predicate(tree, problems).map(At::When),
         },
     };
-    let told = needed_text(&mut fields, "text", tree, "say what there is to see here", problems);
+    let told = needed_text(&mut fields, "text", tree, "describe what this step shows", problems);
     let pane = fields.get("pane").and_then(|tree| pane(tree, problems));
     let parts = fields.get("point").map(|tree| list(tree, "`point`", problems)).unwrap_or_default();
     let part = |tree: &Tree| {
@@ -187,7 +187,7 @@ fn question(fields: &mut Fields<'_>, tree: &Tree, problems: &mut Problems) -> Op
         return None;
     };
     if why.is_empty() {
-        let help = "say why it is so: `why = \"..\"` is shown after the answer";
+        let help = "explain the answer: `why = \"..\"` is shown after the answer";
         problems.push(missing(tree, "why", help));
     }
     let kind = match given.as_slice() {
@@ -260,7 +260,7 @@ fn choice(tree: &Tree, problems: &mut Problems) -> Option<Choice> {
 
 fn task(tree: &Tree, problems: &mut Problems) -> Option<Task> {
     let mut fields = Fields::of(tree, "the task", problems)?;
-    let told = needed_text(&mut fields, "text", tree, "say what is to be done", problems);
+    let told = needed_text(&mut fields, "text", tree, "describe the task", problems);
     let hints = fields.get("hints").map(|tree| texts(tree, "`hints`", problems));
     let most = fields.get("most").and_then(|tree| whole(tree, 1, problems));
     let why = optional_text(&mut fields, "why", problems);

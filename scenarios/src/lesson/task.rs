@@ -105,7 +105,7 @@ impl Conditions<'_> {
         let found = report.violation.as_ref().map(|failure| failure.found_by.as_str());
         if let Some(broken) = self.broken.filter(|broken| Some(*broken) != found) {
             let why = match found {
-                None => format!("nothing is broken in this run, and it is to be {broken}"),
+                None => format!("nothing is broken in this run, but the task is to break {broken}"),
                 Some(other) => format!("what is broken is {other}, not {broken}"),
             };
             return Ok(Attempt::NotYet(why));

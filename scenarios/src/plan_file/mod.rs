@@ -40,7 +40,7 @@ impl PlanFile {
             Ok(text) => Self::from_text(path, &text),
             Err(error) => {
                 let message = format!("the plan file `{path}` cannot be read: {error}");
-                let help = "its path is relative to the folder in which you are";
+                let help = "its path is relative to the current folder";
                 Err(ScenarioErrors::nowhere(path, Problem::nowhere(message).help(help)))
             }
         }
@@ -121,7 +121,7 @@ struct Head {
 
 impl Head {
     fn read(document: &Tree, problems: &mut Problems) -> Option<Self> {
-        const HELP: &str = "write `format = 1` at the head of the file";
+        const HELP: &str = "write `format = 1` at the top of the file";
         let mut fields = Fields::of(document, "a plan file", problems)?;
         let missing = |key: &str| {
             let start = Place { span: 0..0, ..document.place.clone() };

@@ -71,7 +71,7 @@ fn misread(item: &Item<Json>, text: &str) -> Option<String> {
         action: item.action.clone().try_map(|operation| Ok::<_, String>(plain(operation))).ok()?,
         ..item.clone()
     };
-    (back != Some(meant)).then(|| String::from("it would read back as another"))
+    (back != Some(meant)).then(|| String::from("it would read back as a different item"))
 }
 
 /// The same tree without null values in tables, which mean the same as missing ones.

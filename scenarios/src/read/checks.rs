@@ -114,13 +114,13 @@ fn history_checks(
     checks.linearizable = linearizable.and_then(|tree| known(tree, "model", &models, problems));
     checks.at_once = at_once.and_then(|tree| boolean(tree, problems)).unwrap_or(false);
     if let Some(tree) = at_once.filter(|_| checks.at_once && linearizable.is_none()) {
-        let help = "write `linearizable = \"kv\"` beside it: only that is judged while a run goes";
+        let help = "write `linearizable = \"kv\"` beside it: only linearizability is checked during a run";
         problems.push(tree.problem("`at_once` goes with `linearizable`").help(help));
     }
     let Some(model) = model else {
         if let Some(tree) = consistency {
             let help = "write `model = \"rw-register\"` or another one beside it";
-            problems.push(tree.problem("a consistency of which model?").help(help));
+            problems.push(tree.problem("this consistency has no model").help(help));
         }
         return;
     };
@@ -151,7 +151,7 @@ fn goal(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
     let within = fields.get("within").and_then(|tree| duration(tree, problems));
     fields.finish(problems);
     if name.is_none() {
-        let help = "write `name = \"a second leader\"`: reports call the goal by it";
+        let help = "write `name = \"a second leader\"`: reports use this name for the goal";
         problems.push(tree.problem("this goal has no name").help(help));
     }
     if when.is_none() {

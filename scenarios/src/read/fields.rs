@@ -237,7 +237,7 @@ pub(crate) fn millionths(tree: &Tree, problems: &mut Problems) -> Option<u64> {
     let positive = found.filter(|number| 0 < *number);
     if positive.is_none() {
         let help = "write a positive number with at most six places, as in `1.5`";
-        problems.push(tree.problem(format!("`{written}` is no such number")).help(help));
+        problems.push(tree.problem(format!("`{written}` is not a valid number here")).help(help));
     }
     positive
 }
@@ -273,7 +273,7 @@ pub(crate) fn drift(tree: &Tree, problems: &mut Problems) -> Option<i64> {
         return None;
     };
     if ppb < -1_000_000_000 {
-        let help = "`-100%` is a clock that has stopped; write no less";
+        let help = "`-100%` is a stopped clock, and the lowest valid drift";
         problems.push(tree.problem(format!("`{text}` makes the clock run backwards")).help(help));
         return None;
     }

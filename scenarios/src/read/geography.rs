@@ -119,7 +119,7 @@ fn cycled(
         }
     }
     if written.is_empty() && known == problems.len() {
-        let help = "name the place of n1, n2, and so on; the list is used again from its start";
+        let help = "name the place of n1, n2, and so on; a short list repeats";
         problems.push(tree.problem("no node has a place").help(help));
     }
     (known == problems.len()).then(|| cycle.into_iter().cycle().take(nodes as usize).collect())

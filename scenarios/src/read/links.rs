@@ -91,7 +91,7 @@ fn connection(tree: &Tree, problems: &mut Problems) -> Option<Order> {
         Value::Boolean(false) => Some(Order::Free),
         Value::Text(_) => super::fields::duration(tree, problems).map(Order::Connection),
         _ => {
-            let help = "write `connection = true`, or after how long without an answer it breaks: \
+            let help = "write `connection = true`, or the time without an answer after which it breaks: \
                 `connection = \"1s\"`";
             problems.push(tree.problem(format!("a connection is not {}", tree.kind())).help(help));
             None
@@ -102,7 +102,7 @@ fn connection(tree: &Tree, problems: &mut Problems) -> Option<Order> {
 /// `{ rate = "1MB/s", queue = "64kB" }`.
 pub(super) fn bandwidth(tree: &Tree, problems: &mut Problems) -> Option<Bandwidth> {
     const HELP: &str =
-        "write `{ rate = \"1MB/s\", queue = \"64kB\" }`; without `queue` all may wait";
+        "write `{ rate = \"1MB/s\", queue = \"64kB\" }`; without `queue` the queue is unlimited";
     let mut fields = Fields::of(tree, "`bandwidth`", problems)?;
     let rate = super::fields::needed(&mut fields, "rate", tree, HELP, problems);
     let queue = fields.get("queue");

@@ -65,14 +65,14 @@ fn wall(tree: &Tree, problems: &mut Problems) -> Option<WallClock> {
         problems.push(tree.problem("a clock that is never corrected has no such error").help(help));
     }
     if let (Some(tree), Some(0)) = (every_tree, every.map(Duration::as_nanos)) {
-        let help = "write how much time lies between two corrections, as in `64s`";
+        let help = "write the time between two corrections, as in `64s`";
         problems.push(tree.problem("the time between corrections must be positive").help(help));
         return None;
     }
     let bound = bound_tree.and_then(|tree| drift(tree, problems)).unwrap_or(0);
     if let (true, Some(tree)) = (bound < 0, bound_tree) {
-        let help = "the clock drifts at most this much in either direction: write it without sign";
-        problems.push(tree.problem("the bound of a drift is not negative").help(help));
+        let help = "the clock drifts at most this much in either direction: write it without a sign";
+        problems.push(tree.problem("a drift bound must not be negative").help(help));
     }
     let correction = every.map(|every| Correction { every, error: error.unwrap_or_default() });
     let drift_bound = u64::try_from(bound).unwrap_or(0);
@@ -95,8 +95,8 @@ pub(super) fn disk(tree: Option<&Tree>, problems: &mut Problems) -> Disk {
 }
 
 fn budget(tree: &Tree, problems: &mut Problems) -> Option<DamageBudget> {
-    const HELP: &str = "write `{ nodes = 1, records = 2 }`: at most so many nodes with damaged records \
-        at one time, and so many of them on each";
+    const HELP: &str = "write `{ nodes = 1, records = 2 }`: the most nodes with damaged records at one \
+        time, and the most damaged records on each";
     let mut fields = Fields::of(tree, "`budget`", problems)?;
     let written = ["nodes", "records"].map(|key| needed(&mut fields, key, tree, HELP, problems));
     fields.finish(problems);

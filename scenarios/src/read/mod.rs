@@ -170,7 +170,7 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
             problems.push(tree.problem(message).help("write `format = 1`"));
         }
         Some(_) => {}
-        None => problems.push(missing("format", "write `format = 1` at the head of the file")),
+        None => problems.push(missing("format", "write `format = 1` at the top of the file")),
     }
     let mut line = |key, help: Option<&str>| {
         let Some(tree) = fields.get(key) else {

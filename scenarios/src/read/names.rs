@@ -67,8 +67,8 @@ fn misfit(name: &str) -> Option<&'static str> {
         .is_some_and(|rest| !rest.is_empty() && rest.bytes().all(|byte| byte.is_ascii_digit()));
     match name {
         _ if !is_word => Some("is not a name"),
-        _ if is_id => Some("would be taken for a node or client"),
-        "all" => Some("would be taken for all cuts or holds"),
+        _ if is_id => Some("would be read as a node or client"),
+        "all" => Some("would be read as all cuts or holds"),
         _ => None,
     }
 }

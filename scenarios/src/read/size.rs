@@ -28,7 +28,7 @@ pub(super) fn bytes_per_second(tree: &Tree, problems: &mut Problems) -> Option<u
     let rate = read(tree, "/s", "a rate", "\"1MB/s\"", problems)?;
     if rate == 0 {
         let help = "cut or clog the link in the `plan` to let nothing through";
-        problems.push(tree.problem("nothing goes through at this rate").help(help));
+        problems.push(tree.problem("no message can pass at this rate").help(help));
     }
     (0 < rate).then_some(rate)
 }
@@ -50,7 +50,7 @@ fn read(
             "write a number and B, kB, MB, GB, KiB, MiB or GiB, as in `{}`",
             example.trim_matches('"')
         );
-        problems.push(tree.problem(format!("`{text}` is no {}", &wanted[2..])).help(help));
+        problems.push(tree.problem(format!("`{text}` is not a {}", &wanted[2..])).help(help));
     }
     found
 }

@@ -132,8 +132,8 @@ fn outage(tree: &Tree, problems: &mut Problems) -> Option<DurationRange> {
 fn drift_bound(tree: &Tree, problems: &mut Problems) -> u64 {
     let Some(ppb) = drift(tree, problems) else { return 0 };
     u64::try_from(ppb).unwrap_or_else(|_| {
-        let help = "clocks run at most this much faster or slower: write it without sign";
-        problems.push(tree.problem("the bound of a drift is not negative").help(help));
+        let help = "clocks run at most this much faster or slower: write it without a sign";
+        problems.push(tree.problem("a drift bound must not be negative").help(help));
         0
     })
 }
@@ -177,7 +177,7 @@ pub(super) fn liveness(
         }
     };
     let Some(at) = at.or_else(|| swarm.map(|swarm| swarm.until)) else {
-        let message = "when the faults are over is not known: there is no `swarm`";
+        let message = "the end of the faults is unknown: there is no `swarm`";
         problems.push(tree.problem(message).help("write `liveness = { at = \"20s\" }`"));
         return None;
     };
@@ -186,7 +186,7 @@ pub(super) fn liveness(
         let message =
             format!("a core cannot be healed at {at}: the faults last until {faults_end}");
         problems
-            .push(tree.problem(message).help("let it be after the faults and before `stop_at`"));
+            .push(tree.problem(message).help("choose a time after the faults and before `stop_at`"));
         return None;
     }
     Some(Liveness { at, is_harsh })

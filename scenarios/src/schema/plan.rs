@@ -20,8 +20,8 @@ pub(super) fn definitions() -> Map<String, Json> {
         "at": described("duration", "When it happens."),
         "after": text("How long after another item: `crash + 1500ms`."),
         "when": described("predicate", "The event or condition at which it happens."),
-        "behind": whole("The event right behind which it happens; 0 for before everything."),
-        "place": whole("The place in another plan at which it draws, where that was not its own."),
+        "behind": whole("The event right after which it happens; 0 is before the first event."),
+        "place": whole("The position in another plan that determines its random values, if that differs from its own."),
         "within": described("duration", "How long it waits before it counts as planned only."),
     }));
     keys.extend(actions);
@@ -77,20 +77,20 @@ fn part(part: Part<'_, Json>, about: &str) -> Json {
             json!({
                 "cut": reference("cut"),
                 "on": described("range", "How long the cut lasts each time."),
-                "off": described("range", "How long the network is whole in between."),
-                "until": described("duration", "From then on it is whole."),
+                "off": described("range", "How long the network is healed between cuts."),
+                "until": described("duration", "The time from which it stays healed."),
             }),
         ),
         Part::Disturbance(_) => {
             let mut disturbing = filter();
-            disturbing["loss"] = described("probability", "Each is lost with this probability.");
+            disturbing["loss"] = described("probability", "Each message is lost with this probability.");
             disturbing["burst"] = reference("burst");
             disturbing["corruption"] =
-                described("probability", "Each is damaged with this probability.");
+                described("probability", "Each message is damaged with this probability.");
             disturbing["duplicate"] =
-                described("probability", "Each arrives twice with this probability.");
+                described("probability", "Each message is duplicated with this probability.");
             disturbing["bandwidth"] = reference("bandwidth");
-            disturbing["delay"] = described("law", "How much longer each travels.");
+            disturbing["delay"] = described("law", "The additional delay of each message.");
             table(about, &[], disturbing)
         }
         Part::Filter(_) => table(about, &[], filter()),
@@ -119,7 +119,7 @@ fn cut() -> Json {
         "description": "Which links are closed.",
         "anyOf": [
             { "enum": ["halves", "minority", "ring"] },
-            table("", &["groups"], json!({ "groups": sides("Both ways between the groups; nodes in none form one more.") })),
+            table("", &["groups"], json!({ "groups": sides("Both ways between the groups; the remaining nodes form another group.") })),
             table("", &["isolate"], json!({ "isolate": reference("target") })),
             table("Both ways; the others still reach both sides.", &["between"], json!({ "between": sides("The two sides.") })),
             table("Two halves that only one node reaches.", &["bridge"], json!({ "bridge": reference("target") })),
@@ -149,12 +149,12 @@ fn machines() -> Map<String, Json> {
             "freeze": flag("The clocks stop."),
             "jump": text("The wall clock jumps: `-5s` is back."),
         })),
-        "disk": table("Something happens to the node's disk.", &["node", "fault"], json!({
+        "disk": table("Injects a fault into the node's disk.", &["node", "fault"], json!({
             "node": reference("target"),
             "fault": { "enum": ["stall", "full", "error", "lie", "corrupt", "misdirect"] },
-            "record": whole("Which record, from 0; one is drawn where absent."),
+            "record": whole("Which record, from 0; a random one by default."),
         })),
-        "mend": described("target", "The node's disk is whole again."),
+        "mend": described("target", "Repairs the node's disk."),
         "sync": described("target", "The node's disk answers its earliest open sync now."),
     }))
 }

@@ -97,7 +97,7 @@ fn links() -> Map<String, Json> {
         "fifo": flag("Whether messages arrive in the order in which they were sent."),
         "reorder": described("duration", "The longest time by which a message overtakes another."),
         "connection": {
-            "description": "The nodes have a connection: messages arrive in order and once, until it breaks. `true`, or after how long without an answer it breaks.",
+            "description": "The nodes have a connection: messages arrive in order and once, until it breaks. `true`, or the time without an answer after which it breaks.",
             "anyOf": [reference("flag"), reference("duration")],
         },
         "bandwidth": reference("bandwidth"),
@@ -117,18 +117,18 @@ fn machines() -> Map<String, Json> {
     map(json!({
         "clock": table("A clock.", &["node"], json!({
             "node": reference("nodes"),
-            "offset": { "type": "string", "description": "What it shows at the start, `-5ms` for late.", "examples": ["5ms", "-5ms"] },
+            "offset": { "type": "string", "description": "Its offset at the start; `-5ms` is behind.", "examples": ["5ms", "-5ms"] },
             "drift": reference("drift"),
-            "wall": table("The wall clock beside it.", &[], json!({
+            "wall": table("The node's wall clock.", &[], json!({
                 "offset": text("How far it is ahead of true time at the start, `-3s` for behind."),
-                "every": described("duration", "How much time lies between two corrections."),
-                "error": described("duration", "How far off a correction is at most."),
-                "drift_bound": described("drift", "How much the node believes its clock to drift at most."),
+                "every": described("duration", "The time between two corrections."),
+                "error": described("duration", "The largest error of a correction."),
+                "drift_bound": described("drift", "The largest drift that the node assumes for its clock."),
             })),
         })),
         "disk": table("The disks.", &[], json!({
             "sync": described("law", "How long a sync takes."),
-            "torn": described("probability", "How likely a crash leaves the first lost record in part."),
+            "torn": described("probability", "How likely a crash leaves a part of the first lost record."),
             "reordered": described("probability", "How likely a crash keeps any of the unsynced records instead of the first ones."),
             "budget": table("How much damage the plan may do.", &["nodes", "records"], json!({
                 "nodes": whole("Nodes with damaged records at one time."),

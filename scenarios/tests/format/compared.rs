@@ -107,7 +107,7 @@ x.toml:1:1: the scenario has no `protocol`
     let seed = errors("[[compare]]\nprotocol = \"raft\"\nseed = 4\n", &[]);
     assert_eq!(
         seed,
-        "x.toml:7:1: `seed` must be the same for all entries of `compare`\n  help: write it outside of `compare`"
+        "x.toml:7:1: `seed` must be the same for all entries of `compare`\n  help: write it outside `compare`"
     );
     let nameless = errors("[[compare]]\nnodes = 3\n", &[]);
     assert!(nameless.contains("has neither a name nor a protocol"), "{nameless}");

@@ -34,7 +34,7 @@ plan = [
         "\
 x.toml:6:22: there is no distribution `unifrm`
   help: did you mean `uniform`?
-x.toml:6:52: `often` is no probability
+x.toml:6:52: `often` is not a probability
   help: write `5%` or `0.05`, from 0 to 1
 x.toml:7:34: `-5ms` is negative
   help: a duration starts at `0s`
@@ -44,7 +44,7 @@ x.toml:9:3: this item has no action
   help: the actions are ..
 x.toml:9:16: an item of the plan has no key `crahs`
   help: did you mean `crash`?
-x.toml:10:10: `2` has no unit that is known
+x.toml:10:10: `2` has no known unit
   help: write a number and h, min, s, ms, us or ns, as in `150ms`
 x.toml:10:23: there is no n9
   help: the scenario has 5 nodes, n1 to n5: name one of them, or raise `nodes`",
@@ -157,7 +157,7 @@ x.toml:6:107: there is no statistic `x`
 x.toml:7:57: the plan has no item named `crash`
   help: no item of the plan has a name: give one `name = \"..\"`
 x.toml:7:68: this goal has no name
-  help: write `name = \"a second leader\"`: reports call the goal by it
+  help: write `name = \"a second leader\"`: reports use this name for the goal
 x.toml:8:22: there is no verdict `passed`
   help: did you mean `pass`?",
     );
@@ -211,7 +211,7 @@ fn overrides_are_errors_of_the_command_line() {
     );
     assert_eq!(
         plain(&["link.loss=often"]),
-        "--set link.loss=often: `often` is no probability\n  help: write `5%` or `0.05`, from 0 to 1\n"
+        "--set link.loss=often: `often` is not a probability\n  help: write `5%` or `0.05`, from 0 to 1\n"
     );
     assert_eq!(
         plain(&["lnk.loss=1%"]),

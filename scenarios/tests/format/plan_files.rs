@@ -83,7 +83,7 @@ forks/a.toml:9:9: there is no n9
         "fromat = 1\n",
         "\
 forks/a.toml:1:1: the plan file has no `format`
-  help: write `format = 1` at the head of the file
+  help: write `format = 1` at the top of the file
 forks/a.toml:1:1: a plan file has no key `fromat`
   help: did you mean `format`?
 forks/a.toml:1:1: the plan file has no `plan`

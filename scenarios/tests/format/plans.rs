@@ -211,7 +211,7 @@ fn wrong_actions_say_what_would_be_right() {
     );
     check(
         r#"{ at = "1s", disk = { node = "n1", fault = "stall", record = 1 } }"#,
-        "x.toml:6:70: this fault strikes the whole disk\n  help: leave `record` out; only `corrupt` and `misdirect` strike one record",
+        "x.toml:6:70: this fault affects the whole disk\n  help: leave `record` out; only `corrupt` and `misdirect` affect one record",
     );
     check(
         r#"{ at = "1s", flap = { cut = "halves", on = "0s..1s", off = "1s", until = "3s" } }"#,

@@ -67,7 +67,7 @@ fn wrong_laws_say_what_would_be_right() {
     );
     check(
         "link = { latency = { pareto = { scale = \"1ms\", shape = 0 } } }",
-        "x.toml:6:56: `0` is no such number\n  help: write a positive number with at most six places, as in `1.5`",
+        "x.toml:6:56: `0` is not a valid number here\n  help: write a positive number with at most six places, as in `1.5`",
     );
     check(
         "link = { latency = { lognormal = { median = \"1ms\", sigma = 1 } } }",
@@ -117,9 +117,9 @@ fn wrong_links_say_what_would_be_right() {
         "\
 x.toml:6:18: `end` is missing here
   help: write `{ begin = \"1%\", end = \"20%\", loss = \"80%\" }`: how likely a good link turns bad before a message, a bad one good, and how likely a bad one loses a message
-x.toml:6:71: `1MB` is no rate
+x.toml:6:71: `1MB` is not a rate
   help: write a number and B, kB, MB, GB, KiB, MiB or GiB, as in `1MB/s`
-x.toml:6:86: `many` is no size
+x.toml:6:86: `many` is not a size
   help: write a number and B, kB, MB, GB, KiB, MiB or GiB, as in `64kB`",
     );
     check(
@@ -127,7 +127,7 @@ x.toml:6:86: `many` is no size
         "\
 x.toml:6:23: a link that keeps the order does not reorder
   help: write `fifo = true`, or how far messages may overtake each other in `reorder`
-x.toml:6:61: nothing goes through at this rate
+x.toml:6:61: no message can pass at this rate
   help: cut or clog the link in the `plan` to let nothing through",
     );
 }
@@ -227,7 +227,7 @@ x.toml:6:70: there are 2 places, but 1 rows here
     );
     check(
         "geography = { cloud = [] }",
-        "x.toml:6:23: no node has a place\n  help: name the place of n1, n2, and so on; the list is used again from its start",
+        "x.toml:6:23: no node has a place\n  help: name the place of n1, n2, and so on; a short list repeats",
     );
     check(
         "geography = { cloud = [\"us-east\"], racks = 2 }",
@@ -260,9 +260,9 @@ disk = { sync = "1ms", torn = "50%", reordered = "20%", budget = { nodes = 1, re
         "\
 x.toml:6:43: a clock that is never corrected has no such error
   help: write how often it is corrected, as in `every = \"64s\"`
-x.toml:6:64: the bound of a drift is not negative
-  help: the clock drifts at most this much in either direction: write it without sign
+x.toml:6:64: a drift bound must not be negative
+  help: the clock drifts at most this much in either direction: write it without a sign
 x.toml:7:19: `records` is missing here
-  help: write `{ nodes = 1, records = 2 }`: at most so many nodes with damaged records at one time, and so many of them on each",
+  help: write `{ nodes = 1, records = 2 }`: the most nodes with damaged records at one time, and the most damaged records on each",
     );
 }

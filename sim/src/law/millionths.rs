@@ -31,7 +31,7 @@ impl FromStr for Millionths {
     fn from_str(text: &str) -> Result<Self, String> {
         let read = scaled_decimal(text.trim(), Self::ONE.0);
         read.map(Self).map_err(|_| {
-            format!("`{text}` is no positive number of at most six decimals, such as `1.5`")
+            format!("`{text}` is not a positive number with at most six decimals, such as `1.5`")
         })
     }
 }

@@ -109,7 +109,7 @@ impl Law {
                 Err(format!("the range {range:?} runs backwards: write the shorter end first"))
             }
             Self::Pareto { shape, .. } if shape.0 == 0 => {
-                Err(String::from("a Pareto distribution of shape 0 never ends: a shape is above 0"))
+                Err(String::from("a Pareto distribution of shape 0 is unbounded: the shape must be above 0"))
             }
             Self::Constant(_)
             | Self::Uniform(_)
@@ -126,7 +126,7 @@ impl Law {
                     Some(pair) => {
                         let (early, late) = (pair[0], pair[1]);
                         Err(format!(
-                            "the durations of an empirical distribution rise: {late} must not come after {early}"
+                            "the durations of an empirical distribution must ascend: {late} must not come after {early}"
                         ))
                     }
                 }

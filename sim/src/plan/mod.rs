@@ -150,7 +150,7 @@ impl std::str::FromStr for MessageAddress {
             Some(Self { from: from.parse().ok()?, to: to.parse().ok()?, number })
         });
         parsed.ok_or_else(|| {
-            format!("`{text}` is no message: write `n1>n2#17`, the 17th from n1 to n2")
+            format!("`{text}` is not a message: write `n1>n2#17`, the 17th from n1 to n2")
         })
     }
 }

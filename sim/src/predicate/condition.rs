@@ -247,7 +247,7 @@ impl Parser<'_> {
         }
         let span = self.since(start);
         let written = self.written(span.clone());
-        let error = PredicateError::new(format!("`{written}` is no condition"), span);
+        let error = PredicateError::new(format!("`{written}` is not a condition"), span);
         Err(error.help(format!("compare it, as in `{written} = ..`")))
     }
 }
@@ -286,12 +286,12 @@ fn no_capital(expr: &Expr, span: Range<usize>) -> Parsed<()> {
 }
 
 fn needs_quotes(word: &str, span: Range<usize>) -> PredicateError {
-    let error = PredicateError::new(format!("`{word}` is no field"), span);
+    let error = PredicateError::new(format!("`{word}` is not a field"), span);
     error.help(format!("a text needs quotes: {}", Quoted(word)))
 }
 
 fn not_constant(word: &str, span: Range<usize>) -> PredicateError {
-    let error = PredicateError::new(format!("`{word}` is no constant"), span);
+    let error = PredicateError::new(format!("`{word}` is not a constant"), span);
     if is_word(word) { error.help(format!("a text needs quotes: {}", Quoted(word))) } else { error }
 }
 

@@ -95,7 +95,7 @@ fn token(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     let symbol = SYMBOLS.into_iter().find(|symbol| rest.starts_with(symbol));
     symbol.map(|symbol| (Token::Symbol(symbol), symbol.len())).ok_or_else(|| {
         let span = at..at + first.len_utf8();
-        PredicateError::new(format!("no predicate has the character `{first}`"), span)
+        PredicateError::new(format!("a predicate cannot contain the character `{first}`"), span)
             .help("a text needs quotes")
     })
 }
@@ -127,7 +127,7 @@ fn is_digit(c: char) -> bool {
 
 /// The error for a number that is too large.
 pub(super) fn too_large(written: &str, span: Range<usize>) -> PredicateError {
-    PredicateError::new(format!("`{written}` is too large a number"), span)
+    PredicateError::new(format!("`{written}` is too large"), span)
 }
 
 /// A text in quotes, where `quote` is the quote character.
@@ -147,13 +147,13 @@ fn quoted(rest: &str, quote: char, at: usize) -> Result<(Token<'_>, usize), Pred
             Some((_, escaped @ ('\\' | '"' | '\''))) => text.push(escaped),
             Some((next, other)) => {
                 let span = at + position..at + next + other.len_utf8();
-                let message = format!("no text has the escape `\\{other}`");
+                let message = format!("a text cannot contain the escape `\\{other}`");
                 return Err(PredicateError::new(message, span)
-                    .help("a text knows `\\\\`, `\\\"`, `\\'` and `\\n`"));
+                    .help("the valid escapes are `\\\\`, `\\\"`, `\\'` and `\\n`"));
             }
             None => break,
         }
     }
-    let error = PredicateError::new("the text does not end", at..at + rest.len());
+    let error = PredicateError::new("the text is not closed", at..at + rest.len());
     Err(error.help(format!("close it with `{quote}`")))
 }

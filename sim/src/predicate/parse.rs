@@ -236,7 +236,7 @@ impl<'t> Parser<'t> {
             Token::Word(word) if as_node_or_client(word) => {
                 let place = if kind.has_link() { "from` or `to" } else { "on` or `by" };
                 let error = PredicateError::new(
-                    format!("`{word}` is no name of a {kind}", kind = kind.word()),
+                    format!("`{word}` is not a name of a {kind}", kind = kind.word()),
                     span,
                 );
                 Err(error.help(format!("write `{place}` before it")))
@@ -328,7 +328,7 @@ impl<'t> Parser<'t> {
             'n' => "node",
             'c' => "client",
             _ => {
-                let message = format!("`{letter}{digits}` is no node");
+                let message = format!("`{letter}{digits}` is not a node");
                 return Err(
                     PredicateError::new(message, span).help("nodes are `n1`, `n2` and so on")
                 );

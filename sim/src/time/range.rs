@@ -35,7 +35,7 @@ impl FromStr for DurationRange {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (min, max) = text.split_once("..").ok_or_else(|| {
-            format!("`{text}` is no range: write two durations, as in `1ms..10ms`")
+            format!("`{text}` is not a range: write two durations, as in `1ms..10ms`")
         })?;
         let min: Duration = min.parse().map_err(|e: DurationError| e.to_string())?;
         let max: Duration = max.parse().map_err(|e: DurationError| e.to_string())?;
@@ -71,7 +71,7 @@ impl JsonSchema for DurationRange {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({
             "type": "string",
-            "description": "Two durations, the second never drawn.",
+            "description": "A range of two durations that excludes the second.",
             "examples": ["150ms..300ms"],
         })
     }

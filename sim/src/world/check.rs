@@ -37,7 +37,7 @@ fn check_flapping(flapping: &Flapping) -> Result<(), String> {
         Law::Uniform(range).check()?;
         if range.min == Duration::ZERO {
             return Err(format!(
-                "it flaps with times of {range:?}: they start above 0s, so that each is long enough to matter"
+                "it flaps with times of {range:?}: they must start above 0s to have an effect"
             ));
         }
     }

@@ -17,7 +17,7 @@ use crate::numbers::{decimal, decimal_in, ratio};
 
 pub(super) const ALL: &[Statistic] = &[
     decimal_in("latency", "s", "mean time from a successful request to its reply, at the source"),
-    decimal_in("p99", "s", "99 % of the successful requests took no longer"),
+    decimal_in("p99", "s", "99th percentile latency of successful requests"),
     decimal_in(
         "sojourn",
         "s",
@@ -38,8 +38,8 @@ pub(super) const ALL: &[Statistic] = &[
     decimal_in("moved", "GB", "data that went over all links"),
     decimal("cost", "the price of that data"),
     count("applied", "writes that took effect at stores"),
-    count("duplicates", "those of them that had taken effect before"),
-    count("lost", "writes that succeeded for their source and are at no store"),
+    count("duplicates", "writes that took effect a second time"),
+    count("lost", "acknowledged writes that no store has"),
     decimal("wasted", "share of the servers' jobs that ended after their deadline"),
     decimal("jobs", "jobs per request at the servers that call nobody"),
     count("worst_window", "the most requests that a token bucket admitted in one window"),

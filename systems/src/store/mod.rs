@@ -48,7 +48,7 @@ fn kinds(
         let kind = known.iter().find(|kind| *kind == name);
         total += u64::from(*weight);
         sums.push((
-            *kind.ok_or(format!("the database knows no `{name}`: there are {all}"))?,
+            *kind.ok_or(format!("the database has no operation `{name}`: it has {all}"))?,
             total,
         ));
     }

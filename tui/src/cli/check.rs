@@ -30,7 +30,7 @@ pub(super) fn check(arguments: &Check, output: &mut Output) -> Result<Exit, CliE
     }
     let Some(path) = &arguments.file else {
         let message =
-            "which file is to be judged? `orrery check FILE --model MODEL`, `-` for standard input";
+            "name the file to check: `orrery check FILE --model MODEL`, or `-` for standard input";
         return Err(CliError::Input(message.to_owned()));
     };
     let asked = asked(arguments)?;
@@ -85,7 +85,7 @@ fn open(path: &Path) -> Result<Box<dyn Read>, CliError> {
     let shown = path.display();
     match file.map_err(|error| CliError::Input(format!("cannot open {shown}: {error}")))? {
         file if file.metadata().is_ok_and(|metadata| metadata.is_dir()) => {
-            Err(CliError::Input(format!("{shown} is a folder: one file is judged at a time")))
+            Err(CliError::Input(format!("{shown} is a folder: name a single file")))
         }
         file => Ok(Box::new(file)),
     }

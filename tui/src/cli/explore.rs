@@ -125,13 +125,13 @@ fn heading(
     let reach = match (exploration.verdict, &exploration.bound, exploration.depth) {
         (Verdict::Fail, _, _) => return Ok(()),
         (_, None, _) => String::from("Nothing else can happen within these bounds."),
-        (_, Some(bound), None) => format!("Not everything was looked at: {bound}."),
+        (_, Some(bound), None) => format!("Not everything was explored: {bound}."),
         (_, Some(_), Some(depth)) if exploration.verdict == Verdict::Pass => {
-            format!("All that can happen in {depth} steps was looked at.")
+            format!("Everything within {depth} steps was explored.")
         }
         (_, Some(bound), Some(depth)) => {
             format!(
-                "All that can happen in {depth} steps was looked at, not all that was asked for: {bound}."
+                "Everything within {depth} steps was explored, which is less than requested: {bound}."
             )
         }
     };

@@ -41,7 +41,7 @@ pub(super) fn inevitable(
     let token = &session.header().token;
     match curve.decided() {
         None => output.line(
-            "Some ending passes even from the last of these events: it was bad luck up to there.",
+            "Some ending passes even from the last of these events: the failure was still avoidable there.",
         )?,
         Some(moment) if moment.event == 0 => {
             let words = format!(
@@ -63,7 +63,7 @@ pub(super) fn inevitable(
                 session.marks().range(moment.event as usize..(*at).min(session.events()) as usize);
             if later.any(why::is_fault) {
                 output
-                    .line("  The plan has a part in this: every ending keeps its later faults.")?;
+                    .line("  The plan contributes to this: every ending keeps its later faults.")?;
             }
             output.line(format!("  look at it: {command} tui {token} --at {}", moment.event))?;
         }

@@ -19,7 +19,7 @@ pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Resu
         let is_there = Path::new(what).exists();
         let problem = if is_there { "" } else { " that exists" };
         return Err(CliError::Input(format!(
-            "`{what}` is neither a token, as in raft/figure-8@42~3f2a91bc, nor a recording{problem}; `orrery run SCENARIO --record FILE` makes one"
+            "`{what}` is neither a token, as in raft/figure-8@42~3f2a91bc, nor a recording{problem}; `orrery run SCENARIO --record FILE` writes one"
         )));
     }
     let which = Which { what: what.clone(), ..Which::default() };
@@ -142,7 +142,7 @@ fn tell(reader: &Reader, difference: &Difference, output: &mut Output) -> Result
     match event {
         Some(event) => output.line(format!("{word}: first at event {event}"))?,
         None => {
-            output.line(format!("{word}: the events are the same, what the run came to is not"))?;
+            output.line(format!("{word}: the events are the same, but the result differs"))?;
         }
     }
     let nothing = Map::new();
@@ -150,8 +150,8 @@ fn tell(reader: &Reader, difference: &Difference, output: &mut Output) -> Result
         (recorded.as_object().unwrap_or(&nothing), now.as_object().unwrap_or(&nothing));
     let text = |json: Option<&Json>| json.map_or(String::from("-"), ToString::to_string);
     match (old.is_empty(), new.is_empty()) {
-        (true, false) => output.line("  recorded: the run has ended before")?,
-        (false, true) => output.line("  now:      the run has ended before")?,
+        (true, false) => output.line("  recorded: the run has already ended")?,
+        (false, true) => output.line("  now:      the run has already ended")?,
         (false, false) | (true, true) => {}
     }
     let keys = old.keys().chain(new.keys().filter(|key| !old.contains_key(*key)));

@@ -90,7 +90,7 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     if is_recording(cli, &which.what) {
         let path = shell_path(&which.what);
         return Err(CliError::Input(format!(
-            "`{}` is a recording, which is a run already: `orrery tui {path}` opens it, `orrery replay {path}` makes it again and compares",
+            "`{}` is a recording, which is a run already: `orrery tui {path}` opens it, `orrery replay {path}` reruns it and compares",
             which.what
         )));
     }
@@ -131,19 +131,19 @@ pub(super) fn recorded(
 ) -> Result<Resolved, CliError> {
     if let Some(problem) = unknown_protocol(cli, &header.protocol) {
         return Err(CliError::Input(format!(
-            "{path} cannot be made again: {problem}. `orrery tui {}` can still open it",
+            "{path} cannot be replayed: {problem}. `orrery tui {}` can still open it",
             shell_path(path)
         )));
     }
     if header.parameters[orrery_harness::host::REAL_TIME] == true {
         let open = format!("`orrery tui {}` opens it", shell_path(path));
         return Err(CliError::Input(format!(
-            "{path} cannot be made again: {REAL_TIME}. {open}.\n{TURNS}"
+            "{path} cannot be replayed: {REAL_TIME}. {open}.\n{TURNS}"
         )));
     }
     let Some(text) = &header.text else {
         return Err(CliError::Input(format!(
-            "{path} cannot be made again: its case was made by code, not by a scenario. `orrery tui {}` opens it",
+            "{path} cannot be replayed: its case was made by code, not by a scenario. `orrery tui {}` opens it",
             shell_path(path)
         )));
     };

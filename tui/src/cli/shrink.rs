@@ -201,11 +201,11 @@ fn tell(
     output.line(format!("  in {} runs", grouped(shrunk.runs)))?;
     if shrunk.is_spent {
         let text =
-            "  no more runs were allowed: it may get smaller still with a greater `--max-runs`";
+            "  the run limit was reached: it may shrink further with a larger `--max-runs`";
         output.line(output.paint(Tone::Doubtful, text))?;
     }
     if !shrunk.is_explicit {
-        let text = "  written down with explicit times, targets and operations, the failure was gone: some are left as they were";
+        let text = "  the failure disappeared with explicit times, targets and operations, so some are left unchanged";
         output.line(output.paint(Tone::Doubtful, text))?;
     }
     output.line("")?;

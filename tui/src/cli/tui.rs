@@ -117,10 +117,10 @@ fn sweeps() -> Vec<ui::PickerEntry> {
     let mut names: Vec<String> = names.filter(|name| is_progress(Path::new(name))).collect();
     names.sort_unstable();
     let entry = |name: String| ui::PickerEntry {
-        title: String::from("a sweep: see how it goes"),
+        title: String::from("a sweep: watch its progress"),
         about: format!(
-            "How far the sweep has come that keeps its runs in {name}, and how fast it goes; what its runs came to and reached, \
-             and those that were not as expected."
+            "The progress and speed of the sweep in {name}: its verdicts, the goals and probes reached, and the runs that were \
+             not as expected."
         ),
         name,
         is_lesson: false,
@@ -213,7 +213,7 @@ fn new_file(stem: &str, ending: &str) -> Result<(File, String), String> {
             Err(error) => return Err(format!("cannot write {path}: {error}")),
         }
     }
-    Err(format!("{stem}-1.{ending} to {stem}-{FILES_MOST}.{ending} are all there: remove some"))
+    Err(format!("{stem}-1.{ending} to {stem}-{FILES_MOST}.{ending} all exist: remove some"))
 }
 
 /// Opens a recording. Seeds, overrides and bugs do not apply to it.

@@ -92,7 +92,7 @@ fn agrees(
             found.facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
         }
         None => output.line(String::from(
-            "  - when both were made once more they agreed: the difference comes and goes",
+            "  - both agreed when they were repeated: the difference is intermittent",
         ))?,
     }
     Ok(false)

@@ -39,7 +39,7 @@ pub(super) fn why(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exi
     }
     story::heading(session.header(), output)?;
     if cone.chain.is_empty() {
-        output.line(format!("\nEvent {event}: the start, which nothing led to."))?;
+        output.line(format!("\nEvent {event}: the start, which has no cause."))?;
         return Ok(Exit::AsExpected);
     }
     let title = output.paint(Tone::Strong, &format!("What brought event {event} about"));

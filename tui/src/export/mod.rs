@@ -122,7 +122,7 @@ impl Format {
 pub enum ExportError {
     /// Too many events for one file.
     #[error(
-        "{count} events are more than the {most} that fit such a file: choose some, as in --from {from} --to {to}"
+        "{count} events are more than the {most} that fit in such a file: choose some, as in --from {from} --to {to}"
     )]
     TooMany {
         /// How many were asked for.

@@ -12,7 +12,7 @@ pub(super) fn export(session: &dyn Session) -> Result<String, ExportError> {
     let interventions = session.case().is_some_and(|case| !case.interventions.is_empty());
     if interventions && !header.token.contains("+plan=") {
         return Err(ExportError::NotNamed(String::from(
-            "somebody intervened in this run, and a test must find that in a file: save it first, then export the token of what was saved",
+            "this run has interventions, and a test must read them from a file: save it first, then export the token of what was saved",
         )));
     }
     let report = session.report();

@@ -372,7 +372,7 @@ impl FromStr for Action {
             Some(("search", words)) => Ok(Self::Search(words.trim().into())),
             Some(("stop-where", words)) => Ok(Self::StopWhere(words.trim().into())),
             _ => Err(format!(
-                "`{text}` is no action: write one like `next`, `next-landmark`, `go-to 1.2s` or `search crash`"
+                "`{text}` is not an action: write one like `next`, `next-landmark`, `go-to 1.2s` or `search crash`"
             )),
         }
     }

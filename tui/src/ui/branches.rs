@@ -143,10 +143,10 @@ impl Branches {
         let family = self.family(id);
         let here = self.here().id;
         if family.contains(&here) {
-            return Err("you are in this run or in one that left it: open another one first");
+            return Err("you are in this run or in a branch of it: open another one first");
         }
         if self.get(id).is_some_and(|branch| branch.origin.is_none()) {
-            return Err("this run was opened, not made here: it stays");
+            return Err("the original run cannot be deleted");
         }
         self.all.retain(|branch| !family.contains(&branch.id));
         self.turn_to(here);
@@ -286,7 +286,7 @@ impl Model {
         let fork = self.session().fork(deed).map_err(|error| error.to_string())?;
         self.reseeds += u64::from(matches!(deed, Deed::Reseed(_)));
         self.open_fork(fork_name(fork.case()), fork);
-        self.say("another run now: u goes back, T shows all runs, w keeps it in a file");
+        self.say("another run now: u goes back, T shows all runs, w saves it to a file");
         Ok(())
     }
 
@@ -311,10 +311,10 @@ impl Model {
     /// Returns to the parent of this run.
     pub fn undo(&mut self) {
         match self.branches.here().origin {
-            None => self.say("nothing was done to this run: i does something"),
+            None => self.say("this run has no interventions: i adds one"),
             Some((parent, _)) => {
                 self.turn_to(parent);
-                self.say("back in the run before: T shows the other one");
+                self.say("back in the previous run: T shows the other one");
             }
         }
     }
@@ -332,7 +332,7 @@ impl Model {
     pub fn remove_branch(&mut self, id: u32) {
         match self.branches.remove(id) {
             Ok(1) => self.say("forgotten"),
-            Ok(count) => self.say(format!("forgotten, with {} that left it", count - 1)),
+            Ok(count) => self.say(format!("deleted, with {} branching from it", count - 1)),
             Err(problem) => self.problem(problem),
         }
     }
@@ -355,7 +355,7 @@ impl Model {
         let case = self.session().case().filter(|case| !case.interventions.is_empty());
         let saved = match (case, &self.files.saver) {
             (None, _) => {
-                self.say("nothing was done to this run: i does something");
+                self.say("this run has no interventions: i adds one");
                 return None;
             }
             (Some(_), None) => Err(String::from("nothing can be written from here")),

@@ -176,7 +176,7 @@ impl Model {
                 self.go(event);
                 self.say(format!("breakpoint: {text}"));
             }
-            None => self.say(format!("`{text}` was found nowhere so far")),
+            None => self.say(format!("`{text}` has not been found so far")),
         }
     }
 }

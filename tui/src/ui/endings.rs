@@ -47,11 +47,11 @@ impl Model {
     pub fn inquire(&mut self) {
         if self.drawn.inquiry.is_some() {
             self.drawn = Drawn::default();
-            return self.say("the other endings are forgotten");
+            return self.say("the other endings are discarded");
         }
         if !self.session().is_complete() {
             return self
-                .problem("the run is not made yet: wait until the first line says how it ends");
+                .problem("the run is not finished: wait until the first line shows its verdict");
         }
         match Inquiry::new(self.session(), POINTS, RUNS) {
             Ok(inquiry) => {
@@ -138,7 +138,7 @@ fn curve_told(inquiry: &Inquiry, has_more: bool, decider: &str) -> String {
             let time = orrery_sim::SimTime::from_nanos(moment.time_ns);
             let time = words::short_time(time);
             format!(
-                "from event {} ({time}) on, all of {RUNS} other endings fail by {failed}; I takes the line away",
+                "from event {} ({time}) on, all of {RUNS} other endings fail by {failed}; I hides the line",
                 moment.event
             )
         }

@@ -31,7 +31,7 @@ pub fn menu(event: u64) -> Menu {
         entry("one message arrives twice", Faults { duplicates: 1, ..none }),
         entry("one node crashes, and may come back", Faults { crashes: 1, ..none }),
     ];
-    Menu::new(format!("everything that can follow on event {event}; what goes wrong?"), entries)
+    Menu::new(format!("everything that can follow event {event}; what goes wrong?"), entries)
 }
 
 impl Model {
@@ -51,7 +51,7 @@ impl Model {
     pub fn explore_on(&mut self) {
         let Some(round) = self.exploration.take() else { return };
         if round.event != self.cursor() {
-            return self.say("you went on: what could follow there is no longer explored");
+            return self.say("you moved on, so the exploration was stopped");
         }
         let options = ExploreOptions {
             states: round.states,
@@ -105,7 +105,7 @@ impl Model {
 
 fn under_way(round: Round) -> String {
     let Round { event, states, .. } = round;
-    format!("exploring what can follow on event {event}: up to {states} states; Esc stops")
+    format!("exploring what can follow event {event}: up to {states} states; Esc stops")
 }
 
 /// The message if no rule is violated.

@@ -74,7 +74,7 @@ impl Model {
         if let Some(search) = &self.search {
             let number = search.hits.partition_point(|hit| *hit <= here);
             let text =
-                format!("`{}`: {number} of {}; n next, N before", search.text, search.hits.len());
+                format!("`{}`: {number} of {}; n next, N previous", search.text, search.hits.len());
             self.say(text);
         }
     }

@@ -48,7 +48,7 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
     }
     let timers: Vec<Entry> = view.nodes.iter().flat_map(timers).collect();
     if !timers.is_empty() {
-        let text = format!("a timer comes due now ... ({})", timers.len());
+        let text = format!("a timer fires now ... ({})", timers.len());
         entries.push(choice(text, "which timer?", timers));
     }
     if 0 < clients {
@@ -63,7 +63,7 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
         entries.push(Entry { text, then: Then::Sides(BTreeSet::from([selected]), None) });
         entries.push(choice(
             String::from("the network ..."),
-            "what of the network?",
+            "which network fault?",
             network(selected),
         ));
     }
@@ -71,7 +71,7 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
         entries.push(deed("heal all cuts", Deed::Heal(None)));
     }
     if !view.kept_back.is_empty() {
-        entries.push(deed("release what is kept back", Deed::Release(None)));
+        entries.push(deed("release the held messages", Deed::Release(None)));
     }
     entries.push(deed(format!("draw the rest under another seed ({seed})"), Deed::Reseed(seed)));
     Menu::new(format!("what if, after event {}", view.event), entries)
@@ -92,8 +92,8 @@ fn of_node(node: &NodeView) -> Vec<Entry> {
         deed(format!("pause {id}"), Deed::Pause(target()))
     });
     entries.push(deed(format!("cut {id} off from all others"), Deed::Cut(Cut::Isolate(target()))));
-    entries.push(choice(format!("the clock of {id} ..."), "what of its clock?", clock(id)));
-    entries.push(choice(format!("the disk of {id} ..."), "what of its disk?", disk(id)));
+    entries.push(choice(format!("the clock of {id} ..."), "which clock fault?", clock(id)));
+    entries.push(choice(format!("the disk of {id} ..."), "which disk fault?", disk(id)));
     entries.push(choice(format!("{id} misbehaves ..."), "how?", conduct(id)));
     entries
 }
@@ -121,7 +121,7 @@ fn disk(id: NodeId) -> Vec<Entry> {
         deed("a record on it becomes unreadable", fault(DiskFault::Corrupt(None))),
         deed("a record was written where another belongs", fault(DiskFault::Misdirect(None))),
         deed("it is lost, and the node with it", Deed::Wipe(Target::Node(id))),
-        deed("it is whole again", fault(DiskFault::Mend)),
+        deed("it is repaired", fault(DiskFault::Mend)),
     ]
 }
 
@@ -133,7 +133,7 @@ fn conduct(id: NodeId) -> Vec<Entry> {
         deed("it takes 20 ms for each event", slow(SLOWLY)),
         deed("it takes no time for an event", slow(Duration::ZERO)),
         deed("it tells different nodes different things", behave(Behaviour::Equivocate)),
-        deed("it keeps back half of what it should send", behave(Behaviour::Withhold)),
+        deed("it withholds half of its messages", behave(Behaviour::Withhold)),
         deed("it repeats what it sent before", behave(Behaviour::Replay)),
         deed("it is honest again", behave(Behaviour::Honest)),
     ]
@@ -205,10 +205,10 @@ fn network(selected: NodeId) -> Vec<Entry> {
             Deed::Cut(Cut::Bridge(Target::Node(selected))),
         ),
         deed("each node reaches only its neighbours on a ring", Deed::Cut(Cut::Ring)),
-        deed("one message of ten is lost", disturb(LinkFault::Loss(some(1, 10)))),
+        deed("one message in ten is lost", disturb(LinkFault::Loss(some(1, 10)))),
         deed("every other message is lost", disturb(LinkFault::Loss(some(1, 2)))),
-        deed("one message of ten arrives twice", disturb(LinkFault::Duplication(some(1, 10)))),
-        deed("one message of ten is damaged", disturb(LinkFault::Corruption(some(1, 10)))),
+        deed("one message in ten arrives twice", disturb(LinkFault::Duplication(some(1, 10)))),
+        deed("one message in ten is damaged", disturb(LinkFault::Corruption(some(1, 10)))),
         deed(
             format!("every message takes {LONGER} longer"),
             disturb(LinkFault::Delay(Law::Constant(LONGER))),
@@ -218,11 +218,11 @@ fn network(selected: NodeId) -> Vec<Entry> {
             disturb(LinkFault::Bandwidth(Bandwidth { bytes_per_second: 5_000, queue: None })),
         ),
         deed(
-            format!("what {selected} sends is kept back"),
+            format!("messages from {selected} are held"),
             Deed::Hold(MessageFilter { from: node(), ..all() }),
         ),
         deed(
-            format!("what is sent to {selected} is kept back"),
+            format!("messages to {selected} are held"),
             Deed::Hold(MessageFilter { to: node(), ..all() }),
         ),
         deed("no new faults from now on", Deed::Calm),
@@ -262,9 +262,9 @@ pub fn of_sides(nodes: u32, side: &BTreeSet<NodeId>, moved: Option<NodeId>) -> M
                 format!("one way: {one} no longer hears {other}"),
                 Deed::Cut(Cut::OneWay(targets(&rest), targets(&side))),
             ),
-            deed("what goes from one to the other waits until healed", Deed::Clog(both())),
+            deed("messages between them wait until it is healed", Deed::Clog(both())),
             deed(
-                format!("cut and whole in turns, {} to {} each", TURNS.0, TURNS.1),
+                format!("cut and healed in turn, {} to {} each", TURNS.0, TURNS.1),
                 Deed::Flap(flapping),
             ),
         ];
@@ -277,7 +277,7 @@ pub fn of_sides(nodes: u32, side: &BTreeSet<NodeId>, moved: Option<NodeId>) -> M
             others.insert(node);
         }
         let place = if is_here { &one } else { &other };
-        let text = format!("{node} is in {place}: to the other side with it");
+        let text = format!("{node} is in {place}: move it to the other side");
         Entry { text, then: Then::Sides(others, Some(node)) }
     }));
     Menu { chosen, ..Menu::new(format!("cut {one} | {other}"), entries) }

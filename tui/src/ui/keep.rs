@@ -157,7 +157,7 @@ impl Model {
             return;
         }
         let more = if is_whole { "" } else { ", as far as it still fits" };
-        self.say(format!("as you left it{more}; g g goes to the start, --fresh forgets"));
+        self.say(format!("as you left it{more}; g g goes to the start, --fresh resets"));
     }
 
     /// Opens a saved run again and moves its cursor. Returns its number.

@@ -96,7 +96,7 @@ impl FromStr for Key {
         match (letters.next(), letters.next()) {
             (Some(letter), None) => Ok(with(letter)),
             _ => {
-                Err(format!("`{text}` is no key: write one like `j`, `Ctrl-d`, `PgDn` or `Space`"))
+                Err(format!("`{text}` is not a key: write one like `j`, `Ctrl-d`, `PgDn` or `Space`"))
             }
         }
     }

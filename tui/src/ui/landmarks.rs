@@ -27,10 +27,10 @@ pub enum Landmarks {
 impl Landmarks {
     /// All kinds with their words.
     const KINDS: [(Self, &'static str); 6] = [
-        (Self::All, "all: faults, new roles, what is told, broken rules"),
-        (Self::Faults, "faults, and whatever else is done to the run"),
+        (Self::All, "all: faults, new roles, narration, broken rules"),
+        (Self::Faults, "faults and other interventions"),
         (Self::Roles, "changes of role"),
-        (Self::Told, "what the scenario tells"),
+        (Self::Told, "the scenario's narration"),
         (Self::Clients, "clients that ask or give up"),
         (Self::Losses, "messages that are lost"),
     ];

@@ -26,7 +26,7 @@ use super::mouse::Gesture;
 use super::update::Command;
 
 /// The message if only the lesson can continue the run.
-const GOES_ON: &str = "the run goes on with the lesson: Enter";
+const GOES_ON: &str = "Enter continues the lesson and the run";
 
 /// A lesson in progress.
 pub struct LessonApp {
@@ -214,7 +214,7 @@ impl LessonApp {
             self.attempt = None;
             self.show_news();
         } else {
-            self.model.say("that was the last hint: i does something to the run, q leaves");
+            self.model.say("that was the last hint: i intervenes, q leaves");
         }
         None
     }

@@ -331,7 +331,7 @@ fn check_terminal() -> Result<(), UiError> {
         (false, _) => Err(UiError::NotATerminal),
         (true, true) => Ok(()),
         (true, false) => Err(UiError::Terminal(io::Error::other(
-            "it is a dumb one (`TERM=dumb`), on which no screen can be drawn: `orrery run` reports in text",
+            "a dumb terminal (`TERM=dumb`) cannot show the debugger: `orrery run` reports in text",
         ))),
     }
 }

@@ -278,7 +278,7 @@ impl Model {
         let watch = self.checked_watch(text)?;
         self.watches.stops.push(watch);
         self.refresh_list();
-        self.say("the run stops there from now on: c goes to the next such place, B lists all");
+        self.say("the run stops there from now on: c goes to the next match, B lists all");
         Ok(())
     }
 
@@ -331,7 +331,7 @@ fn operation(text: &str, chosen: Option<&str>) -> Result<Json, String> {
     let name = || is_name.then(|| Json::String(text.to_owned()));
     let found = read(text).or_else(|| chosen.and_then(read)).or_else(name);
     let example = r#"write it as in a scenario, such as {"Put":{"key":"x","value":"1"}}"#;
-    found.ok_or_else(|| format!("this is no operation: {example}"))
+    found.ok_or_else(|| format!("this is not an operation: {example}"))
 }
 
 /// A predicate's error, with the correction.

@@ -154,7 +154,7 @@ fn copy_token(model: &mut Model) -> Option<Command> {
     let token = model.token();
     match &token {
         Some(token) => model.say(format!("this repeats the run: {token}")),
-        None => model.problem("what was done to this run is in no file yet: w writes it"),
+        None => model.problem("the interventions in this run are not saved: w saves them"),
     }
     token.map(Command::Copy)
 }
@@ -298,10 +298,10 @@ fn tick(model: &mut Model) -> Option<Command> {
     model.go(stop.as_ref().map_or(broken.unwrap_or(target), |(event, _)| *event));
     if let Some((_, text)) = stop {
         model.play.is_on = false;
-        model.say(format!("stopped at the breakpoint {text}; Space plays on"));
+        model.say(format!("stopped at the breakpoint {text}; Space resumes"));
     } else if broken.is_some() {
         model.play.is_on = false;
-        model.say("stopped where the run fails; Space plays on");
+        model.say("stopped where the run fails; Space resumes");
     } else if target == model.last() && model.session().is_complete() {
         model.play.is_on = false;
         model.say("this is the end of the run");
@@ -373,10 +373,10 @@ fn back(model: &mut Model) -> Option<Command> {
     } else if model.exploration.take().is_some() {
         model.say("no longer exploring");
     } else if model.stay() {
-        model.say("no longer looking for it");
+        model.say("the search was stopped");
     } else if model.is_making() {
         model.is_making = false;
-        model.say("the rest of the run is not made; G goes on with it");
+        model.say("the rest of the run is not simulated; G continues it");
     } else if model.is_zoomed {
         model.is_zoomed = false;
     } else if model.search.is_some() || model.watches.asked.is_some() {

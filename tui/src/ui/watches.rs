@@ -274,7 +274,7 @@ impl Model {
             _ => heading.from <= known.saturating_add(1),
         };
         if !is_known {
-            return self.say(format!("looking for it: event {known}; Esc stops"));
+            return self.say(format!("searching: event {known}; Esc stops"));
         }
         self.watches.heading = None;
         if let Some(event) = target {
@@ -300,7 +300,7 @@ impl Model {
                     let number = asked.hits.partition_point(|hit| *hit <= event);
                     let more = if asked.passed() < self.last() { " or more" } else { "" };
                     let count = asked.hits.len();
-                    format!("`{}`: {number} of {count}{more}; n next, N before", asked.text())
+                    format!("`{}`: {number} of {count}{more}; n next, N previous", asked.text())
                 }
                 None => format!("`{}`", asked.text()),
             };

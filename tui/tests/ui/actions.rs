@@ -95,7 +95,7 @@ fn searching() {
     keys(&mut model, "/candidate<Enter>");
     assert_eq!(model.cursor(), 6);
     keys(&mut model, "n");
-    assert_eq!((model.cursor(), status(&model)), (33, "`candidate`: 2 of 2; n next, N before"));
+    assert_eq!((model.cursor(), status(&model)), (33, "`candidate`: 2 of 2; n next, N previous"));
     keys(&mut model, "n");
     assert_eq!(model.cursor(), 6);
     keys(&mut model, "N");

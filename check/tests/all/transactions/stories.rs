@@ -201,8 +201,8 @@ fn own_appends_have_one_order_with_those_of_others() {
     let report = judge(lines(&hidden).as_bytes(), "list-append", "PL-2");
     assert_eq!(
         violation(&report).sentence,
-        "The history does not keep read committed (PL-2): o2 read x as [1] and o1 as [2]: neither is the \
-         beginning of the other (incompatible-order)."
+        "The history violates read committed (PL-2): o2 read x as [1] and o1 as [2]: neither is a \
+         prefix of the other (incompatible-order)."
     );
     // No other transaction reads. The two contradict each other by the lists that include their own appends.
     let both = format!(

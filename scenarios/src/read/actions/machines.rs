@@ -77,7 +77,7 @@ pub(super) fn disk(
     fields.finish(problems);
     let node = node.and_then(|tree| target(tree, around, problems));
     if let Some(tree) = fault.filter(|tree| tree.as_text() == Some("mend")) {
-        problems.push(tree.problem("mending is not a fault").help("write `mend = \"n1\"`"));
+        problems.push(tree.problem("a repair is not a fault").help("write `mend = \"n1\"`"));
         return None;
     }
     let fault = fault.and_then(|tree| word(tree, &DISK_FAULTS, "fault", problems));
@@ -95,8 +95,8 @@ pub(super) fn disk(
             | DiskFault::Mend,
             Some(tree),
         ) => {
-            let help = "leave `record` out; only `corrupt` and `misdirect` strike one record";
-            problems.push(tree.problem("this fault strikes the whole disk").help(help));
+            let help = "leave `record` out; only `corrupt` and `misdirect` affect one record";
+            problems.push(tree.problem("this fault affects the whole disk").help(help));
             return None;
         }
     };

@@ -65,7 +65,7 @@ fn plain(tree: &Tree, problems: &mut Problems) -> Option<Cut> {
         "minority" => Some(Cut::Minority),
         "ring" => Some(Cut::Ring),
         word if TOLD.contains(&word) => {
-            let message = format!("a cut by `{word}` needs to know more");
+            let message = format!("a cut by `{word}` needs more settings");
             problems.push(tree.problem(message).help(CUT_HELP));
             None
         }

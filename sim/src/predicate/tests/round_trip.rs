@@ -131,7 +131,7 @@ fn event() -> impl Strategy<Value = EventPattern> {
 /// Whether the parser refuses it on purpose: a bare word with a capital or beside a role, `time`
 /// beside a number.
 fn is_refused_on_purpose(error: &PredicateError) -> bool {
-    error.message.ends_with("is no field") || error.message.ends_with("has no unit")
+    error.message.ends_with("is not a field") || error.message.ends_with("has no unit")
 }
 
 fn check(

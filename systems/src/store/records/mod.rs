@@ -131,7 +131,7 @@ impl Registration for Records {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
         count("records", "records that were acknowledged"),
-        count("exported", "copies that were stored outside of their region"),
+        count("exported", "copies that were stored outside their region"),
         count("hints", "copies that stand-ins stored"),
         count("backups", "copies that archives stored"),
         decimal("recopied", "copies that repairs made, per record"),

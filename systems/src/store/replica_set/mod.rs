@@ -29,7 +29,7 @@ pub struct ReplicaSet;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(
     rename_all = "lowercase",
-    expecting = "this is no write concern: write `majority` or a number"
+    expecting = "this is not a write concern: write `majority` or a number"
 )]
 enum WriteConcern {
     Majority,

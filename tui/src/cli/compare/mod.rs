@@ -169,7 +169,7 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
                 all.iter().step_by(settings.len()).map(|(known, _)| known.as_str()).collect();
             let known = known.join(", ");
             return Err(CliError::Input(format!(
-                "nothing called `{name}` takes part: there are {known}"
+                "the comparison has no entry `{name}`: there are {known}"
             )));
         }
     }

@@ -52,7 +52,7 @@ pub(super) fn verdicts(report: &SweepReport, output: &mut Output) -> Result<(), 
     let counts = counts.join(", ");
     output.line(format!("{word}  {}  seeds {from}..{to}{shard}: {counts}", report.scenario))?;
     if report.shard.is_some() {
-        output.line("  what concerns all seeds is judged by `merge`, once all shards are there")?;
+        output.line("  `merge` runs the checks over all seeds once all shards are complete")?;
     }
     for problem in &report.problems {
         output.line(format!("  - {problem}"))?;

@@ -55,7 +55,7 @@ pub(super) fn shard(variable: Variable<'_>) -> Result<(Shard, String), String> {
         let Some(own) = of(name) else { continue };
         let Some(count) = of(total) else {
             return Err(format!(
-                "{name}={own} says which shard this is, and nothing says of how many: set {total} too, as in \
+                "{name}={own} names this shard, but the number of shards is unknown: set {total} too, as in \
                  {total}=8, or write `--shard I/N`"
             ));
         };
@@ -68,7 +68,7 @@ pub(super) fn shard(variable: Variable<'_>) -> Result<(Shard, String), String> {
 }
 
 fn number((name, text): (&str, &str)) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("{name}={text} is no number"))
+    text.parse().map_err(|_| format!("{name}={text} is not a number"))
 }
 
 /// The shard of a number that counts from `first` on.

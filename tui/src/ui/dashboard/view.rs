@@ -205,7 +205,7 @@ pub(super) fn coverage(dashboard: &Dashboard, theme: &Theme, width: usize) -> Ve
             continue;
         }
         let some = all.values().filter(|reached| 0 < reached.runs).count();
-        let text = format!("{some} of {} {title} reached, in so many of the runs:", all.len());
+        let text = format!("{some} of {} {title} reached, with their share of runs:", all.len());
         lines.push(Line::of(Tone::Title, text));
         lines.extend(all.iter().map(|(name, one)| reached(name, one)));
     }

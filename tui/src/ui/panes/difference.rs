@@ -35,7 +35,7 @@ pub fn draw(
     let mut pen = Pen::new(buffer, inner, theme);
     let same = difference.same;
     if !difference.is_found {
-        let text = format!("the first {same} events are the same; looking on; Esc stops");
+        let text = format!("the first {same} events are the same; searching; Esc stops");
         pen.line(0, 0, &Line::of(Tone::Plain, text));
         return;
     }
@@ -72,7 +72,7 @@ pub fn draw(
     let heading = if difference.nodes.is_empty() {
         "after this line all nodes are the same in both runs"
     } else {
-        "after this line the nodes differ: what is here, and what there"
+        "after this line the nodes differ: this run, then the other"
     };
     pen.line(0, y, &Line::of(Tone::Title, heading));
     for unlike in &difference.nodes {

@@ -61,7 +61,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         RowKind::Arrive { fate: Arrival::Handled, .. } | RowKind::Timer | RowKind::Synced
     );
     if row.effects.is_empty() && is_handled {
-        lines.push(Line::of(Tone::Faint, "it did nothing in answer"));
+        lines.push(Line::of(Tone::Faint, "it had no effects"));
     }
     for (place, effect) in row.effects.iter().enumerate() {
         lines.push(labelled(if place == 0 { "did" } else { "" }, effect));
@@ -124,7 +124,7 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
         RowKind::Ask { client, attempt: 1 } => format!("client {client} asks {node}"),
         RowKind::Ask { client, attempt } => format!("client {client} asks {node}, try {attempt}"),
         RowKind::GiveUp { client } => {
-            format!("client {client} gives up: nobody knows how this ended")
+            format!("client {client} gives up: the outcome is unknown")
         }
         RowKind::Fault { .. } => {
             let words = words::fault_words(row, nodes, theme).unwrap_or_default();
@@ -141,7 +141,7 @@ fn cause(model: &Model, row: &Row) -> Line {
         (Some(cause), _) => format!("{} (key {key})", words::reference(model, cause)),
         (None, RowKind::Start) => String::from("the run starts"),
         (None, RowKind::Fault { .. }) if model.is_by_hand(row.number) => {
-            String::from("somebody did it here, in this run")
+            String::from("an intervention in this run")
         }
         (None, RowKind::Fault { .. }) => String::from("the scenario's plan says so"),
         (None, RowKind::Ask { .. }) => String::from("the client wants it"),
@@ -216,7 +216,7 @@ fn state(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 
 fn state_heading(model: &Model, node: &NodeView) -> Line {
     let line = Line::of(Tone::Title, format!("state of {}", node.id));
-    let pinned = if model.is_pinned { ", stays selected (Esc lets go)" } else { "" };
+    let pinned = if model.is_pinned { ", stays selected (Esc clears)" } else { "" };
     let role = if node.role.is_empty() { String::new() } else { format!(" {}", node.role) };
     line.then(Tone::Role, role).then(Tone::Faint, pinned)
 }

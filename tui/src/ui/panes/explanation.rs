@@ -24,7 +24,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         return history::verdict(model, theme).wrap(width, 0);
     }
     if !session.is_complete() {
-        let words = "The run is not made to its end yet, so it has no verdict.";
+        let words = "The run has not finished yet, so it has no verdict.";
         return Line::of(Tone::Plain, words).wrap(width, 0);
     }
     let mut lines = vec![history::verdict(model, theme), Line::default()];
@@ -81,7 +81,7 @@ fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Vec<Line> {
     }
     lines.push(Line::default());
     if !failure.facts.is_empty() {
-        lines.push(Line::of(Tone::Title, "The facts that do not go together"));
+        lines.push(Line::of(Tone::Title, "The facts that conflict"));
         lines.extend(failure.facts.iter().map(|fact| Line::of(Tone::Plain, format!("  {fact}"))));
         lines.extend(why::grounds(model.session(), failure.event).into_keys().map(|event| {
             Line::of(Tone::Fault, format!("  it rests on {}", words::reference(model, event)))
@@ -98,7 +98,7 @@ fn led_there(model: &Model, event: u64) -> Vec<Line> {
         return vec![];
     }
     let skipped = cone.chain.len().saturating_sub(CHAIN);
-    let mut lines = vec![Line::of(Tone::Title, "What led there, each by the one before it")];
+    let mut lines = vec![Line::of(Tone::Title, "The chain of causes that led there")];
     if 0 < skipped {
         lines.push(Line::of(
             Tone::Faint,
@@ -124,14 +124,14 @@ fn next_steps(model: &Model) -> Vec<Line> {
         &[
             (Action::AskGoTo, "and `violation`: go to the event that broke the rule"),
             (Action::Why, "there: all that led to it"),
-            (Action::Inquire, "from when on it was bound to happen"),
-            (Action::Intervene, "before that: do something, and see whether it still fails"),
+            (Action::Inquire, "when it became inevitable"),
+            (Action::Intervene, "before that: intervene, and see whether it still fails"),
             (Action::Export, "write it as a picture or a page"),
         ]
     } else {
         &[
-            (Action::NextLandmark, "go from one moment that matters to the next"),
-            (Action::Intervene, "do something to the run, and see what becomes of it"),
+            (Action::NextLandmark, "go from one landmark to the next"),
+            (Action::Intervene, "intervene in the run, and see what changes"),
         ]
     };
     let line = |(action, text): &(Action, &str)| {

@@ -185,8 +185,8 @@ fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
         Question::StopWhere => {
             ("stop where: ", "words of the screen, or: crash leader then note Elected")
         }
-        Question::NameOf(_) => ("name: ", "what this run is called from now on"),
-        Question::NoteOn(_) => ("note: ", "what to remember of this event"),
+        Question::NameOf(_) => ("name: ", "the new name of this run"),
+        Question::NoteOn(_) => ("note: ", "a note on this event"),
         Question::Operation(..) => ("ask: ", "choose one, or type your own"),
     };
     let line = Line::of(Tone::Key, format!(" {name}"))

@@ -48,7 +48,7 @@ pub fn lines(theme: &Theme, width: usize) -> Vec<Line> {
     }
     lines.push(Line::of(Tone::Title, "The space-time diagram"));
     let words = "Time runs downward, one event per line in the order in which they happened. Each node has a lane. \
-                 An arrow stands on the line where the message arrives; what sent it is further up (the cause).";
+                 An arrow is drawn on the line where the message arrives; its sender is further up (the cause).";
     lines.extend(Line::of(Tone::Plain, words).wrap(width, 0));
     for (tone, sign, meaning) in legend(theme) {
         lines.extend(entry(tone, &sign, meaning, width));
@@ -78,7 +78,7 @@ fn legend(theme: &Theme) -> Vec<(Tone, String, &'static str)> {
         (Tone::Role, signs.new_role.into(), "margin: another change of role"),
         (Tone::Client, signs.client.into(), "a client asks; c in the margin"),
         (Tone::Fault, format!("{} {}", signs.crash, signs.lane_down), "a crash; the node is down"),
-        (Tone::Fault, signs.paused.into(), "the node is paused: what comes for it waits"),
+        (Tone::Fault, signs.paused.into(), "the node is paused: its events wait"),
         (Tone::Fault, signs.cut.into(), "the link between these neighbours is cut"),
         (Tone::Fault, "x r p u".into(), "margin: crash, restart, pause, resume"),
         (
@@ -87,9 +87,9 @@ fn legend(theme: &Theme) -> Vec<(Tone, String, &'static str)> {
             "margin: cut, heal, hold, release, clock, another intervention",
         ),
         (Tone::Violation, "!".into(), "margin: a rule is broken here, or a node's code panicked"),
-        (Tone::Story, signs.story.into(), "margin: the scenario tells something about this event"),
+        (Tone::Story, signs.story.into(), "margin: the scenario narrates this event"),
         (Tone::Key, "b m".into(), "margin: a breakpoint of yours; an event that you marked"),
         (Tone::Faint, signs.future.into(), "margin: this has not happened yet at the cursor"),
-        (Tone::Changed, "~ +".into(), "in a state: changed, or new, since the event before"),
+        (Tone::Changed, "~ +".into(), "in a state: changed or new since the previous event"),
     ]
 }

@@ -142,7 +142,7 @@ pub(super) fn goal_line(goal: &GoalReport, theme: &Theme) -> Line {
         return Line::of(Tone::Good, format!("{} ", theme.signs.good))
             .then(Tone::Plain, format!("goal: {} (event {event})", goal.name));
     }
-    let reason = goal.reason.as_deref().unwrap_or("the run ended before");
+    let reason = goal.reason.as_deref().unwrap_or("the run ended first");
     Line::of(Tone::Bad, format!("{} ", theme.signs.bad))
         .then(Tone::Plain, format!("goal not reached: {}: {reason}", goal.name))
 }

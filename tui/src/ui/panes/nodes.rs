@@ -127,7 +127,7 @@ fn how_it_is(node: &NodeView) -> String {
     let behaviour = match node.behaviour {
         Behaviour::Honest => None,
         Behaviour::Equivocate => Some("tells different nodes different things"),
-        Behaviour::Withhold => Some("keeps back half of what it should send"),
+        Behaviour::Withhold => Some("withholds half of its messages"),
         Behaviour::Replay => Some("repeats what it sent before"),
     };
     [Some(clock), wall_clock, inbox, behaviour.map(String::from)]

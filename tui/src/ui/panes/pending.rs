@@ -18,7 +18,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     lines.extend(view.in_flight.iter().map(|flight| message(flight, view, theme, width)));
     if !view.kept_back.is_empty() {
-        lines.push(heading("messages kept back by the scenario", view.kept_back.len()));
+        lines.push(heading("messages held by the scenario", view.kept_back.len()));
         lines.extend(view.kept_back.iter().map(|flight| message(flight, view, theme, width)));
     }
     let timers = timers(view);
