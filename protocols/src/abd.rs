@@ -592,7 +592,7 @@ pub const Q1: Bug = Bug {
 /// Tags do not contain the writer.
 pub const Q2: Bug = Bug {
     id: "Q2",
-    summary: "a tag is a number without the writer's id, so that two writes may have the same",
+    summary: "a tag is a number without the writer's id, so two writes may share a tag",
     breaks: &["One Value per Tag", "Order of Tags", "linearizability"],
     source: "LS, section 3: tags are pairs, ordered lexicographically",
     difficulty: Difficulty::Easy,
@@ -602,7 +602,7 @@ pub const Q2: Bug = Bug {
 /// A writer does not ask for the highest tag although there are others.
 pub const Q3: Bug = Bug {
     id: "Q3",
-    summary: "one of many writers takes the next of its own numbers, without asking for the highest tag",
+    summary: "one of several writers uses its own next number without querying the highest tag",
     breaks: &["Order of Tags", "linearizability"],
     source: "LS, section 3: a write begins with a query phase",
     difficulty: Difficulty::Easy,

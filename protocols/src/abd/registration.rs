@@ -77,7 +77,7 @@ impl Registration for Abd {
         let replicas = parameters.replicas.unwrap_or(nodes);
         if replicas == 0 || nodes < replicas {
             return Err(format!(
-                "`replicas` is {replicas}: of {nodes} nodes 1 to {nodes} can have copies"
+                "`replicas` is {replicas}: with {nodes} nodes it must be from 1 to {nodes}"
             ));
         }
         if let Some(writer) = writer.filter(|writer| writer.0 == 0 || nodes < writer.0) {

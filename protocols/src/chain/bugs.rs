@@ -15,7 +15,7 @@ pub const Q8: Bug = Bug {
 /// A new tail answers queries before it has caught up.
 pub const Q9: Bug = Bug {
     id: "Q9",
-    summary: "a new tail answers queries before it has what the old one still had to send it",
+    summary: "a new tail answers queries before it has the old tail's pending updates",
     breaks: &[
         "Queries at the Tail",
         "Replied Updates Are on Every Server",
@@ -30,7 +30,7 @@ pub const Q9: Bug = Bug {
 /// `Sent` is not resent after the failure of a middle server.
 pub const Q10: Bug = Bug {
     id: "Q10",
-    summary: "when a middle server fails, its predecessor does not send its successor what that one lacks",
+    summary: "when a middle server fails, its predecessor does not send its successor the missing updates",
     breaks: &["Inprocess Requests", "State Machine Safety", "Update Propagation"],
     source: "van Renesse & Schneider 2004, §3, figure 3: Sent of the predecessor is forwarded to the new successor",
     difficulty: Difficulty::Medium,

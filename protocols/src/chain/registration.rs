@@ -91,7 +91,7 @@ impl Parameters {
         }
         if self.suspicion <= self.lease {
             return Err(format!(
-                "`suspicion` is {} and `lease` is {}: a server may be replaced only when its lease has run out, so that `suspicion` must be longer",
+                "`suspicion` is {} and `lease` is {}: a server may be replaced only when its lease has expired, so `suspicion` must be longer",
                 self.suspicion, self.lease
             ));
         }

@@ -47,7 +47,7 @@ pub const T4: Bug = Bug {
 /// A missing vote counts as yes.
 pub const T5: Bug = Bug {
     id: "T5",
-    summary: "the coordinator counts a vote that has not come as a yes",
+    summary: "the coordinator counts a missing vote as a yes",
     breaks: &["AC1 Agreement", "AC3 Unanimity", "AC5 Log before Send", "Money Conserved"],
     source: "BHG, §7.4: on a timeout while it waits for votes, the coordinator decides abort",
     difficulty: Difficulty::Easy,
@@ -97,7 +97,7 @@ pub const T9: Bug = Bug {
 /// Locks are released at the vote.
 pub const T10: Bug = Bug {
     id: "T10",
-    summary: "a participant gives up its locks when it votes yes",
+    summary: "a participant releases its locks when it votes yes",
     breaks: &["Isolation"],
     source: "BHG, §3: strict two-phase locking holds locks until the outcome is known",
     difficulty: Difficulty::Easy,
@@ -107,7 +107,7 @@ pub const T10: Bug = Bug {
 /// A reader continues to read after it has released its locks.
 pub const T11: Bug = Bug {
     id: "T11",
-    summary: "a reader gives up its locks before it votes, and goes on reading",
+    summary: "a reader releases its locks before it votes, and continues to read",
     breaks: &["Isolation"],
     source: "R*, §3: a reader releases its locks when it votes, and takes no further part",
     difficulty: Difficulty::Medium,
@@ -117,7 +117,7 @@ pub const T11: Bug = Bug {
 /// Names of transactions are reused after a crash.
 pub const T12: Bug = Bug {
     id: "T12",
-    summary: "after a crash the coordinator uses names of transactions again, so that a late outcome of one meets another",
+    summary: "after a crash the coordinator reuses transaction names, so a late outcome is applied to another transaction",
     breaks: &[
         "AC1 Agreement",
         "AC3 Unanimity",
@@ -143,7 +143,7 @@ pub const T13: Bug = Bug {
 /// A new coordinator commits while participants are uncertain.
 pub const T14: Bug = Bug {
     id: "T14",
-    summary: "three-phase commit: who takes over commits without first telling the uncertain that all voted yes",
+    summary: "three-phase commit: a new coordinator commits without first telling uncertain participants that all voted yes",
     breaks: &["AC1 Agreement", "Money Conserved"],
     source: "BHG, §7.5, TR4: pre-commit is sent to the uncertain before anybody commits",
     difficulty: Difficulty::Hard,
@@ -153,7 +153,7 @@ pub const T14: Bug = Bug {
 /// A leader proposes a vote that it has not heard.
 pub const T15: Bug = Bug {
     id: "T15",
-    summary: "Paxos Commit: a leader proposes prepared for a resource manager of which it has heard nothing",
+    summary: "Paxos Commit: a leader proposes prepared for a resource manager that it has not heard from",
     breaks: &["AC1 Agreement", "AC3 Unanimity", "Money Conserved"],
     source: "Gray & Lamport 2006, §4: where phase 1 reports no value the leader proposes aborted",
     difficulty: Difficulty::Medium,
@@ -183,7 +183,7 @@ pub const T17: Bug = Bug {
 /// A participant in doubt does not ask for the outcome after a restart.
 pub const T19: Bug = Bug {
     id: "T19",
-    summary: "a participant that comes back in doubt waits until it is told, and does not ask",
+    summary: "a participant that restarts in doubt waits until it is told, and does not ask",
     breaks: &["Decided after Repair", "Non-Blocking"],
     source: "R*, §2: a subordinate that recovers in the prepared state asks the coordinator until it knows the outcome",
     difficulty: Difficulty::Medium,

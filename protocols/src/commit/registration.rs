@@ -132,7 +132,7 @@ impl Parameters {
         let needed = (before + participants).max(self.coordinating());
         if participants == 0 || nodes < needed {
             return Err(format!(
-                "{nodes} nodes are too few for {participants} participants: take {} or more",
+                "{nodes} nodes are too few for {participants} participants: use {} or more",
                 needed.max(before + 1)
             ));
         }

@@ -31,11 +31,11 @@ pub(super) const STATISTICS: &[Statistic] = &[
     count("lazy_acceptors", "Paxos Commit: lazy writes of all acceptors together"),
     millis(
         "delays_participants",
-        "mean time from the begin of a commit until all participants know the outcome: with links of 1 ms, delays",
+        "mean time from the start of a commit until all participants know the outcome: with 1 ms links, the number of message delays",
     ),
     millis(
         "delays_coordinator",
-        "mean time from the begin of a commit until the coordinator knows the outcome: with links of 1 ms, delays",
+        "mean time from the start of a commit until the coordinator knows the outcome: with 1 ms links, the number of message delays",
     ),
     millis("in_doubt", "the longest time that a participant was uncertain"),
     count("blocked", "how often work had to wait for locks"),

@@ -15,7 +15,7 @@ pub const G10: Bug = Bug {
 /// A replica that lost its state reuses its old name.
 pub const G11: Bug = Bug {
     id: "G11",
-    summary: "a replica that lost its state in a crash goes on under its old name",
+    summary: "a replica that lost its state in a crash continues under its old name",
     breaks: &["States Only Grow", "Unique Updates"],
     source: "Shapiro et al. 2011, section 2.1: a crashed process recovers with its memory intact; names are unique otherwise",
     difficulty: Difficulty::Medium,
@@ -25,7 +25,7 @@ pub const G11: Bug = Bug {
 /// A removal also removes concurrent additions.
 pub const G12: Bug = Bug {
     id: "G12",
-    summary: "a removal removes additions that its replica had not seen, too",
+    summary: "a removal also removes additions that its replica had not seen",
     breaks: &["Meaning"],
     source: "Shapiro et al. 2011, specification 15: an addition wins over a concurrent removal",
     difficulty: Difficulty::Easy,
@@ -35,7 +35,7 @@ pub const G12: Bug = Bug {
 /// A duplicated operation takes effect twice.
 pub const G13: Bug = Bug {
     id: "G13",
-    summary: "an operation that comes twice takes effect twice",
+    summary: "a duplicated operation takes effect twice",
     breaks: &["Meaning"],
     source: "Shapiro et al. 2011, section 2.3: operations are delivered exactly once",
     difficulty: Difficulty::Easy,
@@ -55,7 +55,7 @@ pub const G14: Bug = Bug {
 /// Replicas resolve ties between writes differently.
 pub const G15: Bug = Bug {
     id: "G15",
-    summary: "of two writes of one time, each replica keeps the one that it has",
+    summary: "when two writes have the same timestamp, each replica keeps the one that it has",
     breaks: &["Meaning"],
     source: "Shapiro et al. 2011, specification 8: timestamps are unique",
     difficulty: Difficulty::Easy,

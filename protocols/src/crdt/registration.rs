@@ -80,7 +80,7 @@ impl Registration for Crdt {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {
-            return Err(String::from("there is one node: `nodes` is at least 2"));
+            return Err(String::from("there is one node: `nodes` must be at least 2"));
         }
         for (name, time) in [("period", parameters.period), ("tick", parameters.tick)] {
             if time == Duration::ZERO {
@@ -88,7 +88,7 @@ impl Registration for Crdt {
             }
         }
         if parameters.window == 0 {
-            return Err(String::from("`window` is 0: a replica keeps 1 delta or more"));
+            return Err(String::from("`window` is 0: a replica must keep at least 1 delta"));
         }
         let has_ops = match parameters.kind {
             Kind::GCounter | Kind::PnCounter | Kind::OrSet => true,

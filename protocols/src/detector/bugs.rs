@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// Old and duplicated heartbeats count as signs of life.
 pub const D1: Bug = Bug {
     id: "D1",
-    summary: "a heartbeat that was overtaken, or comes twice, counts as a sign of life",
+    summary: "an overtaken or duplicated heartbeat counts as a sign of life",
     breaks: &["Heartbeats In Order", "Bounded Detection"],
     source: "Chen et al. 2000, §3: only the freshest heartbeat counts",
     difficulty: Difficulty::Easy,
@@ -15,7 +15,7 @@ pub const D1: Bug = Bug {
 /// An outage is counted as jitter.
 pub const D2: Bug = Bug {
     id: "D2",
-    summary: "the silence of an outage enters the window, so that for long afterwards no silence is suspicious",
+    summary: "the silence of an outage enters the window, so no silence is suspicious for a long time",
     breaks: &["Bounded Detection"],
     source: "Hayashibara et al. 2004, §IV.A; Cassandra keeps intervals out that are too long",
     difficulty: Difficulty::Easy,
@@ -25,7 +25,7 @@ pub const D2: Bug = Bug {
 /// An observer that was paused learns from the heartbeats that waited for it.
 pub const D3: Bug = Bug {
     id: "D3",
-    summary: "an observer that stood still does not notice, and learns from heartbeats that had waited for it that all send without pause",
+    summary: "an observer ignores its own pause, and learns near-zero intervals from the heartbeats that queued up",
     breaks: &["Own Pause", "No Early Suspicion", "Bounded Detection"],
     source: "Cassandra's failure detector ignores local pauses",
     difficulty: Difficulty::Easy,
@@ -45,7 +45,7 @@ pub const D4: Bug = Bug {
 /// The timeout does not grow after a mistake.
 pub const D5: Bug = Bug {
     id: "D5",
-    summary: "the timeout does not grow after a mistake, so that the same one is made for ever",
+    summary: "the timeout does not grow after a mistake, so the mistake repeats forever",
     breaks: &["No Early Suspicion"],
     source: "Chandra & Toueg 1996, figure 10: eventual strong accuracy under partial synchrony",
     difficulty: Difficulty::Easy,

@@ -87,7 +87,7 @@ impl Parameters {
             ));
         }
         if !(1..=MOST).contains(&self.threshold) {
-            return Err(format!("`threshold` is {}: take 1 to {MOST}", self.threshold));
+            return Err(format!("`threshold` is {}: use 1 to {MOST}", self.threshold));
         }
         if self.window < 2 {
             return Err(format!("`window` is {}: a deviation needs at least 2", self.window));

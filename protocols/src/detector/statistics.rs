@@ -14,13 +14,13 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "detection_time",
         scale: 1_000_000,
         unit: "ms",
-        about: "T_D: from the first crash that lasts to when an observer suspects it for good, as a mean over those who are up",
+        about: "T_D: time from the first permanent crash to its permanent suspicion, averaged over the live observers",
     },
     Statistic {
         name: "mistakes",
         scale: 1,
         unit: "",
-        about: "how often somebody was suspected who was up all the while, and heard again",
+        about: "how often a live process was suspected and then heard from again",
     },
     Statistic {
         name: "mistake_rate",
@@ -32,7 +32,7 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "mistake_duration",
         scale: 1_000_000,
         unit: "ms",
-        about: "T_M: how long a mistake lasts, as a mean",
+        about: "T_M: the mean duration of a mistake",
     },
 ];
 

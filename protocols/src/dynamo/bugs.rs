@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// Hints count towards a strict quorum.
 pub const Q4: Bug = Bug {
     id: "Q4",
-    summary: "a hint counts towards a strict quorum, as if its keeper owned the key",
+    summary: "a hint counts towards a strict quorum, as if the stand-in owned the key",
     breaks: &["Strict Quorums Meet"],
     source: "Dynamo, §4.5: R + W > N is about the N owners",
     difficulty: Difficulty::Easy,
@@ -35,7 +35,7 @@ pub const Q6: Bug = Bug {
 /// Numbers of writes are reused.
 pub const Q7: Bug = Bug {
     id: "Q7",
-    summary: "writes are numbered by their client as far as the coordinator can see, so that a number is given twice",
+    summary: "writes are numbered by their client as far as the coordinator can see, so a number is used twice",
     breaks: &[
         "Names Are Unique",
         "Replicas Forget Nothing",

@@ -83,7 +83,7 @@ impl Parameters {
         }
         for (name, quorum) in [("r", self.r), ("w", self.w)] {
             if quorum == 0 || self.n < quorum {
-                return Err(format!("`{name}` is {quorum}: of {} owners 1 to all", self.n));
+                return Err(format!("`{name}` is {quorum}: it must be from 1 to the {} owners", self.n));
             }
         }
         let times = [
@@ -121,7 +121,7 @@ const STATISTICS: &[Statistic] = &[
         name: "siblings",
         scale: 1,
         unit: "",
-        about: "the most versions that a read found side by side",
+        about: "the most siblings that a read found",
     },
     Statistic {
         name: "hints",

@@ -280,7 +280,7 @@ impl Sender {
 /// The sender treats silence as an acknowledgement.
 pub const A1: Bug = Bug {
     id: "A1",
-    summary: "the sender takes silence for an acknowledgement and goes on",
+    summary: "the sender treats silence as an acknowledgement and continues",
     breaks: &["At Least Once"],
     source: "Saltzer, Reed and Clark 1984: only the other end can say that a message arrived",
     difficulty: Difficulty::Easy,
@@ -426,10 +426,10 @@ impl Registration for AtLeastOnce {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes != 2 {
-            return Err(format!("there are {nodes} nodes: `n1` sends to `n2`, so `nodes` is 2"));
+            return Err(format!("there are {nodes} nodes: `n1` sends to `n2`, so `nodes` must be 2"));
         }
         if parameters.messages == 0 {
-            return Err(String::from("`messages` is 0: at least 1 message has to be sent"));
+            return Err(String::from("`messages` is 0: send at least 1 message"));
         }
         if parameters.resend == Duration::ZERO {
             return Err(String::from("`resend` is 0s: it needs a positive time, such as `100ms`"));

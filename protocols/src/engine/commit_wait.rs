@@ -255,7 +255,7 @@ impl Registration for CommitWait {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if parameters.transactions == 0 {
-            return Err(String::from("`transactions` is 0: at least 1 has to be made"));
+            return Err(String::from("`transactions` is 0: write at least 1"));
         }
         if nodes < 2 {
             return Err(String::from("there is only one server: use 2 or more"));

@@ -383,7 +383,7 @@ impl Dispatcher {
 /// Waiting times are not measured. Load testing tools often make this mistake.
 pub const J1: Bug = Bug {
     id: "J1",
-    summary: "a job's clock starts when a server takes it, so that its wait is not measured",
+    summary: "a job's clock starts when a server takes it, so its wait is not measured",
     breaks: &["Little's Law"],
     source: "Little 1961; Tene calls the mistake coordinated omission",
     difficulty: Difficulty::Easy,
@@ -460,7 +460,7 @@ fn settings(parameters: &Parameters, servers: u32) -> Result<(Settings, Law), St
         ));
     }
     if jobs == 0 {
-        return Err(String::from("`jobs` is 0: at least 1 job has to arrive"));
+        return Err(String::from("`jobs` is 0: write at least 1"));
     }
     let (arrival, service) = (parameters.arrival.law(), parameters.service.law());
     let positive = |law: &Law| law.mean().filter(|mean| *mean != Duration::ZERO);
@@ -504,7 +504,7 @@ impl Registration for Queue {
         let servers = nodes - 1;
         if servers == 0 {
             return Err(String::from(
-                "there is no server: `n1` is the dispatcher, so that `nodes` is at least 2",
+                "there is no server: `n1` is the dispatcher, so `nodes` must be at least 2",
             ));
         }
         let (settings, service) = settings(parameters, servers)?;

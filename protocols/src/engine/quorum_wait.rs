@@ -316,11 +316,11 @@ impl Registration for QuorumWait {
         let all = nodes - 1 + own;
         if quorum == 0 || all < quorum {
             return Err(format!(
-                "`quorum` is {quorum}: of {all} answers 1 to {all} can be waited for"
+                "`quorum` is {quorum}: with {all} answers it must be from 1 to {all}"
             ));
         }
         if rounds == 0 {
-            return Err(String::from("`rounds` is 0: at least 1 round has to be made"));
+            return Err(String::from("`rounds` is 0: write at least 1"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
     }

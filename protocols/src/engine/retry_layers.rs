@@ -285,7 +285,7 @@ impl Registration for RetryLayers {
             return Err(String::from("there is 1 node: a caller and a callee need at least 2"));
         }
         if parameters.requests == 0 {
-            return Err(String::from("`requests` is 0: at least 1 request has to be made"));
+            return Err(String::from("`requests` is 0: write at least 1"));
         }
         if most_calls(parameters.retries, nodes - 1).is_none() {
             return Err(format!(

@@ -115,7 +115,7 @@ impl Registration for FastPaxos {
         let Sizes { acceptors: n, f, e } = sizes;
         if !sizes.is_safe() {
             return Err(format!(
-                "of {n} acceptors F = {f} and E = {e} may not be missing: it takes n > 2F and n > 2E + F"
+                "of {n} acceptors F = {f} and E = {e} cannot be missing: Fast Paxos needs n > 2F and n > 2E + F"
             ));
         }
         if parameters.coordinator.0 == 0 || nodes < parameters.coordinator.0 {

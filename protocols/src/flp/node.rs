@@ -311,14 +311,14 @@ impl Registration for Flp {
             name: "longest_wait",
             scale: 1,
             unit: "",
-            about: "steps that the message waited for which waited longest",
+            about: "the most steps that any message waited",
         },
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes != SCHEDULER.0 {
             return Err(format!(
-                "`nodes` is {nodes}: there are three processes and {SCHEDULER}, who schedules"
+                "`nodes` is {nodes}: there are three processes and the scheduler {SCHEDULER}"
             ));
         }
         if parameters.inputs.iter().any(|bit| 1 < *bit) {

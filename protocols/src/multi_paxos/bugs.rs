@@ -16,7 +16,7 @@ pub const P11: Bug = Bug {
 /// A replica performs decisions out of order (PMMC, figure 1, perform).
 pub const P12: Bug = Bug {
     id: "P12",
-    summary: "a replica performs the next decision that it knows, whether or not it knows those before",
+    summary: "a replica performs the next decision that it knows, even if earlier ones are missing",
     breaks: &["State Machine Safety"],
     source: "Paxos Made Simple, §3: command 140 cannot be executed before 138 and 139 are chosen",
     difficulty: Difficulty::Easy,
@@ -26,7 +26,7 @@ pub const P12: Bug = Bug {
 /// The quorums of the two phases need not intersect.
 pub const P13: Bug = Bug {
     id: "P13",
-    summary: "a scout is content with one promise less than a quorum of phase 1",
+    summary: "a scout accepts one promise fewer than a phase 1 quorum",
     breaks: &["Agreement", "P2c", "Integrity", "State Machine Safety"],
     source: "Flexible Paxos, §3: each quorum of phase 1 meets each quorum of phase 2",
     difficulty: Difficulty::Easy,
@@ -56,7 +56,7 @@ pub const P18: Bug = Bug {
 /// A replica reports accepted values as decisions.
 pub const P20: Bug = Bug {
     id: "P20",
-    summary: "a replica that is asked for decisions tells what it has merely accepted too",
+    summary: "a replica that is asked for decisions also reports commands that it has only accepted",
     breaks: &["Integrity", "State Machine Safety"],
     source: "Paxos Made Simple, §2.3: a learner must find out that a majority has accepted",
     difficulty: Difficulty::Easy,

@@ -159,7 +159,7 @@ impl Quorums {
 fn sum(what: &str, all: u64, phase_1: u64, phase_2: u64) -> Result<(), String> {
     if all < phase_1 || all < phase_2 || phase_1 == 0 || phase_2 == 0 {
         return Err(format!(
-            "quorums of {phase_1} and {phase_2} of {all} {what} are none: each takes 1 to {all}"
+            "quorums of {phase_1} and {phase_2} of {all} {what} are invalid: each needs 1 to {all}"
         ));
     }
     if all < phase_1 + phase_2 {

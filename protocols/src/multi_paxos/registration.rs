@@ -119,7 +119,7 @@ impl Parameters {
             "`alpha` is 0: with a window of 1, one slot is decided after the other; with 0, none is"
         } else if acceptors == 0 || nodes < acceptors {
             return Err(format!(
-                "`acceptors` is out of range: of {nodes} nodes 1 to {nodes} can be acceptors"
+                "`acceptors` is out of range: with {nodes} nodes it must be from 1 to {nodes}"
             ));
         } else if self.reads == ReadBy::Lease && self.lease.is_none() {
             "`reads = \"lease\"` needs a `lease`, such as `100ms`, below the election timeout"

@@ -35,7 +35,7 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "snapshots_installed",
         scale: 1,
         unit: "",
-        about: "snapshots taken over, in catching up and in restarts",
+        about: "snapshots installed during catch-up and restarts",
     },
     Statistic::ELECTIONS,
 ];

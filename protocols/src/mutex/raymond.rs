@@ -99,7 +99,7 @@ impl Rules for Raymond {
 
 pub(super) const C21: Bug = Bug {
     id: "C21",
-    summary: "Raymond's algorithm passes the token on and does not ask it back for the rest of the queue",
+    summary: "Raymond's algorithm passes the token on and does not ask for it back for the rest of the queue",
     breaks: &["Every Request Granted"],
     source: "Raymond 1989",
     difficulty: Difficulty::Easy,

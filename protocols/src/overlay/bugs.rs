@@ -15,7 +15,7 @@ pub const G17: Bug = Bug {
 /// A node sends signs of life to peers outside of its active view.
 pub const G18: Bug = Bug {
     id: "G18",
-    summary: "a node gives signs of life to somebody that is not in its active view",
+    summary: "a node sends keep-alives to a node that is not in its active view",
     breaks: &["Active Links Are Mutual"],
     source: "HyParView, §4.1: if a node is in the active view of another, the reverse holds too",
     difficulty: Difficulty::Medium,

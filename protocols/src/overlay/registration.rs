@@ -150,7 +150,7 @@ const STATISTICS: &[Statistic] = &[
         name: "last_hop",
         scale: 1,
         unit: "steps",
-        about: "the longest way of a delivered broadcast from its origin",
+        about: "the longest path of a delivered broadcast from its origin",
     },
 ];
 

@@ -16,7 +16,7 @@ pub const P1: Bug = Bug {
 /// Acceptances are not durable.
 pub const P2: Bug = Bug {
     id: "P2",
-    summary: "an acceptor forgets in a crash what it has accepted",
+    summary: "an acceptor forgets its accepted proposal in a crash",
     breaks: &["Integrity", "Agreement"],
     source: "Paxos Made Simple, §2.5: it records its response before it sends it",
     difficulty: Difficulty::Easy,
@@ -46,7 +46,7 @@ pub const P4: Bug = Bug {
 /// Two proposers may use the same proposal number.
 pub const P5: Bug = Bug {
     id: "P5",
-    summary: "proposers number their proposals by the round alone, so that two of them may use one number",
+    summary: "proposers number their proposals by the round alone, so two of them may use the same number",
     breaks: &["Unique Ballots", "P2c", "Agreement"],
     source: "Paxos Made Simple, §2.2: different proposals have different numbers",
     difficulty: Difficulty::Easy,
@@ -66,7 +66,7 @@ pub const P6: Bug = Bug {
 /// An acceptance does not count as a promise.
 pub const P7: Bug = Bug {
     id: "P7",
-    summary: "an acceptor that accepts a number which it had not promised goes on accepting lower ones, and forgets the higher",
+    summary: "an acceptor that accepts a number it had not promised still accepts lower ones, and forgets the higher one",
     breaks: &["Promises Kept", "P2c", "P2b", "Agreement"],
     source: "Lamport's TLA+ specification Paxos, Phase2b: maxBal' = m.bal",
     difficulty: Difficulty::Medium,
@@ -76,7 +76,7 @@ pub const P7: Bug = Bug {
 /// A learner combines acceptances of different numbers.
 pub const P8: Bug = Bug {
     id: "P8",
-    summary: "a learner counts acceptors of a value, at whichever number each of them accepted it",
+    summary: "a learner counts the acceptors of a value across different proposal numbers",
     breaks: &["Integrity", "Agreement"],
     source: "Paxos Made Simple, §2.2: chosen when a single proposal has been accepted by a majority",
     difficulty: Difficulty::Medium,
@@ -86,7 +86,7 @@ pub const P8: Bug = Bug {
 /// Duplicated messages count twice.
 pub const P9: Bug = Bug {
     id: "P9",
-    summary: "a promise or an acceptance that the network delivers twice counts twice",
+    summary: "a duplicated promise or acceptance counts twice",
     breaks: &["P2c", "P2b", "Integrity", "Agreement"],
     source: "Paxos Made Simple, §2.2: a majority of the acceptors",
     difficulty: Difficulty::Easy,
@@ -116,7 +116,7 @@ pub const P17: Bug = Bug {
 /// A proposer's backoff is not random.
 pub const P19: Bug = Bug {
     id: "P19",
-    summary: "a proposer that gives way always waits for the shortest time, so that two of them may duel for ever",
+    summary: "a proposer always backs off for the shortest time, so two proposers may duel forever",
     breaks: &["liveness"],
     source: "Paxos Made Simple, §2.4: randomness or real time must be used",
     difficulty: Difficulty::Easy,

@@ -18,11 +18,11 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "last_learned",
         scale: 1_000_000,
         unit: "ms",
-        about: "from the start of the run until the last learner does that ever did",
+        about: "from the start of the run to the last time that a learner learned the value",
     },
     Statistic { name: "ballots", scale: 1, unit: "", about: "how often a proposer began phase 1" },
-    Statistic { name: "proposals", scale: 1, unit: "", about: "how often one began phase 2" },
-    Statistic { name: "gave_way", scale: 1, unit: "", about: "how often one gave up its number" },
+    Statistic { name: "proposals", scale: 1, unit: "", about: "how often a proposer began phase 2" },
+    Statistic { name: "gave_way", scale: 1, unit: "", about: "how often a proposer abandoned its number" },
     Statistic { name: "round", scale: 1, unit: "", about: "the highest round that was tried" },
 ];
 

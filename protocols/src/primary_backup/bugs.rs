@@ -20,7 +20,7 @@ pub const Q13: Bug = Bug {
 /// A server accepts updates of an old epoch.
 pub const Q14: Bug = Bug {
     id: "Q14",
-    summary: "a server accepts updates of an epoch that is over",
+    summary: "a server accepts updates from an old epoch",
     breaks: &[
         "Committed Entries Stay",
         "State Machine Safety",

@@ -30,7 +30,7 @@ pub const R1: Bug = Bug {
 /// votedFor is not durable (figure 2, persistent state).
 pub const R2: Bug = Bug {
     id: "R2",
-    summary: "a server forgets in a crash whom it voted for, and votes again in the same term",
+    summary: "a server forgets its vote in a crash, and votes again in the same term",
     breaks: &["One Vote per Term", "Election Safety"],
     source: "Raft, figure 2: votedFor is persistent state",
     difficulty: Difficulty::Medium,
@@ -50,7 +50,7 @@ pub const R8: Bug = Bug {
 /// A follower always truncates its log after the received entries (figure 2, AppendEntries, receiver's rule 3).
 pub const R10: Bug = Bug {
     id: "R10",
-    summary: "a follower cuts its log behind the entries of every AppendEntries, conflict or not",
+    summary: "a follower truncates its log after the entries of every AppendEntries, even without a conflict",
     breaks: &["State Machine Safety", "Leader Completeness"],
     source: "Raft, figure 2: delete only where an existing entry conflicts",
     difficulty: Difficulty::Medium,
@@ -70,7 +70,7 @@ pub const R12: Bug = Bug {
 /// Duplicated votes count twice.
 pub const R15: Bug = Bug {
     id: "R15",
-    summary: "a candidate counts a vote twice that the network delivers twice",
+    summary: "a candidate counts a duplicated vote twice",
     breaks: &["Election Safety"],
     source: "raft.tla, votesGranted is a set",
     difficulty: Difficulty::Easy,
@@ -100,7 +100,7 @@ pub const R34: Bug = Bug {
 /// Messages of deposed leaders reset the election timer.
 pub const R38: Bug = Bug {
     id: "R38",
-    summary: "messages of deposed leaders and refused candidates put a server's own candidacy off",
+    summary: "messages from deposed leaders and refused candidates reset a server's election timer",
     breaks: &["liveness"],
     source: "Raft, figure 2, rules for followers: AppendEntries from the current leader, or a granted vote",
     difficulty: Difficulty::Medium,
@@ -110,7 +110,7 @@ pub const R38: Bug = Bug {
 /// A server votes twice in the same term.
 pub const V1: Bug = Bug {
     id: "V1",
-    summary: "a server votes again in a term in which it has voted, for itself included",
+    summary: "a server votes again in a term in which it has voted, even for itself",
     breaks: &["One Vote per Term", "Election Safety"],
     source: "Raft, §5.2: at most one candidate in a given term, first come first served",
     difficulty: Difficulty::Easy,

@@ -165,7 +165,7 @@ impl Parameters {
         } else if self.snapshot_after == Some(0) || self.snapshot_chunk == 0 {
             "`snapshot_after` and `snapshot_chunk` need at least 1"
         } else if self.voters.as_ref().is_some_and(Vec::is_empty) {
-            "`voters` is empty: somebody has to vote"
+            "`voters` is empty: name at least one server"
         } else if let Some(id) =
             self.voters.iter().flatten().find(|id| !(1..=nodes).contains(&id.0))
         {
@@ -176,7 +176,7 @@ impl Parameters {
             "`follower_reads` ask the leader for a read index: with them, `reads` is `read-index` or `lease`, not `log`"
         } else if self.live.is_some_and(|live| live == 0 || nodes < live) {
             return Err(format!(
-                "`live` is out of range: of {nodes} servers 1 to {nodes} can be live"
+                "`live` is out of range: with {nodes} servers it must be from 1 to {nodes}"
             ));
         } else {
             return Ok(());

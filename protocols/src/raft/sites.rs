@@ -10,7 +10,7 @@ pub const SMALL_BATCH: Site =
     Site { name: "small-batch", about: "a leader sends one entry, whatever the follower lacks" };
 /// When a server takes a snapshot is its own business (dissertation, §5.1).
 pub const EARLY_SNAPSHOT: Site =
-    Site { name: "early-snapshot", about: "a server takes a snapshot of however short a log" };
+    Site { name: "early-snapshot", about: "a server takes a snapshot even of a very short log" };
 /// The conflicting term in a refusal saves round trips and nothing else (§5.3).
 pub const PLAIN_REFUSAL: Site = Site {
     name: "plain-refusal",

@@ -30,7 +30,7 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "terms",
         scale: 1,
         unit: "",
-        about: "the highest term that anybody stood for election in",
+        about: "the highest term in which a server stood for election",
     },
     Statistic { name: "committed", scale: 1, unit: "", about: "the highest committed index" },
     Statistic {
@@ -43,7 +43,7 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "write_time",
         scale: 1_000_000,
         unit: "ms",
-        about: "from a client's call to its answer, in the mean over the run's writes",
+        about: "mean time from a client's write to its answer",
     },
     Statistic::ELECTIONS,
 ];

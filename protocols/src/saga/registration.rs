@@ -55,7 +55,7 @@ impl Parameters {
     fn settings(&self, nodes: u32) -> Result<Settings, String> {
         let banks: Vec<NodeId> = (2..=nodes).map(NodeId).collect();
         if banks.is_empty() {
-            return Err(String::from("1 node leaves none for banks: take 2 or more"));
+            return Err(String::from("1 node leaves none for banks: use 2 or more"));
         }
         for (name, time) in [("patience", self.patience), ("resend", self.resend)] {
             if time == Duration::ZERO {
@@ -91,7 +91,7 @@ impl Registration for Saga {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = &[
         count("whole", "sagas whose steps were all executed"),
-        count("compensated", "sagas that turned back and were made up for"),
+        count("compensated", "sagas that were aborted and compensated"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {

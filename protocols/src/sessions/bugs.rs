@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// A hybrid clock ignores the stamps of messages.
 pub const Q18: Bug = Bug {
     id: "Q18",
-    summary: "a hybrid clock goes by its own physical time alone when a message comes, and ignores the message's",
+    summary: "a hybrid clock uses only its own physical time when a message arrives, and ignores the message's stamp",
     breaks: &["Clock Condition", "Hybrid Time"],
     source: "HLC, figure 5: l'.j := l.j; l.j := max(l'.j, l.m, pt.j)",
     difficulty: Difficulty::Easy,
@@ -15,7 +15,7 @@ pub const Q18: Bug = Bug {
 /// A Lamport clock ignores the stamps of messages.
 pub const Q19: Bug = Bug {
     id: "Q19",
-    summary: "Lamport's clock is not advanced beyond the stamp of a message that comes",
+    summary: "Lamport's clock is not advanced beyond the stamp of a received message",
     breaks: &["Clock Condition"],
     source: "Lamport 1978, IR2 (b)",
     difficulty: Difficulty::Easy,
@@ -25,7 +25,7 @@ pub const Q19: Bug = Bug {
 /// A hybrid clock ignores physical time when a message arrives.
 pub const X2: Bug = Bug {
     id: "X2",
-    summary: "a hybrid clock ignores its own physical time when a message comes, so that it falls behind it",
+    summary: "a hybrid clock ignores its own physical time when a message arrives, so it falls behind that time",
     breaks: &["Hybrid Time"],
     source: "HLC, figure 5 and theorem 2: pt.e <= l.e",
     difficulty: Difficulty::Easy,
@@ -35,7 +35,7 @@ pub const X2: Bug = Bug {
 /// A follower answers reads that are ahead of it.
 pub const Q23: Bug = Bug {
     id: "Q23",
-    summary: "a follower answers a read at once, although it has not come as far as the reader's token",
+    summary: "a follower answers a read at once, although it has not reached the reader's token",
     breaks: &["Read Your Writes", "Monotonic Reads"],
     source: "Terry et al. 1994, §3: Read Your Writes, Monotonic Reads",
     difficulty: Difficulty::Easy,

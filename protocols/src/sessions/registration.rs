@@ -56,7 +56,7 @@ const STATISTICS: &[Statistic] = &[
         name: "read_time",
         scale: 1_000_000,
         unit: "ms",
-        about: "from when a client begins a read to its answer, as a mean",
+        about: "mean time from the start of a read to its answer",
     },
     Statistic {
         name: "hybrid_lead",
@@ -68,7 +68,7 @@ const STATISTICS: &[Statistic] = &[
         name: "hybrid_count",
         scale: 1,
         unit: "",
-        about: "c: the greatest count that a hybrid clock came to",
+        about: "c: the highest counter that a hybrid clock reached",
     },
 ];
 
@@ -92,7 +92,7 @@ impl Registration for Sessions {
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         if parameters.followers == 0 || nodes < parameters.followers.saturating_add(2) {
             return Err(format!(
-                "`followers` is {}: of {nodes} nodes one is the primary, one at least a follower and one at least a client",
+                "`followers` is {}: of {nodes} nodes one must be the primary, at least one a follower and at least one a client",
                 parameters.followers
             ));
         }

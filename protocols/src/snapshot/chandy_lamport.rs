@@ -35,7 +35,7 @@ pub(super) fn on_transfer(bank: &mut Bank, from: NodeId, ctx: &Ctx<'_>) -> bool 
 
 pub(super) const C6: Bug = Bug {
     id: "C6",
-    summary: "Chandy-Lamport sends its markers late, behind transfers that follow the recording",
+    summary: "Chandy-Lamport sends its markers late, after transfers that follow the recording",
     breaks: &["Conservation of Money", "Consistent Snapshot"],
     source: "Chandy and Lamport 1985",
     difficulty: Difficulty::Easy,

@@ -15,7 +15,7 @@ pub const G1: Bug = Bug {
 /// A suspicion does not override an alive message of the same incarnation.
 pub const G2: Bug = Bug {
     id: "G2",
-    summary: "a suspicion does not override that the member was alive in the same incarnation",
+    summary: "a suspicion does not override an alive message of the same incarnation",
     breaks: &["Time-Bounded Completeness", "Time-Bounded Confirmation"],
     source: "SWIM, §4.2: {Suspect, i} overrides {Alive, j} for i >= j",
     difficulty: Difficulty::Easy,
@@ -25,7 +25,7 @@ pub const G2: Bug = Bug {
 /// Failed members are forgotten, so that old messages revive them.
 pub const G3: Bug = Bug {
     id: "G3",
-    summary: "who has failed is forgotten, so that an old word of it brings it back",
+    summary: "a failed member is forgotten, so an old message about it brings it back",
     breaks: &["Opinions Only Rise"],
     source: "SWIM, §4.2: a confirmation overrides what was said of that incarnation; atomix PR 1062",
     difficulty: Difficulty::Medium,
@@ -35,7 +35,7 @@ pub const G3: Bug = Bug {
 /// A member suspects without asking others to ping.
 pub const G4: Bug = Bug {
     id: "G4",
-    summary: "a ping that is not answered in time is enough to suspect, without asking others",
+    summary: "a member is suspected after one unanswered ping, without asking others",
     breaks: &["No Hasty Suspicion"],
     source: "SWIM, §3.1: k others are asked before the period ends; DAOS PR 10435",
     difficulty: Difficulty::Easy,

@@ -14,25 +14,25 @@ pub(super) const STATISTICS: &[Statistic] = &[
         name: "first_detection",
         scale: 1,
         unit: "periods",
-        about: "from the last crash to the end of the first period in which a ping of the crashed member was in vain; that period counts",
+        about: "from the last crash to the end of the first period in which a ping of the crashed member failed, including that period",
     },
     Statistic {
         name: "false_positive",
         scale: PARTS,
         unit: "",
-        about: "probes of members that are up that fail, per probe, before the first crash that lasts",
+        about: "share of the probes of live members that fail, before the first permanent crash",
     },
     Statistic {
         name: "known_to_all",
         scale: 1_000_000,
         unit: "ms",
-        about: "from that crash until the last of those who are up holds the member for failed",
+        about: "from that crash until the last live member declares the member failed",
     },
     Statistic {
         name: "wrong_confirmations",
         scale: 1,
         unit: "",
-        about: "how often a member that was never down was held for failed",
+        about: "how often a member that was never down was declared failed",
     },
 ];
 

@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// A site takes part in two exchanges at the same time.
 pub const G19: Bug = Bug {
     id: "G19",
-    summary: "a site answers while it waits for an answer itself, which then overwrites what it has become",
+    summary: "a site answers while it waits for a reply, and that reply then overwrites its new value",
     breaks: &["Mass Conservation"],
     source: "Jelasity, Montresor and Babaoglu 2005, section 4: exchanges are atomic",
     difficulty: Difficulty::Medium,

@@ -61,7 +61,7 @@ impl Registration for Averaging {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         if !(2..=1 << 20).contains(&nodes) {
-            return Err(format!("there are {nodes} nodes: 2 to 1048576 can average"));
+            return Err(format!("there are {nodes} nodes: averaging needs 2 to 1048576"));
         }
         if parameters.cycle == Duration::ZERO {
             return Err(String::from("`cycle` is 0s: it needs a positive time, such as `1s`"));
@@ -140,13 +140,13 @@ const STATISTICS: &[Statistic] = &[
         name: "reduction",
         scale: SCALE,
         unit: "",
-        about: "variance at the end over that at the start; of sums against their weights' part of the mean, in push-sum",
+        about: "final variance divided by initial variance; in push-sum, of each sum against its weight times the mean",
     },
     Statistic {
         name: "factor",
         scale: SCALE,
         unit: "",
-        about: "the same per cycle: its root of the degree of the number of cycles",
+        about: "the same ratio per cycle: its nth root for n cycles",
     },
     Statistic {
         name: "exchanges",

@@ -15,7 +15,7 @@ pub const G7: Bug = Bug {
 /// Databases with the same number of entries count as equal.
 pub const G8: Bug = Bug {
     id: "G8",
-    summary: "databases that have equally many entries count as equal",
+    summary: "databases with the same number of entries count as equal",
     breaks: &["Convergence", "No Resurrection"],
     source: "Demers, section 1.3: checksums of the contents are compared",
     difficulty: Difficulty::Easy,

@@ -66,7 +66,7 @@ impl Registration for Database {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {
-            return Err(String::from("there is one node: `nodes` is at least 2"));
+            return Err(String::from("there is one node: `nodes` must be at least 2"));
         }
         if parameters.anti_entropy == Some(Duration::ZERO) {
             return Err(String::from(
@@ -83,7 +83,7 @@ impl Registration for Database {
         }
         if parameters.retention == 0 || nodes < parameters.retention {
             return Err(format!(
-                "`retention` is {}: of {nodes} sites 1 to {nodes} can keep a certificate",
+                "`retention` is {}: with {nodes} sites it must be from 1 to {nodes}",
                 parameters.retention
             ));
         }

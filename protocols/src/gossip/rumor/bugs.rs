@@ -15,7 +15,7 @@ pub const G5: Bug = Bug {
 /// A needed update does not reset the counter of unnecessary ones.
 pub const G6: Bug = Bug {
     id: "G6",
-    summary: "a needed update does not set the counter of consecutive needless ones back",
+    summary: "a needed update does not reset the counter of consecutive unnecessary ones",
     breaks: &["Loss of Interest"],
     source: "Demers, section 1.4: k unnecessary contacts in a row",
     difficulty: Difficulty::Easy,

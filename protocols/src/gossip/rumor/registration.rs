@@ -139,13 +139,13 @@ const STATISTICS: &[Statistic] = &[
         name: "t_last",
         scale: 1,
         unit: "cycles",
-        about: "the cycle in which the last site that learned did",
+        about: "the last cycle in which a site learned the update",
     },
     Statistic {
         name: "t_first_mean",
         scale: SCALE,
         unit: "cycles",
-        about: "mean cycle in which the update came first, over the sites that it reached, the origin with 0 among them",
+        about: "mean cycle of the update's first arrival, over the sites that it reached, counting the origin as 0",
     },
     Statistic {
         name: "t_useful_mean",

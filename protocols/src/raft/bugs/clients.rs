@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// Snapshots do not contain client sessions.
 pub const R30: Bug = Bug {
     id: "R30",
-    summary: "a snapshot forgets the client sessions, so that a retry after it takes effect again",
+    summary: "a snapshot forgets the client sessions, so a later retry takes effect again",
     breaks: &["State Equals Replay", "Exactly Once", "State Machine Safety"],
     source: "dissertation, §6.3: sessions are part of the state",
     difficulty: Difficulty::Medium,

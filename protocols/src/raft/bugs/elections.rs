@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// Pre-votes of an old term get no answer.
 pub const R35: Bug = Bug {
     id: "R35",
-    summary: "a server does not answer a pre-vote of an old term, so that the asker never learns of the newer one",
+    summary: "a server does not answer a pre-vote of an old term, so the sender never learns of the newer one",
     breaks: &["liveness"],
     source: "dissertation, §9.6; etcd #8243",
     difficulty: Difficulty::Medium,
@@ -15,7 +15,7 @@ pub const R35: Bug = Bug {
 /// No leader checks that it is still heard, and voters do not stick to a live one.
 pub const R36: Bug = Bug {
     id: "R36",
-    summary: "leaders never ask themselves whether they are heard, and voters do not stick to one that is",
+    summary: "leaders never check their quorum, and voters do not stick to a live leader",
     breaks: &["liveness", "linearizability"],
     source: "dissertation, §6.2 and §4.2.3",
     difficulty: Difficulty::Medium,
@@ -25,7 +25,7 @@ pub const R36: Bug = Bug {
 /// Election timeouts are not random.
 pub const R37: Bug = Bug {
     id: "R37",
-    summary: "all election timeouts are equal, so that servers that stand together once stand together always",
+    summary: "all election timeouts are equal, so candidates that collide once always collide",
     breaks: &["liveness"],
     source: "Raft, §5.2 and §9.3: randomized election timeouts",
     difficulty: Difficulty::Easy,

@@ -23,7 +23,7 @@ pub const R3: Bug = Bug {
 /// A voter answers before its vote is durable.
 pub const R4: Bug = Bug {
     id: "R4",
-    summary: "a voter answers when its new term is on disk and its vote is not yet",
+    summary: "a voter answers when its new term is on disk but its vote is not",
     breaks: &[
         "One Vote per Term",
         "Election Safety",
@@ -70,7 +70,7 @@ pub const R7: Bug = Bug {
 /// The consistency check ignores the term of the previous entry (§5.3).
 pub const R9: Bug = Bug {
     id: "R9",
-    summary: "a follower takes entries wherever its log is long enough, whatever the term there",
+    summary: "a follower accepts entries wherever its log is long enough, without checking the term",
     breaks: &["Log Matching", "State Machine Safety", "Leader Completeness"],
     source: "Raft, figure 2, AppendEntries, receiver's rule 2",
     difficulty: Difficulty::Medium,
@@ -80,7 +80,7 @@ pub const R9: Bug = Bug {
 /// A follower commits entries that the leader has not verified (figure 2, AppendEntries, receiver's rule 5).
 pub const R11: Bug = Bug {
     id: "R11",
-    summary: "a follower takes everything in its log up to leaderCommit for committed, verified by this request or not",
+    summary: "a follower commits its log up to leaderCommit, including entries that this request did not verify",
     breaks: &["State Machine Safety", "Leader Completeness"],
     source: "Raft, figure 2, AppendEntries, receiver's rule 5",
     difficulty: Difficulty::Medium,
@@ -106,7 +106,7 @@ pub const R13: Bug = Bug {
 /// A leader takes any success for the acknowledgement of everything that it has sent.
 pub const R14: Bug = Bug {
     id: "R14",
-    summary: "a leader takes any success for the acknowledgement of everything that it has sent",
+    summary: "a leader treats any success as an acknowledgement of everything that it has sent",
     breaks: &["Leader Completeness", "State Machine Safety"],
     source: "Raft, figure 2: matchIndex is known, nextIndex is a guess",
     difficulty: Difficulty::Medium,
@@ -116,7 +116,7 @@ pub const R14: Bug = Bug {
 /// A refused leader does not go back in the follower's log (§5.3).
 pub const R39: Bug = Bug {
     id: "R39",
-    summary: "a leader that is refused tries the same place again",
+    summary: "a leader retries the same index after a refusal",
     breaks: &["liveness"],
     source: "Raft, §5.3: decrement nextIndex and retry",
     difficulty: Difficulty::Easy,

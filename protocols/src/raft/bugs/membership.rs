@@ -66,7 +66,7 @@ pub const R26: Bug = Bug {
 /// A new leader ignores an uncommitted configuration in its log.
 pub const R27: Bug = Bug {
     id: "R27",
-    summary: "a new leader goes by the last committed configuration and passes over its predecessor's in its log",
+    summary: "a new leader uses the last committed configuration and ignores its predecessor's in its log",
     breaks: &[
         "Configuration Safety",
         "Leader Completeness",
@@ -81,7 +81,7 @@ pub const R27: Bug = Bug {
 /// The configuration in a snapshot is ignored.
 pub const R31: Bug = Bug {
     id: "R31",
-    summary: "a server that goes on from a snapshot passes over the configuration in it",
+    summary: "a server that resumes from a snapshot ignores the configuration in it",
     breaks: &[
         "Configuration Safety",
         "Leader Completeness",

@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// A leader ignores a newer term in a response.
 pub const R16: Bug = Bug {
     id: "R16",
-    summary: "a leader ignores the newer term in a response, and takes the refusal for an answer to its round",
+    summary: "a leader ignores the newer term in a response, and counts the refusal as an answer to its round",
     breaks: &["linearizability"],
     source: "Raft, §5.1: a leader that sees a newer term steps down; dissertation, §6.4",
     difficulty: Difficulty::Easy,
@@ -15,7 +15,7 @@ pub const R16: Bug = Bug {
 /// A new leader answers reads before it knows what is committed.
 pub const R17: Bug = Bug {
     id: "R17",
-    summary: "a new leader takes its commit index for a read index before it has committed an entry of its term",
+    summary: "a new leader uses its commit index as a read index before it has committed an entry of its term",
     breaks: &["linearizability"],
     source: "dissertation, §6.4, step 1; etcd #7331",
     difficulty: Difficulty::Easy,
@@ -25,7 +25,7 @@ pub const R17: Bug = Bug {
 /// A response to an earlier round confirms a read.
 pub const R19: Bug = Bug {
     id: "R19",
-    summary: "a leader takes a response to an earlier round for one to the round that a read waits for",
+    summary: "a leader counts a response to an earlier round towards the round that a read waits for",
     breaks: &["linearizability"],
     source: "dissertation, §6.4, step 3: a new round of heartbeats; etcd #20418",
     difficulty: Difficulty::Hard,
@@ -45,7 +45,7 @@ pub const R20: Bug = Bug {
 /// A leader keeps its lease after it has started a transfer of leadership.
 pub const R21: Bug = Bug {
     id: "R21",
-    summary: "a leader goes on with leases after it has told another server to stand for election",
+    summary: "a leader keeps using leases after it has told another server to stand for election",
     breaks: &["linearizability"],
     source: "dissertation, §6.4.1 with §3.10; etcd #12704",
     difficulty: Difficulty::Medium,
@@ -65,7 +65,7 @@ pub const R22: Bug = Bug {
 /// The refusal of a request of an earlier term confirms the round of that request.
 pub const R42: Bug = Bug {
     id: "R42",
-    summary: "a server returns the round of a request of an earlier term, and its leader takes that for a round of the current term",
+    summary: "a server returns the round of a request of an earlier term, and its leader treats it as a round of the current term",
     breaks: &["linearizability"],
     source: "dissertation, §6.4, step 3: a new round of heartbeats",
     difficulty: Difficulty::Hard,

@@ -5,7 +5,7 @@ use orrery_sim::{Bug, Difficulty};
 /// A repeated snapshot deletes the entries after it (figure 13, rule 6).
 pub const R28: Bug = Bug {
     id: "R28",
-    summary: "a snapshot that comes again deletes the entries behind it",
+    summary: "a duplicated snapshot deletes the entries after it",
     breaks: &["State Machine Safety", "Leader Completeness", "State Equals Replay"],
     source: "Raft, figure 13, rule 6 (seen in camunda)",
     difficulty: Difficulty::Medium,
@@ -15,7 +15,7 @@ pub const R28: Bug = Bug {
 /// Entries after a conflicting snapshot are kept (figure 13, rule 7).
 pub const R29: Bug = Bug {
     id: "R29",
-    summary: "a follower keeps what its log has behind a snapshot that conflicts with it",
+    summary: "a follower keeps the entries after a snapshot that conflicts with its log",
     breaks: &["Log Matching", "State Machine Safety", "Leader Completeness"],
     source: "Raft, figure 13, rule 7 (seen in hashicorp/raft and scylla)",
     difficulty: Difficulty::Medium,
