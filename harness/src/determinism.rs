@@ -293,7 +293,7 @@ mod tests {
             }
         };
         let found = first_difference(make("one"), make("other")).unwrap().unwrap();
-        assert!(found.facts[0].starts_with("n2 knows something else"), "{:?}", found.facts);
+        assert!(found.facts[0].starts_with("n2 ends in a different state"), "{:?}", found.facts);
     }
 
     #[test]

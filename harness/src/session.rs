@@ -149,9 +149,7 @@ pub trait Session {
     /// If such a run cannot be changed, if the action refers to something that does not exist, or if the run had
     /// already ended.
     fn fork(&self, _action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
-        Err(SessionError(String::from(
-            "this run is read-only: rerun its scenario to change it",
-        )))
+        Err(SessionError(String::from("this run is read-only: rerun its scenario to change it")))
     }
 }
 

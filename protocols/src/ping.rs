@@ -230,7 +230,7 @@ impl Peer {
 /// Counts every pong, so that a node which answers twice replaces one that never answered.
 pub const H1: Bug = Bug {
     id: "H1",
-    summary: "counts a node's second pong as an answer from another node",
+    summary: "counts the second pong of a node as an answer of another",
     breaks: &["One Answer Each"],
     source: "end-to-end argument: a network that may duplicate messages cannot be counted on",
     difficulty: Difficulty::Easy,

@@ -101,7 +101,7 @@ mod tests {
         assert!(files[0].1.contains("name = \"chord\""));
         assert!(files[0].1.contains("orrery = { git = \"https://git.example/orrery.git\" }"));
         assert!(files.iter().all(|(_, text)| !text.contains(NAME) && !text.contains(ORRERY)));
-        assert!(starter_protocol_from("chord", PLACEHOLDER)[0].1.contains("# Put in the address"));
+        assert!(starter_protocol_from("chord", PLACEHOLDER)[0].1.contains("# Enter the address"));
     }
 
     #[test]

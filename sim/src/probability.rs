@@ -93,7 +93,8 @@ impl FromStr for Probability {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let problem = || format!("`{text}` is not a probability: write `5%` or `0.05`, from 0 to 1");
+        let problem =
+            || format!("`{text}` is not a probability: write `5%` or `0.05`, from 0 to 1");
         let trimmed = text.trim();
         if trimmed.contains('/') {
             return Self::fraction(trimmed).ok_or_else(problem);

@@ -105,10 +105,7 @@ pub trait Registration: Send + Sync + 'static {
     /// # Errors
     /// If the workload names an operation that the protocol does not have: a message that lists the existing ones.
     fn generator(_workload: &Workload) -> Result<Generator<OperationOf<Self>>, String> {
-        Err(format!(
-            "`{}` has no operations that clients can generate",
-            Self::NAME
-        ))
+        Err(format!("`{}` has no operations that clients can generate", Self::NAME))
     }
 
     /// The nodes that clients may contact. By default all of them.

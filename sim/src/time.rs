@@ -135,9 +135,7 @@ fn decimal(value: u64, unit: u64) -> String {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DurationError {
     /// It has no unit, or an unknown one.
-    #[error(
-        "`{0}` has no known unit: write a number and h, min, s, ms, us or ns, as in `150ms`"
-    )]
+    #[error("`{0}` has no known unit: write a number and h, min, s, ms, us or ns, as in `150ms`")]
     Unit(String),
     /// The text before the unit is not a decimal number.
     #[error("`{0}` does not start with a number: write one like `150ms` or `1.5s`")]

@@ -177,7 +177,7 @@ fn a_recording_proves_itself_and_damage_is_told() {
     std::fs::write(&path, &bytes[..bytes.len() / 2]).unwrap();
     let cut = orrery(&["replay", file]);
     assert_eq!(cut.status.code(), Some(2));
-    assert!(err(&cut).contains("breaks off"), "{}", err(&cut));
+    assert!(err(&cut).contains("ends early"), "{}", err(&cut));
     let mut damaged = bytes.clone();
     damaged[bytes.len() / 8] ^= 1;
     std::fs::write(&path, damaged).unwrap();
@@ -273,7 +273,7 @@ fn a_recording_by_another_release_says_so_where_it_differs() {
         let different = orrery(&["replay", file]);
         let text = out(&different);
         assert_eq!(different.status.code(), Some(1), "{text}{}", err(&different));
-        let first = if of_part == Part::Header { "what the run came to is not" } else { "event 6" };
+        let first = if of_part == Part::Header { "but the result differs" } else { "event 6" };
         assert!(text.contains(first), "{text}");
         assert!(text.contains("recorded by orrery 0.0.7+rng0; this is"), "{text}");
     }
@@ -296,7 +296,10 @@ fn a_run_that_ends_earlier_than_its_recording_is_told() {
     let different = orrery(&["replay", &file]);
     assert_eq!(different.status.code(), Some(1));
     let text = out(&different);
-    assert!(text.contains("event 6") && text.contains("recorded: the run has ended"), "{text}");
+    assert!(
+        text.contains("event 6") && text.contains("recorded: the run has already ended"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -57,7 +57,9 @@ impl Vocabulary for Words {
             (value, None) => Err(format!("a whole number is expected, not `{value}`")),
         };
         if let Some(key) = &record.key {
-            return Err(format!("bounds apply to a single counter, but this operation has the key {key}"));
+            return Err(format!(
+                "bounds apply to a single counter, but this operation has the key {key}"
+            ));
         }
         match &*record.function {
             "read" => Ok(Input::Read),

@@ -66,7 +66,9 @@ impl Vocabulary for Words {
         let key = record.key.as_ref().map_or_else(|| "x".to_owned(), ToString::to_string);
         let write = match &*record.function {
             "read" | "inc" => None,
-            "write" | "add" => Some(record.value.int().ok_or("the value of a write must be a whole number")?),
+            "write" | "add" => {
+                Some(record.value.int().ok_or("the value of a write must be a whole number")?)
+            }
             other => return Err(format!("`{other}` is not one of `read`, `inc`, `write`, `add`")),
         };
         Ok(Input { key, write })

@@ -333,7 +333,9 @@ impl Joiner {
                 );
             }
             (Told::At(_), Told::Nothing) => {
-                return Err("this entry has no `time`: give every entry a `time`, or none".to_owned());
+                return Err(
+                    "this entry has no `time`: give every entry a `time`, or none".to_owned()
+                );
             }
             (Told::At(_), Told::At(time)) if !self.is_in_order || self.last < Some(time) => time,
             // A response at the time of the previous entry may have been concurrent with it.

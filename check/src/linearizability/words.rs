@@ -115,7 +115,10 @@ impl<V: Vocabulary> Vocabulary for KeyedWords<V> {
         }
         let has_key = record.key.is_some();
         if *self.has_key.get_or_init(|| has_key) != has_key {
-            return Err("some operations have a key and some have none: give all of them a key, or none".to_owned());
+            return Err(
+                "some operations have a key and some have none: give all of them a key, or none"
+                    .to_owned(),
+            );
         }
         let key = record.key.as_ref().map(ToString::to_string);
         Ok(keyed::Input { key, input: self.words.input(record)? })
@@ -427,8 +430,9 @@ impl Vocabulary for Semaphore {
         // Only a whole number states how many permits there are. Any other value, such as one with
         // a fencing token, means one permit.
         let permits = match &record.value {
-            Value::Int(permits) => u64::try_from(*permits)
-                .map_err(|_| format!("the number of permits must not be negative, but is {permits}"))?,
+            Value::Int(permits) => u64::try_from(*permits).map_err(|_| {
+                format!("the number of permits must not be negative, but is {permits}")
+            })?,
             _ => 1,
         };
         match record.function.as_str() {

@@ -74,11 +74,7 @@ pub(crate) struct Level {
 /// Every level with its name and the sentence that reports its violation. Each level comes after
 /// those that it implies.
 const LEVELS: [(Level, &str, &str); 18] = [
-    (
-        ReadUncommitted.alone(),
-        "read-uncommitted",
-        "The history violates even read uncommitted",
-    ),
+    (ReadUncommitted.alone(), "read-uncommitted", "The history even violates read uncommitted"),
     (Pl2.alone(), "PL-2", "The history violates read committed (PL-2)"),
     (ReadCommitted.alone(), "read-committed", "The history violates read committed"),
     (ReadAtomic.alone(), "read-atomic", "The history is not read atomic"),

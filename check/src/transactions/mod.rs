@@ -122,9 +122,7 @@ fn judge_family(
         }
         None => Family::Lists,
         Some(_) => {
-            return Err(at_start(
-                "lists start empty: leave the initial value out".to_owned(),
-            ));
+            return Err(at_start("lists start empty: leave the initial value out".to_owned()));
         }
     };
     let history = read::read(records, family, names)?;

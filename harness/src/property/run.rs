@@ -55,8 +55,7 @@ impl Test<'_> {
         if report.verdict != Verdict::Pass {
             let message = self.failure(seed, |_| {})?;
             let is_other = digits.is_some_and(|digits| !report.digest.starts_with(digits));
-            let note =
-                "\n\nThis run differs from the token's run: the code has changed since.";
+            let note = "\n\nThis run differs from the token's run: the code has changed since.";
             return Err(format!("{message}{}", if is_other { note } else { "" }));
         }
         if self.settings.is_shown {

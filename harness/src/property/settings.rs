@@ -35,7 +35,8 @@ impl Settings {
         });
         let count = |name: &str| {
             let counted = variable(name).map(|text| {
-                let wrong = || format!("{name}={text} is not a number of runs: write one such as 10000");
+                let wrong =
+                    || format!("{name}={text} is not a number of runs: write one such as 10000");
                 number(&text).ok_or_else(wrong)
             });
             counted.transpose()

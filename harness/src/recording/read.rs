@@ -146,8 +146,9 @@ impl Reader {
 
     /// Parses `text` as a line of some type.
     pub(super) fn parse<T: DeserializeOwned>(&self, text: &str) -> Result<T, RecordingError> {
-        let wrong =
-            |error| self.corrupt(format!("`{}` is not a line of a recording: {error}", start(text)));
+        let wrong = |error| {
+            self.corrupt(format!("`{}` is not a line of a recording: {error}", start(text)))
+        };
         serde_json::from_str(text).map_err(wrong)
     }
 

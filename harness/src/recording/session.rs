@@ -141,7 +141,7 @@ impl RecordedSession {
         self.is_complete = true;
         let word = match &problem {
             None => None,
-            Some(RecordingError::Truncated { .. }) => Some("breaks off"),
+            Some(RecordingError::Truncated { .. }) => Some("ends early"),
             Some(_) => Some("is damaged"),
         };
         if let Some(word) = word {

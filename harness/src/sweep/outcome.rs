@@ -122,7 +122,10 @@ impl SweepHeader {
             return Some(format!("is a sweep of `{}`, not of `{}`", self.what, other.what));
         }
         if self.text != other.text {
-            return Some(format!("is a sweep of `{}` with another text of the scenario", self.what));
+            return Some(format!(
+                "is a sweep of `{}` with another text of the scenario",
+                self.what
+            ));
         }
         if self.digest != other.digest {
             return Some(format!(

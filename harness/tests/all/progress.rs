@@ -103,10 +103,10 @@ fn a_file_of_another_sweep_is_refused_with_what_would_be_right() {
     let said = refused(&case, (0..5, "1/2"));
     assert!(said.contains("covers the seeds 0..4") && said.contains("orrery merge"), "{said}");
     let said = refused(&case, (0..4, "2/2"));
-    assert!(said.contains("the shard 1/2, not of 2/2"), "{said}");
+    assert!(said.contains("holds shard 1/2, not 2/2"), "{said}");
     let other_build = Case { event_budget: 5, ..case.clone() };
     let said = refused(&other_build, (0..4, "1/2"));
-    assert!(said.contains("another build") && said.contains("begin anew"), "{said}");
+    assert!(said.contains("another build") && said.contains("start over"), "{said}");
     assert_eq!(std::fs::read_to_string(&path).unwrap(), text, "a refused file stays as it was");
 
     let notes = folder.join("notes.txt");
@@ -222,7 +222,7 @@ fn overlaps_gaps_and_mixtures_are_refused_by_name() {
     go_on(&right, (0..6, "2/2"), &other, &OPTIONS).unwrap();
     refused(
         &[&halves[0], &other],
-        &["right.sweep and ", "do not belong together: the first is of `"],
+        &["right.sweep and ", "do not belong together: the first is a sweep of `"],
     );
     let other = folder.join("build.sweep");
     go_on(&Case { event_budget: 9, ..case.clone() }, (0..6, "2/2"), &other, &OPTIONS).unwrap();

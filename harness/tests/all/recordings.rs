@@ -60,7 +60,7 @@ fn assert_same(case: &Case, path: &Path, every: usize) -> RecordedSession {
 #[test]
 fn a_recording_looks_like_the_run() {
     let recorded = assert_same(&case(3), &scratch("like-the-run"), 1);
-    assert!(recorded.recorded().is_some_and(|note| note.contains("not to change")));
+    assert!(recorded.recorded().is_some_and(|note| note.contains("read-only")));
     assert_eq!(recorded.first_line().text, source().text);
 }
 
@@ -118,7 +118,7 @@ fn what_is_cut_short_later_is_shown_up_to_its_last_whole_block() {
         let events = cut.events();
         assert!(lengths.insert(events) && 0 < events && events < original.events());
         assert!(matches!(cut.problem(), Some(RecordingError::Truncated { .. })));
-        assert!(cut.recorded().is_some_and(|note| note.contains("breaks off")));
+        assert!(cut.recorded().is_some_and(|note| note.contains("ends early")));
         assert_eq!(cut.report().verdict, Verdict::Unknown);
         for event in (1..events).step_by(31) {
             assert_eq!(cut.row(event), original.row(event));
@@ -133,7 +133,7 @@ fn what_is_cut_short_later_is_shown_up_to_its_last_whole_block() {
     std::fs::write(&path, &whole[..whole.len() - 7]).unwrap();
     let marked = RecordedSession::open(&path).unwrap();
     assert_eq!((rows(&marked), marked.report()), (rows(&original), original.report()));
-    assert!(marked.recorded().is_some_and(|note| note.contains("breaks off")));
+    assert!(marked.recorded().is_some_and(|note| note.contains("ends early")));
 }
 
 #[test]
@@ -154,7 +154,7 @@ fn a_writer_that_is_killed_leaves_its_whole_blocks() {
     recording::write(&path, watched).unwrap();
     let killed = RecordedSession::open(&left).unwrap();
     assert_eq!(killed.events() + 1, seen);
-    assert!(killed.recorded().is_some_and(|note| note.contains("breaks off")));
+    assert!(killed.recorded().is_some_and(|note| note.contains("ends early")));
 }
 
 #[test]

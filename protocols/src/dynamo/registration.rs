@@ -83,7 +83,10 @@ impl Parameters {
         }
         for (name, quorum) in [("r", self.r), ("w", self.w)] {
             if quorum == 0 || self.n < quorum {
-                return Err(format!("`{name}` is {quorum}: it must be from 1 to the {} owners", self.n));
+                return Err(format!(
+                    "`{name}` is {quorum}: it must be from 1 to the {} owners",
+                    self.n
+                ));
             }
         }
         let times = [
@@ -190,7 +193,10 @@ impl Registration for Dynamo {
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         if let Some(kind) = workload.mix.keys().find(|kind| !KINDS.contains(&kind.as_str())) {
-            return Err(format!("the store has no operation `{kind}`: it has {}", KINDS.join(", ")));
+            return Err(format!(
+                "the store has no operation `{kind}`: it has {}",
+                KINDS.join(", ")
+            ));
         }
         let weights = KINDS.map(|kind| workload.mix.get(kind).copied().unwrap_or(0));
         let total: u64 = weights.iter().map(|weight| u64::from(*weight)).sum();

@@ -426,7 +426,9 @@ impl Registration for AtLeastOnce {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes != 2 {
-            return Err(format!("there are {nodes} nodes: `n1` sends to `n2`, so `nodes` must be 2"));
+            return Err(format!(
+                "there are {nodes} nodes: `n1` sends to `n2`, so `nodes` must be 2"
+            ));
         }
         if parameters.messages == 0 {
             return Err(String::from("`messages` is 0: send at least 1 message"));

@@ -6,8 +6,10 @@ use orrery_sim::buggify::Site;
 pub const RESIGNATION: Site =
     Site { name: "resignation", about: "a leader gives up its ballot at a heartbeat" };
 /// When a replica takes a snapshot is its own business (Paxos Made Live, §5.5).
-pub const EARLY_SNAPSHOT: Site =
-    Site { name: "early-snapshot", about: "a replica takes a snapshot even after very few decisions" };
+pub const EARLY_SNAPSHOT: Site = Site {
+    name: "early-snapshot",
+    about: "a replica takes a snapshot even after very few decisions",
+};
 
 /// All of them.
 pub const SITES: &[Site] = &[RESIGNATION, EARLY_SNAPSHOT];

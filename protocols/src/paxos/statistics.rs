@@ -21,8 +21,18 @@ pub(super) const STATISTICS: &[Statistic] = &[
         about: "from the start of the run to the last time that a learner learned the value",
     },
     Statistic { name: "ballots", scale: 1, unit: "", about: "how often a proposer began phase 1" },
-    Statistic { name: "proposals", scale: 1, unit: "", about: "how often a proposer began phase 2" },
-    Statistic { name: "gave_way", scale: 1, unit: "", about: "how often a proposer abandoned its number" },
+    Statistic {
+        name: "proposals",
+        scale: 1,
+        unit: "",
+        about: "how often a proposer began phase 2",
+    },
+    Statistic {
+        name: "gave_way",
+        scale: 1,
+        unit: "",
+        about: "how often a proposer abandoned its number",
+    },
     Statistic { name: "round", scale: 1, unit: "", about: "the highest round that was tried" },
 ];
 

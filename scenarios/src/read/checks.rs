@@ -114,7 +114,8 @@ fn history_checks(
     checks.linearizable = linearizable.and_then(|tree| known(tree, "model", &models, problems));
     checks.at_once = at_once.and_then(|tree| boolean(tree, problems)).unwrap_or(false);
     if let Some(tree) = at_once.filter(|_| checks.at_once && linearizable.is_none()) {
-        let help = "write `linearizable = \"kv\"` beside it: only linearizability is checked during a run";
+        let help =
+            "write `linearizable = \"kv\"` beside it: only linearizability is checked during a run";
         problems.push(tree.problem("`at_once` goes with `linearizable`").help(help));
     }
     let Some(model) = model else {

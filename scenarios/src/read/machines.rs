@@ -71,7 +71,8 @@ fn wall(tree: &Tree, problems: &mut Problems) -> Option<WallClock> {
     }
     let bound = bound_tree.and_then(|tree| drift(tree, problems)).unwrap_or(0);
     if let (true, Some(tree)) = (bound < 0, bound_tree) {
-        let help = "the clock drifts at most this much in either direction: write it without a sign";
+        let help =
+            "the clock drifts at most this much in either direction: write it without a sign";
         problems.push(tree.problem("a drift bound must not be negative").help(help));
     }
     let correction = every.map(|every| Correction { every, error: error.unwrap_or_default() });

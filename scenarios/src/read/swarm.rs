@@ -185,8 +185,9 @@ pub(super) fn liveness(
     if at < faults_end || stop_at.is_some_and(|end| end < at) {
         let message =
             format!("a core cannot be healed at {at}: the faults last until {faults_end}");
-        problems
-            .push(tree.problem(message).help("choose a time after the faults and before `stop_at`"));
+        problems.push(
+            tree.problem(message).help("choose a time after the faults and before `stop_at`"),
+        );
         return None;
     }
     Some(Liveness { at, is_harsh })

@@ -83,7 +83,8 @@ fn part(part: Part<'_, Json>, about: &str) -> Json {
         ),
         Part::Disturbance(_) => {
             let mut disturbing = filter();
-            disturbing["loss"] = described("probability", "Each message is lost with this probability.");
+            disturbing["loss"] =
+                described("probability", "Each message is lost with this probability.");
             disturbing["burst"] = reference("burst");
             disturbing["corruption"] =
                 described("probability", "Each message is damaged with this probability.");

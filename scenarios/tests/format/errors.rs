@@ -264,7 +264,7 @@ fn signs_of_word_processors_are_named() {
         [("title = \u{201c}a\u{201d}\n", "\u{201c}"), ("a = \u{2018}b\u{2019}\n", "\u{2018}")]
     {
         let errors = Scenario::from_text("a.toml", text).unwrap_err().plain();
-        assert!(errors.contains(&format!("`{sign}` is a typographic sign")), "{errors}");
+        assert!(errors.contains(&format!("`{sign}` is a typographic character")), "{errors}");
         assert!(errors.contains("write a straight one"), "{errors}");
     }
 }

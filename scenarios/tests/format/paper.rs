@@ -65,7 +65,9 @@ impl Subject for Paper {
     }
     fn check_operation(&self, operation: &Json) -> Result<(), String> {
         let is_known = operation.get("Put").is_some() || operation.get("Get").is_some();
-        is_known.then_some(()).ok_or_else(|| "this is not an operation: write `Put` or `Get`".into())
+        is_known
+            .then_some(())
+            .ok_or_else(|| "this is not an operation: write `Put` or `Get`".into())
     }
     fn check_workload(&self, workload: &Workload) -> Result<(), String> {
         match workload.mix.keys().find(|key| !["put", "get", "cas"].contains(&key.as_str())) {

@@ -367,7 +367,7 @@ fn what_no_file_can_say_is_refused() {
     let named = Item { name: Some("two words".into()), ..item(Action::Calm) };
     assert!(write(named).unwrap_err().to_string().contains("is not a name"));
     let role = Action::Pause(Target::Role("n1".into()));
-    assert!(write(item(role)).unwrap_err().to_string().contains("read back as another"));
+    assert!(write(item(role)).unwrap_err().to_string().contains("read back as a different item"));
     let request = |operation| item(Action::Request { client: ClientId(1), operation, to: None });
     assert!(write(request(json!({ "Put": [null] }))).is_err());
     let with_null = write(request(json!({ "Put": { "key": "x", "lease": null } }))).unwrap();

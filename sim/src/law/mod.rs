@@ -108,9 +108,9 @@ impl Law {
             Self::Uniform(range) if range.max < range.min => {
                 Err(format!("the range {range:?} runs backwards: write the shorter end first"))
             }
-            Self::Pareto { shape, .. } if shape.0 == 0 => {
-                Err(String::from("a Pareto distribution of shape 0 is unbounded: the shape must be above 0"))
-            }
+            Self::Pareto { shape, .. } if shape.0 == 0 => Err(String::from(
+                "a Pareto distribution of shape 0 is unbounded: the shape must be above 0",
+            )),
             Self::Constant(_)
             | Self::Uniform(_)
             | Self::Exponential(_)

@@ -31,7 +31,10 @@ pub struct Durability;
 
 /// How often something happens per second, or the mean time until it does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(untagged, expecting = "this is not a rate: write `0.1` per second, or a mean time like `10s`")]
+#[serde(
+    untagged,
+    expecting = "this is not a rate: write `0.1` per second, or a mean time like `10s`"
+)]
 enum Rate {
     PerSecond(Millionths),
     Mean(Duration),

@@ -200,8 +200,7 @@ fn tell(
     row("ends at", end(before), end(after))?;
     output.line(format!("  in {} runs", grouped(shrunk.runs)))?;
     if shrunk.is_spent {
-        let text =
-            "  the run limit was reached: it may shrink further with a larger `--max-runs`";
+        let text = "  the run limit was reached: it may shrink further with a larger `--max-runs`";
         output.line(output.paint(Tone::Doubtful, text))?;
     }
     if !shrunk.is_explicit {

@@ -331,7 +331,7 @@ impl Model {
     /// Removes the run with this number and its descendants.
     pub fn remove_branch(&mut self, id: u32) {
         match self.branches.remove(id) {
-            Ok(1) => self.say("forgotten"),
+            Ok(1) => self.say("deleted"),
             Ok(count) => self.say(format!("deleted, with {} branching from it", count - 1)),
             Err(problem) => self.problem(problem),
         }

@@ -65,7 +65,9 @@ impl FromStr for ThemeName {
     fn from_str(text: &str) -> Result<Self, String> {
         let known = Self::ALL.into_iter().find(|theme| theme.name() == text);
         known.ok_or_else(|| {
-            format!("`{text}` is not a theme: write dark, light, colour-blind, high-contrast or mono")
+            format!(
+                "`{text}` is not a theme: write dark, light, colour-blind, high-contrast or mono"
+            )
         })
     }
 }

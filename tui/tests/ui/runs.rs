@@ -56,7 +56,7 @@ fn a_breakpoint_is_found_forwards_backwards_and_by_playing() {
 fn a_run_goes_on_to_a_breakpoint_in_what_is_not_made_yet() {
     let mut model = begun();
     keys(&mut model, "scrash leader then note Elected<Enter>c");
-    assert!(status(&model).contains("looking"), "{}", status(&model));
+    assert!(status(&model).contains("searching"), "{}", status(&model));
     while model.watches.heading().is_some() {
         update(&mut model, Action::Tick);
     }
@@ -101,7 +101,7 @@ fn a_run_that_is_only_words_has_no_predicates() {
     let mut model = open(split_brain());
     keys(&mut model, "snote Elected<Enter>");
     let problem = model.prompt.and_then(|prompt| prompt.problem).unwrap();
-    assert!(problem.contains("from its scenario"), "{problem}");
+    assert!(problem.contains("rerun its scenario"), "{problem}");
 }
 
 /// Three runs: the original, a copy in which a node crashes at event 700, and a copy of that one in which it restarts.
@@ -131,7 +131,7 @@ fn runs_form_a_tree() {
     assert_eq!(model.cursor(), 700);
     keys(&mut model, "Tjd");
     assert_eq!(model.branches.all().len(), 1);
-    assert!(status(&model).contains("with 1 that left it"), "{}", status(&model));
+    assert!(status(&model).contains("with 1 branching from it"), "{}", status(&model));
 }
 
 #[test]
@@ -174,7 +174,7 @@ fn a_bug_shows_beside_the_run_without_it() {
 fn it_is_shown_from_when_on_a_run_had_to_fail() {
     let mut model = Model::new(session("raft/figure-8", 42, &["R1"]), Settings::default());
     keys(&mut model, "I");
-    assert!(status(&model).contains("not made yet"), "{}", status(&model));
+    assert!(status(&model).contains("not finished"), "{}", status(&model));
     make_all(&mut model);
     keys(&mut model, "gviolation<Enter>");
     let here = model.cursor();

@@ -55,7 +55,7 @@ fn what_is_chosen_is_done_and_undone() {
     make_all(&mut model);
     assert_eq!((model.cursor(), &model.session().report().digest), (700, &digest));
     keys(&mut model, "u");
-    assert!(status(&model).contains("nothing was done"), "{}", status(&model));
+    assert!(status(&model).contains("no interventions"), "{}", status(&model));
 }
 
 #[test]
@@ -105,11 +105,11 @@ fn a_changed_run_has_a_token_once_it_is_written() {
         Ok(saved.clone())
     })));
     assert_eq!(keys(&mut model, "w"), None);
-    assert!(status(&model).contains("nothing was done"), "{}", status(&model));
+    assert!(status(&model).contains("no interventions"), "{}", status(&model));
     keys(&mut model, "i");
     choose(&mut model, "pause");
     assert_eq!(keys(&mut model, "y"), None);
-    assert!(status(&model).contains("w writes it"), "{}", status(&model));
+    assert!(status(&model).contains("w saves them"), "{}", status(&model));
     assert_eq!(keys(&mut model, "w"), Some(Command::Copy(token.clone())));
     assert!(status(&model).contains("a.plan.toml"), "{}", status(&model));
     assert_eq!(keys(&mut model, "y"), Some(Command::Copy(token)));
@@ -152,7 +152,7 @@ fn exploring_stops_when_one_likes() {
     // Moving the cursor also stops the exploration.
     keys(&mut model, "E<Enter>j");
     make_all(&mut model);
-    assert!(status(&model).contains("you went on"), "{}", status(&model));
+    assert!(status(&model).contains("you moved on"), "{}", status(&model));
 }
 
 #[test]
@@ -160,9 +160,9 @@ fn a_run_that_only_can_be_looked_at_says_so() {
     let mut model = open(split_brain());
     keys(&mut model, "GE<Enter>");
     make_all(&mut model);
-    assert!(status(&model).contains("only be looked at"), "{}", status(&model));
+    assert!(status(&model).contains("read-only"), "{}", status(&model));
     keys(&mut model, "i<Enter>");
-    assert!(status(&model).contains("only looked at"), "{}", status(&model));
+    assert!(status(&model).contains("read-only"), "{}", status(&model));
 }
 
 #[test]

@@ -138,7 +138,7 @@ fn errors_point_at_the_fault_and_say_what_would_be_right() {
         ("up(c1)", "`c1` is a client, not a node", "", "up(c1"),
         ("time.x = 1s", "`time.x`: this has no fields", "", "time.x"),
         ("n1.key = \"x", "the text is not closed", "close it with `\"`", "\"x"),
-        ("n1.key = 'a\\q'", "a text cannot contain the escape `\\q`", "a text knows", "\\q"),
+        ("n1.key = 'a\\q'", "a text cannot contain the escape `\\q`", "the valid escapes", "\\q"),
         ("n1.key = é", "a predicate cannot contain the character `é`", "", "é"),
         (
             "n1.term > 999999999999999999999999999999999999999999",

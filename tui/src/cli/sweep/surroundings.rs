@@ -172,7 +172,7 @@ mod tests {
             ("JOB_COMPLETION_INDEX=0", "ORRERY_SHARDS=8"),
             ("PBS_ARRAY_INDEX=0 ORRERY_SHARDS=4", "numbered 1 to 4"),
             ("JOB_COMPLETION_INDEX=4 ORRERY_SHARDS=4", "numbered 0 to 3"),
-            ("CI_NODE_INDEX=x CI_NODE_TOTAL=3", "no number"),
+            ("CI_NODE_INDEX=x CI_NODE_TOTAL=3", "not a number"),
             (
                 "SLURM_ARRAY_TASK_ID=3 SLURM_ARRAY_TASK_MIN=3 SLURM_ARRAY_TASK_MAX=3 SLURM_ARRAY_TASK_STEP=1",
                 "one task",
