@@ -232,7 +232,7 @@ pub const H1: Bug = Bug {
     id: "H1",
     summary: "counts the second pong of a node as an answer of another",
     breaks: &["One Answer Each"],
-    source: "end-to-end argument: a network that may double messages cannot be counted on",
+    source: "end-to-end argument: a network that may duplicate messages cannot be counted on",
     difficulty: Difficulty::Easy,
     found_by: &["ping/lossy"],
 };
@@ -313,7 +313,7 @@ impl Registration for Ping {
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         match workload.mix.keys().find(|kind| *kind != "greet") {
-            Some(kind) => Err(format!("ping knows no `{kind}`: there is greet")),
+            Some(kind) => Err(format!("ping has no operation `{kind}`: use greet")),
             None => Ok(std::sync::Arc::new(|_, _, _| Some(Operation::Greet {}))),
         }
     }

@@ -52,7 +52,7 @@ pub fn starter_protocol_from(name: &str, address: &str) -> Vec<(String, String)>
         ("scenarios/first.toml", include_str!("../starters/protocol/scenarios/first.toml")),
     ];
     let hint = if address == PLACEHOLDER {
-        "Put in the address that Orrery was cloned from: this one is a placeholder."
+        "Enter the address that Orrery was cloned from: this one is a placeholder."
     } else {
         "The address that Orrery is cloned from."
     };
@@ -101,7 +101,7 @@ mod tests {
         assert!(files[0].1.contains("name = \"chord\""));
         assert!(files[0].1.contains("orrery = { git = \"https://git.example/orrery.git\" }"));
         assert!(files.iter().all(|(_, text)| !text.contains(NAME) && !text.contains(ORRERY)));
-        assert!(starter_protocol_from("chord", PLACEHOLDER)[0].1.contains("# Put in the address"));
+        assert!(starter_protocol_from("chord", PLACEHOLDER)[0].1.contains("# Enter the address"));
     }
 
     #[test]

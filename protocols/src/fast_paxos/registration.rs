@@ -115,7 +115,7 @@ impl Registration for FastPaxos {
         let Sizes { acceptors: n, f, e } = sizes;
         if !sizes.is_safe() {
             return Err(format!(
-                "of {n} acceptors F = {f} and E = {e} may not be missing: it takes n > 2F and n > 2E + F"
+                "of {n} acceptors F = {f} and E = {e} cannot be missing: Fast Paxos needs n > 2F and n > 2E + F"
             ));
         }
         if parameters.coordinator.0 == 0 || nodes < parameters.coordinator.0 {
@@ -155,7 +155,7 @@ impl Registration for FastPaxos {
     /// Each operation proposes a value of its own.
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         match workload.mix.keys().find(|kind| *kind != "propose") {
-            Some(kind) => Err(format!("fast-paxos knows no `{kind}`: there is propose")),
+            Some(kind) => Err(format!("fast-paxos has no operation `{kind}`: use propose")),
             None => Ok(Arc::new(|client, number, _| {
                 Some(Operation::Propose { value: format!("{client}.{number}") })
             })),

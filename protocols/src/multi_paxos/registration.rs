@@ -119,12 +119,12 @@ impl Parameters {
             "`alpha` is 0: with a window of 1, one slot is decided after the other; with 0, none is"
         } else if acceptors == 0 || nodes < acceptors {
             return Err(format!(
-                "`acceptors` is out of range: of {nodes} nodes 1 to {nodes} can be acceptors"
+                "`acceptors` is out of range: with {nodes} nodes it must be from 1 to {nodes}"
             ));
         } else if self.reads == ReadBy::Lease && self.lease.is_none() {
             "`reads = \"lease\"` needs a `lease`, such as `100ms`, below the election timeout"
         } else if MILLION <= u64::from(self.drift_bound_ppm) {
-            "`drift_bound_ppm` is a million or more: no lease is safe with clocks that may stand still"
+            "`drift_bound_ppm` is a million or more: no lease is safe with clocks that may stop"
         } else if self.snapshot_every == Some(0) {
             "`snapshot_every` is 0: a snapshot covers at least 1 slot"
         } else {

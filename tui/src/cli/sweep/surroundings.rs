@@ -55,7 +55,7 @@ pub(super) fn shard(variable: Variable<'_>) -> Result<(Shard, String), String> {
         let Some(own) = of(name) else { continue };
         let Some(count) = of(total) else {
             return Err(format!(
-                "{name}={own} says which shard this is, and nothing says of how many: set {total} too, as in \
+                "{name}={own} names this shard, but the number of shards is unknown: set {total} too, as in \
                  {total}=8, or write `--shard I/N`"
             ));
         };
@@ -68,7 +68,7 @@ pub(super) fn shard(variable: Variable<'_>) -> Result<(Shard, String), String> {
 }
 
 fn number((name, text): (&str, &str)) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("{name}={text} is no number"))
+    text.parse().map_err(|_| format!("{name}={text} is not a number"))
 }
 
 /// The shard of a number that counts from `first` on.
@@ -172,7 +172,7 @@ mod tests {
             ("JOB_COMPLETION_INDEX=0", "ORRERY_SHARDS=8"),
             ("PBS_ARRAY_INDEX=0 ORRERY_SHARDS=4", "numbered 1 to 4"),
             ("JOB_COMPLETION_INDEX=4 ORRERY_SHARDS=4", "numbered 0 to 3"),
-            ("CI_NODE_INDEX=x CI_NODE_TOTAL=3", "no number"),
+            ("CI_NODE_INDEX=x CI_NODE_TOTAL=3", "not a number"),
             (
                 "SLURM_ARRAY_TASK_ID=3 SLURM_ARRAY_TASK_MIN=3 SLURM_ARRAY_TASK_MAX=3 SLURM_ARRAY_TASK_STEP=1",
                 "one task",
