@@ -43,10 +43,16 @@ impl Value {
     /// elements are replaced by their number, and at least `most` are left. The number left out changes rarely while a
     /// list grows, so that the trees of two moments can be compared.
     pub fn brief<T: Serialize + ?Sized>(data: &T, most: usize) -> Self {
-        match data.serialize(TreeSerializer { most }) {
-            Ok(value) => value,
-            Err(error) => Self::Text(error.0),
-        }
+        Self::built_by(data, TreeSerializer { most, is_wanted: None })
+    }
+
+    /// The tree of `data`. If it is a struct, only the wanted fields are included.
+    pub(crate) fn of_fields<T: Serialize>(data: &T, is_wanted: &dyn Fn(&str) -> bool) -> Self {
+        Self::built_by(data, TreeSerializer { most: usize::MAX, is_wanted: Some(is_wanted) })
+    }
+
+    fn built_by<T: Serialize + ?Sized>(data: &T, serializer: TreeSerializer<'_>) -> Self {
+        data.serialize(serializer).unwrap_or_else(|error| Self::Text(error.0))
     }
 
     /// How many of `len` elements [`Value::brief`] leaves out.
@@ -282,5 +288,21 @@ mod tests {
         let map: std::collections::BTreeMap<u64, bool> = (0..35).map(|key| (key, true)).collect();
         let Value::Map(pairs) = Value::brief(&map, 10) else { panic!("a map") };
         assert_eq!((pairs.len(), &pairs[1].0), (16, &Value::Int(20)));
+    }
+
+    #[test]
+    fn only_fields_at_the_top_are_left_out() {
+        #[derive(serde::Serialize)]
+        struct Pair<T> {
+            kept: T,
+            other: u8,
+        }
+        let is_wanted = |field: &str| field == "kept";
+        let inner = Pair { kept: 1, other: 2 };
+        assert_eq!(Value::of_fields(&[&inner], &is_wanted), Value::of(&[&inner]));
+        let variant = Ok::<_, ()>(&inner);
+        assert_eq!(Value::of_fields(&variant, &is_wanted), Value::of(&variant));
+        let tree = Value::of_fields(&Pair { kept: &inner, other: 3 }, &is_wanted);
+        assert_eq!(tree, Value::Struct("Pair", vec![("kept", Value::of(&inner))]));
     }
 }

@@ -23,6 +23,11 @@ pub trait Scope {
     /// The node's state as a tree. Called at most once per node and evaluation, and only if the predicate reads one of
     /// its fields.
     fn state(&self, node: NodeId) -> Option<Value>;
+    /// Like [`state`](Self::state), but fields at the top of the tree that are not read may be left out. A node's log can
+    /// be long, and a condition is evaluated after every event.
+    fn fields(&self, node: NodeId, _is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
+        self.state(node)
+    }
     /// The live node with this role and the highest term, the lowest id on a tie.
     fn node_with_role(&self, role: &str) -> Option<NodeId>;
     /// The node that the plan item `name` hit, if it has happened.
@@ -85,19 +90,20 @@ impl Predicate {
     /// Whether the predicate has an event and `facts` match it. The caller, or [`Occurrences`], counts the matches.
     pub fn matches_event(&self, facts: &EventFacts<'_>, scope: &dyn Scope) -> bool {
         let Some(event) = &self.event else { return false };
-        let fits = event.fits(facts, scope);
-        fits && self.condition.as_ref().is_none_or(|condition| {
-            let evaluation = Evaluation::new(scope, Some(facts));
-            evaluation.is_true(condition, None)
-        })
+        event.fits(facts, scope) && self.is_met(Some(facts), scope)
     }
 
     /// Whether the predicate has no event and its condition is true now.
     pub fn holds(&self, scope: &dyn Scope) -> bool {
-        match (&self.event, &self.condition) {
-            (None, Some(condition)) => Evaluation::new(scope, None).is_true(condition, None),
-            (None | Some(_), None) | (Some(_), Some(_)) => false,
-        }
+        self.event.is_none() && self.condition.is_some() && self.is_met(None, scope)
+    }
+
+    /// Whether the condition is true, if there is one. The time is tested first, because that needs no tree.
+    fn is_met(&self, facts: Option<&EventFacts<'_>>, scope: &dyn Scope) -> bool {
+        self.condition.as_ref().is_none_or(|condition| {
+            self.earliest() <= scope.now()
+                && Evaluation::new(condition, scope, facts).is_true(condition, None)
+        })
     }
 }
 
@@ -211,6 +217,7 @@ fn is_in_run(node: NodeId, scope: &dyn Scope) -> bool {
 
 /// One evaluation. It builds each tree at most once, when it is first read.
 struct Evaluation<'e> {
+    condition: &'e Expr,
     scope: &'e dyn Scope,
     facts: Option<&'e EventFacts<'e>>,
     payload: OnceCell<Option<Value>>,
@@ -218,8 +225,8 @@ struct Evaluation<'e> {
 }
 
 impl<'e> Evaluation<'e> {
-    fn new(scope: &'e dyn Scope, facts: Option<&'e EventFacts<'e>>) -> Self {
-        Self { scope, facts, payload: OnceCell::new(), states: OnceCell::new() }
+    fn new(condition: &'e Expr, scope: &'e dyn Scope, facts: Option<&'e EventFacts<'e>>) -> Self {
+        Self { condition, scope, facts, payload: OnceCell::new(), states: OnceCell::new() }
     }
 
     /// Whether `expr` is true. Inside a fold, `each` is the current node.
@@ -348,7 +355,7 @@ impl<'e> Evaluation<'e> {
             self.states.get_or_init(|| NodeId::all(count).map(|_| OnceCell::new()).collect());
         let build = || match former(node, self.facts) {
             Some(former) => Some((former.state)()),
-            None => self.scope.state(node),
+            None => self.scope.fields(node, &|field| self.condition.starts_a_path_with(field)),
         };
         states.get(node.index())?.get_or_init(build).as_ref()
     }

@@ -28,6 +28,26 @@ pub enum Expr {
     Fold(Fold, Box<Expr>),
 }
 
+impl Expr {
+    /// Whether `field` is the first step of some path in the expression.
+    pub(super) fn starts_a_path_with(&self, field: &str) -> bool {
+        let in_path =
+            |path: &Path| matches!(path.steps.first(), Some(Step::Field(own)) if own == field);
+        let in_part = |part: &Self| part.starts_a_path_with(field);
+        match self {
+            Self::Literal(_) => false,
+            Self::Path(path) | Self::Len(path) => in_path(path),
+            Self::Not(inner) | Self::Fold(_, inner) | Self::In(inner, Members::Listed(_)) => {
+                in_part(inner)
+            }
+            Self::And(all) | Self::Or(all) => all.iter().any(in_part),
+            Self::Compare(left, _, right) => in_part(left) || in_part(right),
+            Self::In(value, Members::Of(path)) => in_part(value) || in_path(path),
+            Self::Sum(first, rest) => in_part(first) || rest.iter().any(|(_, part)| in_part(part)),
+        }
+    }
+}
+
 /// How two values are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Comparison {

@@ -26,12 +26,19 @@ impl ser::Error for TreeError {
 
 /// Keeps only the last elements of long lists and maps.
 #[derive(Clone, Copy)]
-pub(super) struct TreeSerializer {
+pub(super) struct TreeSerializer<'w> {
     /// The minimum number of elements to keep. Lists of up to twice as many are kept whole.
     pub(super) most: usize,
+    /// Selects the fields to keep, if the value is a struct. `None` keeps all.
+    pub(super) is_wanted: Option<&'w dyn Fn(&str) -> bool>,
 }
 
-impl TreeSerializer {
+impl TreeSerializer<'_> {
+    /// The serializer for the parts of the value.
+    const fn inner(self) -> Self {
+        Self { is_wanted: None, ..self }
+    }
+
     /// How many of `len` elements are left out.
     const fn skipped(self, len: Option<usize>) -> usize {
         match len {
@@ -42,8 +49,9 @@ impl TreeSerializer {
 }
 
 /// A list, map or struct under construction, and what it will be wrapped in.
-pub(super) struct Building {
-    serializer: TreeSerializer,
+pub(super) struct Building<'w> {
+    serializer: TreeSerializer<'w>,
+    is_wanted: Option<&'w dyn Fn(&str) -> bool>,
     /// How many elements are still to be left out, and how many are left out in all.
     skip: usize,
     skipped: usize,
@@ -55,14 +63,15 @@ pub(super) struct Building {
     key: Option<Value>,
 }
 
-impl Building {
+impl<'w> Building<'w> {
     const fn new(
-        serializer: TreeSerializer,
+        serializer: TreeSerializer<'w>,
         name: &'static str,
         variant: Option<&'static str>,
     ) -> Self {
         Self {
-            serializer,
+            serializer: serializer.inner(),
+            is_wanted: None,
             skip: 0,
             skipped: 0,
             name,
@@ -107,16 +116,16 @@ macro_rules! integers {
     };
 }
 
-impl Serializer for TreeSerializer {
+impl<'w> Serializer for TreeSerializer<'w> {
     type Ok = Value;
     type Error = TreeError;
-    type SerializeSeq = Building;
-    type SerializeTuple = Building;
-    type SerializeTupleStruct = Building;
-    type SerializeTupleVariant = Building;
-    type SerializeMap = Building;
-    type SerializeStruct = Building;
-    type SerializeStructVariant = Building;
+    type SerializeSeq = Building<'w>;
+    type SerializeTuple = Building<'w>;
+    type SerializeTupleStruct = Building<'w>;
+    type SerializeTupleVariant = Building<'w>;
+    type SerializeMap = Building<'w>;
+    type SerializeStruct = Building<'w>;
+    type SerializeStructVariant = Building<'w>;
 
     integers! {
         serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64,
@@ -182,15 +191,15 @@ impl Serializer for TreeSerializer {
         variant: &'static str,
         inner: &T,
     ) -> Result<Value, TreeError> {
-        Ok(Value::Variant(variant, Box::new(inner.serialize(self)?)))
+        Ok(Value::Variant(variant, Box::new(inner.serialize(self.inner())?)))
     }
-    fn serialize_seq(self, len: Option<usize>) -> Result<Building, TreeError> {
+    fn serialize_seq(self, len: Option<usize>) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, "", None).skipping(self.skipped(len)))
     }
-    fn serialize_tuple(self, _: usize) -> Result<Building, TreeError> {
+    fn serialize_tuple(self, _: usize) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, "", None))
     }
-    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Building, TreeError> {
+    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, "", None))
     }
     fn serialize_tuple_variant(
@@ -199,14 +208,14 @@ impl Serializer for TreeSerializer {
         _: u32,
         variant: &'static str,
         _: usize,
-    ) -> Result<Building, TreeError> {
+    ) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, "", Some(variant)))
     }
-    fn serialize_map(self, len: Option<usize>) -> Result<Building, TreeError> {
+    fn serialize_map(self, len: Option<usize>) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, "", None).skipping(self.skipped(len)))
     }
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Building, TreeError> {
-        Ok(Building::new(self, name, None))
+    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Building<'w>, TreeError> {
+        Ok(Building { is_wanted: self.is_wanted, ..Building::new(self, name, None) })
     }
     fn serialize_struct_variant(
         self,
@@ -214,7 +223,7 @@ impl Serializer for TreeSerializer {
         _: u32,
         variant: &'static str,
         _: usize,
-    ) -> Result<Building, TreeError> {
+    ) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, variant, Some(variant)))
     }
 }
@@ -222,7 +231,7 @@ impl Serializer for TreeSerializer {
 /// The four list-like builders of [`TreeSerializer`], which differ only in the name of a method.
 macro_rules! lists {
     ($($trait:ident::$method:ident),* $(,)?) => {
-        $(impl ser::$trait for Building {
+        $(impl ser::$trait for Building<'_> {
             type Ok = Value;
             type Error = TreeError;
             fn $method<T: Serialize + ?Sized>(&mut self, item: &T) -> Result<(), TreeError> {
@@ -248,7 +257,7 @@ lists! {
     SerializeTupleVariant::serialize_field,
 }
 
-impl SerializeMap for Building {
+impl SerializeMap for Building<'_> {
     type Ok = Value;
     type Error = TreeError;
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), TreeError> {
@@ -272,7 +281,7 @@ impl SerializeMap for Building {
 /// The two struct-like builders of [`TreeSerializer`].
 macro_rules! structs {
     ($($trait:ident),* $(,)?) => {
-        $(impl ser::$trait for Building {
+        $(impl ser::$trait for Building<'_> {
             type Ok = Value;
             type Error = TreeError;
             fn serialize_field<T: Serialize + ?Sized>(
@@ -280,7 +289,9 @@ macro_rules! structs {
                 key: &'static str,
                 value: &T,
             ) -> Result<(), TreeError> {
-                self.fields.push((key, value.serialize(self.serializer)?));
+                if self.is_wanted.is_none_or(|is_wanted| is_wanted(key)) {
+                    self.fields.push((key, value.serialize(self.serializer)?));
+                }
                 Ok(())
             }
             fn end(self) -> Result<Value, TreeError> {

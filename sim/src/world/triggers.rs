@@ -31,6 +31,9 @@ impl<N: Node> Scope for World<N> {
     fn state(&self, node: NodeId) -> Option<Value> {
         self.node(node).map(Value::of)
     }
+    fn fields(&self, node: NodeId, is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
+        self.node(node).map(|node| Value::of_fields(node, is_read))
+    }
     fn node_with_role(&self, role: &str) -> Option<NodeId> {
         self.with_role(role)
     }

@@ -66,13 +66,16 @@ impl Scope for Cluster {
         }
     }
     fn state(&self, node: NodeId) -> Option<Value> {
+        self.fields(node, &|_| true)
+    }
+    fn fields(&self, node: NodeId, is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
         self.states_built.set(self.states_built.get() + 1);
         let role = match node.0 {
             2 => Role::Leader { next_index: NodeId::all(5).map(|n| (n, 7)).collect() },
             _ => Role::Follower { leader: Some(NodeId(2)) },
         };
         self.is_up(node).then(|| {
-            Value::of(&State {
+            let state = State {
                 term: Term(u64::from(node.0)),
                 commit_index: 4,
                 voted_for: (node != NodeId(5)).then_some(NodeId(2)),
@@ -80,7 +83,8 @@ impl Scope for Cluster {
                 patience: Duration::from_millis(150),
                 votes: vec![NodeId(2), NodeId(4)],
                 largest: i128::MAX,
-            })
+            };
+            Value::of_fields(&state, is_read)
         })
     }
     fn node_with_role(&self, role: &str) -> Option<NodeId> {
@@ -239,6 +243,8 @@ fn trees_are_built_once_and_only_when_read() {
         ("send Ping where count(role = 'leader') = 1 and n2.up", 0, 0),
         ("send Ping where payload != 1 and payload != 2", 1, 0),
         ("send Ping where n2.term = 1 or n2.term = 2 and max(term) > 0", 0, 4),
+        ("send Ping where payload != 1 and max(term) > 0 and time > 2s", 0, 0),
+        ("send Ping where max(term) > 0 and time >= 1500ms", 0, 4),
     ] {
         parsed(text).matches_event(&facts, &cluster);
         assert_eq!(
