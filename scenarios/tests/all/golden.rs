@@ -34,12 +34,15 @@ fn current() -> String {
     lines
 }
 
+/// Runs the scenario with its own seed, which must give the expected verdict.
 fn line(scenario: &Scenario, overrides: &[Override]) -> String {
     let registry = registry();
     let case = scenario.case(&registry, None, overrides, &[]);
     let case = case.unwrap_or_else(|errors| panic!("{}", errors.plain()));
     let subject = registry.get(&case.protocol).expect("the case found it");
     let report = subject.run(&case, &RunOptions::default()).expect("a case can be run");
+    let why = (&report.violation, &report.goals);
+    assert_eq!(report.verdict, report.expected, "{} {overrides:?}: {why:#?}", case.token);
     format!("{} {} {} {}", report.seed, report.digest, report.events, report.verdict)
 }
 
