@@ -234,9 +234,13 @@ impl<'t> Parser<'t> {
         self.event_name = Some(span.clone());
         match self.advance() {
             Token::Word(word) if as_node_or_client(word) => {
-                let place = if kind.has_link() { "from` or `to" } else { "on` or `by" };
+                let place = match kind {
+                    EventKind::Deed(_) => "on`, `from` or `to",
+                    _ if kind.has_link() => "from` or `to",
+                    _ => "on` or `by",
+                };
                 let error = PredicateError::new(
-                    format!("`{word}` is not a name of a {kind}", kind = kind.word()),
+                    format!("`{word}` is not the name of a {kind}", kind = kind.word()),
                     span,
                 );
                 Err(error.help(format!("write `{place}` before it")))

@@ -106,7 +106,7 @@ fn errors_point_at_the_fault_and_say_what_would_be_right() {
         ("note Elected where", "expected a value, found the end", "", ""),
         ("n1.up where n2.up", "expected `and`, `or`", "`where` follows an event", "where"),
         ("1 < n1.term < 3", "expected `and`, `or`", "comparisons do not chain", "<"),
-        ("deliver n3", "`n3` is not a name of a deliver", "write `from` or `to` before it", "n3"),
+        ("deliver n3", "`n3` is not the name of a deliver", "write `from` or `to` before it", "n3"),
         ("timer Election from n1", "`timer` has no `from`", "write `on`", "from"),
         ("send to n1 to n2", "`to` is there twice", "leave one out", "to"),
         ("deliver from c1", "`deliver` is about nodes, and `c1` is a client", "clients take", "c1"),
