@@ -48,7 +48,7 @@ pub(super) fn bugs(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<E
     }
     for entry in &entries {
         let id = output.paint(Tone::Strong, &format!("{:<4}", entry.id));
-        output.line(format!("{id} {:<6} {}", entry.protocol, entry.summary))?;
+        output.line(format!("{id} {}: {}", entry.protocol, entry.summary))?;
         let (breaks, found_by) = (entry.breaks.join(", "), entry.found_by.join(", "));
         let letter = entry.difficulty.letter();
         output.line(format!("     {letter}: breaks {breaks}; found by {found_by}"))?;
