@@ -1,7 +1,7 @@
 //! The screens and outputs in the documentation are what the program prints now.
 //!
 //! Above such a fenced block is a comment `<!-- orrery ARGUMENTS -->`, which may end with `| 3..10` to select lines.
-//! `UPDATE_DOCS=1 cargo test -p orrery --test docs` updates the blocks.
+//! `UPDATE_DOCS=1 cargo test --workspace --test docs` updates the blocks.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -95,7 +95,7 @@ fn what_the_documentation_shows_is_current() {
         let path = path.display();
         assert!(
             page == current,
-            "{path} is stale: UPDATE_DOCS=1 cargo test -p orrery --test docs\n{differs:#?}"
+            "{path} is stale: UPDATE_DOCS=1 cargo test --workspace --test docs\n{differs:#?}"
         );
     }
     assert!(5 < blocks, "{blocks}");

@@ -8,7 +8,7 @@ use orrery_scenarios::{Catalogue, Override, Scenario, registry};
 use orrery_sim::Digest;
 
 /// How to accept a change of the file.
-const HOW: &str = "if that is on purpose: UPDATE_GOLDEN=1 cargo test -p orrery-scenarios golden, \
+const HOW: &str = "if that is on purpose: UPDATE_GOLDEN=1 cargo test --workspace golden, \
     and say why under `Golden digests` in CHANGELOG.md";
 
 fn file() -> PathBuf {

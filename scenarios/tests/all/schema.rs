@@ -14,7 +14,7 @@ fn the_committed_schema_is_current() {
         std::fs::write(&path, &current).expect("the file can be written");
     }
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
-    let stale = "schema.json is stale: UPDATE_SCHEMA=1 cargo test -p orrery-scenarios schema";
+    let stale = "schema.json is stale: UPDATE_SCHEMA=1 cargo test --workspace schema";
     assert!(committed == current, "{stale}");
 }
 
