@@ -65,6 +65,8 @@ impl Decision {
 struct Ghost {
     participants: Vec<NodeId>,
     consents: BTreeSet<NodeId>,
+    /// The participants that voted read-only.
+    readers: BTreeSet<NodeId>,
     /// The first decision of each kind.
     decisions: Vec<Decision>,
     /// What each node decided first.
@@ -95,6 +97,12 @@ impl Decisions {
         world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
         let ghost = self.transactions.entry(operation).or_default();
+        // A reader leaves with its vote, and the outcome does not concern it (Mohan, Lindsay & Obermarck 1986, §3). It
+        // is told to abort if the coordinator loses the end record of a transaction without writers (§4).
+        let has_left = ghost.readers.contains(&new.by) && !ghost.decisions.is_empty();
+        if has_left && new.outcome == Outcome::Abort {
+            return Ok(());
+        }
         let other = ghost.decisions.iter().find(|old| old.outcome != new.outcome).copied();
         let own = ghost.by_node.get(&new.by).filter(|old| old.outcome != new.outcome).copied();
         if ghost.decisions.iter().all(|old| old.outcome != new.outcome) {
@@ -147,9 +155,12 @@ impl Monitor<Site> for Decisions {
                     ghost.participants.clone_from(participants);
                 }
                 Note::Voted { operation, vote, .. } => {
-                    let consents = &mut self.transactions.entry(*operation).or_default().consents;
+                    let ghost = self.transactions.entry(*operation).or_default();
                     if *vote != Vote::No {
-                        consents.insert(by);
+                        ghost.consents.insert(by);
+                    }
+                    if matches!(vote, Vote::ReadOnly { .. }) {
+                        ghost.readers.insert(by);
                     }
                 }
                 Note::Decided { operation, outcome, .. } => {
