@@ -227,6 +227,12 @@ impl Server {
         ctx: &mut Context<'_, Raft>,
     ) {
         let pieces = self.receiving.take().map_or(vec![], |receiving| receiving.pieces);
+        // The first configuration is in no entry, so a server that joined later may have a snapshot without it.
+        let configuration = if configuration.is_empty() {
+            Arc::clone(self.configuration_at(Index(0)))
+        } else {
+            configuration
+        };
         let agrees = self.log.holds(index, term) && !ctx.bug(&R28);
         let is_longer = index < self.log.last_index();
         if agrees || (is_longer && ctx.bug(&R29)) {
