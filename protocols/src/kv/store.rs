@@ -5,13 +5,13 @@
 //! that it executed for each client, and a retry that reaches the log twice takes effect once.
 //!
 //! *Ours:* a client has one operation open at a time, so one number and one output per client are enough. Its first
-//! operation registers it, without a separate request. Of an expired session, the store only remembers that it existed.
+//! operation registers it, without a separate request. Of an expired session, the store only remembers the last number.
 //! It then [refuses](Reply::Expired) retries, because they may belong to operations that took effect. The first attempt
-//! of another operation opens the next session.
+//! of a later operation opens the next session.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use orrery_sim::{ClientId, Context, OperationId, Protocol};
 
@@ -31,8 +31,14 @@ struct Session {
 pub struct Store {
     values: BTreeMap<String, String>,
     sessions: BTreeMap<ClientId, Session>,
-    /// The clients whose last session has expired.
-    expired: BTreeSet<ClientId>,
+    /// The clients whose last session has expired, each with the number of its last operation.
+    #[serde(serialize_with = "clients")]
+    expired: BTreeMap<ClientId, u64>,
+}
+
+/// Predicates and recordings know the expired sessions as a list of clients.
+fn clients<S: Serializer>(expired: &BTreeMap<ClientId, u64>, to: S) -> Result<S::Ok, S::Error> {
+    to.collect_seq(expired.keys())
 }
 
 /// A piece of a store, as snapshots travel.
@@ -54,7 +60,7 @@ pub enum Piece {
         /// What that one gave.
         output: Output,
     },
-    /// A client whose last session has expired.
+    /// A client whose last session has expired. That session is an earlier piece, without its output.
     Expired {
         /// The client.
         client: ClientId,
@@ -124,11 +130,16 @@ impl Store {
             Some(session) if id.number == session.number => {
                 Execution::without_effect(Reply::Output(session.output.clone()))
             }
-            None if !request.may_open && self.expired.contains(&id.client) => {
-                Execution::without_effect(Reply::Expired)
-            }
+            None if self.may_have_expired(request) => Execution::without_effect(Reply::Expired),
             Some(_) | None => self.perform(request),
         }
+    }
+
+    /// Whether the request may belong to an expired session. A first attempt can come after its own retry: a leader of
+    /// Multi-Paxos may recover it from a later slot.
+    fn may_have_expired(&self, request: &Request) -> bool {
+        let last = self.expired.get(&request.id.client);
+        last.is_some_and(|last| !request.may_open || request.id.number <= *last)
     }
 
     /// Executes a client's operation regardless of its session.
@@ -143,9 +154,10 @@ impl Store {
 
     /// Ends the session of `client`, unless it executed an operation after that numbered `through`.
     pub(crate) fn expire(&mut self, client: ClientId, through: u64) {
-        if self.sessions.get(&client).is_some_and(|session| session.number <= through) {
+        let last = self.sessions.get(&client).map(|session| session.number);
+        if let Some(last) = last.filter(|last| *last <= through) {
             self.sessions.remove(&client);
-            self.expired.insert(client);
+            self.expired.insert(client, last);
         }
     }
 
@@ -153,14 +165,16 @@ impl Store {
     pub fn pieces(&self) -> Vec<Piece> {
         let values = self.values.iter().map(|(key, value)| (key.clone(), value.clone()));
         let sessions = self.sessions.iter().map(|(client, session)| (*client, session.clone()));
-        let expired = self.expired.iter().copied();
+        let expired = self.expired.iter().flat_map(|(&client, &number)| {
+            [Piece::Session { client, number, output: Output::Done }, Piece::Expired { client }]
+        });
         (values.map(|(key, value)| Piece::Value { key, value }))
             .chain(sessions.map(|(client, Session { number, output })| Piece::Session {
                 client,
                 number,
                 output,
             }))
-            .chain(expired.map(|client| Piece::Expired { client }))
+            .chain(expired)
             .collect()
     }
 
@@ -176,7 +190,8 @@ impl Store {
                     store.sessions.insert(client, Session { number, output });
                 }
                 Piece::Expired { client } => {
-                    store.expired.insert(client);
+                    let last = store.sessions.remove(&client).map_or(0, |session| session.number);
+                    store.expired.insert(client, last);
                 }
             }
         }
@@ -313,6 +328,7 @@ mod tests {
         store.execute(&Command::Client(first.clone()));
         store.execute(&Command::ExpireSession { client: ClientId(1), through: 1 });
         assert_eq!(store.sessions().count(), 0);
+        assert_eq!(reply(&mut store, first.clone()), (Reply::Expired, false));
         let retry = Request { may_open: false, ..first };
         assert_eq!(reply(&mut store, retry), (Reply::Expired, false));
         let (next, took_effect) = reply(&mut store, request(id(1, 2), append("b")));
@@ -326,7 +342,7 @@ mod tests {
         store.execute(&Command::Client(request(id(1, 1), append("a"))));
         store.execute(&Command::Client(request(id(2, 7), append("b"))));
         store.execute(&Command::ExpireSession { client: ClientId(2), through: 7 });
-        assert_eq!(store.pieces().len(), 3);
+        assert_eq!(store.pieces().len(), 4);
         assert_eq!(Store::of_pieces(store.pieces()), store);
         assert_ne!(Store::of_pieces(store.without_sessions().pieces()), store);
     }
