@@ -98,6 +98,10 @@ impl Server {
         if is_known || slot < self.acceptor.accepted.first() {
             return;
         }
+        // A deposed leader may propose in a decided slot. A restart must not take its command for the decision.
+        if let Some(chosen) = self.replica.decisions.get(slot).filter(|it| **it != command) {
+            self.record_choice(slot, &chosen.clone(), ctx);
+        }
         self.acceptor.accepted.set(slot, PValue { ballot, command: command.clone() });
         self.bind(Record::Accepted { slot, ballot, command }, ctx);
     }
@@ -105,18 +109,24 @@ impl Server {
     /// Whether this acceptor has granted a lease to a leader other than `from` that has not expired (Paxos Made Live,
     /// §5.2).
     pub(super) fn is_leased_to_another(&self, from: NodeId, ctx: &Context<'_, MultiPaxos>) -> bool {
-        let lease = self.acceptor.lease;
-        lease.is_some_and(|lease| lease.leader != Some(from) && ctx.now() < lease.until)
+        let mut leases = self.acceptor.lease.iter().chain(&self.earlier_leases);
+        leases.any(|lease| lease.leader != Some(from) && ctx.now() < lease.until)
     }
 
     /// Grants a lease to `leader`, if leases are used: until it expires, the acceptor follows no other leader. After a
     /// restart, the previous leader is unknown, so the lease excludes all others.
+    ///
+    /// The lease of another leader runs on. A new leader that was elected by an old configuration sends heartbeats
+    /// before it asks the new acceptors for their promises.
     pub(super) fn grant_lease(
         &mut self,
         leader: Option<NodeId>,
         ctx: &mut Context<'_, MultiPaxos>,
     ) {
         let Some(terms) = self.settings.lease else { return };
-        self.acceptor.lease = Some(Lease { leader, until: ctx.now() + terms.granted });
+        let now = ctx.now();
+        let old = self.acceptor.lease.replace(Lease { leader, until: now + terms.granted });
+        self.earlier_leases.extend(old.filter(|old| old.leader != leader));
+        self.earlier_leases.retain(|old| now < old.until);
     }
 }

@@ -98,6 +98,7 @@ impl Server {
             }
             let slot = self.replica.slot_out;
             let Some(command) = self.replica.decisions.get(slot).cloned() else { break };
+            self.yield_slot(slot, &command, ctx);
             self.replica.slot_out = slot.next();
             let execution = self.replica.store.execute(command.for_store());
             if let (Some(id), Some(reply)) = (command.operation(), execution.reply) {
@@ -112,6 +113,19 @@ impl Server {
         }
         self.take_snapshot_if_due(ctx);
         self.retire_if_removed(ctx);
+    }
+
+    /// A leader can learn of a decision by another ballot, from a late answer. It proposes nothing in that slot any more.
+    /// If it has proposed another command there, it steps down: replicas would take that command for the chosen one
+    /// when it announces the slot.
+    fn yield_slot(&mut self, slot: Slot, chosen: &Command, ctx: &mut Context<'_, MultiPaxos>) {
+        let Role::Leader(leadership) = &mut self.role else { return };
+        if leadership.slot_in == slot {
+            leadership.slot_in = slot.next();
+            leadership.pvalues.remove(&slot);
+        } else if leadership.commanders.get(&slot).is_some_and(|own| own.command != *chosen) {
+            self.follow_nobody_but(None, ctx);
+        }
     }
 
     /// ⟨response, cid, result⟩, by the leader that was asked.
@@ -266,7 +280,8 @@ impl Server {
         ctx.note(Note::SnapshotTaken { slot_out });
     }
 
-    /// Takes over another's state, if it is newer than ours.
+    /// Takes over another's state, if it is newer than ours. A leader steps down first, because it cannot tell whether
+    /// its proposals are the commands that the snapshot covers.
     pub(super) fn install_snapshot(
         &mut self,
         snapshot: &Arc<Snapshot>,
@@ -274,6 +289,9 @@ impl Server {
     ) {
         if snapshot.slot_out <= self.replica.slot_out {
             return;
+        }
+        if self.is_leader() {
+            self.follow_nobody_but(None, ctx);
         }
         let was_member = self.may_lead(ctx);
         self.adopt(snapshot, ctx);

@@ -264,6 +264,9 @@ pub struct Server {
     /// Since when clients have asked it in vain, while it is no member and has heard no leader.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) asked_since: Option<LocalTime>,
+    /// The leases that its acceptor granted before the present one, and that may still run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) earlier_leases: Vec<Lease>,
 }
 
 impl Node for Server {
@@ -415,6 +418,7 @@ impl Server {
             recorded: Slot::FIRST,
             settings: start.config.clone(),
             asked_since: None,
+            earlier_leases: vec![],
         }
     }
 

@@ -104,6 +104,22 @@ fn rare_runs_break_no_rule_and_no_invariant() {
 }
 
 #[test]
+fn scripts_of_rare_schedules_pass() {
+    for text in [
+        include_str!("rare/late-decisions.toml"),
+        include_str!("rare/snapshot-at-leader.toml"),
+        include_str!("rare/recovered-pvalue.toml"),
+        include_str!("rare/lease-taken-over.toml"),
+        include_str!("rare/first-attempt.toml"),
+        include_str!("rare/empty-configuration.toml"),
+    ] {
+        let scenario = Scenario::from_text("x.toml", text).unwrap();
+        let report = run(&scenario.case(&registry(), None, &[], &[]).unwrap());
+        assert_eq!(report.verdict, Verdict::Pass, "{text}\n{:#?}", report.violation);
+    }
+}
+
+#[test]
 fn the_key_adds_the_rules_to_the_chosen_invariants_and_changes_no_run() {
     let report = |check: &str| {
         let text = format!(

@@ -11,15 +11,15 @@ use orrery_sim::{ClientId, LocalTime, NodeId};
 
 use crate::conformance::{self, Conforming, Input, Rule, rule, sends_to_others, syncs_when_needed};
 
-use super::{Ballot, Leadership, Lease, Message, Note, Record, Role, Round, Server, Slot};
+use super::{Ballot, Leadership, Message, Note, Record, Role, Round, Server, Slot};
 
 type Turn<'a> = conformance::Turn<'a, Server>;
 
 /// What the rules remember of a process. Times are by its own clock.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
-    /// The lease that its acceptor has granted.
-    lease: Option<Lease>,
+    /// The end of the latest lease that its acceptor has granted to each leader. A restart grants one to nobody.
+    leases: BTreeMap<Option<NodeId>, LocalTime>,
     /// When each round of its leadership began.
     rounds: BTreeMap<Round, LocalTime>,
     /// When it last asked the acceptors about each slot of its leadership.
@@ -78,7 +78,7 @@ impl Conforming for Server {
             granted = Some(Some(from));
         }
         if let (Some(leader), Some(terms)) = (granted, turn.config.lease) {
-            memory.lease = Some(Lease { leader, until: turn.now + terms.granted });
+            memory.leases.insert(leader, turn.now + terms.granted);
         }
         for note in &turn.notes {
             if let Note::Performed { command, took_effect: true, .. } = note {
@@ -157,5 +157,5 @@ fn is_confirmed(turn: &Turn<'_>, leadership: &Leadership, round: Round) -> bool 
 
 /// Whether the acceptor has granted a lease to another process than `id`, which has not expired.
 fn is_leased_to_another(turn: &Turn<'_>, id: NodeId) -> bool {
-    turn.memory.lease.is_some_and(|lease| lease.leader != Some(id) && turn.now < lease.until)
+    turn.memory.leases.iter().any(|(leader, until)| *leader != Some(id) && turn.now < *until)
 }
