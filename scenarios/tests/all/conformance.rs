@@ -92,6 +92,8 @@ fn rare_runs_break_no_rule_and_no_invariant() {
         ("raft/rotten-record", None, 1095, 1000),
         // A process accepts a command for a slot that its journal already calls decided, and restarts.
         ("paxos/reconfiguration-chaos", None, 3037, 2000),
+        // An acceptor crashes with a torn record, just after it has synced and confirmed an earlier one.
+        ("paxos/options-chaos", Some("weights"), 4093, 873),
         // A reader gets a duplicate of its work, and then the abort of a coordinator that has lost its end record.
         ("commit/straggler-chaos", Some("presumed-commit"), 5_002_614, 563),
     ] {

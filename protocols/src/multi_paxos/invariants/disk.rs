@@ -31,13 +31,10 @@ impl Reader {
         world: WorldRef<'a, Server>,
     ) -> impl Iterator<Item = &'a Record> + use<'a> {
         let journal = world.journal(id);
-        let all = journal.as_written();
+        // A crash may have left a torn end, which the next start cuts off. The records before it count.
+        let all = journal.records();
         let place = &mut self.0[id.index()];
         let has_changed = place.durable != journal.durable() || all.len() != place.records;
-        // A crash may have left a torn end, which the next start cuts off.
-        if !has_changed || journal.is_damaged() {
-            return all.range(all.len()..all.len());
-        }
         let snapshot = match all.first() {
             Some(Record::Snapshot(snapshot)) => snapshot.slot_out.0,
             Some(
@@ -50,6 +47,10 @@ impl Reader {
             | None => 0,
         };
         let from = if place.snapshot == snapshot { place.records.min(all.len()) } else { 0 };
+        // Damage may also hide records that were read before. They must not be news again after a repair.
+        if !has_changed || (journal.is_damaged() && from == all.len()) {
+            return all.range(all.len()..all.len());
+        }
         *place = Place { durable: journal.durable(), records: all.len(), snapshot };
         all.range(from..all.len())
     }
