@@ -5,7 +5,7 @@ use orrery_sim::Context;
 use crate::craq::Versions;
 
 use super::bugs::{Q9, Q10};
-use super::configuration::{Configuration, Member, Place};
+use super::configuration::{Configuration, Epoch, Member, Place};
 use super::message::{Message, Transfer};
 use super::server::{Joiner, Server};
 use super::{Chain, MASTER, Note, Record, Timer};
@@ -18,9 +18,13 @@ impl Server {
         successor_has: Option<Place>,
         ctx: &mut Context<'_, Chain>,
     ) {
-        if configuration.number <= self.number() {
+        // A crash erases the configuration, and an older one may still arrive. The disk knows of the one in which the
+        // server joined, and of the one in which it stopped being the tail.
+        let on_disk = self.hist.link.max(self.handed_over.unwrap_or(Epoch(0)));
+        if configuration.number <= self.number() || configuration.number < on_disk {
             return;
         }
+        self.passed_on.clear();
         let before = (self.predecessor(), self.successor());
         let joining = configuration.joining;
         let is_same_joining = self.configuration.as_ref().is_some_and(|old| old.joining == joining);

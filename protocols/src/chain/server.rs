@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, LocalTime, NodeId, Position, Start};
+use orrery_sim::{Context, Duration, LocalTime, NodeId, OperationId, Position, Start};
 
 use crate::craq::{self, Versions};
 use crate::kv::{Command, Store};
@@ -43,6 +43,9 @@ pub struct Server {
     pub(super) joiner: Option<Joiner>,
     /// Updates that arrived before earlier ones.
     pub(super) early: BTreeMap<Place, Update>,
+    /// How often it has passed each operation on to the head or the tail of its configuration.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) passed_on: BTreeMap<OperationId, u32>,
     /// The requests that wait for service.
     pub(super) inbox: VecDeque<Work>,
     /// CRAQ: the versions of each key that are still needed.
@@ -96,6 +99,7 @@ impl Server {
             lease_until: None,
             joiner: None,
             early: BTreeMap::new(),
+            passed_on: BTreeMap::new(),
             inbox: VecDeque::new(),
             versions: settings.is_apportioned.then(Versions::default),
             settings,

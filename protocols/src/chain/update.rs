@@ -1,6 +1,6 @@
 //! Updates and queries (§2), and the acknowledgements that empty `Sent` (§3).
 
-use orrery_sim::Context;
+use orrery_sim::{Context, NodeId, OperationId};
 
 use crate::craq;
 use crate::kv::{Command, Reply};
@@ -11,12 +11,17 @@ use super::message::{Message, Query, Update};
 use super::server::Server;
 use super::{Chain, Note, Record, Timer, variants};
 
+/// How often a server passes one operation on. Two servers with different configurations may pass it to each other, and
+/// links that duplicate messages would multiply it without bound.
+const MOST_PASSES: u32 = 32;
+
 impl Server {
     /// A client's update arrives. The head processes it, and all other servers pass it on to the head.
     pub(super) fn request(&mut self, update: Update, ctx: &mut Context<'_, Chain>) {
         let Some(configuration) = &self.configuration else { return };
         if !self.is_head() {
-            return ctx.send(configuration.head(), Message::Request(update));
+            let id = update.request.id;
+            return self.pass_on(id, configuration.head(), Message::Request(update), ctx);
         }
         let id = update.request.id;
         let is_known =
@@ -29,6 +34,21 @@ impl Server {
             variants::answer_at_once(&self.store, self.hist.last().next(), &update, ctx);
         }
         self.process(update, ctx);
+    }
+
+    /// Passes a client's operation on to the server that is responsible for it.
+    fn pass_on(
+        &mut self,
+        id: OperationId,
+        to: NodeId,
+        message: Message,
+        ctx: &mut Context<'_, Chain>,
+    ) {
+        let passes = self.passed_on.entry(id).or_default();
+        if *passes < MOST_PASSES {
+            *passes += 1;
+            ctx.send(to, message);
+        }
     }
 
     /// The predecessor forwards an update. Links are FIFO in the paper. Here, updates that arrive too early wait for
@@ -200,7 +220,7 @@ impl Server {
         }
         let Some(configuration) = &self.configuration else { return };
         if configuration.tail() != self.id {
-            return ctx.send(configuration.tail(), Message::Query(query));
+            return self.pass_on(query.id, configuration.tail(), Message::Query(query), ctx);
         }
         if self.is_tail() && self.has_lease(ctx) {
             self.answer(&query, ctx);

@@ -106,6 +106,19 @@ fn rare_runs_break_no_rule_and_no_invariant() {
 }
 
 #[test]
+fn a_chain_survives_old_configurations() {
+    let scenario = Catalogue::builtin().load("replication/chain-repair-chaos").unwrap();
+    // In the first run, two servers take each other for the tail. In the second, a former tail restarts and is told
+    // that it is the tail.
+    for seed in [5_002_550, 5_002_687] {
+        let case = scenario.case(&registry(), Some(seed), &[], &[]).unwrap();
+        let case = Case { event_budget: 50_000, ..case };
+        let report = registry().get("chain").unwrap().run(&case, &RunOptions::default()).unwrap();
+        assert_eq!(report.verdict, Verdict::Pass, "{seed}: {:#?}", report.violation);
+    }
+}
+
+#[test]
 fn scripts_of_rare_schedules_pass() {
     for text in [
         include_str!("rare/late-decisions.toml"),
