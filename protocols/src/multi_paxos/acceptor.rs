@@ -99,8 +99,9 @@ impl Server {
             return;
         }
         // A deposed leader may propose in a decided slot. A restart must not take its command for the decision.
-        if let Some(chosen) = self.replica.decisions.get(slot).filter(|it| **it != command) {
-            self.record_choice(slot, &chosen.clone(), ctx);
+        let chosen = self.replica.decisions.get(slot).filter(|it| **it != command).cloned();
+        if let Some(chosen) = chosen {
+            self.record_choice(slot, &chosen, ctx);
         }
         self.acceptor.accepted.set(slot, PValue { ballot, command: command.clone() });
         self.bind(Record::Accepted { slot, ballot, command }, ctx);
