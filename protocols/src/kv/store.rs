@@ -36,7 +36,7 @@ pub struct Store {
     expired: BTreeMap<ClientId, u64>,
 }
 
-/// Predicates and recordings know the expired sessions as a list of clients.
+/// Writes only the clients, which is the form that predicates and recordings expect.
 fn clients<S: Serializer>(expired: &BTreeMap<ClientId, u64>, to: S) -> Result<S::Ok, S::Error> {
     to.collect_seq(expired.keys())
 }
@@ -60,7 +60,7 @@ pub enum Piece {
         /// What that one gave.
         output: Output,
     },
-    /// A client whose last session has expired. That session is an earlier piece, without its output.
+    /// A client whose last session has expired. The piece before it has that session's last number.
     Expired {
         /// The client.
         client: ClientId,
