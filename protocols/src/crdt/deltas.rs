@@ -26,12 +26,20 @@ pub(super) struct Deltas {
     count: u64,
     /// For each other node, the last delta that it has acknowledged, and the replica that did so.
     acks: BTreeMap<NodeId, (ReplicaId, u64)>,
+    /// For each other node that has restarted, the highest restart count that it has sent with a state.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    restarts: BTreeMap<NodeId, u32>,
 }
 
 impl Deltas {
     /// The place of the last one.
     pub(super) const fn last(&self) -> u64 {
         self.count
+    }
+
+    /// The highest restart count that a node has sent with a state.
+    fn restarts_of(&self, node: NodeId) -> u32 {
+        self.restarts.get(&node).copied().unwrap_or(0)
     }
 }
 
@@ -80,6 +88,12 @@ impl Replica {
     /// Checks the sender of a message. If it is not the replica that acknowledged deltas earlier, those
     /// acknowledgements are void.
     pub(super) fn look_at_sender(&mut self, from: NodeId, sender: ReplicaId) {
+        if self.settings.exchange != Exchange::Delta {
+            return;
+        }
+        if self.deltas.restarts_of(from) < sender.incarnation {
+            self.deltas.restarts.insert(from, sender.incarnation);
+        }
         let acks = &mut self.deltas.acks;
         if acks.get(&from).is_some_and(|(replica, _)| *replica != sender) {
             acks.remove(&from);
@@ -94,7 +108,8 @@ impl Replica {
         of: ReplicaId,
         through: Option<u64>,
     ) {
-        if of != self.id {
+        // A late acknowledgement of a crashed replica would keep the deltas from its successor.
+        if of != self.id || replica.incarnation < self.deltas.restarts_of(from) {
             return;
         }
         let acks = &mut self.deltas.acks;
