@@ -63,8 +63,10 @@ impl Server {
         for (key, siblings) in self.shared(from, None) {
             if let Some(grave) = self.graves.get_mut(&key)
                 && grave.siblings == siblings
+                && grave.confirmed.insert(from)
             {
-                grave.confirmed.insert(from);
+                // That owner may have sent the deleted value until a moment ago.
+                grave.since = ctx.now();
             }
         }
     }

@@ -18,8 +18,8 @@
 //!   quorum, a hint counts as a copy. Writes then always succeed, but reads may miss them.
 //! - If a read finds an owner with outdated versions, it repairs them (§5). Owners also compare their keys regularly,
 //!   using hashes (§4.7).
-//! - A deletion is a version too, a *tombstone*. It is removed when all owners are known to have it, but not before
-//!   `grace` has passed.
+//! - A deletion is a version too, a *tombstone*. It is removed when all owners have been known to have it for
+//!   `grace`.
 //!
 //! # Where to read what
 //!

@@ -181,6 +181,7 @@ pub(super) struct Pending {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Grave {
     pub siblings: Siblings,
+    /// When the last owner confirmed them, or when this node got them. `grace` counts from here.
     pub since: LocalTime,
     /// Owners that are known to have the same.
     pub confirmed: BTreeSet<NodeId>,
