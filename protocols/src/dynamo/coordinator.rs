@@ -27,6 +27,10 @@ impl Server {
         if self.pending.contains_key(&id) {
             return;
         }
+        // A reply names only its operation, so a late reply for the first version would count for a second one.
+        if self.last_writes.get(&id.client) == Some(&id.number) {
+            return ctx.give_up(id);
+        }
         let owners = self.owners(operation.key());
         if !owners.contains(&self.id) {
             let turn = id.number as usize % owners.len();
@@ -147,6 +151,7 @@ impl Server {
         let context = context_of(seen, ctx);
         let dot = siblings.write(actor, last, &context, Written { id, value });
         let name = (id, dot);
+        self.remember_write(id);
         let over = names(seen).into_iter().collect();
         ctx.note(Note::Wrote { name, key: key.clone(), over });
         self.record(Record::Counted(last.max(dot.number)), ctx);

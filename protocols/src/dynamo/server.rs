@@ -6,13 +6,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
-    Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Protocol, Sketch,
-    Start,
+    ClientId, Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Protocol,
+    Sketch, Start,
 };
 
 use super::message::Message;
 use super::ring;
-use super::store::{Name, Record, Siblings, Store};
+use super::store::{Actor, Name, Record, Siblings, Store};
 
 /// The store, and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -198,6 +198,8 @@ pub struct Server {
     pub(super) graves: BTreeMap<String, Grave>,
     /// The last node with which it compared its keys, and the hash that it sent.
     pub(super) compared: Option<(NodeId, Digest)>,
+    /// For each client, the number of the last operation for which this node made a version.
+    pub(super) last_writes: BTreeMap<ClientId, u64>,
 }
 
 impl Node for Server {
@@ -212,7 +214,16 @@ impl Node for Server {
             pending: BTreeMap::new(),
             graves: BTreeMap::new(),
             compared: None,
+            last_writes: BTreeMap::new(),
         };
+        for record in start.journal.records() {
+            let Record::Stored { siblings, .. } = record else { continue };
+            for (dot, written) in siblings.versions() {
+                if dot.server == Actor::Node(start.id) {
+                    server.remember_write(written.id);
+                }
+            }
+        }
         for key in server.store.keys.keys().cloned().collect::<Vec<_>>() {
             server.look_for_tombstones(&key, ctx.now());
         }
@@ -281,6 +292,12 @@ impl Server {
     /// The owners of a key.
     pub(super) fn owners(&self, key: &str) -> Vec<NodeId> {
         ring::owners(key, self.settings.n, self.nodes)
+    }
+
+    /// Remembers that this node made a version for an operation.
+    pub(super) fn remember_write(&mut self, id: OperationId) {
+        let last = self.last_writes.entry(id.client).or_default();
+        *last = id.number.max(*last);
     }
 
     /// Writes a record and applies it. The caller syncs before any message depends on it.
