@@ -17,7 +17,11 @@ impl Server {
         owner: NodeId,
         ctx: &mut Context<'_, Dynamo>,
     ) {
-        let siblings = if owner == self.id { self.store.get(key) } else { self.store.hinted(key) };
+        let siblings = if owner == self.id {
+            self.store.get(key)
+        } else {
+            self.store.hinted(key, ctx.now(), self.settings.hint_life)
+        };
         ctx.send(from, Message::ReadReply { id, owner, siblings });
     }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::{ClientId, LocalTime, NodeId, OperationId};
+use orrery_sim::{ClientId, Duration, LocalTime, NodeId, OperationId};
 
 use crate::clocks::{Dot, Dotted};
 
@@ -111,11 +111,11 @@ impl Store {
         self.keys.get(key).cloned().unwrap_or_default()
     }
 
-    /// The versions of a key that this node keeps for others.
-    pub(super) fn hinted(&self, key: &str) -> Siblings {
+    /// The versions of a key that this node keeps for others, without hints that are older than `life`.
+    pub(super) fn hinted(&self, key: &str, now: LocalTime, life: Duration) -> Siblings {
         let mut all = Siblings::default();
         for ((_, hinted), hint) in &self.hints {
-            if hinted == key {
+            if hinted == key && now.since(hint.since) <= life {
                 all.merge(&hint.siblings);
             }
         }
