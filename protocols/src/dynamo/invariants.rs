@@ -80,6 +80,8 @@ pub struct Versions {
     causes: Causes,
     /// The operation that has each dot. A name counts once it has left the node that assigned it.
     given: BTreeMap<(String, Dot<Actor>), OperationId>,
+    /// Tombstones that some owner has removed. A later write may replace them without having seen them.
+    collected: BTreeSet<(String, Name)>,
     nodes: BTreeMap<NodeId, Known>,
 }
 
@@ -90,7 +92,6 @@ impl Versions {
         id: NodeId,
         key: &str,
         siblings: &Siblings,
-        may_vanish: bool,
     ) -> Option<(&'static str, String)> {
         let now = names(siblings);
         for (operation, dot) in &now {
@@ -114,8 +115,9 @@ impl Versions {
         let before = self.nodes.get(&id).and_then(|known| known.held.get(key)).cloned();
         let before = before.unwrap_or_default();
         let covered = self.causes.closure(key, now.iter().copied());
-        let lost = before.iter().find(|name| !covered.contains(name));
-        if let Some(lost) = lost.filter(|_| !(may_vanish && now.is_empty())) {
+        let is_collected = |name: Name| self.collected.contains(&(key.into(), name));
+        let lost = before.iter().find(|name| !covered.contains(name) && !is_collected(**name));
+        if let Some(lost) = lost {
             let fact = format!("{key} had {lost:?}, which nothing of {now:?} overwrites");
             return Some(("Replicas Forget Nothing", fact));
         }
@@ -150,7 +152,12 @@ impl Monitor<Server> for Versions {
     fn after(&mut self, step: &Step<Dynamo>, world: WorldRef<'_, Server>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let Some(server) = world.node(id) else { return Ok(()) };
-        step.notes.iter().for_each(|note| self.causes.remember(note));
+        for note in &step.notes {
+            self.causes.remember(note);
+            if let Note::Collected { key, names } = note {
+                self.collected.extend(names.iter().map(|name| (key.clone(), *name)));
+            }
+        }
         let known = self.nodes.entry(id).or_default();
         if known.life != world.incarnation(id) {
             // Versions that were not durable are lost, and no other node had received them.
@@ -158,10 +165,6 @@ impl Monitor<Server> for Versions {
             let keys = server.store().keys.iter();
             known.held = keys.map(|(key, siblings)| (key.clone(), names(siblings))).collect();
         }
-        let collected = |key: &str| {
-            let mut notes = step.notes.iter();
-            notes.any(|note| matches!(note, Note::Collected { key: it, .. } if it == key))
-        };
         let mut keys: BTreeSet<String> = known.held.keys().cloned().collect();
         keys.extend(server.store().keys.keys().cloned());
         let changed = keys.into_iter().filter(|key| {
@@ -170,7 +173,7 @@ impl Monitor<Server> for Versions {
         });
         for key in changed.collect::<Vec<_>>() {
             let siblings = server.store().keys.get(&key).cloned().unwrap_or_default();
-            if let Some((rule, fact)) = self.look_at(id, &key, &siblings, collected(&key)) {
+            if let Some((rule, fact)) = self.look_at(id, &key, &siblings) {
                 let facts = vec![format!("{id} at {}", step.time), fact];
                 return Err(Violation { rule, source: "Dynamo, §4.4", facts, nodes: vec![id] });
             }
