@@ -21,7 +21,7 @@ use crate::undisturbed::{Quiet, by_any_clock};
 
 use super::ring;
 use super::server::{Dynamo, Note, Server, Settings};
-use super::store::{Actor, Name, Siblings, is_deleted, names};
+use super::store::{Actor, Name, Record, Siblings, is_deleted, names};
 
 /// All monitors, for a run of `nodes` nodes.
 pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
@@ -164,6 +164,13 @@ impl Monitor<Server> for Versions {
             known.life = world.incarnation(id);
             let keys = server.store().keys.iter();
             known.held = keys.map(|(key, siblings)| (key.clone(), names(siblings))).collect();
+            // The node may accept a value again if it has lost both the value and its successor.
+            let mut durable = BTreeSet::new();
+            for record in world.journal(id).records() {
+                let Record::Stored { key, siblings } = record else { continue };
+                durable.extend(names(siblings).into_iter().map(|name| (key.clone(), name)));
+            }
+            known.dropped.retain(|dropped| durable.contains(dropped));
         }
         let mut keys: BTreeSet<String> = known.held.keys().cloned().collect();
         keys.extend(server.store().keys.keys().cloned());
