@@ -195,7 +195,8 @@ pub struct StrictQuorumsMeet {
     causes: Causes,
     /// Acknowledged versions, by key.
     acknowledged: BTreeMap<String, BTreeSet<Name>>,
-    /// For each read in progress, the versions that it must find.
+    /// For each read, the versions that it must find. The first attempt at a node counts, because its replies may answer
+    /// a later one. The set is empty once the read is done.
     expected: BTreeMap<(NodeId, OperationId), (String, BTreeSet<Name>)>,
 }
 
@@ -215,7 +216,8 @@ impl StrictQuorumsMeet {
 
     /// A version that a read should have found but did not.
     fn missed(&mut self, id: NodeId, read: OperationId, found: &[Name]) -> Option<(String, Name)> {
-        let (key, expected) = self.expected.remove(&(id, read))?;
+        let (key, expected) = self.expected.get_mut(&(id, read))?;
+        let (key, expected) = (key.clone(), std::mem::take(expected));
         let covered = self.causes.closure(&key, found.iter().copied());
         let missed = expected.difference(&covered).next().copied()?;
         Some((key, missed))
@@ -239,7 +241,7 @@ impl Monitor<Server> for StrictQuorumsMeet {
                 Note::Wrote { .. } => {}
                 Note::Reads { id: read, key } => {
                     let expected = self.acknowledged.get(key).cloned().unwrap_or_default();
-                    self.expected.insert((id, *read), (key.clone(), expected));
+                    self.expected.entry((id, *read)).or_insert_with(|| (key.clone(), expected));
                 }
                 Note::Acknowledged { name, key } => {
                     self.acknowledged.entry(key.clone()).or_default().insert(*name);
