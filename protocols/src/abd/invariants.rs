@@ -200,7 +200,8 @@ fn tag_at(world: WorldRef<'_, Process>, id: NodeId, key: &str) -> Tag {
 pub struct OrderOfTags {
     /// For each register, the complete operation with the highest tag.
     complete: BTreeMap<String, Done>,
-    /// The operations in progress, each with the last complete one before it.
+    /// The operations, each with the last complete one before it. The first attempt at a process counts, because its
+    /// reports may answer a later one. The value is `None` once the operation is complete.
     begun: BTreeMap<(NodeId, OperationId), Option<Done>>,
 }
 
@@ -218,7 +219,7 @@ impl OrderOfTags {
         (id, key, is_write): (NodeId, &str, bool),
         done: Done,
     ) -> Result<(), Violation> {
-        let earlier = self.begun.remove(&(id, done.operation)).flatten();
+        let earlier = self.begun.get_mut(&(id, done.operation)).and_then(Option::take);
         let is_late =
             |earlier: &Done| done.tag < earlier.tag || (is_write && done.tag == earlier.tag);
         if let Some(earlier) = earlier.filter(is_late) {
@@ -259,7 +260,8 @@ impl Monitor<Process> for OrderOfTags {
         for note in &step.notes {
             match note {
                 Note::Began { operation, key } => {
-                    self.begun.insert((id, *operation), self.complete.get(key).cloned());
+                    let earlier = self.complete.get(key).cloned();
+                    self.begun.entry((id, *operation)).or_insert(earlier);
                 }
                 Note::Completed { operation, key, tag, is_write } => {
                     let done = Done { tag: *tag, operation: *operation, at: step.time };
