@@ -42,7 +42,7 @@ fn count(updates: &Updates<'_>) -> i64 {
         | Update::Insert { .. }
         | Update::Delete { .. } => 0,
     });
-    numbers.sum()
+    numbers.fold(0, i64::wrapping_add)
 }
 
 /// Elements that were added and never removed.

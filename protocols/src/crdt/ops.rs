@@ -48,7 +48,7 @@ impl Ops {
     /// The second half of an update, which every replica applies: `effect`.
     fn apply(&mut self, dot: Dot, update: &Update) {
         match update {
-            Update::Count { by } => self.number = self.number.saturating_add(*by),
+            Update::Count { by } => self.number = self.number.wrapping_add(*by),
             Update::Add { element } => {
                 self.added.entry(element.clone()).or_default().insert(dot);
             }

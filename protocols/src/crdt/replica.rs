@@ -116,8 +116,11 @@ impl Replica {
     /// 2011, section 2.3, `prepare`).
     fn prepare(&self, operation: Operation, ctx: &Context<'_, Crdt>) -> Prepared {
         let update = match (&self.state, operation) {
-            (State::Counter { .. }, Operation::Increment { by }) => {
-                if by == 0 || (by < 0 && self.settings.kind.only_grows()) {
+            (State::Counter { up, down }, Operation::Increment { by }) => {
+                let totals = if by < 0 { down } else { up };
+                let total = totals.get(&self.id).copied().unwrap_or(0);
+                let overflows = total.checked_add(by.unsigned_abs()).is_none();
+                if by == 0 || overflows || (by < 0 && self.settings.kind.only_grows()) {
                     return Prepared::Refused;
                 }
                 Update::Count { by }

@@ -168,8 +168,10 @@ impl State {
     pub fn value(&self) -> Value {
         match self {
             Self::Counter { up, down } => {
-                let sum = |counts: &BTreeMap<ReplicaId, u64>| counts.values().sum::<u64>();
-                Value::Number(sum(up).cast_signed() - sum(down).cast_signed())
+                let sum = |counts: &BTreeMap<ReplicaId, u64>| {
+                    counts.values().copied().fold(0, u64::wrapping_add)
+                };
+                Value::Number(sum(up).wrapping_sub(sum(down)).cast_signed())
             }
             Self::TwoPhase { added, removed } => {
                 Value::Elements(added.difference(removed).cloned().collect())
