@@ -171,8 +171,8 @@ pub(crate) fn version_query(
     }
 }
 
-/// Answers the query with the version that the tail named. A server without that version has been removed from the
-/// chain.
+/// Answers the query with the version that the tail named. The server must still be in the chain, because a removed
+/// head may have another update at that place.
 pub(crate) fn version_reply(
     server: &mut Server,
     id: OperationId,
@@ -183,7 +183,9 @@ pub(crate) fn version_reply(
     let clean = server.acknowledged;
     let Some(versions) = &mut server.versions else { return };
     let Some(query) = versions.asked.remove(&id) else { return };
-    answer(server, &query, version, true, ctx);
+    if server.is_in_chain() && server.has_lease(ctx) {
+        answer(server, &query, version, true, ctx);
+    }
     let Some(versions) = &mut server.versions else { return };
     if !versions.is_awaited(key) {
         versions.free(key, clean);
