@@ -28,7 +28,7 @@ impl Server {
             |(_, processed): (Place, &super::hist::Processed)| processed.update.request.id == id;
         if self.hist.behind_place(self.acknowledged).any(is_known) {
             ctx.probe("asked-again");
-            return; // In `Sent`: it is on its way to the tail.
+            return self.ask_for_ack(ctx); // In `Sent`: it is on its way to the tail.
         }
         if ctx.bug(&Q8) {
             variants::answer_at_once(&self.store, self.hist.last().next(), &update, ctx);
@@ -63,7 +63,8 @@ impl Server {
             return;
         }
         if place <= self.hist.last() {
-            return self.send_ack(ctx); // Sent again: the acknowledgement was lost, perhaps.
+            self.send_ack(ctx); // Sent again: the acknowledgement was lost, perhaps.
+            return self.ask_for_ack(ctx);
         }
         if place != self.hist.last().next() {
             ctx.probe("out-of-order");
@@ -130,6 +131,15 @@ impl Server {
     /// `Sent` starts after this place.
     fn unacknowledged(&self) -> Place {
         self.acknowledged.max(self.successor_has)
+    }
+
+    /// Sends the last update again if the successor is known to have all of `Sent`. No timer repeats these updates, so
+    /// nothing else replaces an acknowledgement that was lost or forgotten.
+    fn ask_for_ack(&self, ctx: &mut Context<'_, Chain>) {
+        let last = self.hist.last();
+        if self.acknowledged < last && last <= self.successor_has {
+            self.send_forward(last, ctx);
+        }
     }
 
     /// Tells the predecessor which updates the tail has processed.
