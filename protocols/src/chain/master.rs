@@ -165,6 +165,10 @@ impl Master {
         let Some(joining) = joining.filter(|_| self.configuration.tail() == from) else { return };
         chain.push(joining);
         self.reconfigure(chain, None, ctx);
+        if !self.alive.contains(&from) {
+            // The old tail may have fallen silent while it was the last server, which is never removed.
+            self.silence(from, ctx);
+        }
         self.extend(ctx);
     }
 
