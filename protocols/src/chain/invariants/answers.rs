@@ -107,7 +107,8 @@ impl QueriesAtTail {
             (Some(tail), _, _) if tail != id => {
                 Some((format!("the tail of {number} is {tail}"), tail))
             }
-            (_, Some((later, by, at)), _) if number < later => {
+            // A tail that restarts may return to an earlier configuration in which it was the tail too.
+            (_, Some((later, by, at)), _) if number < later && by != id => {
                 Some((format!("{by} had answered one in {later} at {at}"), by))
             }
             (_, _, Some(furthest)) if place < furthest.place => {
