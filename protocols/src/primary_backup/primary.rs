@@ -297,6 +297,9 @@ impl Server {
     /// from before the epoch.
     fn advance(&mut self, ctx: &mut Context<'_, PrimaryBackup>) {
         let Some(primary) = &mut self.primary else { return };
+        if !primary.is_serving && !primary.unsynced.is_empty() {
+            return; // The epoch is not durable yet. After a crash, the server would begin it again.
+        }
         let matched = |id: &NodeId| primary.followers.get(id).and_then(|it| it.matched);
         let all = primary.needed.iter().map(matched).fold(Some(primary.own), Option::min);
         let all = if ctx.bug(&Q13) { Some(primary.own) } else { all };
