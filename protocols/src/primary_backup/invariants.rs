@@ -5,7 +5,7 @@
 //! | [`OnePrimary`] | at any time one server at most would answer a query | BMST, Pb1 |
 //! | [`OnePrimaryPerEpoch`] | epochs grow, and each has one primary at most | `mod.rs` |
 //! | [`AcknowledgedByAll`] | what is committed is on the disks of the primary and all its backups | BMST, section 8.3 |
-//! | [`CommittedEntriesStay`] | it is in the log of every later primary, and nobody deletes it | KIP-101 |
+//! | [`CommittedEntriesStay`] | it is in the log of every later primary, and no server of that epoch or a later one deletes it | KIP-101 |
 //!
 //! In addition, the rules of all replicated logs apply: the same order, exactly once, and state equals replay.
 
@@ -186,7 +186,8 @@ fn has(world: WorldRef<'_, Party>, id: NodeId, index: Index, epoch: Epoch) -> bo
 }
 
 /// Committed Entries Stay: the primary of every later epoch has all committed entries when it starts to serve. No
-/// server commits another entry in their place, and no server deletes them.
+/// server commits another entry in their place. No server deletes them once it has reached the epoch that committed
+/// them.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct CommittedEntriesStay {
     /// For each place, the epoch of the entry that was committed there, and the epoch in which it was.
@@ -201,6 +202,14 @@ impl CommittedEntriesStay {
     fn epoch_at(&self, index: Index) -> Option<Epoch> {
         let place = usize::try_from(index.0.checked_sub(1)?).ok()?;
         self.committed.get(place).map(|(epoch, _)| *epoch)
+    }
+
+    /// Whether the entry of `epoch` at `index` was committed in the epoch of `server` or in an earlier one. A server
+    /// that has missed a later epoch is not in its view, and may still follow an earlier primary.
+    fn must_keep(&self, server: &Server, index: Index, epoch: Epoch) -> bool {
+        let place = index.0.checked_sub(1).and_then(|place| usize::try_from(place).ok());
+        let committed = place.and_then(|place| self.committed.get(place));
+        committed.is_some_and(|(entry, in_epoch)| *entry == epoch && *in_epoch <= server.epoch())
     }
 
     fn violation(&self, index: Index, id: NodeId, fact: String) -> Violation {
@@ -271,7 +280,8 @@ impl Monitor<Party> for CommittedEntriesStay {
                 }
                 Note::Truncated { from, epochs } => {
                     let places = epochs.iter().zip(from.0..).map(|(epoch, at)| (Index(at), epoch));
-                    let mut lost = places.filter(|(at, epoch)| self.epoch_at(*at) == Some(**epoch));
+                    let mut lost =
+                        places.filter(|(at, epoch)| self.must_keep(server, *at, **epoch));
                     if let Some((index, _)) = lost.next() {
                         let fact = format!("{id} deleted it at {}", step.time);
                         return Err(self.violation(index, id, fact));
