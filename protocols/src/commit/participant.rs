@@ -59,6 +59,9 @@ pub struct Participant {
     pub(super) waiting: VecDeque<Branch>,
     /// Work that is done and not voted on.
     pub(super) active: BTreeMap<TxId, Branch>,
+    /// Work whose locks it has released without voting yes. This grows with the run.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) dropped: BTreeMap<TxId, OperationId>,
     /// Transactions in doubt: it voted yes and does not know the outcome.
     pub(super) prepared: BTreeMap<TxId, Prepared>,
     /// The outcomes of all other transactions. This grows with the run.
@@ -82,6 +85,7 @@ impl Participant {
             bank: Bank::new(own, settings.balance),
             waiting: VecDeque::new(),
             active: BTreeMap::new(),
+            dropped: BTreeMap::new(),
             prepared: BTreeMap::new(),
             finished: BTreeMap::new(),
             votes: BTreeMap::new(),
@@ -148,7 +152,9 @@ impl Participant {
         let is_known = self.active.contains_key(&tx)
             || self.prepared.contains_key(&tx)
             || self.waiting.iter().any(|waiting| waiting.tx == tx);
-        if is_old || is_known {
+        // Two-phase locking: a transaction that has released a lock must not take it again.
+        let is_dropped = self.dropped.get(&tx) == Some(&branch.operation);
+        if is_old || is_known || is_dropped {
             return door.ctx.probe("work-twice");
         }
         door.set_timer(Timer::Idle(tx), door.settings.idle);
@@ -179,7 +185,8 @@ impl Participant {
     /// Cancels work on which it has not voted, because the coordinator cancelled it or does not answer.
     pub(super) fn drop_work(&mut self, tx: TxId, door: &mut Door<'_, '_>) {
         self.waiting.retain(|waiting| waiting.tx != tx);
-        if self.active.remove(&tx).is_some() {
+        if let Some(branch) = self.active.remove(&tx) {
+            self.dropped.insert(tx, branch.operation);
             self.bank.unlock(tx);
         }
         door.cancel_timer(Timer::Idle(tx));

@@ -23,7 +23,8 @@ pub(super) fn work(turn: &Turn<'_>) -> Check {
             require(!has_work(new, tx), "cancelled work is dropped")
         }
         Some((_, Message::Work { .. })) => require(
-            turn.sets(&Timer::Idle(tx)) != (has_work(old, tx) || old.remembers(tx)),
+            turn.sets(&Timer::Idle(tx))
+                != (has_work(old, tx) || old.remembers(tx) || old.dropped.contains_key(&tx)),
             "a participant does the work of a transaction once",
         ),
         _ => Ok(()),
