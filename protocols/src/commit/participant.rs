@@ -480,13 +480,15 @@ impl Participant {
         if !self.finished.contains_key(&tx) {
             door.ctx.probe("aborted-for-another");
             self.abort_alone(tx, Some(operation), door);
-            // Forced even with presumed abort, because the other participant relies on this decision.
-            door.force();
         }
         let state = match self.finished.get(&tx).map(|finished| finished.outcome) {
             Some(Outcome::Commit) => State::Committed,
             Some(Outcome::Abort) | None => State::Aborted,
         };
+        if state == State::Aborted && door.settings.protocol.forgets_own_aborts() {
+            // The other participant relies on this abort, so a crash must not undo it.
+            door.force();
+        }
         door.send(from, Message::DecisionReply { tx, state });
     }
 

@@ -2,7 +2,7 @@
 
 use crate::bank::TxId;
 use crate::commit::coordinator::Phase;
-use crate::commit::{Ballot, Form, Message, Outcome, Record};
+use crate::commit::{Ballot, Form, Message, Outcome, Record, State};
 use crate::conformance::{Check, implies, require};
 
 use super::{Turn, participant, subject};
@@ -41,11 +41,15 @@ fn must_be_forced(turn: &Turn<'_>, record: &Record) -> bool {
 }
 
 pub(super) fn forced_writes(turn: &Turn<'_>) -> Check {
-    let mut needed = 0;
+    let mut needed: usize = 0;
     for (_, written) in turn.appended().filter(|(record, _)| must_be_forced(turn, record)) {
         require(written.is_forced, "a record on which others will rely is forced")?;
         needed += 1;
     }
+    // A participant forces an earlier abort of its own before it reports it.
+    let reports_abort = turn.config.protocol.forgets_own_aborts()
+        && turn.sends(|it| matches!(it, Message::DecisionReply { state: State::Aborted, .. }));
+    let needed = needed.max(usize::from(reports_abort));
     require(turn.forced_syncs.len() <= needed, "no other record is forced")
 }
 
