@@ -427,7 +427,8 @@ impl Participant {
             return self.conclude(tx, Outcome::Commit, door);
         }
         let (operation, peers) = (prepared.branch.operation, prepared.peers.clone());
-        let asked = prepared.asked;
+        // After a crash, its own vote is the one on its disk. Without a crash, the vote counts when its sync completes.
+        let (asked, has_crashed) = (prepared.asked, prepared.has_crashed);
         let own = door.id();
         let others = peers.iter().filter(|id| **id != own);
         let request = Message::DecisionRequest { tx, operation };
@@ -443,14 +444,18 @@ impl Participant {
             }
             Form::Decentralised => {
                 door.send_all(others, &request);
-                // After a crash, its own vote is the one on its disk.
-                self.hear_vote(own, tx, true, door);
+                if has_crashed {
+                    self.hear_vote(own, tx, true, door);
+                }
             }
             Form::Linear => {
                 let place = peers.iter().position(|id| *id == own);
                 match place.and_then(|place| peers.get(place + 1)) {
                     Some(next) => door.send(*next, request),
-                    None => return self.told_in_chain(own, tx, Outcome::Commit, door),
+                    None if has_crashed => {
+                        return self.told_in_chain(own, tx, Outcome::Commit, door);
+                    }
+                    None => {}
                 }
             }
             Form::ThreePhase => return self.terminate(tx, door),
