@@ -100,6 +100,10 @@ impl Participant {
                 Some(Outcome::Abort) | None => (State::Aborted, false),
             }
         };
+        // Two participants that take over at once may get different reports, so only the first in line continues.
+        if from < door.id() && self.terminations.remove(&tx).is_some() {
+            door.cancel_timer(Timer::Poll(tx));
+        }
         door.send(from, Message::StateReport { tx, state, has_crashed });
         self.wait_for_outcome(tx, door);
     }
