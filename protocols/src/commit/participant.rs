@@ -325,8 +325,12 @@ impl Participant {
             return self.conclude(tx, outcome, door);
         }
         let finished = self.finished.get(&tx).copied();
+        // The answer to a late inquiry may be a presumption that differs from the outcome. That is no damage.
+        let guess = door.settings.heuristic.map(|heuristic| heuristic.outcome);
         match finished {
-            Some(Finished { outcome: did, operation: Some(operation) }) if did != outcome => {
+            Some(Finished { outcome: did, operation: Some(operation) })
+                if did != outcome && guess == Some(did) =>
+            {
                 door.note(Note::HeuristicDamage { tx, operation, did, should: outcome });
             }
             None if outcome == Outcome::Abort => {

@@ -195,6 +195,20 @@ fn a_heuristic_decision_may_do_damage_and_is_reported() {
     assert_eq!(Run::new(setup).until(3_000).broken(), Some("AC1 Agreement"));
 }
 
+/// The coordinator has forgotten the commit when the inquiry arrives, and answers with the presumed abort.
+#[test]
+fn the_answer_to_a_late_inquiry_is_no_heuristic_damage() {
+    let plan = vec![
+        item(100, ask(1, transfer(30))),
+        item(100, hold(2, 1, "Inquiry")),
+        item(300, Action::Release(None)),
+    ];
+    let mut run = run(&Parameters { inquiry: ms(15), ..of(Form::TwoPhase) }, plan);
+    run.safely_until(1_000);
+    assert_eq!(run.endings(), [1, 0, 0]);
+    assert_eq!(run.statistic("damage"), Some(0));
+}
+
 /// N14: in three-phase commit, the participants decide without the coordinator, wherever it crashes.
 #[test]
 fn three_phase_commit_does_not_block() {
