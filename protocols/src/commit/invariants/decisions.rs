@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::commit::{Commit, Note, Outcome, Site, Vote};
@@ -90,6 +91,16 @@ impl Decisions {
         Violation { rule: self.rule.name(), source: self.rule.source(), facts, nodes }
     }
 
+    /// Counts the votes that a node has recovered. A crash between a prepare record and its note hides the note.
+    fn restarts(&mut self, id: NodeId, world: WorldRef<'_, Site>) {
+        let Some(participant) = world.node(id).and_then(|site| site.participant.as_ref()) else {
+            return;
+        };
+        for prepared in participant.in_doubt().values() {
+            self.transactions.entry(prepared.branch.operation).or_default().consents.insert(id);
+        }
+    }
+
     fn decides(
         &mut self,
         operation: OperationId,
@@ -148,6 +159,9 @@ impl Monitor<Site> for Decisions {
 
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(by) = step.handled_by else { return Ok(()) };
+        if matches!(step.event, Event::Deed(_)) {
+            self.restarts(by, world);
+        }
         for note in &step.notes {
             match note {
                 Note::Began { operation, participants, .. } => {
