@@ -179,13 +179,16 @@ fn company(id: NodeId, world: WorldRef<'_, Site>) -> Vec<NodeId> {
 /// Whether these nodes must be able to decide on their own. A blocking protocol is held to the same promise, and
 /// violates it when it blocks.
 fn is_enough(company: &[NodeId], id: NodeId, tx: TxId, world: WorldRef<'_, Site>) -> bool {
+    if !company.contains(&id) {
+        return false;
+    }
     let settings = world.config(id);
     let is_here = |id: &&NodeId| company.contains(id);
     if settings.protocol.is_paxos() {
         return settings.quorum() <= settings.acceptors.iter().filter(is_here).count();
     }
     if settings.protocol != Form::ThreePhase {
-        return company.contains(&id);
+        return true;
     }
     let in_doubt = |id: NodeId| world.node(id)?.participant.as_ref()?.in_doubt().get(&tx);
     let Some(prepared) = in_doubt(id) else {
