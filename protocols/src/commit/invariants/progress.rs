@@ -192,8 +192,9 @@ fn is_enough(company: &[NodeId], id: NodeId, tx: TxId, world: WorldRef<'_, Site>
     }
     let in_doubt = |id: NodeId| world.node(id)?.participant.as_ref()?.in_doubt().get(&tx);
     let Some(prepared) = in_doubt(id) else {
-        // The coordinator tells at least one participant before it commits.
-        return settings.participants.iter().any(|id| company.contains(id));
+        // The coordinator tells at least one participant of the transaction before it commits.
+        let open = world.node(id).and_then(|site| site.coordinator.as_ref()?.open.get(&tx));
+        return open.is_none_or(|open| open.parts.keys().any(|id| company.contains(id)));
     };
     // If all have crashed since they voted, a missing node may have decided last.
     let has_crashed = |id: &NodeId| in_doubt(*id).is_some_and(|prepared| prepared.has_crashed);
