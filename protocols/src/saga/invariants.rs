@@ -4,11 +4,19 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::step::Event;
 use orrery_sim::{Monitor, Step, Violation, WorldRef};
 
 use crate::bank::{Posting, TxId};
 
 use super::{Note, Progress, Saga, Settings, Site, StepId};
+
+/// The node that the event has restarted. A crash between a record and its note hides the note, so the monitors read
+/// what the node has recovered.
+fn restarted<'a>(step: &Step<Saga>, world: WorldRef<'a, Site>) -> Option<&'a Site> {
+    let id = step.handled_by.filter(|_| matches!(step.event, Event::Deed(_)))?;
+    world.node(id)
+}
 
 /// Balances Are Steps: a bank's balances equal the initial ones plus all steps that it has executed and not
 /// compensated. So the money of all banks, together with that in open sagas, is constant.
@@ -39,6 +47,10 @@ impl Monitor<Site> for BalancesAreSteps {
             if let Note::Began { saga, steps } = note {
                 self.postings.insert(*saga, steps.clone());
             }
+        }
+        if let Some(Site::Component(component)) = restarted(step, world) {
+            let sagas = component.open.iter();
+            self.postings.extend(sagas.map(|(saga, open)| (*saga, open.steps.clone())));
         }
         let Some(bank) = world.node(id).and_then(Site::bank) else { return Ok(()) };
         let executed = bank.steps.iter().filter(|(_, (how, _))| *how == Progress::Executed);
@@ -96,8 +108,18 @@ impl Monitor<Site> for AllOrCompensated {
         Self::NAME
     }
 
-    fn after(&mut self, step: &Step<Saga>, _world: WorldRef<'_, Site>) -> Result<(), Violation> {
+    fn after(&mut self, step: &Step<Saga>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
+        match restarted(step, world) {
+            Some(Site::Component(component)) => {
+                let sagas = component.open.iter();
+                self.steps.extend(sagas.map(|(saga, open)| (*saga, open.steps.len())));
+            }
+            Some(Site::Bank(bank)) => {
+                self.progress.extend(bank.steps.iter().map(|(step, (how, _))| (*step, *how)));
+            }
+            None => {}
+        }
         for note in &step.notes {
             let saga = match note {
                 Note::Began { saga, steps } => {
