@@ -57,7 +57,11 @@ impl SameOrder {
         }
         let place = usize::try_from(position - 1).unwrap_or(usize::MAX);
         let Some(first) = self.executed.get(place) else {
-            self.executed.push(known);
+            // A crash may hide the note of a command that the node then recovers. The gap stays open until another node
+            // executes that command.
+            if place == self.executed.len() {
+                self.executed.push(known);
+            }
             return Ok(());
         };
         if first.command == known.command {
