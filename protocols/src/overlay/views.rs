@@ -52,10 +52,10 @@ impl Views {
     /// Remembers a lost peer. If there is no room, it replaces the one that was lost first.
     pub(super) fn lose(&mut self, name: NodeId, size: u32) {
         self.forget(name);
-        if size as usize <= self.lost.len() && !self.lost.is_empty() {
+        self.lost.push(name);
+        if (size as usize) < self.lost.len() {
             self.lost.remove(0);
         }
-        self.lost.push(name);
     }
 
     /// Takes a name out of whichever view it is in.
