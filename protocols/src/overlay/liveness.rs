@@ -222,6 +222,9 @@ pub struct BroadcastsReachAll {
     quiet: Quiet,
     /// When a link was last established. Earlier broadcasts need not cross it.
     linked: SimTime,
+    /// The broadcasts that have begun. A client's retry is not due, because it stops at the nodes that have the first
+    /// attempt.
+    begun: BTreeSet<OperationId>,
     /// In the order of time.
     due: VecDeque<Due>,
 }
@@ -229,7 +232,13 @@ pub struct BroadcastsReachAll {
 impl BroadcastsReachAll {
     /// The monitor with a bound other than [`reach_bound`].
     pub const fn within(bound: Duration) -> Self {
-        Self { bound, quiet: Quiet::new(), linked: SimTime::ZERO, due: VecDeque::new() }
+        Self {
+            bound,
+            quiet: Quiet::new(),
+            linked: SimTime::ZERO,
+            begun: BTreeSet::new(),
+            due: VecDeque::new(),
+        }
     }
 
     fn remember(&mut self, step: &Step<Overlay>) {
@@ -239,11 +248,14 @@ impl BroadcastsReachAll {
         for note in &step.notes {
             match note {
                 Note::NeighborUp { .. } => self.linked = since,
-                Note::Broadcasts { id } if self.quiet.since().is_some() => {
-                    let by = since.saturating_add(self.bound);
-                    self.due.push_back(Due { by, since, id: *id, origin });
+                Note::Broadcasts { id } => {
+                    let is_first = self.begun.insert(*id);
+                    if is_first && self.quiet.since().is_some() {
+                        let by = since.saturating_add(self.bound);
+                        self.due.push_back(Due { by, since, id: *id, origin });
+                    }
                 }
-                Note::Broadcasts { .. } | Note::Delivered { .. } | Note::NeighborDown { .. } => {}
+                Note::Delivered { .. } | Note::NeighborDown { .. } => {}
             }
         }
     }
