@@ -124,6 +124,10 @@ impl Monitor<Site> for LossOfInterest {
             }
             return Ok(());
         }
+        if matches!(&step.event, Event::Deed(deed) if deed.kind().is_none()) {
+            // A connection was made or broken, which changes no counter.
+            return Ok(());
+        }
         if !matches!(step.event, Event::Timer { .. }) {
             // The site starts without any state.
             *streak = Streak::default();
