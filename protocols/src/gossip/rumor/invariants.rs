@@ -5,6 +5,8 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
+use crate::undisturbed::all_work;
+
 use super::message::Note;
 use super::parameters::{Counting, Removal, Settings};
 use super::registration::Rumor;
@@ -155,16 +157,18 @@ impl Monitor<Site> for LossOfInterest {
 }
 
 /// Everybody Learns: in a simple epidemic, every site has the update after a time that is logarithmic in their number.
-/// By chance alone, this fails in less than one run of 10^12.
+/// The time counts from the last fault. By chance alone, this fails in less than one run of 10^12.
 #[derive(Clone, Debug, Serialize)]
 pub struct EverybodyLearns {
     settings: Settings,
+    /// When the last fault or repair happened.
+    disturbed: SimTime,
 }
 
 impl EverybodyLearns {
     /// For these settings.
     pub const fn new(settings: Settings) -> Self {
-        Self { settings }
+        Self { settings, disturbed: SimTime::ZERO }
     }
 
     /// The maximum number of cycles.
@@ -180,15 +184,23 @@ impl Monitor<Site> for EverybodyLearns {
         "Everybody Learns"
     }
 
-    fn after(&mut self, _step: &Step<Rumor>, _world: WorldRef<'_, Site>) -> Result<(), Violation> {
+    fn after(&mut self, step: &Step<Rumor>, _world: WorldRef<'_, Site>) -> Result<(), Violation> {
+        if matches!(step.event, Event::Deed(_)) {
+            self.disturbed = step.time;
+        }
         Ok(())
     }
 
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let bound = Self::bound(world.node_count());
         let Settings { removal, connection_limit, cycle, cycles, .. } = self.settings;
-        let is_told = bound <= world.now().as_nanos() / cycle.as_nanos();
-        if removal != Removal::Never || connection_limit.is_some() || cycles < bound || !is_told {
+        let due = self.disturbed.as_nanos().div_ceil(cycle.as_nanos()).saturating_add(bound);
+        let is_told = due <= cycles.min(world.now().as_nanos() / cycle.as_nanos());
+        if removal != Removal::Never || connection_limit.is_some() || !is_told {
+            return Ok(());
+        }
+        let is_whole = world.closed_pairs().is_empty() && world.clogged_pairs().is_empty();
+        if !is_whole || !all_work(world) {
             return Ok(());
         }
         let ignorant = world.up().filter(|(_, site)| site.learned.is_none()).map(|(id, _)| id);
