@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
 
 use super::message::Mass;
@@ -69,7 +70,7 @@ impl Monitor<Site> for MassConservation {
         self.now = self.now + u128::from(site.mass.sum) - u128::from(had);
         self.open = self.open + u32::from(site.open.is_some()) - u32::from(was_open);
         // Nodes start one after the other.
-        if step.number <= u64::from(world.node_count()) {
+        if matches!(step.event, Event::Start { .. }) {
             self.initial += u128::from(site.initial);
             return Ok(());
         }
