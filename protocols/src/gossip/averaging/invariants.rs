@@ -3,7 +3,9 @@
 use serde::Serialize;
 
 use orrery_sim::step::Event;
-use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
+use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+
+use crate::undisturbed::all_work;
 
 use super::message::Mass;
 use super::parameters::{Method, Settings};
@@ -86,16 +88,18 @@ impl Monitor<Site> for MassConservation {
     }
 }
 
-/// Agreement: after enough cycles, all estimates are within a thousandth of the mean.
+/// Agreement: after enough cycles without faults, all estimates are within a thousandth of the mean.
 #[derive(Clone, Debug, Serialize)]
 pub struct Agreement {
     settings: Settings,
+    /// When the last fault or repair happened.
+    disturbed: SimTime,
 }
 
 impl Agreement {
     /// For these settings.
     pub const fn new(settings: Settings) -> Self {
-        Self { settings }
+        Self { settings, disturbed: SimTime::ZERO }
     }
 }
 
@@ -106,20 +110,26 @@ impl Monitor<Site> for Agreement {
 
     fn after(
         &mut self,
-        _step: &Step<Averaging>,
+        step: &Step<Averaging>,
         _world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
+        if matches!(step.event, Event::Deed(_)) {
+            self.disturbed = step.time;
+        }
         Ok(())
     }
 
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let nodes = world.node_count();
         // The variance at least halves in each cycle. This allows far more time than it takes to get from n times the
-        // mean to a thousandth, which leaves time for refusals and faults.
+        // mean to a thousandth, which leaves time for refusals.
         let enough = 6 * u64::from(nodes.max(2).ilog2() + 1) + 80;
         let time = self.settings.cycle.as_nanos().saturating_mul(self.settings.cycles);
         let is_over = time < world.now().as_nanos() || world.next_time().is_none();
-        if self.settings.cycles < enough || !is_over || 0 < world.in_flight() {
+        let disturbed = self.disturbed.as_nanos().div_ceil(self.settings.cycle.as_nanos().max(1));
+        let calm = self.settings.cycles.saturating_sub(disturbed);
+        let is_whole = all_work(world) && world.clogged_pairs().is_empty();
+        if calm < enough || !is_over || !is_whole || 0 < world.in_flight() {
             return Ok(());
         }
         let total: u128 = world.up().map(|(_, site)| u128::from(site.initial)).sum();
