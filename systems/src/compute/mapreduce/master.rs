@@ -81,6 +81,9 @@ impl Master {
             self.missed[worker.index()] += 1;
             if self.missed[worker.index()] == MISSED_PINGS + 1 {
                 ctx.note(Note::Lost { worker });
+            }
+            // A late `Done` can make a lost worker the holder of a map task again.
+            if MISSED_PINGS < self.missed[worker.index()] {
                 self.rerun_maps(worker, &[], ctx);
                 for entry in self.maps.iter_mut().chain(&mut self.reduces) {
                     entry.running_on.retain(|own| *own != worker);
