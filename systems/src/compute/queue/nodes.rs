@@ -216,6 +216,8 @@ impl Queue {
         self.open -= 1;
         if self.open == 0 {
             ctx.note(Note::Drained);
+            // Workers stop polling after `Empty`, so a job whose `Done` is lost would have no next holder.
+            ctx.sync();
         }
     }
 }
