@@ -40,7 +40,10 @@ struct Churn(#[serde(skip)] Option<Arc<Directory>>, Option<SimTime>);
 
 impl Churn {
     fn watch(&mut self, step: &Step<Dht>, world: World<'_>) -> Facts {
-        self.0 = self.0.take().or_else(|| world.node(KEEPER)?.directory.clone());
+        // The keeper draws other identifiers if it crashes before the first ones are durable.
+        if let Some(keeper) = world.node(KEEPER) {
+            self.0.clone_from(&keeper.directory);
+        }
         let is_churn = |note: &Note| match note {
             Note::Suspected { peer } => is_member(world, *peer),
             _ => *note == Note::Joined,
