@@ -107,6 +107,8 @@ impl Node for Peer {
         let Parameters { lookups, joiners, period, timeout, .. } = self.parameters;
         let (nodes, id, is_member) = (ctx.node_count(), ctx.id().0, self.is_member());
         let mask = self.parameters.mask(nodes);
+        // Two nodes may be down at a time, so a node that restarts needs three addresses.
+        let bootstrap = (nodes - joiners).max(if self.has_crashed { nodes.min(3) } else { 1 });
         match (timer, self.turn < lookups, self.rules()) {
             (_, _, None) => {
                 ctx.send(KEEPER, Message::Hello { joins: self.joins });
@@ -116,7 +118,7 @@ impl Node for Peer {
             (Timer::Maintain, _, Some(rules)) => {
                 // Every node knows the addresses of the first nodes, just as real programs ship with a list of
                 // bootstrap nodes.
-                let drawn = ctx.below((nodes - joiners).into()) as u32 + 1;
+                let drawn = ctx.below(bootstrap.into()) as u32 + 1;
                 rules.maintain(NodeId(if drawn == id { id % nodes + 1 } else { drawn }), ctx);
                 ctx.set_timer(Timer::Maintain, period);
             }
