@@ -53,7 +53,7 @@ impl Rules for Kademlia {
         self.begin(key, true, ctx);
     }
 
-    /// Pings all contacts, and refreshes the buckets. The ping to `entry` reunites the sides of a healed partition.
+    /// Pings all contacts, and refreshes the buckets. The calls to `entry` reunite the sides of a healed partition.
     fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
         let nodes = self.contacts.iter().map(|own| own.node).chain([entry]);
         for node in nodes.filter(|node| *node != self.me.node).collect::<Vec<_>>() {
@@ -63,6 +63,9 @@ impl Rules for Kademlia {
         // contact.
         let Some(near) = self.contacts.iter().map(|own| self.bucket_of(own)).min() else { return };
         self.begin(self.me.id, false, ctx);
+        if self.has_joined {
+            self.rejoin(entry, ctx);
+        }
         for number in near + 1..self.bits {
             if self.bucket(number).count() < self.k {
                 self.begin(self.me.id ^ (1 << number | ctx.below(1 << number)), false, ctx);
@@ -95,6 +98,7 @@ impl Rules for Kademlia {
                 self.seen(sender(id), ctx);
                 let Some(Purpose::Lookup(lookup)) = self.calls.answered(call, ctx) else { return };
                 self.advance(lookup, from, &contacts, ctx);
+                self.fill_empty_buckets(&contacts, ctx);
             }
             _ => {}
         }
@@ -183,6 +187,24 @@ impl Kademlia {
             let ping = |call| Message::Ping { call, id: self.me.id };
             self.calls.send(node, Purpose::Ping(newcomer), ping, ctx);
         }
+    }
+
+    /// Pings the named nodes that belong in an empty bucket. A look-up asks them only if they are among the k closest.
+    fn fill_empty_buckets(&mut self, named: &[Contact], ctx: &mut Ctx<'_>) {
+        for contact in named {
+            if *contact != self.me && self.bucket(self.bucket_of(contact)).next().is_none() {
+                self.ping(contact.node, None, ctx);
+            }
+        }
+    }
+
+    /// Looks up its own identifier from `entry` alone. A look-up from its own contacts never leaves a group of k close
+    /// nodes, even if that group lacks a neighbour.
+    fn rejoin(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
+        let (id, asked) = (self.me.id, vec![self.me.node]);
+        let lookup = Lookup { key: id, is_workload: false, shortlist: vec![], asked };
+        let request = |call| Message::FindNode { call, id, key: id };
+        self.calls.send(entry, Purpose::Lookup(lookup), request, ctx);
     }
 
     fn begin(&mut self, key: u64, is_workload: bool, ctx: &mut Ctx<'_>) {
