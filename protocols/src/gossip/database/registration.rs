@@ -97,10 +97,15 @@ impl Registration for Database {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {
+        // With nearby partners, an update may have to cross the space step by step.
+        let distances =
+            NodeId::all(nodes).map(|id| parameters.space.distance(NodeId(1), id, nodes));
+        let steps = u64::from(distances.fold(1, u32::max));
+        let period = parameters.anti_entropy.and_then(|period| period.checked_mul_ratio(steps, 1));
         vec![
             Box::new(Updates::default()),
             Box::new(NewerWins::new(nodes)),
-            Box::new(Convergence::new(parameters.anti_entropy, nodes)),
+            Box::new(Convergence::new(period, nodes)),
         ]
     }
 
