@@ -56,6 +56,10 @@ type HistoryCheck<N> =
 /// A memory after a step, and the violation that the step caused, if any.
 type Checked<M> = (Rc<M>, Option<Rc<Broken>>);
 
+/// The results of a check. If it reads other nodes, the entry for its step is `None`, and the results are under keys that
+/// include all nodes.
+type Results<V> = Cache<Option<V>>;
+
 /// A step that is to be checked.
 pub(super) struct Scene<'a, N: Node> {
     /// All nodes after the step.
@@ -74,22 +78,30 @@ impl<'a, N: Node> Scene<'a, N> {
     /// The result of a check of this step that depends on `memory`. It is computed only if it is not known.
     fn recall<V: Clone>(
         &self,
-        known: &Cache<V>,
+        known: &Results<V>,
         memory: impl Hash,
         check: impl FnOnce() -> V,
     ) -> V {
         let local = Fingerprint::of(&(self.key, memory));
-        if let Some(result) = known.get(local) {
-            return result;
-        }
-        let global = Fingerprint::of(&(local, self.sites));
-        if let Some(result) = known.get(global) {
-            self.reads_others.set(true);
-            return result;
+        let global = || Fingerprint::of(&(local, self.sites));
+        match known.get(local) {
+            Some(Some(result)) => return result,
+            Some(None) => {
+                if let Some(result) = known.get(global()).flatten() {
+                    self.reads_others.set(true);
+                    return result;
+                }
+            }
+            None => {}
         }
         let earlier = self.reads_others.replace(false);
         let result = check();
-        known.insert(if self.reads_others.get() { global } else { local }, result.clone());
+        if self.reads_others.get() {
+            known.insert(local, None);
+            known.insert(global(), Some(result.clone()));
+        } else {
+            known.insert(local, Some(result.clone()));
+        }
         self.reads_others.set(self.reads_others.get() || earlier);
         result
     }
@@ -116,11 +128,11 @@ pub(super) struct Judge<N: Node> {
 /// The results of earlier checks.
 struct Known<N: Node> {
     /// Those of all checks of a step together.
-    steps: Cache<Checked<Judged<N>>>,
-    monitors: Cache<Checked<Memory<N>>>,
+    steps: Results<Checked<Judged<N>>>,
+    monitors: Results<Checked<Memory<N>>>,
     histories: Cache<Option<Rc<Broken>>>,
     /// The steps in which the expected events were sought.
-    sought: Cache<()>,
+    sought: Results<()>,
     conditions: Cache<bool>,
     /// The memories after steps. States with equal ones share them.
     memories: Cache<Rc<Judged<N>>>,

@@ -139,7 +139,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
     }
 
     fn canonicalize(&self, state: &mut NodesState<N>) {
-        state.representative = self.representative(state);
+        state.representative = self.representative(state).as_ref().map(Fingerprint::of);
     }
 
     /// Actions on different nodes are independent unless they use the same budget, because they only add messages for
@@ -176,7 +176,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             if !is_next {
                 continue;
             }
-            let Letter { to, from, digest, ref message } = **letter;
+            let Letter { to, from, digest, ref message, .. } = **letter;
             let action = |deed| Action::with_content(to, deed, digest);
             self.branch(state, action(Event::Deliver { from, message: message.clone() }), actions);
             if 0 < state.left.duplicates && state.site(to).node().is_some() {
@@ -225,8 +225,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let answers = self.awaited(state, answers);
         let before = std::mem::replace(&mut state.sites[action.node.index()], Rc::clone(placed));
         if let (Some(judge), Some(judged)) = (&self.judge, &state.judged) {
-            let answered: Vec<_> = answers.iter().map(|(number, _)| number).collect();
-            let key = Fingerprint::of(&(visible, answered));
+            let key = answers.iter().fold(*visible, |key, (own, _)| Fingerprint::of(&(key, own)));
             let scene = Scene::new(&state.sites, key);
             let tell = || self.told(state, &before.site, action, notes.clone(), &answers);
             let (judged, broken) = judge.after(judged, &scene, tell);

@@ -98,8 +98,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         message: <N::Protocol as Protocol>::Message,
     ) -> Rc<Letter<N::Protocol>> {
         let letter = Letter::new(from, to, message);
-        let key = Fingerprint::of(&(letter.digest, from.0, to.0));
-        self.sent.get_or_insert_with(key, || Rc::new(letter))
+        self.sent.get_or_insert_with(letter.key, || Rc::new(letter))
     }
 
     /// The input that `action` gives to its node.

@@ -20,12 +20,15 @@ pub(super) struct Letter<P: Protocol> {
     pub from: NodeId,
     /// The digest of the message.
     pub digest: u128,
+    /// Identifies the link and the message.
+    pub key: Fingerprint,
     pub message: P::Message,
 }
 
 impl<P: Protocol> Letter<P> {
     pub(super) fn new(from: NodeId, to: NodeId, message: P::Message) -> Self {
-        Self { to, from, digest: digest_of_data::<P>(0, &message), message }
+        let digest = digest_of_data::<P>(0, &message);
+        Self { to, from, digest, key: Fingerprint::of(&(digest, from.0, to.0)), message }
     }
 
     pub(super) const fn link(&self) -> (NodeId, NodeId) {
@@ -126,7 +129,7 @@ pub struct NodesState<N: Node> {
     pub(super) broken: Option<Rc<Broken>>,
     /// A digest that is the same for all states that differ only by a permutation of nodes. Set only if symmetry is
     /// used.
-    pub(super) representative: Option<u128>,
+    pub(super) representative: Option<Fingerprint>,
 }
 
 impl<N: Node> NodesState<N> {
@@ -221,17 +224,13 @@ impl<N: Node> Eq for NodesState<N> {}
 impl<N: Node> Hash for NodesState<N> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         if let Some(representative) = self.representative {
-            return hasher.write_u128(representative);
+            return representative.hash(hasher);
         }
-        for digest in self.digests() {
-            digest.hash(hasher);
-        }
-        hasher.write_usize(self.wire.len());
-        for Letter { to, from, digest, .. } in self.wire.iter().map(Rc::as_ref) {
-            hasher.write_u64(u64::from(to.0) << 32 | u64::from(from.0));
-            hasher.write_u128(*digest);
-        }
-        self.rest().hash(hasher);
+        self.sites.iter().for_each(|placed| hasher.write_u128(placed.digest));
+        self.wire.iter().for_each(|letter| letter.key.hash(hasher));
+        self.answers.iter().for_each(|answer| answer.as_ref().map(|own| own.digest).hash(hasher));
+        self.judged.iter().for_each(|judged| hasher.write_u128(judged.digest));
+        (self.wire.len(), self.rest()).hash(hasher);
     }
 }
 
