@@ -4,7 +4,7 @@ use orrery_sim::{ClientId, OperationId};
 
 use crate::conformance::{Check, Input, answers_clients, implies, require};
 use crate::kv::{Administered, Command, Operation};
-use crate::raft::{Message, Reader, Reads, Record, Role, Server, Timer};
+use crate::raft::{Leadership, Message, Reader, Reads, Record, Role, Round, Server, Timer};
 
 use super::{
     Turn, current, is_heartbeat, is_settled, knows_commits, leadership, led, reconfigures,
@@ -103,8 +103,25 @@ pub(super) fn reads(turn: &Turn<'_>) -> Check {
     let Some(read) = new.reads.front().filter(|_| is_awaited && !reconfigures(turn)) else {
         return Ok(());
     };
-    let confirms = |id| id == turn.id || Some(&read.round) <= new.acknowledged.get(id);
-    require(!after.configuration().is_quorum(confirms), "a read ends once a quorum confirms it")
+    require(!is_confirmed(turn, new, read.round), "a read ends once a quorum confirms it")
+}
+
+pub(super) fn confirmed_reads(turn: &Turn<'_>) -> Check {
+    let Some((old, new)) = led(turn).filter(|_| !reconfigures(turn)) else { return Ok(()) };
+    let ended = old.reads.iter().filter(|read| !new.reads.contains(read)).map(|read| read.round);
+    // A read may begin and end in one turn.
+    let is_read =
+        matches!(turn.input, Input::Operation(_, Administered::Store(Operation::Get { .. })));
+    let at_once = (is_read && old.round < new.round && new.reads.is_empty()).then_some(new.round);
+    require(
+        ended.chain(at_once).all(|round| is_confirmed(turn, new, round)),
+        "a read waits until a quorum has answered a round that began after it",
+    )
+}
+
+fn is_confirmed(turn: &Turn<'_>, leadership: &Leadership, round: Round) -> bool {
+    let confirms = |id| id == turn.id || Some(&round) <= leadership.acknowledged.get(id);
+    turn.after.configuration().is_quorum(confirms)
 }
 
 pub(super) fn leases(turn: &Turn<'_>) -> Check {

@@ -66,6 +66,7 @@ impl Conforming for Server {
         rule("Answering Administrators", "Raft, dissertation, chapter 4", membership::answers),
         rule("Answering Clients", "Raft, §8", clients::answers),
         rule("Reads", "Raft, dissertation, §6.4", clients::reads),
+        rule("Confirmed Reads", "Raft, dissertation, §6.4", clients::confirmed_reads),
         rule("Lease Reads", "Raft, dissertation, §6.4.1", clients::leases),
         rule("Session Expiry", "Raft, dissertation, §6.3", clients::sessions),
     ];
