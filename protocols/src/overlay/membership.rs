@@ -212,9 +212,13 @@ impl Peer {
         round: u64,
         ctx: &mut Context<'_, Overlay>,
     ) {
+        // The keep-alive may cross the request of a node without peers. A `Disconnect` would undo the request, and
+        // two nodes with the same phase would repeat this in every period.
+        let is_asked =
+            self.views.active.is_empty() && self.asked.is_some_and(|(name, _)| name == from);
         if self.views.active.contains_key(&from) || ctx.bug(&G18) {
             ctx.send(from, Message::KeepAliveAck { round });
-        } else {
+        } else if !is_asked {
             ctx.probe("one-sided");
             ctx.send(from, Message::Disconnect);
         }
