@@ -258,8 +258,8 @@ pub struct PeersDeliver {
     /// When the faults ended. Earlier messages may have been lost.
     calm: Option<SimTime>,
     due: BTreeSet<Due>,
-    /// The broadcasts that each node has delivered since its last restart.
-    delivered: BTreeMap<NodeId, (u32, BTreeSet<OperationId>)>,
+    /// The broadcasts that each node has delivered, also before a restart: nobody returns a late broadcast to its sender.
+    delivered: BTreeMap<NodeId, BTreeSet<OperationId>>,
     /// When each link was last established.
     linked: BTreeMap<(NodeId, NodeId), SimTime>,
     undisturbed: Undisturbed,
@@ -301,12 +301,7 @@ impl PeersDeliver {
     }
 
     fn deliver(&mut self, from: NodeId, id: OperationId, now: SimTime, world: WorldRef<'_, Peer>) {
-        let life = world.incarnation(from);
-        let delivered = self.delivered.entry(from).or_default();
-        if delivered.0 != life {
-            *delivered = (life, BTreeSet::new());
-        }
-        delivered.1.insert(id);
+        self.delivered.entry(from).or_default().insert(id);
         // Messages sent shortly before the faults ended may have been lost.
         let Some(peer) = world.node(from).filter(|_| self.calm.is_some_and(|calm| calm < now))
         else {
@@ -327,7 +322,7 @@ impl PeersDeliver {
         is_linked(due.from, due.to)
             && is_linked(due.to, due.from)
             && self.calm.is_some_and(|calm| calm < due.since)
-            && !self.delivered.get(&due.to).is_some_and(|(_, ids)| ids.contains(&due.id))
+            && !self.delivered.get(&due.to).is_some_and(|ids| ids.contains(&due.id))
     }
 }
 
