@@ -81,7 +81,8 @@ impl Subject for SubjectOf {
         statistics::ENGINE.iter().chain(self.0.statistics()).copied().collect()
     }
     fn invariants(&self) -> Vec<&'static str> {
-        self.0.monitors(1).names()
+        // Some invariants need more than one node.
+        self.0.monitors(2).names()
     }
     fn has_conformance_rules(&self) -> bool {
         self.0.conformance().is_some()
