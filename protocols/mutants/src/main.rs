@@ -103,7 +103,7 @@ fn measure(options: &Options) -> Result<ExitCode, Box<dyn Error>> {
         };
         let ids = (0..MUTANTS.len()).filter(|id| is_tried(MUTANTS[*id].name));
         let mut trials: Vec<Trial> = ids.map(trial).collect();
-        let schedule = Schedule::new(&registry, protocol, &home.join("../../scenarios/catalogue"))?;
+        let schedule = Schedule::new(&registry, protocol, &home.join("../../scenarios"))?;
         let subject = registry.get(protocol).ok_or("the protocol is not registered")?;
         let run = |case: &Case| {
             let mut case = case.clone();

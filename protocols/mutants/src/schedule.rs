@@ -27,15 +27,15 @@ pub(crate) struct Schedule<'a> {
 }
 
 impl<'a> Schedule<'a> {
-    /// Reads the catalogue from its folder, so that a changed scenario needs no build.
+    /// Reads the scenarios from the folder of their crate, so that a changed one needs no build.
     pub(crate) fn new(
         registry: &'a Registry,
         protocol: &str,
-        catalogue: &Path,
+        scenarios: &Path,
     ) -> Result<Self, Box<dyn Error>> {
         let subject = registry.get(protocol).ok_or("the protocol is not registered")?;
         let (real, mut sources) = (orrery_scenarios::registry(), vec![]);
-        for (name, text) in files(catalogue)? {
+        for (name, text) in files(scenarios)? {
             let scenario = Scenario::from_text(&name, &text).map_err(|errors| errors.plain())?;
             if scenario.protocol() != protocol {
                 continue;
@@ -73,15 +73,16 @@ impl Iterator for Schedule<'_> {
     }
 }
 
-/// The names and texts of all scenarios in the catalogue's folder, ordered by name.
-fn files(catalogue: &Path) -> std::io::Result<Vec<(String, String)>> {
+/// The names and texts of the catalogue's scenarios and of the scripts of rare schedules, ordered by name.
+fn files(scenarios: &Path) -> std::io::Result<Vec<(String, String)>> {
+    let families = fs::read_dir(scenarios.join("catalogue"))?.map(|family| Ok(family?.path()));
     let mut files = vec![];
-    for family in fs::read_dir(catalogue)? {
+    for family in families.chain([Ok::<_, std::io::Error>(scenarios.join("tests/all/rare"))]) {
         let family = family?;
-        for file in fs::read_dir(family.path())? {
+        for file in fs::read_dir(&family)? {
             let path = file?.path();
-            let stem = path.file_stem().unwrap_or_default();
-            let name = format!("{}/{}", family.file_name().display(), stem.display());
+            let [folder, stem] = [&family, &path].map(|it| it.file_stem().unwrap_or_default());
+            let name = format!("{}/{}", folder.display(), stem.display());
             files.push((name, fs::read_to_string(&path)?));
         }
     }

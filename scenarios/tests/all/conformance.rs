@@ -82,6 +82,13 @@ fn a_rule_names_a_bug_in_a_run_without_faults() {
 }
 
 #[test]
+fn a_rule_names_a_read_that_no_quorum_has_confirmed() {
+    let scenario = Catalogue::builtin().load("raft/chaos").unwrap();
+    let report = run(&scenario.case(&registry(), None, &[], &["R18".into()]).unwrap());
+    assert_eq!(report.violation.map(|failure| failure.rule).as_deref(), Some("Confirmed Reads"));
+}
+
+#[test]
 fn rare_runs_break_no_rule_and_no_invariant() {
     for (name, part, seed, events) in [
         // A new leader gets the refusal of a request of its earlier term, when its log was longer.
@@ -102,35 +109,6 @@ fn rare_runs_break_no_rule_and_no_invariant() {
         let report = run(&scenario.case(&registry(), Some(seed), set.as_slice(), &[]).unwrap());
         assert_ne!(report.verdict, Verdict::Fail, "{name}: {:#?}", report.violation);
         assert!(events < report.events, "{name}");
-    }
-}
-
-#[test]
-fn a_chain_survives_old_configurations() {
-    let scenario = Catalogue::builtin().load("replication/chain-repair-chaos").unwrap();
-    // In the first run, two servers take each other for the tail. In the second, a former tail restarts and is told
-    // that it is the tail.
-    for seed in [5_002_550, 5_002_687] {
-        let case = scenario.case(&registry(), Some(seed), &[], &[]).unwrap();
-        let case = Case { event_budget: 50_000, ..case };
-        let report = registry().get("chain").unwrap().run(&case, &RunOptions::default()).unwrap();
-        assert_eq!(report.verdict, Verdict::Pass, "{seed}: {:#?}", report.violation);
-    }
-}
-
-#[test]
-fn scripts_of_rare_schedules_pass() {
-    for text in [
-        include_str!("rare/late-decisions.toml"),
-        include_str!("rare/snapshot-at-leader.toml"),
-        include_str!("rare/recovered-pvalue.toml"),
-        include_str!("rare/lease-taken-over.toml"),
-        include_str!("rare/first-attempt.toml"),
-        include_str!("rare/empty-configuration.toml"),
-    ] {
-        let scenario = Scenario::from_text("x.toml", text).unwrap();
-        let report = run(&scenario.case(&registry(), None, &[], &[]).unwrap());
-        assert_eq!(report.verdict, Verdict::Pass, "{text}\n{:#?}", report.violation);
     }
 }
 

@@ -10,6 +10,7 @@ mod explore;
 mod golden;
 mod lessons;
 mod monitors;
+mod rare;
 mod recordings;
 mod reference;
 mod schema;
