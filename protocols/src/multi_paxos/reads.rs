@@ -168,6 +168,20 @@ impl Server {
         self.serve_reads(ctx);
     }
 
+    /// A leader has performed the slots from `first` on. If it has entered another configuration, the old acceptors no
+    /// longer confirm its reads. A lower ballot may have had commands chosen by the new acceptors, so the reads wait until
+    /// the leader has performed these.
+    pub(super) fn park_reads_again(&mut self, first: Slot, ctx: &Context<'_, MultiPaxos>) {
+        let next = self.replica.configurations.governing_from(first).nth(1);
+        let has_entered = next.is_some_and(|known| known.from <= self.replica.slot_out);
+        if !has_entered || self.knows_predecessors(ctx) {
+            return;
+        }
+        let Role::Leader(leadership) = &mut self.role else { return };
+        let reads = leadership.reads.drain(..);
+        leadership.parked.extend(reads.map(|read| (read.id, read.operation)));
+    }
+
     /// Answers the reads whose round a quorum has answered.
     pub(super) fn serve_reads(&mut self, ctx: &mut Context<'_, MultiPaxos>) {
         self.begin_reads(ctx);

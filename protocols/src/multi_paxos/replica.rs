@@ -91,6 +91,7 @@ impl Server {
 
     /// *perform(κ)*: performs the decisions in the order of their slots, as far as there is one for each.
     pub(super) fn perform(&mut self, ctx: &mut Context<'_, MultiPaxos>) {
+        let first = self.replica.slot_out;
         loop {
             if ctx.bug(&P12) {
                 let slot_out = self.replica.slot_out;
@@ -113,6 +114,7 @@ impl Server {
         }
         self.take_snapshot_if_due(ctx);
         self.retire_if_removed(ctx);
+        self.park_reads_again(first, ctx);
     }
 
     /// A leader can learn of a decision by another ballot, from a late answer. It proposes nothing in that slot any more.
