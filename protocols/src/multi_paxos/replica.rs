@@ -33,7 +33,11 @@ impl Server {
                 ctx.redirect(id, *leader);
                 return self.look_for_configuration(ctx);
             }
-            Role::Candidate(_) => return ctx.redirect(id, None),
+            Role::Candidate(_) => {
+                ctx.redirect(id, None);
+                // A scout may have learned that it is no member. No timeout ends it then.
+                return self.look_for_configuration(ctx);
+            }
             Role::Leader(leadership) => leadership,
         };
         let is_known = leadership.asked.contains(&id);
