@@ -159,28 +159,29 @@ impl Server {
     /// `propose()` of figures 1 and 7: finds commands for the next slots, as far as the window reaches, and sends a
     /// commander for each. One message carries them all.
     pub(super) fn propose(&mut self, ctx: &mut Context<'_, MultiPaxos>) {
-        let Role::Leader(leadership) = &self.role else { return };
-        let (ballot, first) = (leadership.ballot, leadership.slot_in);
-        let mut commands = vec![];
-        while commands.len() < self.settings.max_commands as usize
-            && let Some(command) = self.next_command(ctx)
-        {
-            self.commander(command.clone(), ctx);
-            commands.push(command);
-        }
-        if commands.is_empty() {
-            return;
-        }
-        let (slot_out, last) = (self.replica.slot_out, first.plus(commands.len() - 1));
-        let acceptors = self.acceptors_of(first, last, ctx.id());
-        let is_full = commands.len() == self.settings.max_commands as usize;
-        let message = Message::P2a { ballot, first, commands, slot_out };
-        for to in acceptors {
-            ctx.send(to, message.clone());
-        }
-        ctx.sync_in_background();
-        if is_full {
-            self.propose(ctx);
+        while let Role::Leader(leadership) = &self.role {
+            let (ballot, first) = (leadership.ballot, leadership.slot_in);
+            let mut commands = vec![];
+            while commands.len() < self.settings.max_commands as usize
+                && let Some(command) = self.next_command(ctx)
+            {
+                self.commander(command.clone(), ctx);
+                commands.push(command);
+            }
+            if commands.is_empty() {
+                return;
+            }
+            let (slot_out, last) = (self.replica.slot_out, first.plus(commands.len() - 1));
+            let acceptors = self.acceptors_of(first, last, ctx.id());
+            let is_full = commands.len() == self.settings.max_commands as usize;
+            let message = Message::P2a { ballot, first, commands, slot_out };
+            for to in acceptors {
+                ctx.send(to, message.clone());
+            }
+            ctx.sync_in_background();
+            if !is_full {
+                return;
+            }
         }
     }
 
