@@ -20,6 +20,8 @@ use crate::raft::server::{Note, Raft, Server};
 pub struct ConfigurationSafety {
     /// The committed configuration that is furthest in the log.
     committed: Option<Known>,
+    /// The highest term in which a leader was elected. Nothing was committed in a later one.
+    elected: Term,
 }
 
 /// A configuration that a server knew to be committed.
@@ -28,7 +30,7 @@ struct Known {
     index: Index,
     configuration: Arc<Configuration>,
     by: NodeId,
-    /// The current term of that server.
+    /// The current term of that server, or the highest term with a leader if the server crashed in that event.
     term: Term,
     at: SimTime,
 }
@@ -102,16 +104,15 @@ impl Monitor<Server> for ConfigurationSafety {
             match note {
                 Note::Reconfigured { index, configuration } => {
                     let configuration = Arc::clone(configuration);
-                    // A server that has crashed in this event has no term. Others will report the commitment.
-                    if let Some(term) = world.node(id).map(Server::current_term) {
-                        self.commits(Known {
-                            index: *index,
-                            configuration,
-                            by: id,
-                            term,
-                            at: step.time,
-                        });
-                    }
+                    // A server that has crashed in this event has no term, and may be the only one that reports this.
+                    let term = world.node(id).map_or(self.elected, Server::current_term);
+                    self.commits(Known {
+                        index: *index,
+                        configuration,
+                        by: id,
+                        term,
+                        at: step.time,
+                    });
                     let leaders = world.up().filter(|(_, server)| server.is_leader());
                     for (leader, server) in leaders.filter(|(other, _)| *other == id) {
                         self.leads(leader, server, step.time)?;
@@ -123,7 +124,8 @@ impl Monitor<Server> for ConfigurationSafety {
                         self.leads(id, leader, step.time)?;
                     }
                 }
-                Note::Elected { .. } => {
+                Note::Elected { term, .. } => {
+                    self.elected = self.elected.max(*term);
                     if let Some(leader) = leader {
                         self.leads(id, leader, step.time)?;
                     }
