@@ -56,6 +56,16 @@ impl ConfigurationSafety {
         }
     }
 
+    /// `server` continues from its snapshot. A crash may have hidden the note that its configuration is committed.
+    fn installs(&mut self, id: NodeId, server: &Server, now: SimTime) {
+        let (Some(committed), Some(snapshot)) = (&self.committed, &server.snapshot) else { return };
+        let configuration = Arc::clone(&snapshot.configuration);
+        if !configuration.is_empty() && configuration != committed.configuration {
+            let (index, term) = (snapshot.last_included_index, server.current_term());
+            self.commits(Known { index, configuration, by: id, term, at: now });
+        }
+    }
+
     /// `leader` leads by the latest configuration in its log.
     fn leads(&self, id: NodeId, leader: &Server, now: SimTime) -> Result<(), Violation> {
         let Some(committed) = &self.committed else { return Ok(()) };
@@ -130,6 +140,11 @@ impl Monitor<Server> for ConfigurationSafety {
                         self.leads(id, leader, step.time)?;
                     }
                 }
+                Note::Installed { .. } => {
+                    if let Some(server) = world.node(id) {
+                        self.installs(id, server, step.time);
+                    }
+                }
                 Note::BecameCandidate { .. }
                 | Note::BecamePreCandidate { .. }
                 | Note::LostQuorum { .. }
@@ -139,8 +154,7 @@ impl Monitor<Server> for ConfigurationSafety {
                 | Note::SteppedDown { .. }
                 | Note::Truncated { .. }
                 | Note::Committed { .. }
-                | Note::Applied { .. }
-                | Note::Installed { .. } => {}
+                | Note::Applied { .. } => {}
             }
         }
         Ok(())
