@@ -222,6 +222,10 @@ impl Server {
         {
             self.end_change(id, ctx);
         }
+        if self.configuration().is_quorum(|id| id == ctx.id()) {
+            // The reads may wait for a removed server, and no other response will arrive.
+            self.serve_reads(ctx);
+        }
         if self.configuration().is_voter(ctx.id()) {
             self.begin_change(ctx);
         } else {
