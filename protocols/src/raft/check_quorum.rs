@@ -16,6 +16,7 @@ use orrery_sim::{Context, LocalTime, NodeId};
 
 use super::bugs::R36;
 use super::message::Message;
+use super::numbers::Term;
 use super::role::Role;
 use super::server::{Note, Raft, Server};
 use super::sites::RESIGNATION;
@@ -54,21 +55,37 @@ impl Server {
 
     /// Whether this server leads, or has heard from a leader within the shortest election timeout. A server that
     /// restarted with a journal may have heard from one directly before its crash, so its start counts too.
-    pub(super) fn has_current_leader(&self, ctx: &Context<'_, Raft>) -> bool {
+    ///
+    /// A `candidate` whose last entry is of a later term proves that this leader is deposed. A leader usually learns that
+    /// from the response to a heartbeat, or by check-quorum. But a candidate outside of the configuration gets no
+    /// heartbeats, and would be refused forever.
+    pub(super) fn has_current_leader(
+        &self,
+        (candidate, last_log_term): (NodeId, Term),
+        ctx: &Context<'_, Raft>,
+    ) -> bool {
+        let is_deposed = !self.settings.check_quorum
+            && self.current_term < last_log_term
+            && self.configuration().everybody().all(|id| id != candidate);
         let within = self.settings.election_timeout.min;
         let heard = self.last_heard.is_some_and(|last| ctx.now().since(last) < within);
-        self.is_leader() || heard
+        (self.is_leader() || heard) && !is_deposed
     }
 
     /// Whether `message` requests a vote that must be refused without any effect on term and vote. There are two
     /// exceptions. A candidate that was told by its leader to start an election may disrupt (dissertation, §3.10). A
     /// candidate of an old term is told the newer one.
-    pub(super) fn sticks_to_its_leader(&self, message: &Message, ctx: &Context<'_, Raft>) -> bool {
+    pub(super) fn sticks_to_its_leader(
+        &self,
+        from: NodeId,
+        message: &Message,
+        ctx: &Context<'_, Raft>,
+    ) -> bool {
         let Message::RequestVote(request) = message else { return false };
         self.settings.sticky
             && !request.disrupts
             && self.current_term <= request.term
-            && self.has_current_leader(ctx)
+            && self.has_current_leader((from, request.last_log_term), ctx)
             && !ctx.bug(&R36)
     }
 }

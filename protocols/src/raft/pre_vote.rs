@@ -49,7 +49,8 @@ impl Server {
         }
         let own = (self.log.last_term(), self.log.last_index());
         let is_fit = is_up_to_date((request.last_log_term, request.last_log_index), own);
-        let would_vote = is_new_term && is_fit && !self.has_current_leader(ctx);
+        let has_leader = self.has_current_leader((from, request.last_log_term), ctx);
+        let would_vote = is_new_term && is_fit && !has_leader;
         if !would_vote {
             ctx.probe("pre-vote-refused");
         }

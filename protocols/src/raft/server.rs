@@ -305,7 +305,7 @@ impl Node for Server {
         if !self.settings.is_live {
             return;
         }
-        if self.sticks_to_its_leader(&message, ctx) {
+        if self.sticks_to_its_leader(from, &message, ctx) {
             return ctx.probe("vote-withheld");
         }
         self.update_term(&message, ctx);

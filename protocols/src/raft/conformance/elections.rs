@@ -87,7 +87,8 @@ pub(super) fn granting_votes(turn: &Turn<'_>) -> Check {
     let Some((from, Message::RequestVote(request))) = received(turn) else { return Ok(()) };
     let (before, term) = (turn.before, request.term);
     let is_current = before.current_term <= term;
-    if before.settings.sticky && is_current && !request.disrupts && has_leader(turn) {
+    let has_leader = has_leader(turn, from, request.last_log_term);
+    if before.settings.sticky && is_current && !request.disrupts && has_leader {
         let is_deaf = turn.sent.is_empty() && turn.written.is_empty();
         return require(is_deaf, "a server that has just heard from its leader ignores candidates");
     }
@@ -108,10 +109,11 @@ pub(super) fn pre_vote(turn: &Turn<'_>) -> Check {
     match received(turn) {
         Some((from, Message::PreVote(request))) => {
             let is_fit = end_of_log(before) <= (request.last_log_term, request.last_log_index);
+            let has_leader = has_leader(turn, from, request.last_log_term);
             let response = PreVoteResponse {
                 term: before.current_term,
                 asked_for: request.term,
-                would_vote: before.current_term < request.term && is_fit && !has_leader(turn),
+                would_vote: before.current_term < request.term && is_fit && !has_leader,
             };
             require(
                 answers(turn, from, &Message::PreVoteResponse(response)),
@@ -146,8 +148,14 @@ pub(super) fn stepping_down(turn: &Turn<'_>) -> Check {
     )
 }
 
-/// Whether the server leads, or may have heard from a leader within the shortest election timeout.
-fn has_leader(turn: &Turn<'_>) -> bool {
+/// Whether the server leads, or may have heard from a leader within the shortest election timeout. Without
+/// check-quorum, a candidate from outside of the configuration refutes this by an entry of a later term.
+fn has_leader(turn: &Turn<'_>, candidate: NodeId, last_log_term: Term) -> bool {
+    let before = turn.before;
+    let is_outside = !before.configuration().members().contains(&candidate);
+    if !before.settings.check_quorum && is_outside && before.current_term < last_log_term {
+        return false;
+    }
     let within = turn.before.settings.election_timeout.min;
     turn.before.is_leader() || turn.memory.heard.is_some_and(|at| turn.now.since(at) < within)
 }
