@@ -167,8 +167,8 @@ impl Server {
     pub(super) fn watch_catch_up(&mut self, ctx: &mut Context<'_, Raft>) {
         let Role::Leader(leadership) = &self.role else { return };
         let Some(catch_up) = &leadership.catch_up else { return };
-        let limit = self.settings.election_timeout.max * u64::from(ROUNDS);
-        if limit < ctx.now().since(catch_up.since) {
+        let limit = self.settings.election_timeout.max.checked_mul_ratio(u64::from(ROUNDS), 1);
+        if limit.is_some_and(|limit| limit < ctx.now().since(catch_up.since)) {
             self.abandon_change(ctx);
         }
     }

@@ -67,7 +67,8 @@ pub(super) fn catching_up(turn: &Turn<'_>) -> Check {
     };
     let (took, timeout) = (turn.now.since(round.since), after.settings.election_timeout);
     let is_complete = round.servers.iter().all(|id| Some(&round.until) <= new.match_index.get(*id));
-    let is_overdue = turn.fired(&Timer::Heartbeat) && timeout.max * u64::from(ROUNDS) < took;
+    let limit = timeout.max.checked_mul_ratio(u64::from(ROUNDS), 1);
+    let is_overdue = turn.fired(&Timer::Heartbeat) && limit.is_some_and(|limit| limit < took);
     let has_ended = new.catch_up.as_ref() != Some(round);
     let has_progress =
         round.servers.iter().any(|id| old.match_index.get(*id) < new.match_index.get(*id));
