@@ -338,8 +338,8 @@ impl Participant {
                 let operation = branch.map(|branch| branch.operation);
                 self.abort_alone(tx, operation, door);
             }
-            // The participant knows the outcome already. Or this is a repeated commit of a transaction that it has
-            // forgotten.
+            // The participant knows the outcome already. Or this is a repeated commit of a transaction that its disk
+            // has lost.
             Some(_) | None => {}
         }
         if form.acks(outcome) {

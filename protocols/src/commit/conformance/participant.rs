@@ -81,6 +81,8 @@ pub(super) fn outcome(turn: &Turn<'_>) -> Check {
     let is_false =
         |note: &Note| matches!(note, Note::HeuristicDamage { did, should, .. } if did == should);
     require(!turn.noted(is_false), "heuristic damage is a difference of outcomes")?;
+    let is_damaged = turn.noted(|note| matches!(note, Note::HeuristicDamage { .. }));
+    implies(is_damaged, turn.config.heuristic.is_some(), "only a heuristic does damage")?;
     let concludes = old.prepared.contains_key(&tx) && outcome.is_some();
     let has_rest = |it: &Participant| it.votes.contains_key(&tx) || it.tallies.contains_key(&tx);
     implies(
