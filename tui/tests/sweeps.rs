@@ -215,3 +215,24 @@ fn a_broken_conformance_rule_fails_a_sweep_and_its_token_repeats_and_shrinks() {
     let explored = run(&folder, &["explore", token]);
     assert!(err(&explored).contains("cannot check conformance rules"), "{}", err(&explored));
 }
+
+/// The failing run of this search has more clients and more faults than the scenario.
+#[test]
+fn the_token_of_a_hunt_repeats_the_failing_run() {
+    let folder = scratch("hunt");
+    let json = |arguments: &[&str]| -> serde_json::Value {
+        let output = run(&folder, arguments);
+        serde_json::from_str(&out(&output)).unwrap_or_else(|_| panic!("{}", err(&output)))
+    };
+    let text = include_str!("../../scenarios/catalogue/raft/chaos.toml");
+    let with_rate = text.replace(r#"think = { exponential = "100ms" }"#, "rate = 30");
+    std::fs::write(folder.join("rate.toml"), with_rate).unwrap();
+    for (scenario, has_pause) in [("raft/chaos", true), ("rate.toml", false)] {
+        let hunt = json(&["hunt", scenario, "--bug", "R15", "--seed", "1", "--json"]);
+        let token = hunt["token"].as_str().unwrap();
+        assert!(token.contains("+clients.count=24") && token.contains("+plan="), "{token}");
+        assert_eq!(token.contains("+clients.think.exponential=800ms"), has_pause, "{token}");
+        let again = json(&["replay", token, "--json"]);
+        assert_eq!(again["violation"]["found_by"], hunt["found_by"], "{token}");
+    }
+}

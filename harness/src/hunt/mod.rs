@@ -1,13 +1,17 @@
 //! Searches for a failing run with fewer events than a sweep needs.
 //!
 //! Each run has the next seed, as in a sweep. If the scenario has a swarm, each run also gets
-//! [aimed faults](crate::case::Swarm::aimed). Every second run delays nodes by random priorities, after Burckhardt et al., "A Randomized Scheduler with
-//! Probabilistic Guarantees of Finding Bugs", ASPLOS 2010.
+//! [aimed faults](crate::case::Swarm::aimed). It may get more clients, and lose or duplicate many messages.
+//! If the protocol tolerates delays, every second run delays nodes by random priorities, after Burckhardt et al.,
+//! "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs", ASPLOS 2010.
 
+mod crowd;
+mod noise;
 mod priorities;
 
 use serde::Serialize;
 
+use orrery_sim::ledger::Family;
 use orrery_sim::random::{Domain, Randomness, StreamId};
 
 use crate::case::{Case, Goal, Swarm};
@@ -60,7 +64,7 @@ pub struct Hunt {
     pub events: u64,
     /// Always 0: the search does not count states.
     pub states: usize,
-    /// The failing run with its report. Its case may have more aimed faults than the one that was searched.
+    /// The failing run with its report. Its case may have more faults and more clients than the one that was searched.
     pub found: Option<(Case, Report)>,
 }
 
@@ -85,9 +89,16 @@ pub fn hunt(
     if let Some(swarm) = case.swarm.as_ref().filter(|swarm| swarm.aimed() == 0) {
         swarm::set_aimed(&mut aimed, aimed_for(swarm));
     }
+    crowd::gather(&mut aimed);
+    let with_parameters = definition.with(&case.parameters).map_err(CaseError)?;
+    let model = with_parameters.fault_model(case.nodes);
     while hunt.found.is_none() && hunt.events < options.events {
         let mut own = Case { seed: options.seed.wrapping_add(hunt.runs), ..aimed.clone() };
-        let has_priorities = hunt.runs % 2 == 1;
+        noise::add(&mut own, hunt.runs, &model);
+        let is_unchanged = own.swarm == case.swarm
+            && own.clients == case.clients
+            && own.interventions == case.interventions;
+        let has_priorities = hunt.runs % 2 == 1 && model.families.contains(&Family::Delay);
         hunt.runs += 1;
         let mut runner = Runner::new(definition, &own, &RunOptions::default())?;
         if has_priorities {
@@ -100,7 +111,7 @@ pub fn hunt(
         (hunt.events, longest) = (hunt.events + report.events.max(1), longest.max(report.events));
         let is_fair = |goal: &Goal| {
             let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
-            !has_priorities && (follows_faults || own.swarm == case.swarm)
+            !has_priorities && (follows_faults || is_unchanged)
         };
         if is_finding(&report, case, is_fair) {
             own.interventions = runner.interventions().to_vec();

@@ -1,5 +1,6 @@
 //! Moments, the faults that swarms aim at them, and the scenarios that are about one seed.
 
+use orrery_harness::hunt::{HuntOptions, Strategy};
 use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Report, RunOptions, Verdict};
 use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry, write_case};
@@ -168,4 +169,14 @@ fn a_scenario_that_says_that_it_is_about_one_seed_keeps_its_tokens() {
         marked.is_about_one_seed() && !plain.is_about_one_seed() && !denied.is_about_one_seed()
     );
     assert_eq!(Token::of(&marked, 1, &[], &[]), Token::of(&plain, 1, &[], &[]));
+}
+
+/// The bully algorithm needs bounded delays, and priorities would break it within a few runs.
+#[test]
+fn a_hunt_keeps_to_the_fault_model() {
+    let case = of_catalogue("election/bully-chaos", 1, &[], &[]);
+    let options =
+        HuntOptions { seed: 1, events: 20_000, strategy: Strategy::Guided, progress: &|_, _| {} };
+    let hunt = registry().get(&case.protocol).unwrap().hunt(&case, &options).unwrap();
+    assert_eq!(hunt.found.map(|(_, report)| report.violation), None);
 }

@@ -1,9 +1,12 @@
 //! `orrery hunt`: searches for a failing run with fewer events than a sweep needs.
 
+use std::fmt::Display;
+
 use orrery_harness::Case;
 use orrery_harness::case::Swarm;
 use orrery_harness::hunt::{HuntOptions, Strategy};
 use orrery_scenarios::{Override, Token};
+use orrery_sim::Law;
 use serde::Serialize;
 
 use super::args::Hunt;
@@ -49,11 +52,11 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     let token = match &hunted.found {
         None => None,
         Some((case, _)) if case.interventions == resolved.case.interventions => {
-            Some(token_of(&resolved, case))
+            Some(token_of(cli, &resolved, case))
         }
         Some((case, _)) => {
             let mut case = case.clone();
-            case.token = token_of(&resolved, &case);
+            case.token = token_of(cli, &resolved, &case);
             let saved = save(&cli.catalogue, &case, arguments.out.as_deref());
             Some(saved.map_err(CliError::Input)?.token)
         }
@@ -97,12 +100,23 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     Ok(exit)
 }
 
-/// The token of a run of the hunt, without the delays of its priorities.
-fn token_of(resolved: &Resolved, case: &Case) -> String {
+/// The token of a run of the hunt, without its interventions.
+fn token_of(cli: &Cli, resolved: &Resolved, case: &Case) -> String {
+    let set =
+        |key: &str, value: &dyn Display| Override { key: key.into(), value: value.to_string() };
     let mut overrides = resolved.overrides.clone();
     if case.swarm != resolved.case.swarm {
-        let aimed = case.swarm.as_ref().map_or(0, Swarm::aimed);
-        overrides.push(Override { key: String::from("swarm.aimed"), value: aimed.to_string() });
+        overrides.push(set("swarm.aimed", &case.swarm.as_ref().map_or(0, Swarm::aimed)));
+    }
+    if case.clients != resolved.case.clients {
+        overrides.push(set("clients.count", &case.clients.count));
+        // If the scenario gives a `rate`, the pause follows from the count.
+        let counted = resolved.scenario.case(&cli.registry, None, &overrides, &resolved.bugs);
+        if let Law::Exponential(mean) = case.clients.think
+            && !counted.is_ok_and(|counted| counted.clients == case.clients)
+        {
+            overrides.push(set("clients.think.exponential", &mean));
+        }
     }
     Token::of(&resolved.scenario, case.seed, &overrides, &resolved.bugs).to_string()
 }
