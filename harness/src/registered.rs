@@ -81,8 +81,17 @@ impl Subject for SubjectOf {
         statistics::ENGINE.iter().chain(self.0.statistics()).copied().collect()
     }
     fn invariants(&self) -> Vec<&'static str> {
-        // Some invariants need more than one node.
-        self.0.monitors(2).names()
+        self.0.monitors(1).names()
+    }
+    fn invariants_with(&self, parameters: &Json, nodes: u32) -> Vec<&'static str> {
+        let mut names = self.invariants();
+        let own = self.0.with(parameters).ok().filter(|own| own.set_up(nodes).is_ok());
+        for name in own.map(|own| own.monitors(nodes).names()).unwrap_or_default() {
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+        names
     }
     fn has_conformance_rules(&self) -> bool {
         self.0.conformance().is_some()

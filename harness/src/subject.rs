@@ -45,6 +45,10 @@ pub trait Subject: Send + Sync {
     fn statistics(&self) -> Vec<Statistic>;
     /// The names of its invariants.
     fn invariants(&self) -> Vec<&'static str>;
+    /// The same, and those that it has only with these parameters or this number of nodes.
+    fn invariants_with(&self, _parameters: &Json, _nodes: u32) -> Vec<&'static str> {
+        self.invariants()
+    }
     /// Whether it has [conformance rules](orrery_sim::Conformance).
     fn has_conformance_rules(&self) -> bool {
         false

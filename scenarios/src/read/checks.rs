@@ -1,5 +1,7 @@
 //! Reads `check`, `expect` and `notes`.
 
+use serde_json::Value as Json;
+
 use orrery_harness::case::{Checks, Goal, HistoryCheck, Narration};
 use orrery_harness::history::{self, MODELS};
 use orrery_harness::report::Verdict;
@@ -17,6 +19,7 @@ use super::predicate::predicate;
 /// Reads `check`.
 pub(super) fn checks(
     tree: Option<&Tree>,
+    parameters: &Json,
     around: &Surroundings<'_>,
     problems: &mut Problems,
 ) -> Checks {
@@ -27,7 +30,7 @@ pub(super) fn checks(
     if let Some(always) = fields.get("always")
         && always.as_text() != Some("all")
     {
-        let known = subject.map(Subject::invariants);
+        let known = subject.map(|own| own.invariants_with(parameters, around.nodes.unwrap_or(1)));
         checks.always = Some(names(always, "`always`", "invariant", known.as_deref(), problems));
     }
     if let Some(tree) = fields.get("conformance")

@@ -264,7 +264,7 @@ pub(crate) fn case(
     items.extend(swarm::moments(fields.get("swarm"), &around, problems));
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
-    let checks = checks::checks(fields.get("check"), &around, problems);
+    let checks = checks::checks(fields.get("check"), &parameters, &around, problems);
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &around, problems);
     fields.finish_with(|| subject.map(parameter_names).unwrap_or_default(), problems);
