@@ -89,16 +89,17 @@ pub fn hunt(
     if let Some(swarm) = case.swarm.as_ref().filter(|swarm| swarm.aimed() == 0) {
         swarm::set_aimed(&mut aimed, aimed_for(swarm));
     }
-    crowd::gather(&mut aimed);
     let with_parameters = definition.with(&case.parameters).map_err(CaseError)?;
     let model = with_parameters.fault_model(case.nodes);
     while hunt.found.is_none() && hunt.events < options.events {
         let mut own = Case { seed: options.seed.wrapping_add(hunt.runs), ..aimed.clone() };
         noise::add(&mut own, hunt.runs, &model);
-        let is_unchanged = own.swarm == case.swarm
-            && own.clients == case.clients
-            && own.interventions == case.interventions;
         let has_priorities = hunt.runs % 2 == 1 && model.families.contains(&Family::Delay);
+        // One run in six has neither noise nor priorities. It keeps its clients too, so that its goals count.
+        if !hunt.runs.is_multiple_of(6) {
+            crowd::gather(&mut own);
+        }
+        let has_same_faults = own.swarm == case.swarm && own.interventions == case.interventions;
         hunt.runs += 1;
         let mut runner = Runner::new(definition, &own, &RunOptions::default())?;
         if has_priorities {
@@ -111,7 +112,7 @@ pub fn hunt(
         (hunt.events, longest) = (hunt.events + report.events.max(1), longest.max(report.events));
         let is_fair = |goal: &Goal| {
             let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
-            !has_priorities && (follows_faults || is_unchanged)
+            !has_priorities && own.clients == case.clients && (follows_faults || has_same_faults)
         };
         if is_finding(&report, case, is_fair) {
             own.interventions = runner.interventions().to_vec();
@@ -128,7 +129,7 @@ fn aimed_for(swarm: &Swarm) -> u32 {
     outages.max(1).saturating_mul(AIMED_PER_OUTAGE).min(AIMED_MOST) as u32
 }
 
-/// Whether a run has failed. An additional fault or delay can make a correct protocol miss a goal, so a missed goal
+/// Whether a run has failed. An additional fault, delay or client can make a correct protocol miss a goal, so a missed goal
 /// counts only if it `is_fair` to demand it.
 fn is_finding(report: &Report, case: &Case, is_fair: impl Fn(&Goal) -> bool) -> bool {
     let counts = |failure: &Failure| {
