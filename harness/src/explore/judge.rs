@@ -56,8 +56,8 @@ type HistoryCheck<N> =
 /// A memory after a step, and the violation that the step caused, if any.
 type Checked<M> = (Rc<M>, Option<Rc<Broken>>);
 
-/// The results of a check. If it reads other nodes, the entry for its step is `None`, and the results are under keys that
-/// include all nodes.
+/// The results of a check, by step. `None` marks a step whose check reads other nodes. The key of its result then
+/// includes all nodes.
 type Results<V> = Cache<Option<V>>;
 
 /// A step that is to be checked.
