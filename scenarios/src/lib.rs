@@ -42,7 +42,7 @@ pub use sources::{git_address, local_sources};
 pub use starter::{starter_lesson, starter_protocol, starter_protocol_from, starter_scenario};
 pub use suggest::did_you_mean;
 pub use text::read_text;
-pub use token::{Resolved, Token, TokenError};
+pub use token::{Resolved, Revised, Token, TokenError};
 pub use written::{WriteError, write_case};
 
 pub use orrery_harness as harness;

@@ -92,6 +92,18 @@ impl Scenario {
         &self.header.protocol
     }
 
+    /// The name of the protocol that runs with these overrides.
+    pub(crate) fn protocol_with(&self, overrides: &[Override]) -> String {
+        // A sweep asks for every failure, and most scenarios can name only one protocol.
+        if overrides.is_empty() {
+            return self.protocol().into();
+        }
+        // Errors are reported when the case is made.
+        let unheard = &mut Problems::default();
+        let document = plain(&compare::choose(&self.document, overrides, unheard));
+        compare::protocol_of(&document).0.unwrap_or(self.protocol()).into()
+    }
+
     /// The default seed.
     pub const fn default_seed(&self) -> u64 {
         self.header.seed

@@ -123,7 +123,7 @@ impl SweepHeader {
         }
         if self.text != other.text {
             return Some(format!(
-                "is a sweep of `{}` with another text of the scenario",
+                "is a sweep of `{}` with another text of the scenario or another revision of its protocol",
                 self.what
             ));
         }

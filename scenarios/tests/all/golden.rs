@@ -1,5 +1,6 @@
 //! The committed digests of every scenario's default run. They change only on purpose, with an entry in the changelog.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
@@ -15,7 +16,8 @@ fn file() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("golden-digests.txt")
 }
 
-/// One line per scenario, or per part of one that compares: name, seed, digest, events, verdict.
+/// One line per scenario, or per part of one that compares: name, seed, digest, events, verdict, and the
+/// fingerprint of its token.
 fn current() -> String {
     let catalogue = Catalogue::builtin();
     let mut lines = String::new();
@@ -43,12 +45,36 @@ fn line(scenario: &Scenario, overrides: &[Override]) -> String {
     let report = subject.run(&case, &RunOptions::default()).expect("a case can be run");
     let why = (&report.violation, &report.goals);
     assert_eq!(report.verdict, report.expected, "{} {overrides:?}: {why:#?}", case.token);
-    format!("{} {} {} {}", report.seed, report.digest, report.events, report.verdict)
+    let (_, fingerprint) = report.token.rsplit_once('~').expect("a token has a fingerprint");
+    format!("{} {} {} {} {fingerprint}", report.seed, report.digest, report.events, report.verdict)
+}
+
+/// The lines of `current` whose token named another run in `committed`.
+fn silently_changed<'a>(current: &'a str, committed: &str) -> Vec<&'a str> {
+    let token = |line: &str| {
+        let words: Vec<&str> = line.rsplitn(6, ' ').collect();
+        (words.len() == 6).then(|| [words[0], words[4], words[5]].join(" "))
+    };
+    let known: BTreeMap<_, _> = committed.lines().map(|line| (token(line), line)).collect();
+    current.lines().filter(|line| known.get(&token(line)).is_some_and(|old| old != line)).collect()
+}
+
+#[test]
+fn a_new_digest_needs_a_new_token() {
+    let committed = "a 1 d1 10 pass 111112e6\nb 1 d2 10 pass 222222e6\nc 1 d3 10 pass 333332e6";
+    let current = "a 1 d1 10 pass 111112e6\nb 1 d4 10 pass 222222e6\nc 1 d5 10 pass 333332e7";
+    assert_eq!(silently_changed(current, committed), ["b 1 d4 10 pass 222222e6"]);
 }
 
 #[test]
 fn every_scenario_comes_to_its_golden_digest() {
     let current = current();
+    let silent = silently_changed(&current, &std::fs::read_to_string(file()).unwrap_or_default());
+    assert!(
+        silent.is_empty(),
+        "old tokens would repeat another run. If that is on purpose, add a revision of the protocol to \
+         scenarios/src/token/revisions.rs: {silent:#?}"
+    );
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
         std::fs::write(file(), &current).expect("the file can be written");

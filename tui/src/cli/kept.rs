@@ -9,6 +9,7 @@ use orrery_sim::plan::Item;
 use serde_json::Value as Json;
 
 use crate::ui::Keeper;
+use crate::ui::keep::unrevised;
 
 use super::Cli;
 
@@ -32,7 +33,7 @@ impl Kept {
         let plain = |letter: char| {
             if letter.is_ascii_alphanumeric() || "._=".contains(letter) { letter } else { '-' }
         };
-        let name: Vec<char> = token.chars().map(plain).collect();
+        let name: Vec<char> = unrevised(token).chars().map(plain).collect();
         let name: String = name[name.len().saturating_sub(NAME)..].iter().collect();
         self.folder.join(format!("{}.json", name.trim_start_matches(['.', '-'])))
     }

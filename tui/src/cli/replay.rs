@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use orrery_harness::recording::{Event, Line, Part, Reader, RecordingEnd, engine};
+use orrery_scenarios::{Revised, Token};
 use serde_json::{Map, Value as Json};
 
 use super::args::{Replay, Run, Which};
@@ -124,6 +125,7 @@ fn as_json(reader: &Reader, difference: Option<&Difference>) -> Json {
     match (difference, reader.end()) {
         (Some(Difference { event, recorded, now }), _) => serde_json::json!({
             "same": false, "event": event, "recorded": recorded, "now": now, "engine": engines,
+            "corrections": revised(reader).map(|revised| revised.changes).unwrap_or_default(),
         }),
         (None, end) => serde_json::json!({
             "same": true,
@@ -133,6 +135,12 @@ fn as_json(reader: &Reader, difference: Option<&Difference>) -> Json {
             "engine": engines,
         }),
     }
+}
+
+/// How the protocol has changed since the recording was made.
+fn revised(reader: &Reader) -> Option<Revised> {
+    let header = reader.header();
+    header.token.parse::<Token>().ok()?.revised(&header.protocol)
 }
 
 /// Prints the parts of the first different event that differ.
@@ -163,6 +171,13 @@ fn tell(reader: &Reader, difference: &Difference, output: &mut Output) -> Result
     let (made_by, this) = (&reader.header().engine, engine());
     if *made_by != this {
         output.line(format!("  it was recorded by orrery {made_by}; this is {this}"))?;
+    }
+    if let Some(revised) = revised(reader) {
+        output.line(format!(
+            "  `{}` has these corrections, which the recording may lack:",
+            revised.protocol
+        ))?;
+        revised.changes.iter().try_for_each(|change| output.line(format!("    - {change}")))?;
     }
     Ok(())
 }

@@ -11,7 +11,7 @@ use orrery_scenarios::{Override, PlanFile, Scenario, Token};
 
 use super::args::Which;
 use super::output::Output;
-use super::{Cli, CliError};
+use super::{Cli, CliError, environment};
 
 /// What all output says about a run in real time.
 pub(super) const REAL_TIME: &str =
@@ -105,7 +105,23 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     let scenario = with_plan(scenario, which)?;
     overrides.extend(which.shorthands.and(&which.set));
     bugs.extend(which.bugs.iter().filter(|bug| !bugs.contains(bug)).cloned().collect::<Vec<_>>());
-    complete(cli, scenario, Some(which.seed.unwrap_or(seed)), overrides, bugs)
+    let resolved = complete(cli, scenario, Some(which.seed.unwrap_or(seed)), overrides, bugs)?;
+    match token.revised(&resolved.case.protocol) {
+        Some(revised) if revised.is_certain => {
+            let Resolved { scenario, case, overrides, bugs, .. } = &resolved;
+            let today = Token::of(scenario, case.seed, overrides, bugs);
+            return Err(CliError::Input(format!(
+                "{revised}\nThe same seed on today's code has the token {today}:\n  {} run {}",
+                environment::command(),
+                today.arguments()
+            )));
+        }
+        Some(revised) => {
+            Output::aside(&format!("note: {revised}\nThis is its run on today's code."))
+        }
+        None => {}
+    }
+    Ok(resolved)
 }
 
 /// The scenario with this name. If a file's name looks like an option, its folder is added, so that tokens can be

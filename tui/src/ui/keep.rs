@@ -127,8 +127,8 @@ impl Model {
         let token = self.session().header().token.clone();
         let Some(text) = keeper.read(&token) else { return };
         let left = serde_json::from_str::<Left>(&text).ok();
-        let Some(mut left) = left.filter(|left| left.format == FORMAT && left.token == token)
-        else {
+        let is_of_run = |left: &Left| unrevised(&left.token) == unrevised(&token);
+        let Some(mut left) = left.filter(|left| left.format == FORMAT && is_of_run(left)) else {
             return;
         };
         if self.prediction.is_on {
@@ -192,4 +192,10 @@ fn made_to(branch: &mut Branch, event: u64) {
         branch.session.advance(BIT);
     }
     branch.index.extend(&*branch.session);
+}
+
+/// The token in revision 0 of its protocol. A saved session outlives a correction of the protocol.
+pub(crate) fn unrevised(token: &str) -> String {
+    let parsed = token.parse::<orrery_scenarios::Token>();
+    parsed.map_or_else(|_| token.into(), |token| token.unrevised().to_string())
 }

@@ -1,5 +1,7 @@
 //! Tokens: one word that repeats a run, such as `raft/figure-8@42+bug=R1+servers=7~3f2a91bc`.
 
+mod revisions;
+
 use std::fmt;
 use std::str::FromStr;
 
@@ -19,10 +21,15 @@ use crate::text::saved;
 const BUG: &str = "bug";
 /// The key under which a token names a plan file.
 const PLAN: &str = "plan";
-/// The number of hexadecimal digits for the scenario's text. The other three of eight are for the engine.
+/// The number of hexadecimal digits for the scenario's text. The other three of eight are for the engine and
+/// the revision of the protocol.
 const TEXT_DIGITS: usize = 5;
 /// The number of digits of the fingerprint.
 const DIGITS: usize = 8;
+/// The number of values of the last three digits.
+const CODES: usize = 1 << 12;
+/// The last release in which the engine changed runs. It does not follow the version of the package.
+const ENGINE: &str = "0.1.0";
 
 /// A token that repeats a run. It prints without characters that a shell would interpret.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,8 +44,8 @@ pub struct Token {
     pub bugs: Vec<String>,
     /// The path of the plan file, relative to the current folder.
     pub plan: Option<String>,
-    /// Eight hexadecimal digits that identify the texts of the scenario and of its plan file, and the version of the
-    /// engine.
+    /// Eight hexadecimal digits that identify the texts of the scenario and of its plan file, the version of the
+    /// engine and the revision of the protocol.
     pub fingerprint: String,
 }
 
@@ -71,6 +78,30 @@ pub enum TokenError {
     },
 }
 
+/// How a protocol has changed since a token was made.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Revised {
+    /// The name of the protocol.
+    pub protocol: String,
+    /// What it does since each change, oldest first.
+    pub changes: Vec<&'static str>,
+    /// Whether the token is known to be older than a change. Tokens of version 0.1.0 do not say which build made them.
+    pub is_certain: bool,
+}
+
+impl fmt::Display for Revised {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let when = if self.is_certain { "after" } else { "at about the time when" };
+        let protocol = &self.protocol;
+        write!(
+            f,
+            "`{protocol}` was corrected {when} this token was made, so its seed can give another run now:"
+        )?;
+        self.changes.iter().try_for_each(|change| write!(f, "\n  - {change}"))
+    }
+}
+
 /// A resolved token: the scenario, the seed, the overrides and the bugs.
 pub type Resolved = (Scenario, u64, Vec<Override>, Vec<String>);
 
@@ -83,11 +114,12 @@ impl Token {
             overrides: overrides.to_vec(),
             bugs: bugs.to_vec(),
             plan: scenario.plan_file().map(|file| file.name().to_string()),
-            fingerprint: fingerprint(scenario),
+            fingerprint: fingerprint(scenario, overrides),
         }
     }
 
-    /// The run that the token identifies, if nothing has changed.
+    /// The run that the token identifies, if its scenario and the engine have not changed. A token of an earlier
+    /// revision of the protocol gives the same seed on today's code, so ask [`revised`](Self::revised) too.
     ///
     /// # Errors
     /// Returns an error if the scenario cannot be loaded, or if it or the engine has changed.
@@ -96,9 +128,9 @@ impl Token {
         if let Some(path) = &self.plan {
             scenario = scenario.with_plan(PlanFile::load(path)?);
         }
-        let (text, engine) = self.fingerprint.split_at(TEXT_DIGITS);
-        let is_text_same = is_text_of(text, &scenario);
-        let is_engine_same = engine_digits() == engine;
+        let is_text_same = is_text_of(self.text_digits(), &scenario);
+        let latest = revisions::counted(&scenario.protocol_with(&self.overrides)).len();
+        let is_engine_same = self.revision().is_some_and(|revision| revision <= latest);
         let by = match (is_text_same, is_engine_same, &self.plan) {
             (true, true, _) => {
                 return Ok((scenario, self.seed, self.overrides.clone(), self.bugs.clone()));
@@ -114,6 +146,33 @@ impl Token {
             }
         };
         Err(TokenError::Mismatch { by, command: self.arguments() })
+    }
+
+    /// How `protocol`, the protocol of its run, has changed since the token was made. `None` if it has not.
+    pub fn revised(&self, protocol: &str) -> Option<Revised> {
+        let revision = self.revision()?;
+        let counted = revisions::counted(protocol);
+        let later = counted.get(revision..)?;
+        let mut changes = if revision == 0 { revisions::uncounted(protocol) } else { vec![] };
+        changes.extend(later);
+        let is_certain = !later.is_empty();
+        (!changes.is_empty()).then(|| Revised { protocol: protocol.into(), changes, is_certain })
+    }
+
+    /// The token of the same scenario and seed in revision 0 of the protocol. It is the same in every release.
+    #[must_use]
+    pub fn unrevised(&self) -> Self {
+        Self { fingerprint: self.text_digits().to_string() + &code_digits(0), ..self.clone() }
+    }
+
+    fn text_digits(&self) -> &str {
+        self.fingerprint.get(..TEXT_DIGITS).unwrap_or_default()
+    }
+
+    /// The revision that the token names. It is meaningless if another engine made the token.
+    fn revision(&self) -> Option<usize> {
+        let code = usize::from_str_radix(self.fingerprint.get(TEXT_DIGITS..DIGITS)?, 16).ok()?;
+        Some((CODES + code - engine_code()) % CODES)
     }
 
     /// The arguments of `orrery run` for the same run, regardless of changes.
@@ -135,9 +194,10 @@ impl Token {
     }
 }
 
-/// The digits of the scenario's text and its plan file's, then those of the engine.
-fn fingerprint(scenario: &Scenario) -> String {
-    text_digits(scenario.text(), scenario.plan_file().map(PlanFile::text)) + &engine_digits()
+/// The digits of the scenario's text and its plan file's, then those of the engine and the protocol.
+fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
+    let revision = revisions::counted(&scenario.protocol_with(overrides)).len();
+    text_digits(scenario.text(), scenario.plan_file().map(PlanFile::text)) + &code_digits(revision)
 }
 
 /// The line `one_seed = true` changes no run, so a scenario that gains it keeps its tokens.
@@ -151,9 +211,14 @@ fn text_digits(scenario: &str, plan: Option<&str>) -> String {
     }
 }
 
-fn engine_digits() -> String {
-    // All crates of the workspace share one version.
-    digits(&format!("{}/{RNG_VERSION}", env!("CARGO_PKG_VERSION")), DIGITS - TEXT_DIGITS)
+fn engine_code() -> usize {
+    let digits = digits(&format!("{ENGINE}/{RNG_VERSION}"), DIGITS - TEXT_DIGITS);
+    usize::from_str_radix(&digits, 16).expect("a digest is hexadecimal")
+}
+
+/// The last three digits: the code of the engine plus the revision of the protocol.
+fn code_digits(revision: usize) -> String {
+    format!("{:03x}", (engine_code() + revision) % CODES)
 }
 
 fn digits(text: &str, count: usize) -> String {
@@ -310,9 +375,17 @@ mod tests {
         assert_eq!(token_of(TEXT), token_of(&windows));
         // The fingerprint that version 0.1 wrote for the Windows file.
         let older =
-            Token { fingerprint: text_digits(&windows, None) + &engine_digits(), ..token_of(TEXT) };
+            Token { fingerprint: text_digits(&windows, None) + &code_digits(0), ..token_of(TEXT) };
         assert_ne!(older, token_of(TEXT));
         assert!(older.resolve(&Catalogue::builtin().with("a", TEXT)).is_ok());
+    }
+
+    #[test]
+    fn a_released_token_of_an_unchanged_protocol_holds() {
+        let token: Token = "ping/lossy@0+bug=H1~f3a862e6".parse().unwrap();
+        let (scenario, seed, overrides, bugs) = token.resolve(&Catalogue::builtin()).unwrap();
+        assert_eq!(Token::of(&scenario, seed, &overrides, &bugs), token);
+        assert_eq!(token.revised("ping"), None);
     }
 
     #[test]
