@@ -1,0 +1,141 @@
+//! The bugs of `bugs.toml`, and their edits.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use serde::Deserialize;
+
+use crate::Result;
+
+/// The folder of the scripts, in a checkout.
+pub(crate) const SCRIPTS: &str = "scenarios/tests/all/rare";
+/// The environment variable that names the bug to switch on.
+pub(crate) const VARIABLE: &str = "ORRERY_REAL_BUG";
+
+/// The file that gets the switch.
+const LIBRARY: &str = "protocols/src/lib.rs";
+const SWITCH: &str = r#"
+/// Whether this real bug is switched on. `cargo real-bugs` added this function.
+pub fn real_bug(name: &str) -> bool {
+    static ON: std::sync::LazyLock<Option<String>> =
+        std::sync::LazyLock::new(|| std::env::var("ORRERY_REAL_BUG").ok());
+    ON.as_deref() == Some(name)
+}
+"#;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Bug {
+    pub(crate) name: String,
+    /// The registered name of its protocol.
+    pub(crate) protocol: String,
+    /// What goes wrong.
+    pub(crate) wrong: String,
+    pub(crate) scripts: Vec<String>,
+    edits: Vec<Edit>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Edit {
+    file: String,
+    find: String,
+    replace: String,
+}
+
+/// Reads the bugs of a checkout.
+pub(crate) fn load(root: &Path) -> Result<Vec<Bug>> {
+    #[derive(Deserialize)]
+    #[serde(deny_unknown_fields)]
+    struct File {
+        bug: Vec<Bug>,
+    }
+    Ok(toml::from_str::<File>(&read(root, "protocols/real-bugs/bugs.toml")?)?.bug)
+}
+
+/// The new text of each file of a checkout that the edits or the switch change. The error lists all edits that do not apply.
+pub(crate) fn edited(root: &Path, bugs: &[Bug]) -> Result<BTreeMap<String, String>> {
+    let library = read(root, LIBRARY)?;
+    if library.contains(SWITCH) {
+        return Err(format!("{} already has the edits", root.display()).into());
+    }
+    let mut files = BTreeMap::from([(LIBRARY.to_owned(), library + SWITCH)]);
+    let mut problems = vec![];
+    for bug in bugs {
+        for Edit { file, find, replace } in &bug.edits {
+            let original = read(root, file)?;
+            let count = original.matches(find).count();
+            let text = files.entry(file.clone()).or_insert(original);
+            if count != 1 {
+                problems.push(format!("{}: `{find}` occurs {count} times in {file}", bug.name));
+            } else if text.matches(find).count() != 1 {
+                problems.push(format!("{}: `{find}` overlaps another edit of {file}", bug.name));
+            }
+            *text = text.replacen(find, replace, 1);
+        }
+    }
+    if problems.is_empty() {
+        return Ok(files);
+    }
+    Err(format!("update protocols/real-bugs/bugs.toml:\n{}", problems.join("\n")).into())
+}
+
+fn read(root: &Path, file: &str) -> Result<String> {
+    let path = root.join(file);
+    fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()).into())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::root;
+
+    #[test]
+    fn all_edits_of_real_bugs_apply_together() {
+        let bugs = load(root()).unwrap();
+        let files = edited(root(), &bugs).unwrap_or_else(|error| panic!("{error}"));
+        assert!(files[LIBRARY].contains(VARIABLE));
+        for bug in &bugs {
+            assert!(!bug.edits.is_empty(), "{} has no edit", bug.name);
+            let switch = format!("real_bug({:?})", bug.name);
+            for edit in &bug.edits {
+                assert!(edit.replace.contains(&switch), "an edit lacks {switch}");
+                assert!(files[&edit.file].contains(&edit.replace), "{switch} was overwritten");
+            }
+        }
+    }
+
+    #[test]
+    fn real_bugs_have_unique_names_and_scripts_of_their_protocols() {
+        let mut names = BTreeSet::new();
+        for bug in load(root()).unwrap() {
+            assert!(names.insert(bug.name.clone()), "two bugs are named {}", bug.name);
+            assert!(!bug.scripts.is_empty(), "{} has no script", bug.name);
+            for script in &bug.scripts {
+                let text = read(&root().join(SCRIPTS), script).unwrap();
+                let scenario: toml::Table = toml::from_str(&text).unwrap();
+                assert_eq!(scenario["protocol"].as_str(), Some(&*bug.protocol), "{script}");
+            }
+        }
+    }
+
+    #[test]
+    fn an_edit_that_is_missing_ambiguous_or_overlapping_is_refused() {
+        let problem = |finds: &[&str]| {
+            let edit = |find: &&str| Edit {
+                file: LIBRARY.into(),
+                find: (*find).into(),
+                replace: String::new(),
+            };
+            let edits = finds.iter().map(edit).collect();
+            let bug = Bug { edits, ..load(root()).unwrap().remove(0) };
+            edited(root(), &[bug]).unwrap_err().to_string()
+        };
+        assert!(problem(&["mod nothing;"]).contains("occurs 0 times"));
+        assert!(problem(&["pub mod"]).contains("times in protocols/src/lib.rs"));
+        assert!(problem(&["mod raft;", "pub mod raft"]).contains("overlaps"));
+    }
+}
