@@ -13,8 +13,8 @@ use orrery_sim::client::{Completion, Generator};
 use orrery_sim::erased::{self, AnyConfig, AnyData, AnyNode, AnyProtocol};
 use orrery_sim::registration::{FaultModel, NoteEntry, Registration, Statistic, Workload};
 use orrery_sim::{
-    Bug, Conformance, Monitors, Node, NodeId, Panel, Protocol, SimTime, Summarize, Vocabulary,
-    WorldRef,
+    Bug, Conformance, Duration, Monitors, Node, NodeId, Panel, Protocol, SimTime, Summarize,
+    Vocabulary, WorldRef,
 };
 
 use crate::case::Case;
@@ -127,6 +127,10 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn entries(&self, nodes: u32) -> Vec<NodeId>;
     /// As [`Registration::fault_model`].
     fn fault_model(&self, nodes: u32) -> FaultModel;
+    /// As [`Registration::message_lifetime`].
+    fn message_lifetime(&self) -> Option<Duration> {
+        None
+    }
     /// As [`Registration::is_core`].
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool;
 
@@ -276,6 +280,9 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn fault_model(&self, nodes: u32) -> FaultModel {
         R::fault_model(&self.0, nodes)
     }
+    fn message_lifetime(&self) -> Option<Duration> {
+        R::message_lifetime(&self.0)
+    }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         R::is_core(&self.0, nodes, set)
     }
@@ -372,6 +379,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn fault_model(&self, nodes: u32) -> FaultModel {
         self.0.fault_model(nodes)
+    }
+    fn message_lifetime(&self) -> Option<Duration> {
+        self.0.message_lifetime()
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         self.0.is_core(nodes, set)

@@ -135,6 +135,9 @@ impl Subject for SubjectOf {
     fn explore(&self, case: &Case, options: &ExploreOptions<'_>) -> Result<Exploration, CaseError> {
         explore::explore(&*self.0, case, options)
     }
+    fn definition(&self) -> Option<Arc<dyn Definition>> {
+        Some(Arc::clone(&self.0))
+    }
     fn hunt(&self, case: &Case, options: &HuntOptions<'_>) -> Result<Hunt, CaseError> {
         hunt::hunt(&*self.0, case, options)
     }

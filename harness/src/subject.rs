@@ -10,6 +10,7 @@ use orrery_sim::registration::{Statistic, Workload};
 use orrery_sim::{Bug, NodeId, Vocabulary};
 
 use crate::case::Case;
+use crate::definition::Definition;
 use crate::determinism::Trace;
 use crate::explore::{Exploration, ExploreOptions};
 use crate::figure::{Curve, Figure};
@@ -127,6 +128,11 @@ pub trait Subject: Send + Sync {
         _options: &ExploreOptions<'_>,
     ) -> Result<Exploration, CaseError> {
         Err(CaseError(format!("the states of `{}` cannot be explored", self.name())))
+    }
+
+    /// Its definition, if it was made from one. A [`Search`](crate::hunt::Search) needs it.
+    fn definition(&self) -> Option<Arc<dyn Definition>> {
+        None
     }
 
     /// Searches for a failing run of `case`, with any seed.

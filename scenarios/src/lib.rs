@@ -28,6 +28,7 @@ mod suggest;
 mod text;
 mod token;
 mod tree;
+mod worlds;
 mod write;
 mod written;
 
@@ -43,6 +44,7 @@ pub use starter::{starter_lesson, starter_protocol, starter_protocol_from, start
 pub use suggest::did_you_mean;
 pub use text::read_text;
 pub use token::{Resolved, Revised, Token, TokenError};
+pub use worlds::Worlds;
 pub use written::{WriteError, write_case};
 
 pub use orrery_harness as harness;

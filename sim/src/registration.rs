@@ -16,7 +16,7 @@ use crate::id::NodeId;
 use crate::ledger::Family;
 use crate::monitor::{Conformance, Monitor, Summarize};
 use crate::node::{Node, Protocol};
-use crate::time::SimTime;
+use crate::time::{Duration, SimTime};
 use crate::vocabulary::Vocabulary;
 
 /// The operation type of a registered protocol.
@@ -121,6 +121,12 @@ pub trait Registration: Send + Sync + 'static {
             drift_ppb: 0,
             bears_harsh: false,
         }
+    }
+
+    /// The longest that a message may be on its way, if the protocol is correct only with such a bound. A hunt delivers no
+    /// older message. A protocol that tolerates no delay at all leaves [`Family::Delay`] out of its fault model.
+    fn message_lifetime(_parameters: &Self::Parameters) -> Option<Duration> {
+        None
     }
 
     /// Whether the nodes in `set` can make progress if all of them are up and connected.

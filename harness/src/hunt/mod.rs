@@ -1,36 +1,34 @@
-//! Searches for a failing run with fewer events than a sweep needs.
+//! Searches for a failing run in schedules that a sweep hardly ever draws.
 //!
-//! Each run has the next seed, as in a sweep. If the scenario has a swarm, each run also gets
-//! [aimed faults](crate::case::Swarm::aimed). It may get more clients, and lose or duplicate many messages.
-//! If the protocol tolerates delays, every second run delays nodes by random priorities, after Burckhardt et al.,
-//! "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs", ASPLOS 2010.
+//! A [`Search`] is a row of campaigns, each in a world of its own. In most of them an adversary plays short episodes: it
+//! decides when each message arrives, which node crashes, and what clients ask. The others make whole runs with aimed
+//! faults. So do all campaigns of a protocol that needs bounded delays.
 
+mod adversary;
+mod campaign;
+mod coverage;
 mod crowd;
+mod dice;
+mod found;
 mod noise;
-mod priorities;
+mod novelty;
+mod search;
+mod swarmed;
+
+use std::ops::ControlFlow;
 
 use serde::Serialize;
 
-use orrery_sim::ledger::Family;
-use orrery_sim::random::{Domain, Randomness, StreamId};
-
-use crate::case::{Case, Goal, Swarm};
+use crate::case::Case;
 use crate::definition::Definition;
-use crate::report::{Failure, Report, Verdict};
-use crate::runner::Runner;
-use crate::subject::{CaseError, RunOptions};
-use crate::swarm;
+use crate::report::Report;
+use crate::subject::CaseError;
 
-use priorities::Priorities;
+pub use coverage::{Coverage, Unreached};
+pub use found::{Finding, Found};
+pub use search::{Search, Worlds};
 
-/// The depth of priorities for strategies that name none.
-const DEPTH: u32 = 3;
-/// How many faults are aimed during the time that the longest outage of a swarm lasts.
-const AIMED_PER_OUTAGE: u64 = 12;
-/// The largest number of aimed faults in a run.
-const AIMED_MOST: u64 = 600;
-
-/// The depth of the priorities in a search. All variants select the same search.
+/// A choice of release 0.1.0. All variants select the same search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Strategy {
@@ -38,37 +36,37 @@ pub enum Strategy {
     Guided,
     /// The same as `Priorities(3)`.
     Random,
-    /// In runs with priorities, these change one time less than this number.
+    /// The number has no effect.
     Priorities(u32),
 }
 
 /// The options of a search.
 #[derive(Clone, Copy)]
 pub struct HuntOptions<'a> {
-    /// The seed of the first run. Later runs use the following seeds.
+    /// The seed of all draws.
     pub seed: u64,
-    /// The largest number of events in all runs together.
+    /// The search ends with the run that reaches this number of events.
     pub events: u64,
-    /// The depth of the priorities.
+    /// Has no effect.
     pub strategy: Strategy,
-    /// Called after each run with the number of events so far, and with [`Hunt::states`].
+    /// Called now and then with the number of events so far, and with [`Hunt::states`].
     pub progress: &'a dyn Fn(u64, usize),
 }
 
 /// The result of a search.
 #[derive(Clone, Debug)]
 pub struct Hunt {
-    /// The number of runs.
+    /// The number of episodes and whole runs.
     pub runs: u64,
     /// The number of events in all runs.
     pub events: u64,
-    /// Always 0: the search does not count states.
+    /// The number of [different steps](Coverage::steps).
     pub states: usize,
-    /// The failing run with its report. Its case may have more faults and more clients than the one that was searched.
+    /// The failing run with its report. Its case has other faults and clients than the one that was searched.
     pub found: Option<(Case, Report)>,
 }
 
-/// Searches for a failing run of `case`.
+/// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.
 ///
 /// # Errors
 /// If the case cannot be run: a message that says what is wrong and how to correct it.
@@ -77,64 +75,17 @@ pub fn hunt(
     case: &Case,
     options: &HuntOptions<'_>,
 ) -> Result<Hunt, CaseError> {
-    let depth = match options.strategy {
-        Strategy::Guided | Strategy::Random => DEPTH,
-        Strategy::Priorities(depth) => depth,
-    };
-    let randomness = Randomness::new(options.seed);
-    let mut hunt = Hunt { runs: 0, events: 0, states: 0, found: None };
-    // The number of events of the longest run so far.
-    let mut longest = 1;
-    let mut aimed = case.clone();
-    if let Some(swarm) = case.swarm.as_ref().filter(|swarm| swarm.aimed() == 0) {
-        swarm::set_aimed(&mut aimed, aimed_for(swarm));
-    }
-    let with_parameters = definition.with(&case.parameters).map_err(CaseError)?;
-    let model = with_parameters.fault_model(case.nodes);
-    while hunt.found.is_none() && hunt.events < options.events {
-        let mut own = Case { seed: options.seed.wrapping_add(hunt.runs), ..aimed.clone() };
-        noise::add(&mut own, hunt.runs, &model);
-        let has_priorities = hunt.runs % 2 == 1 && model.families.contains(&Family::Delay);
-        // One run in six has neither noise nor priorities. It keeps its clients too, so that its goals count.
-        if !hunt.runs.is_multiple_of(6) {
-            crowd::gather(&mut own);
-        }
-        let has_same_faults = own.swarm == case.swarm && own.interventions == case.interventions;
-        hunt.runs += 1;
-        let mut runner = Runner::new(definition, &own, &RunOptions::default())?;
-        if has_priorities {
-            let draw = &mut randomness.at(StreamId::new(Domain::Config, 0, 0), hunt.runs);
-            let nodes = runner.world().node_count();
-            Priorities::draw(nodes, depth, longest, draw).follow(&mut runner)?;
-        }
-        while runner.step() {}
-        let report = runner.conclude();
-        (hunt.events, longest) = (hunt.events + report.events.max(1), longest.max(report.events));
-        let is_fair = |goal: &Goal| {
-            let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
-            !has_priorities && own.clients == case.clients && (follows_faults || has_same_faults)
-        };
-        if is_finding(&report, case, is_fair) {
-            own.interventions = runner.interventions().to_vec();
-            hunt.found = Some((own, report));
-        }
-        (options.progress)(hunt.events, hunt.states);
-    }
-    Ok(hunt)
-}
-
-/// The number of aimed faults for a swarm that has none.
-fn aimed_for(swarm: &Swarm) -> u32 {
-    let outages = swarm.until.since(swarm.from).as_nanos() / swarm.outage.as_nanos().max(1);
-    outages.max(1).saturating_mul(AIMED_PER_OUTAGE).min(AIMED_MOST) as u32
-}
-
-/// Whether a run has failed. An additional fault, delay or client can make a correct protocol miss a goal, so a missed goal
-/// counts only if it `is_fair` to demand it.
-fn is_finding(report: &Report, case: &Case, is_fair: impl Fn(&Goal) -> bool) -> bool {
-    let counts = |failure: &Failure| {
-        let mut goals = case.checks.goals.iter();
-        !failure.is_goal() || goals.any(|goal| goal.name == failure.rule && is_fair(goal))
-    };
-    report.verdict == Verdict::Fail && report.violation.as_ref().is_some_and(counts)
+    let worlds = |_| Ok(case.clone());
+    let search = Search::new(definition, &worlds).seed(options.seed).events(options.events).jobs(1);
+    let (coverage, found) = search.run(&mut |coverage| {
+        (options.progress)(coverage.events(), coverage.steps());
+        ControlFlow::Continue(())
+    })?;
+    let found = found.map(Found::run).transpose()?;
+    Ok(Hunt {
+        runs: coverage.episodes(),
+        events: coverage.events(),
+        states: coverage.steps(),
+        found,
+    })
 }

@@ -1,6 +1,7 @@
 //! Makes one run and checks it with monitors, goals and the clients' history.
 
 mod setup;
+mod steered;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -219,6 +219,11 @@ impl Registration for Dynamo {
         }))
     }
 
+    /// A deleted value can travel to a stand-in, wait there as a hint, and travel on. All that must end within `grace`.
+    fn message_lifetime(parameters: &Parameters) -> Option<Duration> {
+        parameters.grace.saturating_sub(parameters.hint_life).checked_mul_ratio(1, 2)
+    }
+
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {
         FaultModel {
             families: Family::CRASH_RECOVERY.to_vec(),

@@ -46,7 +46,7 @@ pub(super) enum Command {
     Merge(Merge),
     /// Make a failing run as small as possible, and write it as a scenario
     Shrink(Shrink),
-    /// Search for a failing run in fewer events than a sweep needs
+    /// Search a protocol or a scenario for a bug, and tell its story
     Hunt(Hunt),
     /// Check every state that the nodes of a scenario can reach, in any order of events
     Explore(Explore),
@@ -218,22 +218,44 @@ pub(super) struct Shrink {
 /// Where a failing run is searched for, and for how long.
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
+#[command(
+    mut_arg("what", |what| what.value_name("PROTOCOL|SCENARIO|FILE").help(
+        "A protocol's name, to search many drawn worlds; or a scenario, its file or a token, to stay within its world"
+    )),
+    after_help = "Exit codes: 1 a run fails, 2 wrong usage or input, 3 nothing was found.\n\n\
+    Example: orrery hunt raft --bug R13 --time 5min"
+)]
 pub(super) struct Hunt {
     #[command(flatten)]
     pub which: Which,
-    /// The maximum number of events in all runs together
-    #[arg(long, value_name = "N", default_value = "10_000_000", value_parser = count)]
-    pub events: u64,
-    /// In runs that delay nodes by random priorities, change these DEPTH - 1 times
-    #[arg(long, value_name = "DEPTH", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=100))]
+    /// Stop after this long, such as 30s or 5min
+    #[arg(long, value_name = "DURATION")]
+    pub time: Option<orrery_sim::Duration>,
+    /// Stop after this many events; the result is the same on any number of cores [default without --time: 10_000_000]
+    #[arg(long, value_name = "N", value_parser = count)]
+    pub events: Option<u64>,
+    /// Give each world one of these values, such as nodes=3,4,5 (repeatable)
+    #[arg(long, value_name = "KEY=A,B,..")]
+    pub vary: Vec<Override>,
+    /// The number of threads [default: one per core]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(0..=4_096))]
+    pub jobs: usize,
+    /// Save the progress in a file, so that the same command resumes the hunt
+    #[arg(long, value_name = "FILE")]
+    pub progress: Option<PathBuf>,
+    /// Make one part of the hunt, such as 1/4. `auto` reads the part from the environment, as for a sweep
+    #[arg(long, value_name = "I/N|auto")]
+    pub shard: Option<ShardChoice>,
+    /// Has no effect
+    #[arg(long, hide = true, value_name = "DEPTH", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=100))]
     pub priorities: u32,
-    /// Has no effect: every hunt aims faults at moments and uses priorities
-    #[arg(long, conflicts_with_all = ["priorities", "random"])]
+    /// Has no effect
+    #[arg(long, hide = true)]
     pub guided: bool,
-    /// Has no effect: to compare, use `orrery sweep --stop-at-failure`
-    #[arg(long, conflicts_with = "priorities")]
+    /// Has no effect
+    #[arg(long, hide = true)]
     pub random: bool,
-    /// The plan file for the failing run [default: named after scenario and seed, in this folder]
+    /// The scenario file for the failing run [default: named after the protocol, in this folder]
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Print one JSON object

@@ -114,8 +114,12 @@ pub(super) fn compare(
 
 /// The values of `--vary`; none without it.
 fn varied(arguments: &Compare) -> Result<Vec<String>, CliError> {
-    let values = arguments.vary.iter().flat_map(|vary| vary.value.split(','));
-    let values: Vec<String> = values.map(|value| value.trim().to_string()).collect();
+    arguments.vary.as_ref().map_or(Ok(vec![]), values)
+}
+
+/// The values of one `--vary`.
+pub(super) fn values(vary: &Override) -> Result<Vec<String>, CliError> {
+    let values: Vec<String> = vary.value.split(',').map(|value| value.trim().to_string()).collect();
     if values.iter().any(String::is_empty) {
         return Err(CliError::Input(String::from(
             "--vary has an empty value: write it as in nodes=3,5,7",

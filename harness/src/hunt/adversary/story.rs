@@ -1,0 +1,124 @@
+//! Tells a shrunk episode. Each of its deliveries is needed, so the story has them all.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::step::Arrival;
+
+use crate::report::{Failure, Report};
+use crate::session::{Row, RowKind, Session};
+use crate::shrink::event_line;
+use crate::why;
+
+/// The most lines about the time after the moves.
+const END_LINES: usize = 8;
+/// The largest number of characters in a line.
+const WIDTH: usize = 160;
+
+/// The lines of the story of `session`, whose plan is an episode.
+pub(in crate::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<String> {
+    session.use_labels(true);
+    let failed = report.violation.as_ref().map_or(0, |failure| failure.event);
+    let last = if failed == 0 { session.events() } else { failed };
+    let rows: Vec<Row> =
+        (1..=last).filter_map(|event| session.row(event)).map(|row| Row::clone(&row)).collect();
+    let cited: BTreeSet<u64> = why::grounds(session, last).into_keys().collect();
+    let is_end = |row: &Row| matches!(action(row), Some(ActionKind::Cut | ActionKind::Calm));
+    let (moves, end) = rows.split_at(rows.iter().position(is_end).unwrap_or(rows.len()));
+
+    let senders: BTreeSet<u64> = moves.iter().filter_map(|row| Some(arrival(row)?.1)).collect();
+    let matters =
+        |row: &Row| row.number == last || cited.contains(&row.number) || is_milestone(row);
+    let mut lines = vec![];
+    let mut latest: BTreeMap<_, u64> = BTreeMap::new();
+    let mut arrived = BTreeSet::new();
+    for row in moves {
+        if let Some((message, sent)) = arrival(row) {
+            let later = latest.entry((message.from, message.to)).or_default();
+            let sent = &rows[sent as usize - 1];
+            let remark = if !arrived.insert(message) {
+                String::from(" [again]")
+            } else if message.number < *later || is_overdue(sent, row, moves) {
+                format!(" [late: sent at {}]", sent.time)
+            } else {
+                String::new()
+            };
+            *later = message.number.max(*later);
+            lines.push(line(row, &remark));
+        } else if matters(row)
+            || is_decision(row)
+            || row.kind == RowKind::Timer && senders.contains(&row.number)
+        {
+            lines.push(line(row, ""));
+        }
+    }
+    if let Some(first) = end.first() {
+        let fate = if action(first) == Some(ActionKind::Cut) { "are lost" } else { "arrive" };
+        let text = format!("faults end: all other messages {fate}, and the network works");
+        lines.push(format!("{:>12}  #{:<5} {text}", first.time.to_string(), first.number));
+        let is_routine = |row: &Row| row.number != last && !cited.contains(&row.number);
+        let causes: BTreeSet<u64> =
+            why::cone(session, last).chain.into_iter().rev().take(END_LINES).collect();
+        let is_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
+        let is_cause =
+            |row: &Row| !is_goal && arrival(row).is_some() && causes.contains(&row.number);
+        let is_routine = |row: &Row| is_routine(row) && !is_cause(row);
+        let shown = end.iter().filter(|row| matters(row) || is_decision(row) || is_cause(row));
+        let mut room = END_LINES;
+        for row in shown.filter(|row| row.number != last || !is_goal) {
+            if is_routine(row) {
+                let Some(left) = room.checked_sub(1) else { continue };
+                room = left;
+            }
+            lines.push(line(row, ""));
+        }
+    }
+    lines
+}
+
+fn action(row: &Row) -> Option<ActionKind> {
+    match row.kind {
+        RowKind::Fault { word, .. } => ActionKind::of_word(word),
+        _ => None,
+    }
+}
+
+/// The message that a node handled in this event, and the event that sent it.
+fn arrival(row: &Row) -> Option<(MessageAddress, u64)> {
+    match row.kind {
+        RowKind::Arrive { message, sent_at, fate: Arrival::Handled, .. } => {
+            Some((message, sent_at))
+        }
+        _ => None,
+    }
+}
+
+/// Whether a timer fired or a node crashed while a message was on its way.
+fn is_overdue(sent: &Row, arrived: &Row, rows: &[Row]) -> bool {
+    let between = &rows[sent.number as usize..arrived.number as usize];
+    between.iter().any(|row| row.kind == RowKind::Timer || action(row) == Some(ActionKind::Crash))
+}
+
+/// Whether the event is a fault of a node, or the invocation of an operation.
+fn is_decision(row: &Row) -> bool {
+    use ActionKind::{Crash, Disk, Pause, Restart, Resume};
+    matches!(action(row), Some(Crash | Restart | Pause | Resume | Disk))
+        || matches!(row.kind, RowKind::Ask { attempt: 1, .. } | RowKind::GiveUp { .. })
+}
+
+/// Whether the event gave a client a result, or gave its node a new role.
+fn is_milestone(row: &Row) -> bool {
+    let is_result = |effect: &String| {
+        effect.starts_with("answer ") && !matches!(row.kind, RowKind::Ask { attempt: 2.., .. })
+    };
+    row.kind != RowKind::Start && (row.new_role.is_some() || row.effects.iter().any(is_result))
+}
+
+fn line(row: &Row, remark: &str) -> String {
+    let text = event_line(row);
+    let text = match text.char_indices().nth(WIDTH) {
+        Some((end, _)) => format!("{} ..", &text[..end]),
+        None => text,
+    };
+    format!("{:>12}  #{:<5} {text}{remark}", row.time.to_string(), row.number)
+}

@@ -1,0 +1,242 @@
+//! The worlds of a hunt: scenarios, and the values that are drawn in them.
+
+use serde::Deserialize;
+
+use orrery_harness::{Case, Registry, Verdict};
+use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
+
+use crate::catalogue::Catalogue;
+use crate::compare::COMPARE;
+use crate::error::ScenarioErrors;
+use crate::overrides::Override;
+use crate::scenario::Scenario;
+
+/// What may vary in the protocols that come with Orrery.
+const DECLARED: &str = include_str!("../worlds.toml");
+/// After so many combinations that the protocol refuses, a world is the scenario as it is written.
+const ATTEMPTS: usize = 40;
+/// Scenarios without a swarm are worlds only up to this size.
+const NODES_AT_MOST: u32 = 16;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    worlds: Vec<Declared>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Declared {
+    protocols: Vec<String>,
+    #[serde(default)]
+    vary: std::collections::BTreeMap<String, Vec<serde_json::Value>>,
+    #[serde(default)]
+    together: Vec<serde_json::Map<String, serde_json::Value>>,
+}
+
+/// Sets of overrides, of which a world takes at most one.
+type Alternatives = Vec<Vec<Override>>;
+
+/// The worlds in which a [`Search`](orrery_harness::hunt::Search) looks for a failure.
+pub struct Worlds {
+    registry: Registry,
+    /// Each scenario with the override that selects an entry of its comparison, if it has one.
+    scenarios: Vec<(Scenario, Vec<Override>)>,
+    /// What two worlds in three take.
+    declared: Vec<Alternatives>,
+    /// What all worlds take.
+    varied: Vec<Alternatives>,
+    overrides: Vec<Override>,
+    bugs: Vec<String>,
+}
+
+impl Worlds {
+    /// The one world of a scenario.
+    pub fn of_scenario(
+        scenario: Scenario,
+        registry: &Registry,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Self {
+        Self {
+            registry: registry.clone(),
+            scenarios: vec![(scenario, vec![])],
+            declared: vec![],
+            varied: vec![],
+            overrides: overrides.to_vec(),
+            bugs: bugs.to_vec(),
+        }
+    }
+
+    /// The worlds of a protocol: its scenarios that have a swarm and pass, with the values that `scenarios/worlds.toml`
+    /// lets vary. Without such scenarios, its other small ones that pass. `None` if it has none.
+    ///
+    /// # Errors
+    /// If none of these scenarios takes the overrides and bugs.
+    pub fn of_protocol(
+        protocol: &str,
+        catalogue: &Catalogue,
+        registry: &Registry,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<Option<Self>, ScenarioErrors> {
+        let mut entries: Vec<_> =
+            catalogue.list().flat_map(|own| passing(&own, protocol, registry)).collect();
+        let has_swarm = entries.iter().any(|(_, _, case)| case.swarm.is_some());
+        entries.retain(
+            |(_, _, case)| {
+                if has_swarm { case.swarm.is_some() } else { case.nodes <= NODES_AT_MOST }
+            },
+        );
+        let (mut scenarios, mut refusal) = (vec![], None);
+        for (scenario, entry, _) in entries {
+            match scenario.case(registry, None, &[&entry[..], overrides].concat(), bugs) {
+                Ok(_) => scenarios.push((scenario, entry)),
+                Err(errors) => refusal = refusal.or(Some(errors)),
+            }
+        }
+        let Some((first, _)) = scenarios.first() else { return refusal.map_or(Ok(None), Err) };
+        let plain = Self::of_scenario(first.clone(), registry, overrides, bugs);
+        Ok(Some(Self { scenarios, declared: declared(protocol), ..plain }))
+    }
+
+    /// Gives `key` one of `values` in each world.
+    ///
+    /// # Errors
+    /// If no scenario takes one of the values.
+    pub fn vary(mut self, key: &str, values: &[String]) -> Result<Self, ScenarioErrors> {
+        let set = |value: &String| vec![Override { key: key.into(), value: value.clone() }];
+        for value in values.iter().map(set) {
+            let scenarios = self.scenarios.iter();
+            let cases =
+                scenarios.map(|(own, entry)| self.case(own, &[&entry[..], &value].concat()));
+            cases.reduce(Result::or).transpose()?;
+        }
+        self.varied.push(values.iter().map(set).collect());
+        Ok(self)
+    }
+
+    /// The scenarios that the worlds are made of.
+    pub fn scenarios(&self) -> impl Iterator<Item = &Scenario> {
+        self.scenarios.iter().map(|(scenario, _)| scenario)
+    }
+
+    /// The world of a seed.
+    ///
+    /// # Errors
+    /// If its scenario is invalid.
+    pub fn draw(&self, seed: u64) -> Result<Case, ScenarioErrors> {
+        let draw = &mut Randomness::new(seed).at(StreamId::new(Domain::Config, 0, 1), 0);
+        let (scenario, entry) = pick(&self.scenarios, draw);
+        for _ in 0..ATTEMPTS {
+            let mut drawn = entry.clone();
+            for alternatives in &self.declared {
+                if 0 < draw.below(3) {
+                    drawn.extend_from_slice(&pick(alternatives, draw)[..]);
+                }
+            }
+            drawn.extend(
+                self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned(),
+            );
+            if let Ok(case) = self.case(scenario, &drawn) {
+                return Ok(case);
+            }
+        }
+        self.case(scenario, entry)
+    }
+
+    /// The user's overrides come last, so they hold in every world.
+    fn case(&self, scenario: &Scenario, drawn: &[Override]) -> Result<Case, ScenarioErrors> {
+        scenario.case(&self.registry, None, &[drawn, &self.overrides].concat(), &self.bugs)
+    }
+}
+
+fn pick<'a, T>(choices: &'a [T], draw: &mut Draw<'_>) -> &'a T {
+    &choices[draw.below(choices.len() as u64) as usize]
+}
+
+/// The entries of a scenario that run `protocol` and must pass with every seed.
+fn passing(
+    scenario: &Scenario,
+    protocol: &str,
+    registry: &Registry,
+) -> Vec<(Scenario, Vec<Override>, Case)> {
+    let select = |value| vec![Override { key: COMPARE.into(), value }];
+    let mut entries: Alternatives = scenario.compared().into_iter().map(select).collect();
+    if entries.is_empty() {
+        entries.push(vec![]);
+    }
+    entries
+        .retain(|entry| !scenario.is_about_one_seed() && scenario.protocol_with(entry) == protocol);
+    let with_case = |entry: Vec<Override>| {
+        let case = scenario.case(registry, None, &entry, &[]).ok()?;
+        (case.expect == Verdict::Pass && case.bugs.is_empty())
+            .then(|| (scenario.clone(), entry, case))
+    };
+    entries.into_iter().filter_map(with_case).collect()
+}
+
+fn file() -> File {
+    toml::from_str(DECLARED).expect("a test reads it")
+}
+
+fn declared(protocol: &str) -> Vec<Alternatives> {
+    let set = |key: &str, value: &serde_json::Value| Override {
+        key: key.into(),
+        value: crate::write::json(value),
+    };
+    let mut all: Vec<Alternatives> = vec![];
+    for own in file().worlds.iter().filter(|own| own.protocols.iter().any(|name| name == protocol))
+    {
+        let vary = own.vary.iter();
+        all.extend(
+            vary.map(|(key, values)| values.iter().map(|value| vec![set(key, value)]).collect()),
+        );
+        let together = own.together.iter();
+        all.push(
+            together
+                .map(|table| table.iter().map(|(key, value)| set(key, value)).collect())
+                .collect(),
+        );
+    }
+    all.retain(|alternatives| !alternatives.is_empty());
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn some_scenario_takes_each_declared_value() {
+        let (catalogue, registry) = (Catalogue::builtin(), crate::registry());
+        let protocols: BTreeSet<String> =
+            file().worlds.into_iter().flat_map(|own| own.protocols).collect();
+        for protocol in protocols {
+            let worlds = Worlds::of_protocol(&protocol, &catalogue, &registry, &[], &[]);
+            let worlds = worlds.unwrap().expect(&protocol);
+            for set in worlds.declared.iter().flatten() {
+                let takes = |(scenario, entry): &(Scenario, Vec<Override>)| {
+                    worlds.case(scenario, &[&entry[..], set].concat()).is_ok()
+                };
+                assert!(worlds.scenarios.iter().any(takes), "{protocol}: {set:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn worlds_differ_and_keep_what_the_user_sets() {
+        let set = ["pre_vote=true".parse().unwrap()];
+        let worlds =
+            Worlds::of_protocol("raft", &Catalogue::builtin(), &crate::registry(), &set, &[]);
+        let worlds = worlds.unwrap().unwrap();
+        let cases: Vec<Case> = (0..40).map(|seed| worlds.draw(seed).unwrap()).collect();
+        assert!(cases.iter().all(|case| case.parameters["pre_vote"] == true));
+        assert_eq!(
+            cases.iter().map(|case| case.nodes).collect::<BTreeSet<_>>(),
+            [2, 3, 4, 5].into()
+        );
+    }
+}

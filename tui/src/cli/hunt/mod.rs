@@ -1,0 +1,177 @@
+//! `orrery hunt`: searches for a failing run, shrinks it, and tells its story.
+
+mod progress;
+mod report;
+
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use orrery_harness::hunt::{Coverage, Finding, Found, Search};
+use orrery_harness::{CaseError, Subject, write_whole};
+use orrery_scenarios::{Scenario, Token, Worlds, write_case};
+
+use super::args::Hunt;
+use super::output::{Output, bar};
+use super::resolve::resolve;
+use super::story::grouped;
+use super::{Cli, CliError, Exit, sweep};
+
+use progress::Progress;
+
+/// The events of a hunt without `--time` and `--events`.
+const EVENTS: u64 = 10_000_000;
+
+/// What is searched.
+struct Ground {
+    subject: Arc<dyn Subject>,
+    worlds: Worlds,
+    seed: u64,
+}
+
+/// What a hunt has come to.
+struct Outcome {
+    coverage: Coverage,
+    /// How long the search took, without shrinking.
+    searched: Duration,
+    /// The failure, the name of its file, and its token.
+    found: Option<(Finding, String, String)>,
+}
+
+#[expect(clippy::disallowed_types, reason = "how long it took is told beside it, not in it")]
+pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<Exit, CliError> {
+    let ground = ground(cli, arguments)?;
+    let started = std::time::Instant::now();
+    let (coverage, found) = search(&ground, arguments, &|| started.elapsed())?;
+    let searched = started.elapsed();
+    let found = found.map(|found| shrink(cli, &ground, arguments, found)).transpose()?;
+    let outcome = Outcome { coverage, searched, found };
+    if arguments.json {
+        report::json(&ground, arguments, &outcome, started.elapsed(), output)?;
+    } else if arguments.quiet {
+        output.line(if outcome.found.is_some() { "fail" } else { "unknown" })?;
+    } else {
+        report::text(&ground, &outcome, output)?;
+    }
+    Ok(if outcome.found.is_some() { Exit::NotAsExpected } else { Exit::Unknown })
+}
+
+fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
+    let which = &arguments.which;
+    let is_scenario =
+        cli.catalogue.get(&which.what).is_some() || std::path::Path::new(&which.what).is_file();
+    let protocol = cli.registry.get(&which.what.to_lowercase()).filter(|_| !is_scenario);
+    let mut ground = if let Some(subject) = protocol {
+        let (name, set) = (subject.name(), which.shorthands.and(&which.set));
+        if which.plan.is_some() {
+            return Err(CliError::Input(format!(
+                "`--plan` needs a scenario, and `{name}` is a protocol"
+            )));
+        }
+        let worlds = Worlds::of_protocol(name, &cli.catalogue, &cli.registry, &set, &which.bugs)?;
+        let worlds = worlds.ok_or_else(|| {
+            CliError::Input(format!(
+                "no scenario says what `{name}` needs and promises: name one, as in `orrery hunt mine.toml`"
+            ))
+        })?;
+        Ground { subject: Arc::clone(subject), worlds, seed: which.seed.unwrap_or(1) }
+    } else {
+        let resolved = resolve(cli, which)?.repeatable()?.announced();
+        let worlds = Worlds::of_scenario(
+            resolved.scenario,
+            &cli.registry,
+            &resolved.overrides,
+            &resolved.bugs,
+        );
+        Ground { subject: resolved.subject, worlds, seed: resolved.case.seed }
+    };
+    for vary in &arguments.vary {
+        ground.worlds = ground.worlds.vary(&vary.key, &super::compare::values(vary)?)?;
+    }
+    Ok(ground)
+}
+
+fn search(
+    ground: &Ground,
+    arguments: &Hunt,
+    elapsed: &dyn Fn() -> Duration,
+) -> Result<(Coverage, Option<Found>), CliError> {
+    let name = ground.subject.name();
+    let definition = ground.subject.definition();
+    let definition = definition.ok_or_else(|| CaseError(format!("`{name}` cannot be hunted")))?;
+    let shard = sweep::shard(arguments.shard, arguments.quiet)?;
+    let time = arguments.time.map(|time| Duration::from_nanos(time.as_nanos()));
+    let events = arguments.events.unwrap_or(if time.is_some() { u64::MAX } else { EVENTS });
+    let mut progress = Progress::open(ground, arguments, shard)?;
+
+    // The bar counts thousandths of the limit that is nearer.
+    let bar = bar(1_000, "{bar:30} {elapsed}  {msg}", arguments.json || arguments.quiet);
+    let mut problem = None;
+    let worlds = |seed| ground.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()));
+    let search = Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
+    let result = search.jobs(arguments.jobs).after(progress.coverage()).run(&mut |coverage| {
+        let of_time = time.map_or(0, |time| elapsed().as_nanos() * 1_000 / time.as_nanos().max(1));
+        let of_events =
+            u128::from(coverage.events()) * 1_000 / u128::from(events.div_ceil(shard.count()));
+        bar.set_position(of_time.max(of_events).min(1_000) as u64);
+        bar.set_message(format!(
+            "{}, {} different steps",
+            report::extent(coverage),
+            grouped(coverage.steps() as u64)
+        ));
+        problem = progress.save_now_and_then(coverage, elapsed()).err();
+        if 1_000 <= of_time || problem.is_some() {
+            ControlFlow::Break(())
+        } else {
+            ControlFlow::Continue(())
+        }
+    });
+    bar.finish_and_clear();
+    let (coverage, found) = result?;
+    problem.map_or(Ok(()), Err)?;
+    // The file stays before a failure, so that the same command finds it again.
+    if found.is_none() {
+        progress.save(&coverage)?;
+    }
+    Ok((coverage, found))
+}
+
+/// Shrinks the failure and writes it as a scenario.
+fn shrink(
+    cli: &Cli,
+    ground: &Ground,
+    arguments: &Hunt,
+    found: Found,
+) -> Result<(Finding, String, String), CliError> {
+    let bar = bar(1, "{msg}", arguments.json || arguments.quiet);
+    bar.set_message(format!(
+        "found: {}. Shrinking it",
+        found.failure().map_or("a failure", |own| &own.rule)
+    ));
+    let finding = found.shrink(&*ground.subject);
+    bar.finish_and_clear();
+    let finding = finding?;
+    let case = &finding.case;
+    let default = || {
+        let parts =
+            [ground.subject.name(), "hunt"].into_iter().chain(case.bugs.iter().map(String::as_str));
+        let name =
+            parts.collect::<Vec<_>>().join("-").replace(|c: char| !c.is_ascii_alphanumeric(), "-");
+        PathBuf::from(format!("{name}-{}.toml", case.seed))
+    };
+    let path = arguments.out.clone().unwrap_or_else(default);
+    let name = path.display().to_string();
+    let failure = finding.report.violation.as_ref();
+    let title = format!("A hunt broke {}", failure.map_or("a rule", |own| &own.rule));
+    let mut about = vec![format!("Found in a world of {}.", case.scenario), String::new()];
+    about.extend(failure.iter().flat_map(|own| &own.facts).map(|fact| format!("- {fact}")));
+    about.push(String::new());
+    about.extend(finding.story.iter().cloned());
+    let text = write_case(case, &name, &title, &about, &cli.registry);
+    let text = text.map_err(|error| CliError::Input(error.to_string()))?;
+    write_whole(&path, |file| std::io::Write::write_all(file, text.as_bytes()))
+        .map_err(|error| CliError::Input(format!("cannot write {name}: {error}")))?;
+    let token = Token::of(&Scenario::from_text(&name, &text)?, case.seed, &[], &[]).to_string();
+    Ok((finding, name, token))
+}

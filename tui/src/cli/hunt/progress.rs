@@ -1,0 +1,105 @@
+//! The file from which an interrupted hunt continues.
+
+use std::path::Path;
+use std::time::Duration;
+
+use orrery_harness::hunt::Coverage;
+use orrery_harness::sweep::Shard;
+use orrery_harness::write_whole;
+use orrery_scenarios::Token;
+use serde::{Deserialize, Serialize};
+
+use super::{Ground, report};
+use crate::cli::CliError;
+use crate::cli::args::Hunt;
+use crate::cli::output::Output;
+
+const FORMAT: u32 = 1;
+/// The time between two writes.
+const INTERVAL: Duration = Duration::from_secs(2);
+
+#[derive(Serialize, Deserialize)]
+struct File {
+    orrery_hunt: u32,
+    /// Everything that decides the campaigns, except for the limits.
+    hunt: Vec<String>,
+    coverage: Coverage,
+}
+
+/// The progress of a hunt, and its file if it has one.
+pub(super) struct Progress<'a> {
+    path: Option<&'a Path>,
+    file: File,
+    saved_at: Duration,
+}
+
+impl<'a> Progress<'a> {
+    pub(super) fn open(
+        ground: &Ground,
+        arguments: &'a Hunt,
+        shard: Shard,
+    ) -> Result<Self, CliError> {
+        let which = &arguments.which;
+        let set = which.shorthands.and(&which.set);
+        let tokens =
+            ground.worlds.scenarios().map(|own| Token::of(own, ground.seed, &set, &which.bugs));
+        let mut hunt: Vec<String> = tokens.map(|token| token.to_string()).collect();
+        hunt.extend(arguments.vary.iter().map(ToString::to_string));
+        hunt.push(format!("shard {}/{}", shard.number(), shard.count()));
+        let mut file = File { orrery_hunt: FORMAT, hunt, coverage: Coverage::default() };
+        let path = arguments.progress.as_deref();
+        if let Some(path) = path.filter(|path| path.metadata().is_ok_and(|own| 0 < own.len())) {
+            let refuse =
+                |why: &str| CliError::Input(format!("{} {why}. Name another file", path.display()));
+            let text =
+                std::fs::read(path).map_err(|error| refuse(&format!("cannot be read: {error}")))?;
+            let saved =
+                serde_json::from_slice::<File>(&text).ok().filter(|own| own.orrery_hunt == FORMAT);
+            let saved = saved.ok_or_else(|| refuse("is not the progress file of a hunt"))?;
+            if saved.hunt != file.hunt {
+                return Err(refuse(
+                    "belongs to a hunt with other scenarios, settings, seed or shard",
+                ));
+            }
+            if !arguments.json && !arguments.quiet {
+                Output::aside(&format!(
+                    "{} has {}",
+                    path.display(),
+                    report::extent(&saved.coverage)
+                ));
+            }
+            file = saved;
+        }
+        let progress = Self { path, file, saved_at: Duration::ZERO };
+        // A file that cannot be written is reported before the search.
+        progress.write()?;
+        Ok(progress)
+    }
+
+    pub(super) fn coverage(&self) -> Coverage {
+        self.file.coverage.clone()
+    }
+
+    pub(super) fn save_now_and_then(
+        &mut self,
+        coverage: &Coverage,
+        now: Duration,
+    ) -> Result<(), CliError> {
+        if self.path.is_none() || now < self.saved_at + INTERVAL {
+            return Ok(());
+        }
+        self.saved_at = now;
+        self.save(coverage)
+    }
+
+    pub(super) fn save(&mut self, coverage: &Coverage) -> Result<(), CliError> {
+        self.file.coverage.clone_from(coverage);
+        self.write()
+    }
+
+    fn write(&self) -> Result<(), CliError> {
+        let Some(path) = self.path else { return Ok(()) };
+        write_whole(path, |file| std::io::Write::write_all(file, &serde_json::to_vec(&self.file)?))
+            .map_err(|error| CliError::Input(format!("cannot write {}: {error}", path.display())))
+    }
+}

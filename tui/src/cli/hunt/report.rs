@@ -1,0 +1,147 @@
+//! What a hunt prints.
+
+use std::time::Duration;
+
+use orrery_harness::hunt::{Coverage, Finding, Strategy, Unreached};
+use orrery_harness::shrink::last_figure;
+use orrery_harness::text::shell_path;
+use serde::Serialize;
+
+use super::{Ground, Outcome};
+use crate::cli::args::Hunt;
+use crate::cli::output::{Output, Tone};
+use crate::cli::story::grouped;
+use crate::cli::{CliError, environment};
+
+#[derive(Serialize)]
+struct Json<'a> {
+    scenario: &'a str,
+    seed: u64,
+    strategy: Strategy,
+    worlds: usize,
+    runs: u64,
+    events: u64,
+    states: usize,
+    new_states: usize,
+    unreached: Unreached,
+    found_by: Option<&'a str>,
+    rule: Option<&'a str>,
+    facts: &'a [String],
+    story: &'a [String],
+    file: Option<&'a str>,
+    token: Option<&'a str>,
+    search_ns: u128,
+    wall_ns: u128,
+}
+
+pub(super) fn json(
+    ground: &Ground,
+    arguments: &Hunt,
+    outcome: &Outcome,
+    wall: Duration,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let Outcome { coverage, searched, found } = outcome;
+    let failure = found.as_ref().and_then(|(finding, ..)| finding.report.violation.as_ref());
+    output.json(&Json {
+        scenario: &arguments.which.what,
+        seed: ground.seed,
+        strategy: Strategy::Priorities(arguments.priorities),
+        worlds: coverage.worlds(),
+        runs: coverage.episodes(),
+        events: coverage.events(),
+        states: coverage.steps(),
+        new_states: coverage.new_steps(),
+        unreached: unreached(ground, coverage),
+        found_by: failure.map(|failure| failure.found_by.as_str()),
+        rule: failure.map(|failure| failure.rule.as_str()),
+        facts: failure.map_or(&[], |failure| &failure.facts),
+        story: found.as_ref().map_or(&[], |(finding, ..)| &finding.story),
+        file: found.as_ref().map(|(_, file, _)| file.as_str()),
+        token: found.as_ref().map(|(.., token)| token.as_str()),
+        search_ns: searched.as_nanos(),
+        wall_ns: wall.as_nanos(),
+    })?;
+    Ok(())
+}
+
+pub(super) fn text(
+    ground: &Ground,
+    outcome: &Outcome,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let coverage = &outcome.coverage;
+    let Some((finding, file, token)) = &outcome.found else {
+        return nothing(ground, coverage, output);
+    };
+    if let Some(failure) = &finding.report.violation {
+        let word = output.paint(Tone::Bad, "fail");
+        output.line(format!("{word}  {}", failure.title()))?;
+        failure.facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
+    }
+    output.line("")?;
+    output.line(format!("  {}", setting(finding)))?;
+    let figure = last_figure(&*ground.subject, &finding.case)?;
+    finding.story.iter().chain(&figure).try_for_each(|line| output.line(line))?;
+    let command = environment::command();
+    output.line("")?;
+    output.line(format!(
+        "  found after {}; its parameters and plan are in {}",
+        extent(coverage),
+        shell_path(file)
+    ))?;
+    output.line(format!("  see why:  {command} tui {token} --at violation"))?;
+    output.line(format!("  again:    {command} replay {token}"))?;
+    Ok(())
+}
+
+/// The sentence before a story.
+fn setting(finding: &Finding) -> String {
+    let nodes = counted(finding.case.nodes.into(), "node");
+    let rest = if finding.is_episode {
+        " Only these messages arrive; the others are lost or late."
+    } else {
+        ""
+    };
+    format!("{nodes}, in a world of {}.{rest}", finding.case.scenario)
+}
+
+fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<(), CliError> {
+    let word = output.paint(Tone::Doubtful, "nothing found");
+    output.line(format!("{word}  in {}", extent(coverage)))?;
+    let steps = counted(coverage.steps() as u64, "different step");
+    output.line(match coverage.new_steps() {
+        0 => format!("  {steps}; none was new in the last quarter of the search"),
+        new => format!(
+            "  {steps}; {} first appeared in the last quarter, so a longer `--time` sees more",
+            grouped(new as u64)
+        ),
+    })?;
+    let unreached = unreached(ground, coverage);
+    let lists = [
+        ("messages never sent", unreached.messages),
+        ("roles never taken", unreached.roles),
+        ("probes never reached", unreached.probes),
+    ];
+    for (what, names) in lists.iter().filter(|(_, names)| !names.is_empty()) {
+        output.line(format!("  {what}: {}", names.join(", ")))?;
+    }
+    Ok(())
+}
+
+fn unreached(ground: &Ground, coverage: &Coverage) -> Unreached {
+    let of_probes =
+        orrery_sim::Vocabulary { probes: ground.subject.probes(), ..orrery_sim::Vocabulary::EMPTY };
+    coverage.unreached(&ground.subject.vocabulary().unwrap_or(of_probes))
+}
+
+/// How far a search has come.
+pub(super) fn extent(coverage: &Coverage) -> String {
+    let (episodes, events) =
+        (counted(coverage.episodes(), "episode"), counted(coverage.events(), "event"));
+    format!("{episodes} of {events} in {}", counted(coverage.worlds() as u64, "world"))
+}
+
+fn counted(count: u64, noun: &str) -> String {
+    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
