@@ -216,23 +216,38 @@ fn a_broken_conformance_rule_fails_a_sweep_and_its_token_repeats_and_shrinks() {
     assert!(err(&explored).contains("cannot check conformance rules"), "{}", err(&explored));
 }
 
-/// The failing run of this search has more clients and more faults than the scenario.
 #[test]
-fn the_token_of_a_hunt_repeats_the_failing_run() {
+fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
     let folder = scratch("hunt");
     let json = |arguments: &[&str]| -> serde_json::Value {
         let output = run(&folder, arguments);
         serde_json::from_str(&out(&output)).unwrap_or_else(|_| panic!("{}", err(&output)))
     };
-    let text = include_str!("../../scenarios/catalogue/raft/chaos.toml");
-    let with_rate = text.replace(r#"think = { exponential = "100ms" }"#, "rate = 30");
-    std::fs::write(folder.join("rate.toml"), with_rate).unwrap();
-    for (scenario, has_pause) in [("raft/chaos", true), ("rate.toml", false)] {
-        let hunt = json(&["hunt", scenario, "--bug", "R15", "--seed", "1", "--json"]);
-        let token = hunt["token"].as_str().unwrap();
-        assert!(token.contains("+clients.count=24") && token.contains("+plan="), "{token}");
-        assert_eq!(token.contains("+clients.think.exponential=800ms"), has_pause, "{token}");
-        let again = json(&["replay", token, "--json"]);
-        assert_eq!(again["violation"]["found_by"], hunt["found_by"], "{token}");
+    // Votes of an earlier term count. A sweep needs thirty million events to see that.
+    let hunt = json(&["hunt", "Raft", "--bug", "R13", "--events", "1_000_000", "--json"]);
+    let story = hunt["story"].as_array().unwrap();
+    let is_late_vote = |line: &&str| line.contains("RequestVoteResponse yes") && line.contains("[late");
+    assert!(story.iter().flat_map(|line| line.as_str()).any(|line| is_late_vote(&line)), "{story:#?}");
+    assert!(story.len() <= 30, "{story:#?}");
+    let again = json(&["replay", hunt["token"].as_str().unwrap(), "--json"]);
+    assert_eq!(again["violation"]["rule"], hunt["rule"]);
+}
+
+#[test]
+fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
+    let folder = scratch("hunt-nothing");
+    let hunt = |more: &[&str]| run(&folder, &[&["hunt", "raft/election-chaos"], more].concat());
+    let whole = hunt(&["--events", "75000"]);
+    assert_eq!(whole.status.code(), Some(3));
+    for part in ["nothing found", "in 1 world", "different steps", "messages never sent", "TimeoutNow"] {
+        assert!(out(&whole).contains(part), "{}", out(&whole));
     }
+    hunt(&["--events", "25000", "--progress", "p"]);
+    let resumed = hunt(&["--events", "75000", "--progress", "p"]);
+    assert!(err(&resumed).starts_with("p has "), "{}", err(&resumed));
+    assert_eq!(out(&resumed), out(&whole));
+    let other = hunt(&["--seed", "9", "--progress", "p"]);
+    assert!(err(&other).contains("belongs to a hunt with other"), "{}", err(&other));
+    let wrong = hunt(&["--vary", "nodes=3,many"]);
+    assert_eq!(wrong.status.code(), Some(2), "{}", out(&wrong));
 }

@@ -1,25 +1,34 @@
 //! The hunt finds a failing run, which is plain data and the same each time.
 
+use std::ops::ControlFlow;
+
 use crate::support::{Registered, case, swarm};
-use orrery_harness::case::Swarm;
-use orrery_harness::hunt::{Hunt, HuntOptions, Strategy};
+use orrery_harness::hunt::{Coverage, Found, Hunt, HuntOptions, Search, Strategy};
+use orrery_harness::sweep::Shard;
 use orrery_harness::{Case, RunOptions, Verdict, registered};
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::Action;
 
 fn hunted(case: &Case, strategy: Strategy) -> Hunt {
     let options = HuntOptions { seed: 7, events: 20_000, strategy, progress: &|_, _| {} };
     registered::<Registered>().hunt(case, &options).unwrap()
 }
 
+fn search(case: &Case, with: impl Fn(Search<'_>) -> Search<'_>) -> (Coverage, Option<Found>) {
+    let definition = registered::<Registered>().definition().unwrap();
+    let worlds = |_| Ok(case.clone());
+    with(Search::new(&*definition, &worlds)).run(&mut |_| ControlFlow::Continue(())).unwrap()
+}
+
+fn stale() -> Case {
+    Case { bugs: vec![String::from("STALE")], swarm: Some(swarm()), ..case(7) }
+}
+
 #[test]
-fn what_it_finds_is_a_run_like_any_other_with_aimed_faults() {
-    let stale = Case { bugs: vec![String::from("STALE")], swarm: Some(swarm()), ..case(7) };
-    let hunt = hunted(&stale, Strategy::Priorities(3));
-    let (case, report) = hunt.found.expect("stale reads are everywhere");
+fn what_it_finds_is_a_run_like_any_other() {
+    let (case, report) = hunted(&stale(), Strategy::Guided).found.expect("stale reads are everywhere");
     let again = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
     assert_eq!((&again.digest, again.verdict), (&report.digest, Verdict::Fail));
-    // Twelve for each of the seven outages that fit into the time of the faults.
-    assert_eq!(case.swarm.as_ref().map(Swarm::aimed), Some(84));
-    assert!(0 < report.ledger["moment"].planned);
 }
 
 #[test]
@@ -32,4 +41,43 @@ fn all_strategies_make_the_same_search_and_spend_no_more_than_they_may() {
         let same = hunted(&right, alias);
         assert_eq!((same.runs, same.events), (hunt.runs, hunt.events));
     }
+}
+
+#[test]
+fn a_budget_of_events_gives_the_same_result_on_any_number_of_threads_and_after_a_break() {
+    let right = case(7);
+    let whole = search(&right, |search| search.events(100_000).jobs(1)).0;
+    assert!(0 < whole.steps() && 100_000 <= whole.events());
+    assert_eq!(search(&right, |search| search.events(100_000).jobs(3)).0, whole);
+    let first = search(&right, |search| search.events(25_000)).0;
+    assert_eq!(search(&right, |search| search.events(100_000).after(first.clone())).0, whole);
+}
+
+#[test]
+fn shards_share_the_events_and_search_differently() {
+    let shard = |number| search(&case(7), |all| all.events(20_000).shard(Shard::new(number, 2).unwrap())).0;
+    let (first, second) = (shard(1), shard(2));
+    assert_ne!(first, second);
+    assert!((10_000..15_000).contains(&first.events()), "{}", first.events());
+}
+
+#[test]
+fn an_episode_shrinks_to_a_few_lines_and_has_only_the_faults_of_its_scenario() {
+    let mut stale = stale();
+    stale.swarm.as_mut().unwrap().counts.remove(&Family::Crash);
+    let subject = registered::<Registered>();
+    let mut episodes = 0;
+    for seed in 0..6 {
+        let found = search(&stale, |search| search.seed(seed).events(200_000)).1.unwrap();
+        let finding = found.shrink(&*subject).unwrap();
+        let actions = || finding.case.plan.items.iter().map(|item| &item.action);
+        assert!(!actions().any(|action| matches!(action, Action::Crash { .. })));
+        assert_eq!(finding.report.verdict, Verdict::Fail);
+        if finding.is_episode {
+            episodes += 1;
+            assert!(finding.story.len() <= 15, "{:#?}", finding.story);
+            assert!(finding.story.iter().any(|line| line.contains("Get")), "{:#?}", finding.story);
+        }
+    }
+    assert!(0 < episodes);
 }

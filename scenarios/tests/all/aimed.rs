@@ -171,7 +171,7 @@ fn a_scenario_that_says_that_it_is_about_one_seed_keeps_its_tokens() {
     assert_eq!(Token::of(&marked, 1, &[], &[]), Token::of(&plain, 1, &[], &[]));
 }
 
-/// The bully algorithm needs bounded delays, and priorities would break it within a few runs.
+/// The bully algorithm needs bounded delays, and the adversary would break it within a few episodes.
 #[test]
 fn a_hunt_keeps_to_the_fault_model() {
     let case = of_catalogue("election/bully-chaos", 1, &[], &[]);
