@@ -109,7 +109,7 @@ impl Default for Clients {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Checks {
     /// The names of the invariants to check; all of the protocol's if absent. The list also records
-    /// [`add_conformance`](Self::add_conformance), so read it with [`invariants`](Self::invariants).
+    /// [`add_conformance`](Self::add_conformance) and [`set_lasting`](Self::set_lasting), so read it with [`invariants`](Self::invariants).
     pub always: Option<Vec<String>>,
     /// The model for which the clients' history must be linearizable, such as `kv`.
     pub linearizable: Option<String>,
@@ -133,7 +133,52 @@ pub struct Checks {
 const ALL_INVARIANTS: &str = "(all invariants)";
 const CONFORMANCE: &str = "(conformance rules)";
 
+/// How a goal must last after it was reached. Its `within` is the bound.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Lasting {
+    /// It is true at every moment from the end of its bound to the end of the run.
+    Stays,
+    /// It happens again and again until the end of the run, each time within its bound.
+    Recurs,
+}
+
+impl Lasting {
+    /// All ways.
+    pub const ALL: [Self; 2] = [Self::Stays, Self::Recurs];
+
+    /// Its key in scenario files.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Stays => "stays",
+            Self::Recurs => "recurs",
+        }
+    }
+
+    /// The beginning of its entries in [`Checks::always`]. The name of a goal follows.
+    const fn prefix(self) -> &'static str {
+        match self {
+            Self::Stays => "(stays) ",
+            Self::Recurs => "(recurs) ",
+        }
+    }
+}
+
 impl Checks {
+    /// Requires the goal with this name to last.
+    pub fn set_lasting(&mut self, goal: &str, lasting: Lasting) {
+        let entry = format!("{}{goal}", lasting.prefix());
+        self.always.get_or_insert_with(|| vec![ALL_INVARIANTS.into()]).push(entry);
+    }
+
+    /// How the goal with this name must last, if it must.
+    pub fn lasting(&self, goal: &str) -> Option<Lasting> {
+        let entries = || self.always.iter().flatten();
+        Lasting::ALL
+            .into_iter()
+            .find(|own| entries().any(|entry| entry.strip_prefix(own.prefix()) == Some(goal)))
+    }
+
     /// Makes runs check the protocol's [conformance rules](orrery_sim::Conformance) too.
     pub fn add_conformance(&mut self) {
         self.always.get_or_insert_with(|| vec![ALL_INVARIANTS.into()]).push(CONFORMANCE.into());
@@ -147,7 +192,8 @@ impl Checks {
     /// The names of the invariants to check; `None` for all of them.
     pub fn invariants(&self) -> Option<Vec<String>> {
         let mut names = self.always.clone()?;
-        names.retain(|name| name != CONFORMANCE);
+        let is_of_goal = |name: &str| Lasting::ALL.iter().any(|own| name.starts_with(own.prefix()));
+        names.retain(|name| name != CONFORMANCE && !is_of_goal(name));
         names.iter().all(|name| name != ALL_INVARIANTS).then_some(names)
     }
 

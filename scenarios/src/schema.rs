@@ -330,6 +330,8 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
             "when": reference("predicate"),
             "after": text("The plan item from which the bound counts; the start of the run by default."),
             "within": described("duration", "The bound; the end of the run by default."),
+            "stays": described("flag", "Whether the condition must be true from the end of the bound to the end of the run."),
+            "recurs": described("flag", "Whether it must happen again and again until the end of the run, each time within the bound."),
         })),
     }))
 }

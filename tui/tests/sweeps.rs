@@ -226,8 +226,12 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
     // Votes of an earlier term count. A sweep needs thirty million events to see that.
     let hunt = json(&["hunt", "Raft", "--bug", "R13", "--events", "1_000_000", "--json"]);
     let story = hunt["story"].as_array().unwrap();
-    let is_late_vote = |line: &&str| line.contains("RequestVoteResponse yes") && line.contains("[late");
-    assert!(story.iter().flat_map(|line| line.as_str()).any(|line| is_late_vote(&line)), "{story:#?}");
+    let is_late_vote =
+        |line: &&str| line.contains("RequestVoteResponse yes") && line.contains("[late");
+    assert!(
+        story.iter().flat_map(|line| line.as_str()).any(|line| is_late_vote(&line)),
+        "{story:#?}"
+    );
     assert!(story.len() <= 30, "{story:#?}");
     let again = json(&["replay", hunt["token"].as_str().unwrap(), "--json"]);
     assert_eq!(again["violation"]["rule"], hunt["rule"]);
@@ -239,7 +243,9 @@ fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     let hunt = |more: &[&str]| run(&folder, &[&["hunt", "raft/election-chaos"], more].concat());
     let whole = hunt(&["--events", "75000"]);
     assert_eq!(whole.status.code(), Some(3));
-    for part in ["nothing found", "in 1 world", "different steps", "messages never sent", "TimeoutNow"] {
+    for part in
+        ["nothing found", "in 1 world", "different steps", "messages never sent", "TimeoutNow"]
+    {
         assert!(out(&whole).contains(part), "{}", out(&whole));
     }
     hunt(&["--events", "25000", "--progress", "p"]);

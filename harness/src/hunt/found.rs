@@ -24,6 +24,19 @@ pub struct Finding {
     pub is_episode: bool,
 }
 
+impl Finding {
+    /// The sentence before the story.
+    pub fn setting(&self) -> String {
+        let nodes = self.case.nodes;
+        let rest = if self.is_episode {
+            " Only these messages arrive; the others are lost or late."
+        } else {
+            ""
+        };
+        format!("The run has {nodes} node{}.{rest}", if nodes == 1 { "" } else { "s" })
+    }
+}
+
 impl Found {
     /// What failed.
     pub fn failure(&self) -> Option<&Failure> {

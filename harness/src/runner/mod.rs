@@ -1,5 +1,6 @@
 //! Makes one run and checks it with monitors, goals and the clients' history.
 
+mod lasting;
 mod setup;
 mod steered;
 
@@ -17,7 +18,7 @@ use orrery_sim::world::{facts, may_match};
 use orrery_sim::{Conformance, Panel, Sequence, SimTime, World};
 
 use crate::at_once::AtOnce;
-use crate::case::{Case, Goal};
+use crate::case::{Case, Goal, Lasting};
 use crate::definition::{Definition, Watch};
 use crate::history::{self, Judgement};
 use crate::host::Hosted;
@@ -42,6 +43,7 @@ struct GoalState {
     /// then.
     since: Option<SimTime>,
     reached: Option<(u64, SimTime)>,
+    lasting: Option<Lasting>,
 }
 
 /// Something that some run of a sweep must reach, and whether this run has.
@@ -103,7 +105,7 @@ impl Runner {
         let predicates = case.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
         let conformance = conformance(&*definition, &case)?.map(|rules| (rules, true));
         world.set_tracing(conformance.is_some() || predicates.into_iter().any(needs_tracing));
-        let goals = case.checks.goals.iter().map(|goal| goal_state(&*definition, goal));
+        let goals = case.checks.goals.iter().map(|goal| goal_state(&*definition, &case, goal));
         let goals = goals.collect::<Result<_, _>>()?;
         let sights = case.checks.sometimes.iter().filter_map(|name| {
             let watch = definition.watch(name)?;
@@ -300,6 +302,9 @@ impl Runner {
         }
         if !self.goals.is_empty() {
             self.look_for_goals();
+            if self.goals.iter().any(|goal| goal.lasting.is_some()) {
+                self.follow_lasting_goals();
+            }
         }
         for sight in self.sights.iter_mut().filter(|sight| !sight.is_seen) {
             sight.is_seen = sight.watch.sees((&self.world).into(), SimTime::ZERO);
@@ -352,7 +357,9 @@ impl Runner {
                 state.since = Some(world.now());
                 continue;
             }
-            let (None, Some(since)) = (state.reached, state.since) else { continue };
+            let (None, Some(since), None) = (state.reached, state.since, state.lasting) else {
+                continue;
+            };
             if goal.within.is_some_and(|within| since.saturating_add(within) < world.now()) {
                 continue;
             }
@@ -395,6 +402,9 @@ impl Runner {
         }
         if self.failure.is_none() {
             self.judge_history();
+        }
+        if self.failure.is_none() && !is_cut_short {
+            self.finish_lasting_goals();
         }
         let goals = self.goal_reports();
         if self.failure.is_none() && !is_cut_short {
@@ -470,8 +480,11 @@ impl Runner {
     fn judge_goals(&mut self, goals: &[GoalReport]) {
         let missed = goals.iter().find(|goal| goal.reached_at_event.is_none());
         let Some(missed) = missed else { return };
-        let mut facts = vec![missed.reason.clone().unwrap_or_default()];
-        facts.push(statistics::standing(&self.world));
+        self.miss_goal(&missed.name, missed.reason.clone().unwrap_or_default());
+    }
+
+    fn miss_goal(&mut self, name: &str, reason: String) {
+        let mut facts = vec![reason, statistics::standing(&self.world)];
         facts.extend(stuck::reasons(&self.world));
         if let Some(last) = &self.last_note {
             facts.push(format!(
@@ -480,8 +493,8 @@ impl Runner {
             ));
         }
         self.failure = Some(Failure {
-            found_by: format!("goal `{}`", missed.name),
-            rule: missed.name.clone(),
+            found_by: format!("goal `{name}`"),
+            rule: name.into(),
             source: String::from("a goal of the scenario"),
             facts,
             event: self.world.events(),
@@ -545,7 +558,11 @@ impl Runner {
 }
 
 /// The initial state of a goal. It counts from the start of the run unless it waits for a plan item.
-fn goal_state(definition: &dyn Definition, goal: &Goal) -> Result<GoalState, CaseError> {
+fn goal_state(
+    definition: &dyn Definition,
+    case: &Case,
+    goal: &Goal,
+) -> Result<GoalState, CaseError> {
     let watch = if goal.when.is_none() { definition.watch(&goal.name) } else { None };
     if goal.when.is_none() && watch.is_none() {
         return Err(CaseError(format!(
@@ -559,6 +576,7 @@ fn goal_state(definition: &dyn Definition, goal: &Goal) -> Result<GoalState, Cas
         watch,
         since: goal.after.is_none().then_some(SimTime::ZERO),
         reached: None,
+        lasting: case.checks.lasting(&goal.name),
     })
 }
 

@@ -26,7 +26,8 @@ fn stale() -> Case {
 
 #[test]
 fn what_it_finds_is_a_run_like_any_other() {
-    let (case, report) = hunted(&stale(), Strategy::Guided).found.expect("stale reads are everywhere");
+    let (case, report) =
+        hunted(&stale(), Strategy::Guided).found.expect("stale reads are everywhere");
     let again = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
     assert_eq!((&again.digest, again.verdict), (&report.digest, Verdict::Fail));
 }
@@ -55,7 +56,8 @@ fn a_budget_of_events_gives_the_same_result_on_any_number_of_threads_and_after_a
 
 #[test]
 fn shards_share_the_events_and_search_differently() {
-    let shard = |number| search(&case(7), |all| all.events(20_000).shard(Shard::new(number, 2).unwrap())).0;
+    let shard =
+        |number| search(&case(7), |all| all.events(20_000).shard(Shard::new(number, 2).unwrap())).0;
     let (first, second) = (shard(1), shard(2));
     assert_ne!(first, second);
     assert!((10_000..15_000).contains(&first.events()), "{}", first.events());

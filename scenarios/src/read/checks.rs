@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::case::{Checks, Goal, HistoryCheck, Narration};
+use orrery_harness::case::{Checks, Goal, HistoryCheck, Lasting, Narration};
 use orrery_harness::history::{self, MODELS};
 use orrery_harness::report::Verdict;
 use orrery_harness::subject::Subject;
@@ -49,7 +49,12 @@ pub(super) fn checks(
     }
     if let Some(goals) = fields.get("goals") {
         let goals = list(goals, "`goals`", problems).iter();
-        checks.goals = goals.filter_map(|tree| goal(tree, around, problems)).collect();
+        for (goal, lasting) in goals.filter_map(|tree| goal(tree, around, problems)) {
+            if let Some(lasting) = lasting {
+                checks.set_lasting(&goal.name, lasting);
+            }
+            checks.goals.push(goal);
+        }
     }
     if let Some(sometimes) = fields.get("sometimes") {
         let known = subject.map(Subject::probes);
@@ -147,12 +152,20 @@ fn known(tree: &Tree, what: &str, names: &[&str], problems: &mut Problems) -> Op
     None
 }
 
-fn goal(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Goal> {
+fn goal(
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<(Goal, Option<Lasting>)> {
     let mut fields = Fields::of(tree, "a goal", problems)?;
     let name = fields.get("name").and_then(|tree| text(tree, problems));
     let when = fields.get("when");
     let after = fields.get("after");
     let within = fields.get("within").and_then(|tree| duration(tree, problems));
+    let mut is_set = |own: &Lasting| {
+        fields.get(own.word()).and_then(|tree| boolean(tree, problems)) == Some(true)
+    };
+    let lasting: Vec<Lasting> = Lasting::ALL.into_iter().filter(&mut is_set).collect();
     fields.finish(problems);
     if name.is_none() {
         let help = "write `name = \"a second leader\"`: reports use this name for the goal";
@@ -167,7 +180,21 @@ fn goal(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
         around.check_item(name, problems, |message| tree.problem(message)).then(|| name.to_string())
     });
     let when = predicate(when?, around, problems)?;
-    Some(Goal { name: name?.into(), when: Some(when), after, within })
+    let problem = match lasting[..] {
+        [_, _, ..] => Some(("this goal has both `stays` and `recurs`", "write one of them")),
+        [_] if within.is_none() => {
+            Some(("a goal that lasts needs a bound", "write one, as in `within = \"2s\"`"))
+        }
+        [Lasting::Stays] if when.event.is_some() => Some((
+            "an event cannot stay",
+            "write `recurs = true`, or a condition such as `count(role = \"leader\") = 1`",
+        )),
+        _ => None,
+    };
+    if let Some((message, help)) = problem {
+        problems.push(tree.problem(message).help(help));
+    }
+    Some((Goal { name: name?.into(), when: Some(when), after, within }, lasting.first().copied()))
 }
 
 /// Reads `expect`.

@@ -283,7 +283,7 @@ fn checks(own: &Checks) -> String {
     if !history.is_empty() {
         lines.push(format!("history = {}", table(&history)));
     }
-    rows("goals", &own.goals.iter().map(goal).collect::<Vec<_>>(), &mut lines);
+    rows("goals", &own.goals.iter().map(|each| goal(each, own)).collect::<Vec<_>>(), &mut lines);
     if !own.sometimes.is_empty() {
         lines.push(format!("sometimes = {}", names(&own.sometimes)));
     }
@@ -297,10 +297,11 @@ fn checks(own: &Checks) -> String {
     lines.join("\n")
 }
 
-fn goal(own: &Goal) -> String {
+fn goal(own: &Goal, checks: &Checks) -> String {
     let mut entries = vec![("name", quoted(&own.name))];
     entries.extend(own.when.iter().map(|when| ("when", quoted(&when.to_string()))));
     entries.extend(own.after.iter().map(|after| ("after", quoted(after))));
     entries.extend(own.within.map(|within| ("within", duration(within))));
+    entries.extend(checks.lasting(&own.name).map(|lasting| (lasting.word(), String::from("true"))));
     table(&entries)
 }

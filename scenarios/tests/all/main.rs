@@ -8,6 +8,7 @@ mod conformance;
 mod damage;
 mod explore;
 mod golden;
+mod lasting;
 mod lessons;
 mod monitors;
 mod rare;

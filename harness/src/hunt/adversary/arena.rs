@@ -32,6 +32,7 @@ pub(in crate::hunt) struct Arena {
     pub lifetime: Option<Duration>,
     /// Whether the scenario demands progress of a core alone.
     pub heals_core: bool,
+    pub has_lasting_goal: bool,
     /// The time at which the moves end at the latest.
     pub horizon: SimTime,
     /// How long the goals may take after the moves.
@@ -51,6 +52,11 @@ impl Arena {
     ) -> Result<Option<Self>, CaseError> {
         let definition = definition.with(&case.parameters).map_err(CaseError)?;
         let nodes = crate::swarm::node_count(case);
+        let mut drawn = Case { nodes, ..case.clone() };
+        if case.swarm.is_some() {
+            definition.draw(&mut drawn);
+        }
+        let case = &drawn;
         let model = definition.fault_model(nodes);
         let order = case.links.default.order;
         let can_play = model.families.contains(&Family::Delay)
@@ -74,15 +80,21 @@ impl Arena {
         let half = SimTime::from_nanos(case.stop_at.as_nanos() / 2);
         let horizon = case.swarm.as_ref().map_or(half, |swarm| swarm.until);
         let busy_until = Some(case.clients.until).filter(|until| *until < case.stop_at);
-        let mut base = bare(case, nodes);
+        let mut base = bare(case);
         if !(families.contains(&Family::TornWrite) && dice.percent(50)) {
             base.disk.torn = case.disk.torn;
         }
         base.clients.count = if case.clients.count == 0 { 0 } else { dice.pick(&[1, 2, 3, 3, 4]) };
         let goal_time = goal_time(&base, case.stop_at, horizon);
-        for goal in base.checks.goals.iter_mut().filter(|goal| goal.after.is_some()) {
+        let lasts = |goal: &Goal| case.checks.lasting(&goal.name).is_some();
+        for goal in base.checks.goals.iter_mut().filter(|goal| goal.after.is_some() && !lasts(goal))
+        {
             goal.within = Some(goal_time);
         }
+        let has_lasting_goal = base.checks.goals.iter().any(lasts);
+        // The claims of a property test find the core in the plan of a swarm.
+        let heals_core =
+            case.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
         Ok(Some(Self {
             operations: Operations::new(&*definition, case, nodes, dice)?,
             entries: base.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes)),
@@ -92,7 +104,8 @@ impl Arena {
             down_at_most: model.down_at_most as usize,
             is_fifo: order == Order::Fifo,
             lifetime,
-            heals_core: case.liveness.is_some(),
+            heals_core,
+            has_lasting_goal,
             horizon,
             goal_time,
             rest: case.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),
@@ -140,9 +153,8 @@ fn families_of(case: &Case) -> Vec<Family> {
 }
 
 /// The case in which nothing happens unless the adversary decides it.
-fn bare(case: &Case, nodes: u32) -> Case {
+fn bare(case: &Case) -> Case {
     let mut bare = Case {
-        nodes,
         plan: Plan::default(),
         swarm: None,
         interventions: vec![],
@@ -162,7 +174,7 @@ fn bare(case: &Case, nodes: u32) -> Case {
     let quarter = Duration::from_nanos(case.clients.timeout.as_nanos() / 4);
     bare.clients.retry = case.clients.retry.max(quarter);
     if let Some(entries) = &mut bare.clients.entries {
-        entries.retain(|entry| entry.0 <= nodes);
+        entries.retain(|entry| entry.0 <= case.nodes);
     }
     bare.checks.sometimes.clear();
     bare.checks.goals.retain(|goal| is_fair(goal, case));

@@ -4,14 +4,16 @@
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, Target};
 use orrery_sim::step::Event;
-use orrery_sim::{ClientId, NodeId, SimTime};
+use orrery_sim::{ClientId, Duration, NodeId, SimTime};
 
 use super::episode::{Fault, Game};
 use crate::case::Swarm;
 use crate::hunt::dice::Dice;
 
-/// If this many operations do not reach the goals, the episode has no verdict. Operations that fail at once take no time.
-const OPERATIONS_AT_MOST: u64 = 200;
+/// Clients invoke their operations in batches, which are spread over the time of the goals. Goals on the state of nodes may
+/// need the pauses.
+const BATCHES: u64 = 12;
+const BATCH: u64 = 16;
 
 /// How an episode ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -109,33 +111,44 @@ impl Game<'_> {
     }
 
     /// Runs until the goals are reached or the time is up. Clients invoke one operation at a time, so that none conflicts
-    /// with another, and a stalled one stalls all. Returns false if there is no verdict.
+    /// with another, and a stalled one stalls all. Returns whether the checks of the end are fair.
     fn serve(&mut self, deadline: SimTime, ending: &Ending) -> bool {
         let mut dice = Dice::new(ending.seed, 0);
-        let clients = u64::from(self.arena.case.clients.count);
-        let (mut asked, mut has_more) = (0, 0 < clients);
+        let (clients, lasts) =
+            (u64::from(self.arena.case.clients.count), self.arena.has_lasting_goal);
+        let pause = Duration::from_nanos(self.arena.goal_time.as_nanos() / (BATCHES + 1));
+        let (mut asked, mut has_more, mut next_batch) =
+            (0, 0 < clients && self.arena.operations.has_workload(), SimTime::ZERO);
         while !self.has_ended() && self.world().now() <= deadline {
             let is_idle = self.world().are_clients_idle();
             let has_seen_enough = !has_more || ending.operations <= asked && is_idle;
-            if has_seen_enough && self.episode.runner.are_goals_reached() {
+            if has_seen_enough && !lasts && self.episode.runner.are_goals_reached() {
                 break;
             }
             if !(has_more && is_idle) {
                 self.step();
-                continue;
-            }
-            if asked == OPERATIONS_AT_MOST {
-                return false;
-            }
-            let client = ClientId(1 + (asked % clients) as u32);
-            asked += 1;
-            match self.draw_operation(client, &mut dice) {
-                Some(operation) => self.ask(client, operation, None),
-                // Goals can count operations, so a workload that has run out leaves them open.
-                None if !self.episode.runner.are_goals_reached() => return false,
-                None => has_more = false,
+            } else if self.world().now() < next_batch
+                && self.world().next_time().is_some_and(|next| next < next_batch)
+            {
+                // The entry in the queue may be stale, so that the pause lasts too long.
+                if !self.step() || deadline < self.world().now() {
+                    return false;
+                }
+            } else {
+                let client = ClientId(1 + (asked % clients) as u32);
+                // Goals can count operations, so a workload that runs out may leave them open.
+                let Some(operation) = self.draw_operation(client, &mut dice) else { return false };
+                self.ask(client, operation, None);
+                asked += 1;
+                has_more = asked < BATCHES * BATCH;
+                // A goal that recurs allows no pause.
+                if lasts && !has_more {
+                    return false;
+                } else if !lasts && asked % BATCH == 0 {
+                    next_batch = self.world().now().saturating_add(pause);
+                }
             }
         }
-        true
+        !(lasts && self.episode.runner.are_goals_reached())
     }
 }

@@ -60,6 +60,10 @@ impl Operations {
         })
     }
 
+    pub(super) const fn has_workload(&self) -> bool {
+        self.generator.is_some() || !self.scripted.is_empty()
+    }
+
     /// The operation with this number, from 1, of a client. `None` if there are no more.
     pub(super) fn draw(&self, client: ClientId, number: u64, dice: &mut Dice) -> Option<AnyData> {
         match &self.generator {

@@ -30,7 +30,7 @@ impl Script {
         case.stop_at = game.world().now().saturating_add(Duration::from_nanos(1));
         case.checks.goals.retain(|goal| self.failure.is_goal() && goal.name == self.failure.rule);
         if let Some(deadline) = game.episode.deadline.filter(|_| self.failure.is_goal()) {
-            case.stop_at = deadline;
+            case.stop_at = case.stop_at.max(deadline);
         }
         let run = |case: &Case| {
             Runner::new(&*self.arena.definition, case, &RunOptions::default()).map(Runner::finish)

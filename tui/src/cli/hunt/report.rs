@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Strategy, Unreached};
+use orrery_harness::hunt::{Coverage, Strategy, Unreached};
 use orrery_harness::shrink::last_figure;
 use orrery_harness::text::shell_path;
 use serde::Serialize;
@@ -80,7 +80,7 @@ pub(super) fn text(
         failure.facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
     }
     output.line("")?;
-    output.line(format!("  {}", setting(finding)))?;
+    output.line(format!("  {}", finding.setting()))?;
     let figure = last_figure(&*ground.subject, &finding.case)?;
     finding.story.iter().chain(&figure).try_for_each(|line| output.line(line))?;
     let command = environment::command();
@@ -93,17 +93,6 @@ pub(super) fn text(
     output.line(format!("  see why:  {command} tui {token} --at violation"))?;
     output.line(format!("  again:    {command} replay {token}"))?;
     Ok(())
-}
-
-/// The sentence before a story.
-fn setting(finding: &Finding) -> String {
-    let nodes = counted(finding.case.nodes.into(), "node");
-    let rest = if finding.is_episode {
-        " Only these messages arrive; the others are lost or late."
-    } else {
-        ""
-    };
-    format!("{nodes}, in a world of {}.{rest}", finding.case.scenario)
 }
 
 fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<(), CliError> {

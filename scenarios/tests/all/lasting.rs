@@ -1,0 +1,79 @@
+//! Goals that must stay true or recur.
+
+use orrery_harness::hunt::{HuntOptions, Strategy};
+use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_scenarios::{Scenario, registry, write_case};
+
+const ONE_LEADER: &str = r#"when = 'count(role = "leader") = 1', within = "1s""#;
+const SERVICE: &str = r#"when = "complete", within = "1s""#;
+/// All servers are down for two seconds, long after the first election.
+const STALL: &str = r#"plan = [
+  { at = "2s", crash = "n1" }, { at = "2s", crash = "n2" }, { at = "2s", crash = "n3" },
+  { at = "4s", restart = "n1" }, { at = "4s", restart = "n2" },
+]"#;
+
+fn case(rest: &str, goal: &str) -> Result<Case, String> {
+    let text = format!(
+        "format = 1\ntitle = \"t\"\nprotocol = \"raft\"\nnodes = 3\nstop_at = \"6s\"\nlink = {{ latency = \"2ms\" }}\n\
+         clients = {{ count = 1, keys = 1, think = \"50ms\", mix = {{ put = 1 }} }}\n{rest}\n\
+         check = {{ goals = [{{ name = \"g\", {goal} }}] }}"
+    );
+    let scenario = Scenario::from_text("x.toml", &text).map_err(|errors| errors.plain())?;
+    scenario.case(&registry(), None, &[], &[]).map_err(|errors| errors.plain())
+}
+
+fn run(case: &Case) -> Report {
+    registry().get("raft").unwrap().run(case, &RunOptions::default()).unwrap()
+}
+
+#[test]
+fn a_stall_that_ends_fails_only_a_goal_that_lasts() {
+    for (goal, key, fact) in [
+        (ONE_LEADER, "stays", "stopped being true at 2.0"),
+        (SERVICE, "recurs", "not again within 1s"),
+    ] {
+        let lasting = format!("{goal}, {key} = true");
+        assert_eq!(run(&case(STALL, goal).unwrap()).verdict, Verdict::Pass);
+        assert_eq!(run(&case("", &lasting).unwrap()).verdict, Verdict::Pass);
+        let stalled = case(STALL, &lasting).unwrap();
+        let failure = run(&stalled).violation.unwrap();
+        assert!(failure.is_goal() && failure.facts[0].contains(fact), "{failure:#?}");
+        let text = write_case(&stalled, "x.toml", "t", &[], &registry()).unwrap();
+        assert!(text.contains(&format!("{key} = true")), "{text}");
+    }
+}
+
+#[test]
+fn a_goal_must_recur_after_the_last_event_too() {
+    let plan = r#"plan = [{ at = "2s", crash = "n1" }, { at = "2s", crash = "n2" }, { at = "2s", crash = "n3" }]"#;
+    let mut silent = case(plan, r#"when = "deliver", within = "1s", recurs = true"#).unwrap();
+    silent.clients.count = 0;
+    assert_eq!(run(&silent).verdict, Verdict::Fail);
+}
+
+#[test]
+fn a_hunt_demands_it_only_after_the_faults() {
+    let swarm = r#"swarm = { from = "100ms", until = "2s", crashes = 4, partitions = 4 }"#;
+    let hunt = |within: &str| {
+        let goal =
+            format!(r#"when = "complete", after = "quiet", within = "{within}", recurs = true"#);
+        let options = HuntOptions {
+            seed: 1,
+            events: 60_000,
+            strategy: Strategy::Guided,
+            progress: &|_, _| {},
+        };
+        registry().get("raft").unwrap().hunt(&case(swarm, &goal).unwrap(), &options).unwrap().found
+    };
+    assert!(hunt("3s").is_none());
+    // An election takes longer.
+    assert!(hunt("100ms").is_some());
+}
+
+#[test]
+fn a_wrong_goal_is_told_what_would_be_right() {
+    let problem = |goal: &str| case("", goal).unwrap_err();
+    assert!(problem(r#"when = "complete", recurs = true"#).contains("within = "));
+    assert!(problem(&format!("{SERVICE}, stays = true")).contains("recurs = true"));
+    assert!(problem(&format!("{ONE_LEADER}, stays = true, recurs = true")).contains("one of them"));
+}
