@@ -54,6 +54,7 @@
 //!   so a wrongly suspected server no longer answers. `suspicion` exceeds `lease` by more than clocks may drift.
 //! - `Hist` is durable before an update is forwarded or acknowledged. The paper's servers lose everything in a crash,
 //!   so the last server of a chain must not fail. Here it may, and the service continues after its restart.
+//! - A server records each configuration before it works in it, and ignores earlier ones after a restart.
 //! - A tail stops being the tail before a new one starts. It tells the master only after the new one has all updates
 //!   that the old one has answered.
 //! - A new tail answers the clients whose updates were not acknowledged. A retry is processed only once (client
@@ -182,7 +183,7 @@ pub enum Record {
         /// The number.
         number: Epoch,
     },
-    /// The master's new configuration.
+    /// A configuration that the master decided, or that a server received.
     Configured(Configuration),
 }
 

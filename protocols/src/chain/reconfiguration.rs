@@ -5,7 +5,7 @@ use orrery_sim::Context;
 use crate::craq::Versions;
 
 use super::bugs::{Q9, Q10};
-use super::configuration::{Configuration, Epoch, Member, Place};
+use super::configuration::{Configuration, Member, Place};
 use super::message::{Message, Transfer};
 use super::server::{Joiner, Server};
 use super::{Chain, MASTER, Note, Record, Timer};
@@ -18,12 +18,11 @@ impl Server {
         successor_has: Option<Place>,
         ctx: &mut Context<'_, Chain>,
     ) {
-        // A crash erases the configuration, and an older one may still arrive. The disk knows of the one in which the
-        // server joined, and of the one in which it stopped being the tail.
-        let on_disk = self.hist.link.max(self.handed_over.unwrap_or(Epoch(0)));
-        if configuration.number <= self.number() || configuration.number < on_disk {
+        // A restarted server waits for the master, which reports what its successor has. An older message may come first.
+        if configuration.number <= self.number() || Some(configuration.number) < self.recorded {
             return;
         }
+        self.record(&configuration, ctx);
         self.passed_on.clear();
         let before = (self.predecessor(), self.successor());
         let joining = configuration.joining;
@@ -48,6 +47,16 @@ impl Server {
         } else {
             ctx.cancel_timer(Timer::Retransmit);
             self.report(ctx);
+        }
+    }
+
+    /// Makes a configuration durable before any message depends on it. A new head that forgot it would acknowledge its
+    /// own updates to the removed head, which has others at these places.
+    fn record(&mut self, configuration: &Configuration, ctx: &mut Context<'_, Chain>) {
+        if self.recorded < Some(configuration.number) {
+            self.recorded = Some(configuration.number);
+            self.write(Record::Configured(configuration.clone()), ctx);
+            self.sync(ctx);
         }
     }
 

@@ -25,6 +25,9 @@ pub struct Server {
     pub(crate) hist: Hist,
     /// The configuration in which it has stopped being the tail.
     pub(super) handed_over: Option<Epoch>,
+    /// The latest configuration in its journal. It never returns to an earlier one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) recorded: Option<Epoch>,
 
     // This part is only in memory.
     /// The state that results from `hist`.
@@ -91,6 +94,7 @@ impl Server {
             id: start.id,
             hist: Hist::behind(Epoch(0), Place(0)),
             handed_over: None,
+            recorded: None,
             store: Store::default(),
             acknowledged: Place(0),
             successor_has: Place(0),
@@ -115,7 +119,7 @@ impl Server {
                 }
                 Record::Transferred(transfer) => server.take_over(transfer.clone()),
                 Record::HandedOver { number } => server.handed_over = Some(*number),
-                Record::Configured(_) => {}
+                Record::Configured(configuration) => server.recorded = Some(configuration.number),
             }
         }
         server.acknowledged = server.hist.base;
@@ -161,9 +165,11 @@ impl Server {
         self.written = ctx.append(record);
     }
 
-    /// Replaces the journal.
+    /// Replaces the journal by `record` and the configuration.
     pub(super) fn rewrite(&mut self, record: Record, ctx: &mut Context<'_, Chain>) {
-        self.written = ctx.checkpoint(vec![record]);
+        let mut records = vec![record];
+        records.extend(self.configuration.clone().map(Record::Configured));
+        self.written = ctx.checkpoint(records);
         self.unsynced.clear();
     }
 

@@ -107,8 +107,7 @@ impl QueriesAtTail {
             (Some(tail), _, _) if tail != id => {
                 Some((format!("the tail of {number} is {tail}"), tail))
             }
-            // A tail that restarts may return to an earlier configuration in which it was the tail too.
-            (_, Some((later, by, at)), _) if number < later && by != id => {
+            (_, Some((later, by, at)), _) if number < later => {
                 Some((format!("{by} had answered one in {later} at {at}"), by))
             }
             (_, _, Some(furthest)) if place < furthest.place => {
