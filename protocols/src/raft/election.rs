@@ -93,6 +93,7 @@ impl Server {
         }
         if !is_fit {
             ctx.probe("vote-refused-for-log");
+            self.refuse_for_log(ctx);
         }
         // A server that refuses keeps its own candidacy in mind: its log may be the better one.
         if vote_granted || ctx.bug(&R38) {
@@ -149,6 +150,7 @@ impl Server {
         };
         ctx.note(Note::Elected { term: self.current_term, votes });
         ctx.cancel_timer(Timer::Election);
+        self.is_needed = false;
         if self.settings.no_op {
             // With an entry of our own term committed, so is everything before it (§8).
             self.append_own(Payload::Command(Command::NoOp), ctx);

@@ -75,9 +75,18 @@ impl Server {
 
     /// Whether it may start an election. A server outside of any configuration waits until it receives one. A removed
     /// server may start elections until its removal is committed, because it may still be needed (dissertation,
-    /// §4.2.2).
+    /// §4.2.2). So may a learner that [is needed](Self::refuse_for_log).
     pub(super) fn may_stand(&self, ctx: &Context<'_, Raft>) -> bool {
-        self.governing(ctx).is_voter(ctx.id()) || self.commit_index < self.configuration_index()
+        self.governing(ctx).is_voter(ctx.id())
+            || self.commit_index < self.configuration_index()
+            || self.is_needed
+    }
+
+    /// The server refuses a candidate whose log is less up to date. A candidate asks a learner only if its own log
+    /// makes the learner a voter, so it may be unable to win without that vote. Its log may also keep all other voters
+    /// from winning. The learner then starts an election itself, unless it hears from a leader first.
+    pub(super) fn refuse_for_log(&mut self, ctx: &Context<'_, Raft>) {
+        self.is_needed |= !self.is_leader() && self.governing(ctx).learners().contains(&ctx.id());
     }
 }
 
@@ -229,10 +238,15 @@ impl Server {
         if self.configuration().is_voter(ctx.id()) {
             self.begin_change(ctx);
         } else {
-            // The changes that wait are for the next leader to begin: it might let this one in again.
-            ctx.note(Note::SteppedDown { term: self.current_term });
-            self.return_to_follower(None, ctx);
+            self.retire(ctx);
         }
+    }
+
+    /// A leader that is no voter of its committed configuration steps down. The changes that wait are for the next
+    /// leader to begin: it might let this one in again.
+    pub(super) fn retire(&mut self, ctx: &mut Context<'_, Raft>) {
+        ctx.note(Note::SteppedDown { term: self.current_term });
+        self.return_to_follower(None, ctx);
     }
 
     /// From the joint configuration to the new one alone.

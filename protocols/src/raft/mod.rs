@@ -75,6 +75,8 @@
 //!   it has. Changes of membership wait in a queue at the leader.
 //! - A refused Pre-Vote contains the voter's term, from which the asking server continues. A server would only vote in
 //!   a term that it has not reached.
+//! - A learner that refuses a candidate for its log starts an election if no leader appears. It leads until it has
+//!   committed an entry.
 //! - Voters also stick to their leader for the shortest election timeout after a restart.
 //! - After a leader has sent `TimeoutNow`, it has no leases for the rest of its term, whatever the outcome of the
 //!   transfer.

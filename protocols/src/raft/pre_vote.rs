@@ -54,6 +54,9 @@ impl Server {
         if !would_vote {
             ctx.probe("pre-vote-refused");
         }
+        if !is_fit {
+            self.refuse_for_log(ctx);
+        }
         let response =
             PreVoteResponse { term: self.current_term, asked_for: request.term, would_vote };
         ctx.send(from, Message::PreVoteResponse(response));

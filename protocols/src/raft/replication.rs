@@ -266,6 +266,7 @@ impl Server {
         self.return_to_follower(Some(leader), ctx);
         self.restart_election_timer(ctx);
         self.last_heard = Some(ctx.now());
+        self.is_needed = false;
         self.conclude_transfer(leader, ctx);
     }
 
@@ -380,6 +381,12 @@ impl Server {
         self.compact_log(ctx);
         if settles {
             self.configuration_is_committed(ctx);
+        } else if self.is_leader()
+            && configuration <= index
+            && self.configuration().learners().contains(&ctx.id())
+        {
+            // A learner has led, and a majority of the voters has its log now. One of them can win.
+            self.retire(ctx);
         }
     }
 

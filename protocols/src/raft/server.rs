@@ -267,6 +267,9 @@ pub struct Server {
     pub(super) own_reads: Vec<FollowerRead>,
     /// The handing over of its leadership, until the administrator is answered.
     pub(super) transfer: Option<Transfer>,
+    /// Whether it is a learner that has refused a candidate for its log, and knows of no leader since.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_needed: bool,
 
     /// The last position written in its journal.
     written: Position,
@@ -413,6 +416,7 @@ impl Server {
             last_heard: None,
             own_reads: vec![],
             transfer: None,
+            is_needed: false,
             written: start.journal.written(),
             forced: start.journal.synced(),
             pledge: None,

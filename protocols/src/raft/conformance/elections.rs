@@ -64,7 +64,13 @@ pub(super) fn requesting_votes(turn: &Turn<'_>) -> Check {
     implies(stands, asked == voters, "a candidate asks each other voter once")?;
     let asked = turn.receivers(|message| matches!(message, Message::PreVote(_)));
     implies(asks, asked == voters, "a pre-candidate asks each other voter once")?;
-    let may_stand = before.configuration().is_voter(turn.id) || !is_settled(before);
+    let is_needed = turn.memory.is_needed;
+    implies(
+        is_needed && turn.fired(&Timer::Election),
+        stands || asks,
+        "a learner that has refused a candidate for its log stands if no leader appears",
+    )?;
+    let may_stand = before.configuration().is_voter(turn.id) || !is_settled(before) || is_needed;
     implies(
         stands || asks,
         may_stand,
@@ -81,6 +87,17 @@ pub(super) fn requesting_votes(turn: &Turn<'_>) -> Check {
     let had_own = matches!(&before.role, Role::Candidate { votes_granted } if votes_granted.contains(&turn.id));
     let has_own = matches!(after.role, Role::Candidate { .. }) && votes.contains(&turn.id);
     implies(has_own && !had_own, turn.noted(is_durable), "its own vote counts once it is durable")
+}
+
+/// Whether a learner answered a candidate whose log is less up to date.
+pub(super) fn learner_refuses(turn: &Turn<'_>) -> bool {
+    let candidates = match received(turn) {
+        Some((_, Message::RequestVote(request))) => (request.last_log_term, request.last_log_index),
+        Some((_, Message::PreVote(request))) => (request.last_log_term, request.last_log_index),
+        _ => return false,
+    };
+    let is_learner = turn.before.configuration().learners().contains(&turn.id);
+    is_learner && !turn.sent.is_empty() && candidates < end_of_log(turn.before)
 }
 
 pub(super) fn granting_votes(turn: &Turn<'_>) -> Check {

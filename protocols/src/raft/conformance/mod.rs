@@ -34,6 +34,8 @@ pub struct Memory {
     handed_over: Option<Term>,
     /// Whether it sent `TimeoutNow` in its last transfer.
     has_ordered: bool,
+    /// Whether it is a learner that has refused a candidate for its log, and knows of no leader since.
+    is_needed: bool,
 }
 
 impl Conforming for Server {
@@ -76,6 +78,8 @@ impl Conforming for Server {
         if has_journal || hears_leader(turn) {
             memory.heard = Some(turn.now);
         }
+        let knows_leader = hears_leader(turn) || turn.after.is_leader();
+        memory.is_needed = !knows_leader && (memory.is_needed || elections::learner_refuses(turn));
         for note in &turn.notes {
             match note {
                 Note::Elected { .. } => (memory.elected, memory.rounds) = (turn.now, [].into()),
