@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_sim::journal::Damaged;
 use orrery_sim::random::Draw;
 use orrery_sim::{
     Context, Duration, DurationRange, Labelled, LocalTime, Node, NodeId, OperationId, Position,
@@ -85,7 +86,7 @@ pub struct LeaseTerms {
 /// A record of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
-    /// This disk is in use. If a process finds no such record at a restart, its disk was lost (Paxos Made Live, §5.1).
+    /// This disk is in use. If this record was durable and is gone, the disk was lost (Paxos Made Live, §5.1).
     InUse,
     /// A snapshot took the place of all slots that it covers.
     Snapshot(Arc<Snapshot>),
@@ -196,7 +197,7 @@ pub enum Note {
         /// The last slot that it covers.
         through: Slot,
     },
-    /// A process found its disk empty at a restart: it learns, and never votes again.
+    /// A process found at a restart that its disk was lost: it learns, and never votes again.
     DiskLost,
 }
 
@@ -332,6 +333,12 @@ impl Node for Server {
         self.own_acceptances_are_durable(through, ctx);
     }
 
+    /// A crash interrupted the first write, so no sync has completed and the process has promised nothing. If the engine
+    /// cut the damage off, the disk would look lost.
+    fn recovers_from(_config: &Settings, damage: &[Damaged]) -> bool {
+        damage.first().is_some_and(|first| first.place == 0 && first.damage.is_of_crash())
+    }
+
     fn forge(&self, _to: NodeId, message: &Message, _draw: &mut Draw<'_>) -> Option<Message> {
         forge::lie(message)
     }
@@ -392,9 +399,10 @@ impl Replica for Server {
 impl Server {
     /// One that knows nothing.
     fn new(start: &Start<'_, MultiPaxos>) -> Self {
-        // An empty disk at a restart means that the disk was replaced, and its promises are lost.
-        let has_disk = start.incarnation == 0 || !start.journal.records().is_empty();
+        // The journal's position outlives the disk, like the marker in GFS of Paxos Made Live, §5.1. A disk that is
+        // empty although a write has reached it was replaced, and its promises are lost.
         let written = start.journal.written();
+        let has_disk = written == Position(0) || 0 < start.journal.entries().len();
         Self {
             acceptor: Acceptor {
                 ballot_num: None,
@@ -464,10 +472,15 @@ impl Server {
 
     /// Marks a new disk as used, before anything else can be promised.
     fn use_disk(&mut self, start: &Start<'_, MultiPaxos>, ctx: &mut Context<'_, MultiPaxos>) {
-        if start.journal.records().is_empty() && self.acceptor.can_vote {
-            self.binding = self.write(Record::InUse, ctx);
-            self.sync(ctx);
+        if start.journal.is_damaged() {
+            self.written = ctx.checkpoint(vec![Record::InUse]);
+        } else if self.written == Position(0) {
+            self.write(Record::InUse, ctx);
+        } else {
+            return;
         }
+        self.binding = self.written;
+        self.sync(ctx);
     }
 
     /// Writes a record to the journal, without syncing. A process that lost its disk writes nothing to the new one, so

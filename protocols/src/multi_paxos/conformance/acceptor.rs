@@ -1,5 +1,7 @@
 //! The acceptor's promises, and its disk.
 
+use orrery_sim::Position;
+
 use crate::conformance::{Check, implies, require};
 use crate::multi_paxos::{Message, Note, Record, Timer};
 
@@ -22,7 +24,7 @@ pub(super) fn stable_storage(turn: &Turn<'_>) -> Check {
     let snapshot = turn.before.replica.snapshot.as_ref().map(|snapshot| snapshot.slot_out);
     for (record, written) in turn.appended() {
         let is_news = match record {
-            Record::InUse => turn.incarnation == 0 && written.is_forced,
+            Record::InUse => written.position == Position(1) && written.is_forced,
             Record::Promised { ballot } => known.ballot_num < Some(*ballot),
             Record::Accepted { slot, ballot, .. } => {
                 let accepted = known.accepted.get(*slot).map(|pvalue| pvalue.ballot);

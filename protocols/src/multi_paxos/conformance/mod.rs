@@ -98,10 +98,13 @@ impl Conforming for Server {
     }
 
     fn binds(change: &Change<Record>) -> bool {
-        matches!(
-            change,
-            Change::Append(Record::InUse | Record::Promised { .. } | Record::Accepted { .. })
-        )
+        match change {
+            Change::Append(record) => {
+                matches!(record, Record::InUse | Record::Promised { .. } | Record::Accepted { .. })
+            }
+            Change::Checkpoint(records) => *records == [Record::InUse],
+            Change::Truncate(_) => false,
+        }
     }
 }
 
