@@ -6,15 +6,24 @@
 //! the same time. It knows the acceptors of a slot before it proposes anything there, because it has executed all slots
 //! that could change them.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{ClientId, NodeId, OperationId};
 
 use super::numbers::Slot;
 
 /// The configurations that are known, in the order of the slots from which on they govern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Configurations(Vec<Configuration>);
+#[serde(transparent)]
+pub struct Configurations {
+    all: Vec<Configuration>,
+    /// For each administrator, the number of its last operation that chose one. Predicates and recordings expect the
+    /// list alone.
+    #[serde(skip)]
+    sessions: BTreeMap<ClientId, u64>,
+}
 
 /// The acceptors from some slot on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -28,19 +37,19 @@ pub struct Configuration {
 impl Configurations {
     /// The first configuration.
     pub fn new(members: Vec<NodeId>) -> Self {
-        Self(vec![Configuration { from: Slot::FIRST, members }])
+        Self { all: vec![Configuration { from: Slot::FIRST, members }], sessions: BTreeMap::new() }
     }
 
     /// The members that decide `slot`.
     pub fn governing(&self, slot: Slot) -> &[NodeId] {
-        let known = self.0.iter().rev().find(|known| known.from <= slot);
+        let known = self.all.iter().rev().find(|known| known.from <= slot);
         known.map_or(&[], |known| &known.members)
     }
 
     /// The configurations of `slot` and of all later slots, as far as they are known.
     pub fn governing_from(&self, slot: Slot) -> impl Iterator<Item = &Configuration> + Clone {
-        let first = self.0.partition_point(|known| known.from <= slot);
-        self.0[first.saturating_sub(1)..].iter()
+        let first = self.all.partition_point(|known| known.from <= slot);
+        self.all[first.saturating_sub(1)..].iter()
     }
 
     /// Whether `node` is an acceptor of `slot` or of any later slot, as far as is known.
@@ -50,17 +59,27 @@ impl Configurations {
 
     /// The members of the last one.
     pub fn last(&self) -> &[NodeId] {
-        self.0.last().map_or(&[], |known| &known.members)
+        self.all.last().map_or(&[], |known| &known.members)
     }
 
     /// How many there have been.
     pub const fn count(&self) -> usize {
-        self.0.len()
+        self.all.len()
     }
 
     /// From `from` on, these are the members.
     pub fn add(&mut self, from: Slot, members: Vec<NodeId>) {
-        self.0.push(Configuration { from, members });
+        self.all.push(Configuration { from, members });
+    }
+
+    /// Records a chosen operation of an administrator, and returns whether it takes effect. It does not if it is a
+    /// retry, or if a later operation of the same administrator has taken effect.
+    pub(super) fn admit(&mut self, id: OperationId) -> bool {
+        let is_new = self.sessions.get(&id.client).is_none_or(|last| *last < id.number);
+        if is_new {
+            self.sessions.insert(id.client, id.number);
+        }
+        is_new
     }
 }
 

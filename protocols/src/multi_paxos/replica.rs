@@ -111,7 +111,9 @@ impl Server {
             }
             let took_effect = execution.took_effect;
             if let Command::Reconfigure { id, members } = &command {
-                self.reconfigure(slot, members, ctx);
+                if self.replica.configurations.admit(*id) {
+                    self.reconfigure(slot, members, ctx);
+                }
                 self.reply(*id, Reply::Output(Output::Done), ctx);
             }
             ctx.note(Note::Performed { slot, command, took_effect });

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Changes, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+use orrery_sim::{Changes, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::multi_paxos::configuration::Configurations;
 use crate::multi_paxos::message::Command;
@@ -26,6 +26,8 @@ use super::validity::Asked;
 ///   ends of sessions (§2.1).
 /// - P2c: if a command was chosen, then every proposal at a higher ballot in that slot is the same command (§2.2).
 /// - Integrity: a replica performs, and a leader takes for chosen, only what was chosen (§2.1, §2.3).
+///
+/// It also checks Exactly Once for changes of the configuration, which the store does not see.
 #[derive(Clone, Debug, Serialize)]
 pub struct Agreement {
     disks: Reader,
@@ -33,6 +35,8 @@ pub struct Agreement {
     alpha: usize,
     /// The configurations that govern each slot, according to the rule and the chosen commands.
     configurations: Configurations,
+    /// The slots that changed the configuration, each with the administrator's operation.
+    changes: Vec<(Slot, OperationId)>,
     /// The first slot of which it is not known yet whether it changes the configuration.
     settled: Slot,
     slots: Slots<Ghost>,
@@ -110,6 +114,7 @@ impl Agreement {
             quorums: parameters.quorums.clone(),
             alpha: parameters.alpha as usize,
             configurations: Configurations::new(parameters.initial_members(nodes)),
+            changes: vec![],
             settled: Slot::FIRST,
             slots: Slots::new(Slot::FIRST),
             asked: Asked::default(),
@@ -153,10 +158,16 @@ impl Agreement {
         Ok(())
     }
 
-    /// Takes up the configurations that were chosen, as far as all slots before are chosen.
+    /// Takes up the configurations that were chosen, as far as all slots before are chosen. A retry changes nothing.
     fn settle(&mut self) {
         while let Some(Ghost { chosen: Some(chosen), .. }) = self.slots.get(self.settled) {
-            if let Command::Reconfigure { members, .. } = &chosen.command {
+            if let Command::Reconfigure { id, members } = &chosen.command
+                && self
+                    .changes
+                    .iter()
+                    .all(|(_, it)| it.client != id.client || it.number < id.number)
+            {
+                self.changes.push((self.settled, *id));
                 let from = self.settled.plus(self.alpha);
                 self.configurations.add(from, members.clone());
             }
@@ -190,6 +201,20 @@ impl Agreement {
         let learned = format!("{id} takes {command:?} for chosen in {slot} at {now}");
         let source = "Paxos Made Simple, §2.1: a process never learns that a value has been chosen unless it actually has been";
         Err(violation("Integrity", source, vec![fact, learned], vec![id]))
+    }
+
+    /// `id` has changed its configuration by the command in `slot`.
+    fn reconfigured(&self, id: NodeId, slot: Slot, now: SimTime) -> Result<(), Violation> {
+        let is_repeated = slot < self.settled && self.changes.iter().all(|(at, _)| *at != slot);
+        let Some(chosen) = self.chosen(slot).filter(|_| is_repeated) else { return Ok(()) };
+        let facts = vec![
+            chosen.fact(slot),
+            String::from(
+                "that operation, or a later one of its client, took effect in an earlier slot",
+            ),
+            format!("{id} changed the configuration again at {now}"),
+        ];
+        Err(violation("Exactly Once", "Raft dissertation, §6.3", facts, vec![id]))
     }
 }
 
@@ -232,10 +257,15 @@ impl Monitor<Server> for Agreement {
                 | Record::Decided { .. } => {}
             }
         }
+        let mut has_reconfigured = false;
         for note in &step.notes {
             match note {
+                Note::Reconfigured { .. } => has_reconfigured = true,
                 Note::Performed { slot, command, .. } => {
                     self.learned(id, *slot, command, step.time)?;
+                    if std::mem::take(&mut has_reconfigured) {
+                        self.reconfigured(id, *slot, step.time)?;
+                    }
                 }
                 Note::Proposed { slot, ballot, .. } => {
                     let server = world.node(id);
@@ -252,7 +282,6 @@ impl Monitor<Server> for Agreement {
                 | Note::Adopted { .. }
                 | Note::Preempted { .. }
                 | Note::Chosen { .. }
-                | Note::Reconfigured { .. }
                 | Note::Retired { .. }
                 | Note::SnapshotTaken { .. }
                 | Note::Installed { .. }
