@@ -77,7 +77,7 @@ impl Server {
             Role::PreCandidate { .. } | Role::Candidate { .. } => return ctx.redirect(id, None),
             Role::Leader(_) => {}
         }
-        if !request.is_possible(self, ctx.node_count()) {
+        if !request.is_possible(self, ctx.node_count()) && !self.configuration().includes(id) {
             return ctx.fail(id);
         }
         match request {

@@ -1,10 +1,11 @@
 //! Configurations: the voters and the learners (dissertation, chapter 4).
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{ClientId, NodeId, OperationId};
 
 use crate::quorum::{majority, reached_by};
 
@@ -12,7 +13,7 @@ use super::servers::Servers;
 
 /// A set of servers that takes part. An entry of the log like any other, but a server uses the latest one in its log as
 /// soon as it is there, committed or not (§6; dissertation, §4.1).
-#[derive(Clone, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Default, Eq, Serialize)]
 pub struct Configuration {
     /// The servers that vote, can be elected and count towards commitment.
     voters: Servers,
@@ -21,6 +22,18 @@ pub struct Configuration {
     pub(super) old_voters: Option<Servers>,
     /// The servers that get the log but do not vote (dissertation, §4.2.1).
     learners: Servers,
+    /// For each administrator, the number of its last change that led here. It is no part of what a configuration
+    /// equals or shows.
+    #[serde(skip)]
+    sessions: BTreeMap<ClientId, u64>,
+}
+
+impl PartialEq for Configuration {
+    fn eq(&self, other: &Self) -> bool {
+        self.voters == other.voters
+            && self.old_voters == other.old_voters
+            && self.learners == other.learners
+    }
 }
 
 impl Configuration {
@@ -115,13 +128,24 @@ impl Configuration {
     #[must_use]
     pub fn towards(self, voters: Servers) -> Self {
         let learners = self.learners.without(&voters).collect();
-        Self { voters, old_voters: Some(self.voters), learners }
+        Self { voters, old_voters: Some(self.voters), learners, sessions: self.sessions }
     }
 
     /// The configuration that follows a joint one.
     #[must_use]
     pub fn left(self) -> Self {
         Self { old_voters: None, ..self }
+    }
+
+    /// The same, as the result of the administrator's operation `id`.
+    pub(super) fn made_by(mut self, id: OperationId) -> Self {
+        self.sessions.insert(id.client, id.number);
+        self
+    }
+
+    /// Whether `id`, or a later operation of its administrator, is among the changes that led here.
+    pub(super) fn includes(&self, id: OperationId) -> bool {
+        self.sessions.get(&id.client).is_some_and(|last| id.number <= *last)
     }
 
     /// Whether every quorum of this configuration shares a server with every quorum of `other`: only then can the two

@@ -127,7 +127,8 @@ impl Server {
         }
         let Some((id, request)) = leadership.changes.front().cloned() else { return };
         let current = self.governing(ctx);
-        let wanted = wanted(&request, current);
+        // A retry must not undo the changes that have followed its first attempt.
+        let wanted = if current.includes(id) { current.clone() } else { wanted(&request, current) };
         if wanted.is_empty() {
             // The changes before it in the queue have removed all other voters.
             return self.abandon_change(ctx);
@@ -139,7 +140,7 @@ impl Server {
         let members = current.members();
         let newcomers: Servers = wanted.voters().without(&members).collect();
         if newcomers.is_empty() {
-            return self.append_configuration(wanted, ctx);
+            return self.append_configuration(id, wanted, ctx);
         }
         let Role::Leader(leadership) = &mut self.role else { return };
         let (until, since) = (self.log.last_index(), ctx.now());
@@ -185,9 +186,9 @@ impl Server {
     fn let_in(&mut self, ctx: &mut Context<'_, Raft>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         leadership.catch_up = None;
-        let Some((_, request)) = leadership.changes.front().cloned() else { return };
+        let Some((id, request)) = leadership.changes.front().cloned() else { return };
         let wanted = wanted(&request, self.governing(ctx));
-        self.append_configuration(wanted, ctx);
+        self.append_configuration(id, wanted, ctx);
     }
 
     /// The new servers are too slow or do not answer, or no voter would remain: the change did not happen and will not.
@@ -203,13 +204,18 @@ impl Server {
 
     /// Appends the next configuration on the way to `wanted`. This is `wanted` itself if only one voter changes, and
     /// otherwise the joint configuration (§6).
-    fn append_configuration(&mut self, wanted: Configuration, ctx: &mut Context<'_, Raft>) {
+    fn append_configuration(
+        &mut self,
+        id: OperationId,
+        wanted: Configuration,
+        ctx: &mut Context<'_, Raft>,
+    ) {
         let current = self.governing(ctx).clone();
         let (old, new) = (current.voters(), wanted.voters());
         let difference = old.without(new).count() + new.without(old).count();
         let is_direct = difference <= 1 || ctx.bug(&R24);
         let next = if is_direct { wanted } else { current.towards(wanted.voters().clone()) };
-        self.append_own(Payload::Configuration(Arc::new(next)), ctx);
+        self.append_own(Payload::Configuration(Arc::new(next.made_by(id))), ctx);
         self.append_entries_to_all(ctx);
     }
 

@@ -73,6 +73,7 @@
 //!   others.
 //! - A snapshot is sent in pieces that consist of values and sessions, not bytes. Its receiver reports how many pieces
 //!   it has. Changes of membership wait in a queue at the leader.
+//! - A configuration remembers each administrator's last change, so a retry of a change takes effect once.
 //! - A refused Pre-Vote contains the voter's term, from which the asking server continues. A server would only vote in
 //!   a term that it has not reached.
 //! - A learner that refuses a candidate for its log starts an election if no leader appears. It leads until it has

@@ -40,6 +40,13 @@ pub(super) fn changes(turn: &Turn<'_>) -> Check {
             "a leader begins the next change when the last one is committed",
         )?;
     }
+    let is_retry =
+        leadership.changes.front().is_some_and(|(id, _)| before.configuration().includes(*id));
+    implies(
+        reconfigures(turn) && !before.configuration().is_joint(),
+        !is_retry,
+        "a retry of a change needs no entry",
+    )?;
     implies(
         reconfigures(turn),
         configuration != before.configuration(),
@@ -139,7 +146,11 @@ pub(super) fn answers(turn: &Turn<'_>) -> Check {
     for (place, (id, request)) in leadership.changes.iter().enumerate() {
         let is_done = matches!(turn.answer(*id), Some(Ending::Ok(_)));
         let holds = is_in_effect(request, committed);
-        implies(is_done, holds, "a change succeeds only if it is committed")?;
+        implies(
+            is_done,
+            holds || committed.includes(*id),
+            "a change succeeds only if it is committed",
+        )?;
         let settles = turn.noted(|note| matches!(note, Note::Reconfigured { .. }));
         let is_due = place == 0 && holds && settles && before.current_term == after.current_term;
         implies(is_due, is_done, "a change succeeds as soon as it is committed")?;
@@ -169,11 +180,11 @@ fn new_request(turn: &Turn<'_>, id: OperationId, request: &Request) -> Check {
     let is_change = !matches!(request, Request::TransferLeadership { .. });
     implies(
         is_change && matches!(answer, Some(Ending::Ok(_))),
-        is_in_effect(request, configuration),
-        "a change succeeds at once only if it is in effect",
+        is_in_effect(request, configuration) || configuration.includes(id),
+        "a change succeeds at once only if it is in effect, or has taken effect before",
     )?;
     require(
-        (answer == Some(&Ending::Fail)) != is_possible,
+        (answer == Some(&Ending::Fail)) != (is_possible || configuration.includes(id)),
         "a request fails at once if it is impossible, and only then",
     )
 }
