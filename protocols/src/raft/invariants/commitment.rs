@@ -120,8 +120,13 @@ impl Monitor<Server> for LeaderCompleteness {
 
     fn after(&mut self, step: &Step<Raft>, world: WorldRef<'_, Server>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
+        // A leader that is no voter steps down in the event of its last commitment.
+        let has_led = |server: &&Server| {
+            server.is_leader()
+                || step.notes.contains(&Note::SteppedDown { term: server.current_term() })
+        };
         for note in &step.notes {
-            let Some(leader) = world.node(id).filter(|server| server.is_leader()) else { continue };
+            let Some(leader) = world.node(id).filter(has_led) else { continue };
             match note {
                 Note::Elected { .. } => self.leads(id, leader, step.time)?,
                 Note::Committed { index, term } => {
