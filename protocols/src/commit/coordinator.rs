@@ -11,6 +11,7 @@ use crate::bank::{Operation, Output, Posting, TxId, home};
 use super::bugs::{T2, T5, T6, T7, T8, T12};
 use super::door::Door;
 use super::message::{State, Vote};
+use super::session::Session;
 use super::{Commit, Form, Message, Note, Outcome, Record, Timer};
 
 /// A transaction that the coordinator has not forgotten.
@@ -50,6 +51,9 @@ pub struct Coordinator {
     pub(super) open: BTreeMap<TxId, Open>,
     /// The outcomes that the coordinator must never forget, in protocols that require this.
     pub(super) known: BTreeMap<TxId, Outcome>,
+    /// The restart counts that participants have reported.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    restarts: BTreeMap<NodeId, u32>,
 }
 
 impl Coordinator {
@@ -58,7 +62,8 @@ impl Coordinator {
     pub(super) fn recover(start: &Start<'_, Commit>, door: &mut Door<'_, '_>) -> Self {
         let incarnation = if door.bug(&T12) { 0 } else { start.incarnation };
         let (open, known) = (BTreeMap::new(), BTreeMap::new());
-        let mut coordinator = Self { incarnation, number: 0, open, known };
+        let mut coordinator =
+            Self { incarnation, number: 0, open, known, restarts: BTreeMap::new() };
         let form = door.settings.protocol;
         for record in start.journal.records() {
             match record {
@@ -127,26 +132,49 @@ impl Coordinator {
             parts.entry(to).or_default().push(posting);
         }
         for (to, postings) in &parts {
-            let work = Message::Work { tx, operation: id, postings: postings.clone() };
-            door.send(*to, work);
+            let postings = Session::Of(self.restarts_of(*to)).attach(postings.clone());
+            door.send(*to, Message::Work { tx, operation: id, postings });
         }
         door.set_timer(Timer::Work(tx), door.settings.work_timeout);
         let phase = Phase::Working { worked: BTreeSet::new() };
         self.open.insert(tx, Open { operation: id, parts, read: BTreeMap::new(), phase });
     }
 
+    fn restarts_of(&self, participant: NodeId) -> u32 {
+        self.restarts.get(&participant).copied().unwrap_or(0)
+    }
+
+    /// A participant has restarted, and has lost its locks. It may take them again in transactions that have not begun
+    /// to commit, because these have released no other lock.
+    pub(super) fn restarted(&mut self, from: NodeId, restarts: u32, door: &mut Door<'_, '_>) {
+        if restarts <= self.restarts_of(from) {
+            return;
+        }
+        self.restarts.insert(from, restarts);
+        for (tx, Open { operation, parts, phase, .. }) in &mut self.open {
+            if let (Phase::Working { worked }, Some(postings)) = (phase, parts.get(&from)) {
+                worked.remove(&from);
+                let postings = Session::Of(restarts).attach(postings.clone());
+                door.send(from, Message::Work { tx: *tx, operation: *operation, postings });
+            }
+        }
+    }
+
     /// A participant has its locks. When all have, the commit protocol begins.
     pub(super) fn worked(
         &mut self,
-        from: NodeId,
+        (from, restarts): (NodeId, u32),
         tx: TxId,
-        read: Vec<Posting>,
+        read: &[Posting],
         door: &mut Door<'_, '_>,
     ) {
+        if restarts != self.restarts_of(from) {
+            return; // These locks were lost in a crash.
+        }
         let Some(open) = self.open.get_mut(&tx) else { return };
         let Phase::Working { worked } = &mut open.phase else { return };
         worked.insert(from);
-        open.read.insert(from, read);
+        open.read.insert(from, read.to_vec());
         if worked.len() == open.parts.len() {
             door.cancel_timer(Timer::Work(tx));
             self.prepare(tx, door);

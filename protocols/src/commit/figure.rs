@@ -14,6 +14,7 @@ use super::door::Word;
 use super::message::{Message, State, Vote};
 use super::participant::Participant;
 use super::paxos_commit::{Acceptor, Ballot};
+use super::session::Session;
 use super::site::Site;
 use super::{Note, Outcome, Record, Timer};
 
@@ -137,12 +138,17 @@ fn acceptances(accepted: &BTreeMap<NodeId, (Ballot, bool)>) -> String {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::Work { tx, postings, .. } => format!("{}, {tx}", changes(postings)),
-            Self::Worked { tx, read } if !read.is_empty() => {
-                format!("read {}, {tx}", readings(read))
+            Self::Work { tx, postings, .. } => {
+                format!("{}, {tx}", changes(Session::detach(postings).1))
             }
-            Self::Worked { tx, .. }
-            | Self::Cancel { tx }
+            Self::Worked { tx, read } => match Session::detach(read) {
+                (Session::RefusedBy(restarts), _) => {
+                    format!("refused after restart {restarts}, {tx}")
+                }
+                (Session::Of(_), []) => tx.to_string(),
+                (Session::Of(_), read) => format!("read {}, {tx}", readings(read)),
+            },
+            Self::Cancel { tx }
             | Self::Initiate { tx, .. }
             | Self::Prepare { tx, .. }
             | Self::PreCommit { tx }

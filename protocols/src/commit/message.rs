@@ -47,14 +47,15 @@ pub enum Message {
         tx: TxId,
         /// The client's operation.
         operation: OperationId,
-        /// The participant's part.
+        /// The participant's part. If it has restarted, a last posting for the account `u32::MAX` has its restart count.
         postings: Vec<Posting>,
     },
     /// To the coordinator: the locks are held.
     Worked {
         /// The transaction.
         tx: TxId,
-        /// What was read.
+        /// What was read, and the restart count as in `Work`. A count for the account `u32::MAX - 1` refuses work that
+        /// was for an earlier incarnation.
         read: Vec<Posting>,
     },
     /// To a participant, before it is asked for its vote: cancel the work.

@@ -33,6 +33,7 @@
 //! | `topology.rs` | BHG §7.4 | linear and decentralised commit |
 //! | `three_phase.rs` | BHG §7.5; Skeen | `pre_commit`, `terminate`, TR1 to TR4 |
 //! | `paxos_commit.rs` | Gray & Lamport §4 | phases 1a to 2b, for acceptors, leaders and resource managers |
+//! | `session.rs` | | work belongs to one incarnation of its participant |
 //! | `door.rs` | | the way to disk and network |
 //! | [`crate::bank`] | BHG §3 | accounts, transfers, locks |
 //! | [`invariants`] | BHG §7.3 | what must hold after every event |
@@ -44,7 +45,7 @@
 //!   paper counts. So a reader that leaves at its vote does not violate two-phase locking.
 //! - Links lose messages. So votes have timeouts, outcomes are sent again, and uncertain participants ask. Participants
 //!   remember the outcomes of transactions, so that a late copy of a message has no effect. The papers use sessions for
-//!   this.
+//!   this. Work names the restart count of its participant, so that a late copy has no effect after a crash either.
 //! - A transaction's name contains its coordinator's restart count, so no disk write is needed to make it unique.
 //! - In linear and decentralised commit, an uncertain participant asks the next one in the chain, or all others.
 //!
@@ -64,6 +65,7 @@ pub mod message;
 mod participant;
 mod paxos_commit;
 mod registration;
+mod session;
 mod site;
 pub mod sites;
 mod statistics;

@@ -1,6 +1,7 @@
 //! A participant: its work and locks, its vote, the outcome, and recovery.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::num::NonZeroU32;
 
 use serde::Serialize;
 
@@ -11,6 +12,7 @@ use crate::bank::{Bank, Posting, TxId, home};
 use super::bugs::{T1, T3, T4, T9, T10, T11, T16, T17, T19};
 use super::door::Door;
 use super::message::{State, Vote};
+use super::session::Session;
 use super::sites::CHANGE_OF_MIND;
 use super::three_phase::Termination;
 use super::{Commit, Form, Message, Note, Outcome, Record, Timer};
@@ -55,6 +57,9 @@ pub struct Finished {
 pub struct Participant {
     /// Accounts and locks.
     pub bank: Bank,
+    /// Its restart count, if it has restarted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    restarts: Option<NonZeroU32>,
     /// Work that waits for locks, in order.
     pub(super) waiting: VecDeque<Branch>,
     /// Work that is done and not voted on.
@@ -83,6 +88,7 @@ impl Participant {
             .filter(|account| home(*account, &settings.participants) == start.id);
         let mut participant = Self {
             bank: Bank::new(own, settings.balance),
+            restarts: NonZeroU32::new(start.incarnation),
             waiting: VecDeque::new(),
             active: BTreeMap::new(),
             dropped: BTreeMap::new(),
@@ -143,9 +149,18 @@ impl Participant {
 
 /// Work.
 impl Participant {
-    /// Locks the accounts, now or when they are available.
-    pub(super) fn work(&mut self, branch: Branch, door: &mut Door<'_, '_>) {
+    /// Its restart count.
+    pub(super) fn incarnation(&self) -> u32 {
+        self.restarts.map_or(0, NonZeroU32::get)
+    }
+
+    /// Locks the accounts, now or when they are available. Refuses work that an earlier incarnation may have done.
+    pub(super) fn work(&mut self, branch: Branch, session: Session, door: &mut Door<'_, '_>) {
         let tx = branch.tx;
+        if session != Session::Of(self.incarnation()) {
+            let read = Session::RefusedBy(self.incarnation()).attach(vec![]);
+            return door.send(tx.coordinator, Message::Worked { tx, read });
+        }
         let is_old = self.finished.get(&tx).is_some_and(|finished| {
             finished.operation.is_none_or(|operation| operation == branch.operation)
         });
@@ -173,7 +188,7 @@ impl Participant {
                 continue;
             }
             let tx = branch.tx;
-            let read = self.bank.read(&branch.postings);
+            let read = Session::Of(self.incarnation()).attach(self.bank.read(&branch.postings));
             if door.bug(&T11) && door.settings.is_read_only(&branch.postings) {
                 self.bank.unlock(tx);
             }

@@ -11,6 +11,7 @@ use super::door::{Desk, Door, Word};
 use super::message::{State, Vote};
 use super::participant::{Branch, Participant};
 use super::paxos_commit::{Acceptor, Leader};
+use super::session::Session;
 use super::{Commit, Form, Message, Outcome, Settings, Timer};
 
 /// A node, which may have several roles at once: coordinator, participant and acceptor.
@@ -181,7 +182,12 @@ impl Site {
         let mut door = Door { settings, desk, ctx };
         let door = &mut door;
         match message {
-            Message::Worked { tx, read } => coordinator.worked(from, tx, read, door),
+            Message::Worked { tx, read } => match Session::detach(&read) {
+                (Session::Of(restarts), read) => {
+                    coordinator.worked((from, restarts), tx, read, door);
+                }
+                (Session::RefusedBy(restarts), _) => coordinator.restarted(from, restarts, door),
+            },
             Message::Vote { tx, vote } => coordinator.vote(from, tx, vote, door),
             Message::PreCommitAck { tx } => coordinator.pre_commit_ack(from, tx, door),
             Message::Ack { tx } => coordinator.ack(from, tx, door),
@@ -226,7 +232,12 @@ impl Site {
         let door = &mut door;
         match message {
             Message::Work { tx, operation, postings } => {
-                participant.work(Branch { tx, operation, postings }, door);
+                let (session, postings) = Session::detach(&postings);
+                participant.work(
+                    Branch { tx, operation, postings: postings.to_vec() },
+                    session,
+                    door,
+                );
             }
             Message::Cancel { tx } => participant.drop_work(tx, door),
             Message::Initiate { tx, peers } => participant.initiate(from, tx, &peers, door),

@@ -40,7 +40,7 @@ fn each_bug_breaks_a_rule_that_it_lists() {
         (T7, PresumedCommit, 60),
         (T8, TwoPhase, 40),
         (T9, TwoPhase, 200),
-        (T10, TwoPhase, 20),
+        (T10, TwoPhase, 100),
         (T11, TwoPhase, 200),
         (T12, PresumedAbort, 120),
         (T13, ThreePhase, 120),

@@ -23,7 +23,7 @@ fn in_doubt(run: &Run) -> usize {
 fn after_repair_everybody_decides_in_time() {
     for form in ALL {
         let mut waited = 0;
-        for seed in 200..220 {
+        for seed in 200..250 {
             let mut setup = chaos(seed, &hurried(form), &[]);
             setup.plan.items.push(item(2_200, Action::Calm));
             let bound = decision_bound(&setup.configs[0]);

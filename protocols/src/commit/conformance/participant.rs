@@ -1,5 +1,6 @@
 //! A participant's work, vote and outcome.
 
+use crate::commit::session::Session;
 use crate::commit::{Form, Message, Note, Outcome, Participant, Timer, Vote};
 use crate::conformance::{Check, implies, require};
 
@@ -21,6 +22,15 @@ pub(super) fn work(turn: &Turn<'_>) -> Check {
     match turn.received() {
         Some((_, Message::Cancel { .. })) => {
             require(!has_work(new, tx), "cancelled work is dropped")
+        }
+        Some((_, Message::Work { postings, .. }))
+            if Session::detach(postings).0 != Session::Of(old.incarnation()) =>
+        {
+            require(
+                has_work(old, tx) == has_work(new, tx)
+                    && turn.sends(|it| matches!(it, Message::Worked { .. })),
+                "a participant refuses work that was sent to an earlier incarnation",
+            )
         }
         Some((_, Message::Work { .. })) => require(
             turn.sets(&Timer::Idle(tx))
