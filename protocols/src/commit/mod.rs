@@ -215,7 +215,8 @@ pub enum Record {
     Concluded {
         /// The transaction.
         tx: TxId,
-        /// The client's operation, if it is known.
+        /// The client's operation, if it is known. The record of a heuristic decision omits it. A second record has it,
+        /// once the participant has heard the true outcome.
         operation: Option<OperationId>,
         /// The outcome.
         outcome: Outcome,

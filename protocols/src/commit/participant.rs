@@ -71,6 +71,9 @@ pub struct Participant {
     pub(super) prepared: BTreeMap<TxId, Prepared>,
     /// The outcomes of all other transactions. This grows with the run.
     pub(super) finished: BTreeMap<TxId, Finished>,
+    /// The finished transactions that it decided heuristically, and whose true outcome it has not heard.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) guesses: BTreeMap<TxId, OperationId>,
     /// Decentralised commit: the votes received.
     pub(super) votes: BTreeMap<TxId, BTreeMap<NodeId, bool>>,
     /// Three-phase commit: transactions for which it has taken over from a coordinator that is down.
@@ -94,6 +97,7 @@ impl Participant {
             dropped: BTreeMap::new(),
             prepared: BTreeMap::new(),
             finished: BTreeMap::new(),
+            guesses: BTreeMap::new(),
             votes: BTreeMap::new(),
             terminations: BTreeMap::new(),
             tallies: BTreeMap::new(),
@@ -132,12 +136,20 @@ impl Participant {
                 }
             }
             Record::Concluded { tx, operation, outcome } => {
+                let known = self.prepared.get(tx).map(|prepared| prepared.branch.operation);
+                let known = known.or_else(|| self.finished.get(tx)?.operation);
+                // A record that omits a known operation marks a heuristic decision.
+                match (operation, known) {
+                    (None, Some(known)) => self.guesses.insert(*tx, known),
+                    _ => self.guesses.remove(tx),
+                };
                 if let Some(prepared) = self.prepared.remove(tx)
                     && *outcome == Outcome::Commit
                 {
                     self.bank.apply(&prepared.branch.postings);
                 }
-                self.finished.insert(*tx, Finished { outcome: *outcome, operation: *operation });
+                self.finished
+                    .insert(*tx, Finished { outcome: *outcome, operation: operation.or(known) });
             }
             Record::Collecting { .. }
             | Record::Decided { .. }
@@ -267,6 +279,7 @@ impl Participant {
     ) {
         match self.finished.get(&tx).map(|finished| finished.outcome) {
             Some(Outcome::Commit) => return,
+            Some(Outcome::Abort) if self.hides_guess(tx, door.settings.protocol) => return,
             Some(Outcome::Abort) => {}
             None => self.abort_alone(tx, operation, door),
         }
@@ -339,23 +352,23 @@ impl Participant {
         if self.prepared.contains_key(&tx) {
             return self.conclude(tx, outcome, door);
         }
-        let finished = self.finished.get(&tx).copied();
-        // The answer to a late inquiry may be a presumption that differs from the outcome. That is no damage.
-        let guess = door.settings.heuristic.map(|heuristic| heuristic.outcome);
-        match finished {
-            Some(Finished { outcome: did, operation: Some(operation) })
-                if did != outcome && guess == Some(did) =>
-            {
-                door.note(Note::HeuristicDamage { tx, operation, did, should: outcome });
+        match (self.finished.get(&tx).map(|finished| finished.outcome), self.guesses.remove(&tx)) {
+            // Only the first report is certain. After the acknowledgement, a late inquiry gets a presumption.
+            (Some(did), Some(operation)) => {
+                if did != outcome {
+                    door.note(Note::HeuristicDamage { tx, operation, did, should: outcome });
+                }
+                door.write(Record::Concluded { tx, operation: Some(operation), outcome: did });
+                door.force();
             }
-            None if outcome == Outcome::Abort => {
+            (None, _) if outcome == Outcome::Abort => {
                 let branch = self.active.get(&tx);
                 let operation = branch.map(|branch| branch.operation);
                 self.abort_alone(tx, operation, door);
             }
             // The participant knows the outcome already. Or this is a repeated commit of a transaction that its disk
             // has lost.
-            Some(_) | None => {}
+            (Some(_) | None, _) => {}
         }
         if form.acks(outcome) {
             door.send(tx.coordinator, Message::Ack { tx });
@@ -374,7 +387,8 @@ impl Participant {
         self.votes.remove(&tx);
         self.tallies.remove(&tx);
         self.terminations.remove(&tx);
-        door.write(Record::Concluded { tx, operation: Some(operation), outcome });
+        let is_guess = self.guesses.contains_key(&tx);
+        door.write(Record::Concluded { tx, operation: (!is_guess).then_some(operation), outcome });
         if form.participant_forces(outcome) {
             door.force();
         }
@@ -382,7 +396,7 @@ impl Participant {
         for timer in [Timer::Outcome(tx), Timer::Heuristic(tx), Timer::Poll(tx)] {
             door.cancel_timer(timer);
         }
-        if form.acks(outcome) {
+        if form.acks(outcome) && !is_guess {
             door.send(tx.coordinator, Message::Ack { tx });
         }
         self.grant(door);
@@ -399,6 +413,10 @@ impl Participant {
         }
         let (balances, finished) = (self.bank.balances().clone(), self.finished.clone());
         let mut records = vec![Record::Checkpoint { balances, finished }];
+        for (tx, Finished { outcome, .. }) in self.guesses.keys().map(|tx| (*tx, self.finished[tx]))
+        {
+            records.push(Record::Concluded { tx, operation: None, outcome });
+        }
         for Prepared { branch, peers, is_committable, .. } in self.prepared.values() {
             if door.bug(&T17) {
                 continue;
@@ -495,8 +513,8 @@ impl Participant {
         operation: OperationId,
         door: &mut Door<'_, '_>,
     ) {
-        if self.prepared.contains_key(&tx) {
-            let form = door.settings.protocol;
+        let form = door.settings.protocol;
+        if self.prepared.contains_key(&tx) || self.hides_guess(tx, form) {
             let vote = Message::Vote { tx, vote: Vote::Yes };
             let reply = Message::DecisionReply { tx, state: State::Uncertain };
             return door.send(from, if form == Form::Decentralised { vote } else { reply });
@@ -509,7 +527,7 @@ impl Participant {
             Some(Outcome::Commit) => State::Committed,
             Some(Outcome::Abort) | None => State::Aborted,
         };
-        if state == State::Aborted && door.settings.protocol.forgets_own_aborts() {
+        if state == State::Aborted && form.forgets_own_aborts() {
             // The other participant relies on this abort, so a crash must not undo it.
             door.force();
         }
@@ -528,7 +546,14 @@ impl Participant {
         }
     }
 
-    /// A person or a policy makes the decision that no other node makes.
+    /// Whether it still acts towards others as if it were uncertain. It does not pass a heuristic decision off as a
+    /// vote or an outcome while a coordinator can report the true one.
+    pub(super) fn hides_guess(&self, tx: TxId, form: Form) -> bool {
+        self.guesses.contains_key(&tx) && form.is_presuming()
+    }
+
+    /// A person or a policy makes the decision that no other node makes. It is not acknowledged, so that the
+    /// coordinator still reports the true outcome.
     pub(super) fn heuristic(&mut self, tx: TxId, door: &mut Door<'_, '_>) {
         let (Some(prepared), Some(heuristic)) = (self.prepared.get(&tx), door.settings.heuristic)
         else {
@@ -537,6 +562,7 @@ impl Participant {
         let operation = prepared.branch.operation;
         let outcome = heuristic.outcome;
         door.note(Note::Heuristic { tx, operation, outcome });
+        self.guesses.insert(tx, operation);
         self.conclude(tx, outcome, door);
     }
 }

@@ -25,6 +25,17 @@ fn scripts_of_rare_schedules_pass() {
 }
 
 #[test]
+fn heuristic_damage_is_reported_once_and_only_for_a_wrong_decision() {
+    for (name, damage) in [("unused", 0), ("right", 0), ("confirmed", 0), ("wrong", 1)] {
+        let path = format!("{}/tests/all/rare/{name}-heuristic.toml", env!("CARGO_MANIFEST_DIR"));
+        let scenario = Catalogue::builtin().load(&path).unwrap();
+        let case = scenario.case(&registry(), None, &[], &[]).unwrap();
+        let report = registry().get("commit").unwrap().run(&case, &RunOptions::default()).unwrap();
+        assert_eq!(report.stats["damage"].value, damage, "{name}");
+    }
+}
+
+#[test]
 fn a_chain_survives_old_configurations() {
     let scenario = Catalogue::builtin().load("replication/chain-repair-chaos").unwrap();
     // In the first run, two servers take each other for the tail. In the second, a former tail restarts and is told

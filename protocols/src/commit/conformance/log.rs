@@ -33,6 +33,9 @@ fn must_be_forced(turn: &Turn<'_>, record: &Record) -> bool {
             if turn.before.participant.as_ref().is_some_and(|it| it.prepared.contains_key(tx)) {
                 return is_acknowledged(form, *outcome) || form == Form::ThreePhase;
             }
+            if turn.before.participant.as_ref().is_some_and(|it| it.guesses.contains_key(tx)) {
+                return true;
+            }
             let is_relied_on =
                 matches!(turn.received(), Some((_, Message::DecisionRequest { .. })));
             is_relied_on || !matches!(form, Form::PresumedAbort | Form::InitiatedTwoPhase)

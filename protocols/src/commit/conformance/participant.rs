@@ -68,6 +68,7 @@ pub(super) fn voting(turn: &Turn<'_>) -> Check {
         ),
         Some((_, Message::Prepare { .. } | Message::Initiate { .. })) => {
             let has_voted = old.prepared.contains_key(&tx)
+                || old.hides_guess(tx, form)
                 || old.finished.get(&tx).is_some_and(|it| it.outcome == Outcome::Commit);
             // The last of a chain tells only itself.
             let votes = !turn.sent.is_empty() || !turn.written.is_empty();
@@ -92,7 +93,12 @@ pub(super) fn outcome(turn: &Turn<'_>) -> Check {
         |note: &Note| matches!(note, Note::HeuristicDamage { did, should, .. } if did == should);
     require(!turn.noted(is_false), "heuristic damage is a difference of outcomes")?;
     let is_damaged = turn.noted(|note| matches!(note, Note::HeuristicDamage { .. }));
-    implies(is_damaged, turn.config.heuristic.is_some(), "only a heuristic does damage")?;
+    implies(is_damaged, old.guesses.contains_key(&tx), "only a heuristic decision does damage")?;
+    let guesses = turn.noted(|note| matches!(note, Note::Heuristic { .. }));
+    require(
+        guesses == (new.guesses.contains_key(&tx) && !old.guesses.contains_key(&tx)),
+        "a participant remembers which decisions were heuristic",
+    )?;
     let concludes = old.prepared.contains_key(&tx) && outcome.is_some();
     let has_rest = |it: &Participant| it.votes.contains_key(&tx) || it.tallies.contains_key(&tx);
     implies(
@@ -110,7 +116,7 @@ pub(super) fn outcome(turn: &Turn<'_>) -> Check {
         Some((from, Message::Abort { .. })) => Some((from, Outcome::Abort)),
         _ => None,
     };
-    let ended = told.map(|(_, outcome)| outcome).or(outcome.filter(|_| concludes));
+    let ended = told.map(|(_, outcome)| outcome).or(outcome.filter(|_| concludes && !guesses));
     require(
         turn.sends(|message| matches!(message, Message::Ack { .. }))
             == ended.is_some_and(|outcome| is_acknowledged(form, outcome)),
@@ -121,6 +127,11 @@ pub(super) fn outcome(turn: &Turn<'_>) -> Check {
         told == Outcome::Abort,
         outcome.is_some(),
         "a participant that is told to abort is finished",
+    )?;
+    implies(
+        old.guesses.contains_key(&tx),
+        !new.guesses.contains_key(&tx) && is_damaged == (outcome != Some(told)),
+        "a heuristic decision is compared with the first report of the outcome",
     )?;
     let passed_on = turn.receivers(is_outcome);
     implies(form != Form::Linear, passed_on.is_empty(), "only a chain passes the outcome on")?;
