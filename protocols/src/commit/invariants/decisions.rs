@@ -7,7 +7,10 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
+use crate::bank::TxId;
 use crate::commit::{Commit, Note, Outcome, Site, Vote};
+
+use super::deadlines::Deadlines;
 
 /// The rule that a monitor checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -79,12 +82,15 @@ struct Ghost {
 pub struct Decisions {
     rule: Rule,
     transactions: BTreeMap<OperationId, Ghost>,
+    /// Only AC4 has them, and only until the first fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deadlines: Option<Deadlines>,
 }
 
 impl Decisions {
     /// The monitor of one rule.
     pub const fn new(rule: Rule) -> Self {
-        Self { rule, transactions: BTreeMap::new() }
+        Self { rule, transactions: BTreeMap::new(), deadlines: None }
     }
 
     fn violation(&self, facts: Vec<String>, nodes: Vec<NodeId>) -> Violation {
@@ -103,7 +109,7 @@ impl Decisions {
 
     fn decides(
         &mut self,
-        operation: OperationId,
+        (tx, operation): (TxId, OperationId),
         new: Decision,
         world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
@@ -133,7 +139,8 @@ impl Decisions {
                 return Err(self.violation(vec![fact, new.fact(operation)], vec![missing, new.by]));
             }
             Rule::NonTriviality => {
-                let is_ground = missing.is_some() || !is_known || has_failed(world);
+                let is_late = self.deadlines.as_ref().is_some_and(|it| it.is_missed(tx));
+                let is_ground = missing.is_some() || !is_known || is_late || has_failed(world);
                 if is_ground || new.outcome == Outcome::Commit {
                     return Ok(());
                 }
@@ -162,6 +169,9 @@ impl Monitor<Site> for Decisions {
         if matches!(step.event, Event::Deed(_)) {
             self.restarts(by, world);
         }
+        if self.rule == Rule::NonTriviality && !has_failed(world) {
+            self.deadlines.get_or_insert_default().watch(by, step, world);
+        }
         for note in &step.notes {
             match note {
                 Note::Began { operation, participants, .. } => {
@@ -177,9 +187,9 @@ impl Monitor<Site> for Decisions {
                         ghost.readers.insert(by);
                     }
                 }
-                Note::Decided { operation, outcome, .. } => {
+                Note::Decided { tx, operation, outcome } => {
                     let decision = Decision { outcome: *outcome, by, at: step.time };
-                    self.decides(*operation, decision, world)?;
+                    self.decides((*tx, *operation), decision, world)?;
                 }
                 Note::Waits { .. }
                 | Note::Prepared { .. }

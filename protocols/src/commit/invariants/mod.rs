@@ -8,7 +8,7 @@
 //! | [`Decisions`] as AC1 | all that decide decide the same | BHG, §7.3, AC1 |
 //! | [`Decisions`] as AC2 | nobody reverses its decision, crashes or not | BHG, §7.3, AC2 |
 //! | [`Decisions`] as AC3 | commit only if all voted yes | BHG, §7.3, AC3 |
-//! | [`Decisions`] as AC4 | if all voted yes and nothing failed, commit | BHG, §7.3, AC4 |
+//! | [`Decisions`] as AC4 | if all voted yes in time and nothing failed, commit | BHG, §7.3, AC4 |
 //! | [`LogBeforeSend`] | a vote, or a commit, is on the sender's disk before anybody acts on it | R\*, §2 |
 //! | [`PreparedRemembered`] | who voted yes never forgets it before it knows the outcome | Gray 1978 |
 //! | [`MoneyConserved`] | accounts and what is in flight add up to what there was | |
@@ -22,6 +22,7 @@
 //! | [`EverybodyDecides`] as Decided after Repair | every failure is repaired | BHG, §7.3, AC5 |
 //! | [`EverybodyDecides`] as Non-Blocking | enough others are up, whoever is down | Skeen 1981; Gray & Lamport 2006, §4 |
 
+mod deadlines;
 mod decisions;
 mod disks;
 mod money;
