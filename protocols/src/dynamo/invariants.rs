@@ -151,13 +151,14 @@ impl Monitor<Server> for Versions {
 
     fn after(&mut self, step: &Step<Dynamo>, world: WorldRef<'_, Server>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
-        let Some(server) = world.node(id) else { return Ok(()) };
+        // A node that crashes inside the event may still have written the version that it notes.
         for note in &step.notes {
             self.causes.remember(note);
             if let Note::Collected { key, names } = note {
                 self.collected.extend(names.iter().map(|name| (key.clone(), *name)));
             }
         }
+        let Some(server) = world.node(id) else { return Ok(()) };
         let known = self.nodes.entry(id).or_default();
         if known.life != world.incarnation(id) {
             // Versions that were not durable are lost, and no other node had received them.
