@@ -82,6 +82,24 @@ fn a_glance_at_a_process_of_multi_paxos_misses_nothing() {
     assert!(0 < caught, "{caught}");
 }
 
+/// Two updates of one key spread from opposite corners. With G8, the sites that have different ones count as equal.
+#[test]
+fn the_spatial_scenario_is_long_enough_to_judge_convergence() {
+    let second = r#"plan = [
+  { at = "1s", request = { client = "c2", operation = { Put = { key = "x", value = "2" } }, to = "n49" } },"#;
+    let text = include_str!("../../catalogue/gossip/spatial.toml")
+        .replace("plan = [", second)
+        .replace("count = 1", "count = 2")
+        .replace("parameters = {", r#"parameters = { comparison = "recent", recent = "1ms","#);
+    let (scenario, registry) = (Scenario::from_text("x.toml", &text).unwrap(), registry());
+    for (bugs, expected) in [(vec![], None), (vec![String::from("G8")], Some("Convergence"))] {
+        let case = scenario.case(&registry, None, &[], &bugs).unwrap();
+        let subject = registry.get(&case.protocol).unwrap();
+        let report = subject.run(&case, &RunOptions::default()).unwrap();
+        assert_eq!(report.violation.as_ref().map(|failure| &*failure.rule), expected);
+    }
+}
+
 #[test]
 fn money_is_conserved_if_a_crash_hides_the_note_of_a_commit() {
     let registry = registry();

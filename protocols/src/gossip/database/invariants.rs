@@ -134,8 +134,12 @@ impl Monitor<Site> for NewerWins {
 pub struct Convergence {
     /// The duration of anti-entropy, exceeded by chance in one run of 10^12; `None` if it is switched off.
     settle: Option<Duration>,
+    /// The number of steps in which an update crosses the space. Each may take `settle`.
+    steps: u32,
     /// When an update, a fault or an expiry happened last.
     disturbed: SimTime,
+    /// When a site last adopted an entry.
+    adopted: SimTime,
     /// The last deletion of each key that reached a second site, and so is durable.
     deleted: BTreeMap<String, Timestamp>,
 }
@@ -145,12 +149,24 @@ impl Convergence {
     pub fn new(anti_entropy: Option<Duration>, nodes: u32) -> Self {
         let cycles = 2 * u64::from(nodes.max(2).ilog2() + 1) + 30;
         let settle = anti_entropy.and_then(|period| period.checked_mul_ratio(cycles, 1));
-        Self { settle, disturbed: SimTime::ZERO, deleted: BTreeMap::new() }
+        let (disturbed, adopted) = (SimTime::ZERO, SimTime::ZERO);
+        Self { settle, steps: 1, disturbed, adopted, deleted: BTreeMap::new() }
     }
 
-    /// Whether there was enough time for all updates to reach all sites.
+    /// For sites that prefer nearby partners, so that an update may have to travel this many steps.
+    pub(super) fn across(self, steps: u32) -> Self {
+        Self { steps, ..self }
+    }
+
+    /// Whether there was enough time for all updates to reach all sites. If sites differ, two neighbours differ. So
+    /// the time for one step is enough if no site adopts anything in it.
     fn is_settled(&self, world: WorldRef<'_, Site>) -> bool {
-        let is_calm = self.settle.is_some_and(|s| self.disturbed.saturating_add(s) <= world.now());
+        let has_passed = |steps: u32, since: SimTime| {
+            let span = self.settle.and_then(|settle| settle.checked_mul_ratio(steps.into(), 1));
+            span.is_some_and(|span| since.saturating_add(span) <= world.now())
+        };
+        let is_calm = has_passed(self.steps, self.disturbed)
+            || has_passed(1, self.disturbed.max(self.adopted));
         let is_whole = world.closed_pairs().is_empty() && world.clogged_pairs().is_empty();
         is_calm && is_whole && all_work(world)
     }
@@ -174,11 +190,13 @@ impl Monitor<Site> for Convergence {
                 Note::Updated { .. } | Note::Expired { .. } | Note::Reactivated { .. } => {
                     self.disturbed = step.time;
                 }
-                Note::Adopted { key, entry, .. } if entry.is_death() => {
-                    let last = self.deleted.entry(key.clone()).or_insert(entry.timestamp);
-                    *last = entry.timestamp.max(*last);
+                Note::Adopted { key, entry, .. } => {
+                    self.adopted = step.time;
+                    if entry.is_death() {
+                        let last = self.deleted.entry(key.clone()).or_insert(entry.timestamp);
+                        *last = entry.timestamp.max(*last);
+                    }
                 }
-                Note::Adopted { .. } => {}
             }
         }
         Ok(())

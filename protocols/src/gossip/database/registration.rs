@@ -100,12 +100,11 @@ impl Registration for Database {
         // With nearby partners, an update may have to cross the space step by step.
         let distances =
             NodeId::all(nodes).map(|id| parameters.space.distance(NodeId(1), id, nodes));
-        let steps = u64::from(distances.fold(1, u32::max));
-        let period = parameters.anti_entropy.and_then(|period| period.checked_mul_ratio(steps, 1));
+        let steps = distances.fold(1, u32::max);
         vec![
             Box::new(Updates::default()),
             Box::new(NewerWins::new(nodes)),
-            Box::new(Convergence::new(period, nodes)),
+            Box::new(Convergence::new(parameters.anti_entropy, nodes).across(steps)),
         ]
     }
 
