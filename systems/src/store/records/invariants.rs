@@ -23,7 +23,8 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Server>>> {
 fn stay_in_region((): &mut (), step: &Step<Records>, world: World<'_>) -> Facts {
     let Some(server) = step.handled_by.and_then(|id| world.node(id)) else { return vec![] };
     let Event::Arrive { message, .. } = &step.event else { return vec![] };
-    let reported = server.peers[message.from.index()].keys.iter().flat_map(|keys| keys.iter());
+    let peer = &server.peers[message.from.index()];
+    let reported = peer.keys.iter().flat_map(|keys| keys.iter()).chain(&peer.stored);
     let mut known = server.records.keys().chain(reported);
     let foreign = known.find(|key| !server.parameters.permits(server.id, key));
     let region = server.parameters.region(server.id);

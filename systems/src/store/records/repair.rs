@@ -16,7 +16,7 @@ struct Work {
     /// The number of live servers that have the record.
     holders: usize,
     is_spare: bool,
-    /// Whether all owners have it.
+    /// Whether all owners have confirmed that they have it.
     is_complete: bool,
 }
 
@@ -33,7 +33,7 @@ impl Server {
             let sent = copies.len().min(budget);
             budget -= sent;
             for (to, purpose) in copies.into_iter().take(sent) {
-                ctx.send(to, Message::Copy { key: key.clone(), purpose });
+                ctx.send(to, Message::Copy { key: key.clone(), purpose, sent: self.now() });
             }
             // All owners precede this server in the preference list. So however old their reports are, the first
             // `copies` holders of a record never drop it.
@@ -71,7 +71,8 @@ impl Server {
             copies.extend(archive.map(|archive| (archive, Purpose::Backup)));
             copies.retain(|(node, _)| self.has(*node, key) == Some(false));
         }
-        let is_complete = owners.iter().filter(has).count() == self.parameters.copies as usize;
+        let confirmed = owners.iter().filter(|owner| self.is_confirmed(**owner, key));
+        let is_complete = confirmed.count() == self.parameters.copies as usize;
         Work { copies, holders: holders.len(), is_spare, is_complete }
     }
 
@@ -80,7 +81,8 @@ impl Server {
         if node == self.id {
             return Some(true);
         }
-        let keys = self.peers[node.index()].keys.as_ref().filter(|_| self.is_up(node))?;
-        Some(keys.contains(key))
+        let peer = &self.peers[node.index()];
+        let keys = peer.keys.as_ref().filter(|_| self.is_up(node))?;
+        Some(keys.contains(key) || peer.stored.contains(key))
     }
 }

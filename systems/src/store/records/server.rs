@@ -11,7 +11,7 @@ use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start};
 
 use crate::store::{bugs::Y13, include};
 
-use super::wire::{Message, Note, Operation, Purpose, Record, Timer};
+use super::wire::{Message, Note, Operation, Purpose, Record, Stamp, Timer};
 use super::{Ctx, Parameters, Records};
 
 /// After this many heartbeats without one from a peer, writes go to a stand-in.
@@ -21,8 +21,16 @@ const SUSPECT: u64 = 3;
 pub(super) struct Peer {
     /// The node's own heartbeats since the peer's last one. So a node that was paused declares nobody dead.
     silence: u64,
-    /// The records that the peer has reported.
+    /// The records in the peer's latest heartbeat.
     pub(super) keys: Option<Arc<BTreeSet<String>>>,
+    /// The copies that it has acknowledged since.
+    pub(super) stored: BTreeSet<String>,
+    /// The peer's time in that heartbeat.
+    sent: Stamp,
+    /// This node's time that the heartbeat echoes.
+    echo: Stamp,
+    /// This node's last heartbeat at which the peer counted as dead.
+    dead_at: u64,
 }
 
 /// A write that this server coordinates.
@@ -39,6 +47,7 @@ pub struct Server {
     #[serde(skip)]
     pub(super) parameters: Parameters,
     pub(super) id: NodeId,
+    restarts: u32,
     /// The number of its heartbeats so far.
     pub(super) beats: u64,
     /// Each record, with the heartbeat at which it came.
@@ -58,6 +67,7 @@ impl Node for Server {
         let mut server = Self {
             parameters: *start.config,
             id: start.id,
+            restarts: start.incarnation,
             beats: 0,
             records: BTreeMap::new(),
             lacking: 0,
@@ -74,21 +84,24 @@ impl Node for Server {
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         match message {
-            Message::Heartbeat { keys } => {
-                self.peers[from.index()] = Peer { silence: 0, keys: Some(keys) };
+            Message::Heartbeat { keys, sent, echo } => {
+                let peer = &mut self.peers[from.index()];
+                // An overtaken heartbeat may list the records of a disk that is lost.
+                if peer.sent < sent {
+                    let (keys, dead_at) = (Some(keys), peer.dead_at);
+                    *peer = Peer { keys, sent, echo, dead_at, ..Peer::default() };
+                }
             }
-            Message::Copy { key, purpose } => {
+            Message::Copy { key, purpose, sent } => {
                 if !self.records.contains_key(&key) {
                     self.record(Record::Keep(key.clone()), ctx);
                     ctx.note(Note::Kept { key: key.clone(), purpose });
                 }
-                ctx.send(from, Message::Stored { key });
+                ctx.send(from, Message::Stored { key, echo: sent });
             }
-            Message::Stored { key } => {
-                self.on_stored(from, &key, ctx);
-                if let Some(keys) = &mut self.peers[from.index()].keys {
-                    Arc::make_mut(keys).insert(key);
-                }
+            Message::Stored { key, echo } => {
+                self.on_stored(from, &key, echo, ctx);
+                self.peers[from.index()].stored.insert(key);
             }
         }
     }
@@ -99,8 +112,11 @@ impl Node for Server {
         for peer in ctx.others() {
             let was_dead = self.is_dead(peer);
             self.peers[peer.index()].silence += 1;
-            if self.is_dead(peer) && !was_dead {
-                ctx.note(Note::Dead { peer });
+            if self.is_dead(peer) {
+                self.peers[peer.index()].dead_at = self.beats;
+                if !was_dead {
+                    ctx.note(Note::Dead { peer });
+                }
             }
         }
         self.repair(ctx);
@@ -155,6 +171,18 @@ impl Node for Server {
 }
 
 impl Server {
+    pub(super) const fn now(&self) -> Stamp {
+        Stamp { restarts: self.restarts, beats: self.beats }
+    }
+
+    /// Whether a live peer has reported a record after this node got its copy, and after the peer last counted as
+    /// dead. An older report may be from a lost disk, which this copy replaces.
+    pub(super) fn is_confirmed(&self, node: NodeId, key: &str) -> bool {
+        let Peer { keys, echo, dead_at, .. } = &self.peers[node.index()];
+        let since = Stamp { beats: self.records[key].max(*dead_at), ..self.now() };
+        self.is_up(node) && since < *echo && keys.as_ref().is_some_and(|keys| keys.contains(key))
+    }
+
     pub(super) fn is_up(&self, node: NodeId) -> bool {
         self.peers[node.index()].silence <= SUSPECT
     }
@@ -192,7 +220,8 @@ impl Server {
         let lists: Vec<_> = NodeId::all(self.parameters.regions).map(for_region).collect();
         for peer in ctx.others() {
             let keys = Arc::clone(&lists[peer.index() % lists.len()]);
-            ctx.send(peer, Message::Heartbeat { keys });
+            let (sent, echo) = (self.now(), self.peers[peer.index()].sent);
+            ctx.send(peer, Message::Heartbeat { keys, sent, echo });
         }
     }
 
@@ -208,16 +237,19 @@ impl Server {
             .filter(|(server, _)| self.is_up(*server))
             .take(self.parameters.copies as usize);
         for (server, purpose) in targets.filter(|(server, _)| !pending.answered.contains(server)) {
-            ctx.send(server, Message::Copy { key: pending.key.clone(), purpose });
+            ctx.send(server, Message::Copy { key: pending.key.clone(), purpose, sent: self.now() });
         }
     }
 
-    /// A write is done when `copies` servers have it, as owners or as stand-ins.
-    fn on_stored(&mut self, from: NodeId, key: &str, ctx: &mut Ctx<'_>) {
+    /// A write is done when `copies` servers have it, as owners or as stand-ins. An answer to an earlier write of the
+    /// key does not count, because its disk may be lost by now.
+    fn on_stored(&mut self, from: NodeId, key: &str, echo: Stamp, ctx: &mut Ctx<'_>) {
         let (copies, is_server) =
             (self.parameters.copies as usize, !self.parameters.is_archive(from));
+        let restarts = self.restarts;
         let is_done = |it: &mut Pending| {
-            is_server && it.key == key && copies <= include(&mut it.answered, from)
+            let is_answer = it.key == key && Stamp { restarts, beats: it.since } <= echo;
+            is_server && is_answer && copies <= include(&mut it.answered, from)
         };
         for Pending { id, key, .. } in self.pending.extract_if(.., is_done) {
             ctx.note(Note::Acknowledged { key });

@@ -26,12 +26,21 @@ pub enum Purpose {
     Restore,
 }
 
+/// A time at one node: its restart count, and its heartbeats since that restart.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Stamp {
+    pub(super) restarts: u32,
+    pub(super) beats: u64,
+}
+
 /// A heartbeat lists those of the sender's records that the receiver may know. `Stored` says that a copy is durable.
+/// `sent` is the sender's time. `echo` returns the `sent` of the receiver's latest heartbeat, or of its `Copy`, and so
+/// proves that the message is younger than that.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
-    Heartbeat { keys: Arc<BTreeSet<String>> },
-    Copy { key: String, purpose: Purpose },
-    Stored { key: String },
+    Heartbeat { keys: Arc<BTreeSet<String>>, sent: Stamp, echo: Stamp },
+    Copy { key: String, purpose: Purpose, sent: Stamp },
+    Stored { key: String, echo: Stamp },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, VariantNames)]
@@ -67,9 +76,9 @@ pub enum Operation {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::Heartbeat { keys } => format!("{} keys", keys.len()),
-            Self::Copy { key, purpose } => format!("{key}, {purpose}"),
-            Self::Stored { key } => key.clone(),
+            Self::Heartbeat { keys, .. } => format!("{} keys", keys.len()),
+            Self::Copy { key, purpose, .. } => format!("{key}, {purpose}"),
+            Self::Stored { key, .. } => key.clone(),
         }
     }
 }
