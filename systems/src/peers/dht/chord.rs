@@ -2,6 +2,9 @@
 //!
 //! **Sources:** I. Stoica et al., *Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications*, 2001, for fingers
 //! and look-ups. P. Zave, *Reasoning about Identifier Spaces: How to Make Chord Correct*, 2017, for join, stabilise and rectify.
+//!
+//! Zave's proof assumes that only dead nodes fail to answer. Here a live node may be slow or cut off, so a node does not forget
+//! a silent successor. It skips it, and asks it again in every round. So no list has a gap in which a second ring could form.
 
 use serde::Serialize;
 
@@ -33,6 +36,9 @@ pub(super) struct Chord {
     pub(super) predecessor: Contact,
     /// The next nodes on the ring, the nearest first. It is empty until the node has joined.
     pub(super) successors: Vec<Contact>,
+    /// The other nodes that it knows before its last successor. They did not answer this node, or one of its successors.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    skipped: Vec<Contact>,
     /// Finger `i` is the first node at or after `me + 2^i`.
     fingers: Vec<Option<Contact>>,
     /// The finger that was refreshed last.
@@ -67,8 +73,9 @@ impl Rules for Chord {
 
     fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
         if let Some(&successor) = self.successors.first() {
-            if !self.calls.open.iter().any(|call| matches!(call.purpose, Purpose::Stabilise(_))) {
-                self.stabilise(successor, ctx);
+            let nearer = self.known().filter(|own| self.gap(own.id) <= self.gap(successor.id));
+            for node in nearer.collect::<Vec<_>>() {
+                self.stabilise(node, ctx);
             }
             self.fix_finger(successor, ctx);
         } else if self.calls.open.is_empty() {
@@ -80,15 +87,22 @@ impl Rules for Chord {
 
     fn receive(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         match message {
-            Message::Hop { call, next, is_owner } => {
+            Message::Hop { call, next, is_owner, skipped } => {
                 let Some(Purpose::Lookup(lookup)) = self.calls.answered(call, ctx) else { return };
+                if self.successors.is_empty() {
+                    self.skipped = skipped;
+                }
                 self.follow(lookup, (next, is_owner), ctx);
             }
-            Message::Links { call, before, after } => {
+            Message::Links { call, before, after, skipped } => {
                 let Some(Purpose::Stabilise(asked)) = self.calls.answered(call, ctx) else {
                     return;
                 };
-                self.adopt(asked, &after, ctx);
+                if self.successors.first().is_some_and(|own| self.gap(own.id) < self.gap(asked.id))
+                {
+                    return; // A nearer node has answered first.
+                }
+                self.adopt(asked, &after, skipped, ctx);
                 // A nearer node becomes the successor only when it has answered with its own list.
                 if self.gap(before.id) < self.gap(asked.id) {
                     self.stabilise(before, ctx);
@@ -99,11 +113,17 @@ impl Rules for Chord {
             _ if self.successors.is_empty() => {}
             Message::Route { call, key, avoid } => {
                 let (next, is_owner) = self.route(key, &avoid, ctx);
-                ctx.send(from, Message::Hop { call, next, is_owner });
+                let passed = self.gap(key).saturating_add(1)..self.gap(next.id);
+                let skipped =
+                    self.known().filter(|own| passed.contains(&self.gap(own.id))).collect();
+                ctx.send(from, Message::Hop { call, next, is_owner, skipped });
             }
             Message::Stabilise { call } => {
                 let (before, after) = (self.predecessor, self.successors.clone());
-                ctx.send(from, Message::Links { call, before, after });
+                ctx.send(
+                    from,
+                    Message::Links { call, before, after, skipped: self.skipped.clone() },
+                );
             }
             Message::Notify { id } => self.rectify(Contact { id, node: from }, ctx),
             Message::Ping { call, .. } => ctx.send(from, Message::Pong { call, id: self.me.id }),
@@ -120,7 +140,7 @@ impl Rules for Chord {
                 self.begin(lookup, ctx);
             }
             (Purpose::Stabilise(dead), &[first, second, ..]) if dead == first => {
-                self.successors.remove(0);
+                self.skipped.push(self.successors.remove(0));
                 ctx.note(Note::Successor { peer: second.node });
                 self.stabilise(second, ctx);
             }
@@ -147,7 +167,16 @@ impl Chord {
         let predecessor = *known.iter().rfind(|own| **own != me).unwrap_or(&me);
         known.truncate(SUCCESSORS);
         let calls = Calls::new(own.timeout);
-        Self { me, predecessor, successors: known, fingers, refreshed: 0, calls, mask }
+        Self {
+            me,
+            predecessor,
+            successors: known,
+            skipped: vec![],
+            fingers,
+            refreshed: 0,
+            calls,
+            mask,
+        }
     }
 
     pub(super) fn sketch(&self) -> Sketch {
@@ -162,7 +191,12 @@ impl Chord {
         sketch.on_ring(self.me.id, u128::from(self.mask) + 1)
     }
 
-    const fn gap(&self, id: u64) -> u64 {
+    /// Its successors, and the nodes that they skip.
+    pub(super) fn known(&self) -> impl Iterator<Item = Contact> {
+        self.successors.iter().chain(&self.skipped).copied()
+    }
+
+    pub(super) const fn gap(&self, id: u64) -> u64 {
         gap(self.me.id, id, self.mask)
     }
 
@@ -187,7 +221,7 @@ impl Chord {
         let (Lookup { key, hops, .. }, is_joining) = (&lookup, self.successors.is_empty());
         match lookup.finger {
             _ if !is_owner => self.ask(next.node, lookup, ctx),
-            _ if is_joining && ctx.bug(&C10) => self.adopt(next, &[], ctx),
+            _ if is_joining && ctx.bug(&C10) => self.adopt(next, &[], vec![], ctx),
             // The node is a member only when it has its successor's list, so that it survives the loss of that successor.
             _ if is_joining => self.stabilise(next, ctx),
             Some(bit) => self.fingers[bit] = Some(next),
@@ -202,21 +236,48 @@ impl Chord {
     }
 
     fn stabilise(&mut self, to: Contact, ctx: &mut Ctx<'_>) {
-        self.calls.send(to.node, Purpose::Stabilise(to), |call| Message::Stabilise { call }, ctx);
+        let mut open = self.calls.open.iter();
+        if !open.any(|call| matches!(call.purpose, Purpose::Stabilise(asked) if asked == to)) {
+            self.calls.send(
+                to.node,
+                Purpose::Stabilise(to),
+                |call| Message::Stabilise { call },
+                ctx,
+            );
+        }
     }
 
-    /// Makes `successor` the head of the list, followed by its own list, and notifies it.
-    fn adopt(&mut self, successor: Contact, list: &[Contact], ctx: &mut Ctx<'_>) {
+    /// Makes `successor` the head of the list, followed by its own list, and notifies it. The nodes that the new list
+    /// passes over stay known.
+    fn adopt(
+        &mut self,
+        successor: Contact,
+        list: &[Contact],
+        mut skipped: Vec<Contact>,
+        ctx: &mut Ctx<'_>,
+    ) {
         if self.successors.is_empty() {
             ctx.note(Note::Joined);
         }
         if self.successors.first() != Some(&successor) {
             ctx.note(Note::Successor { peer: successor.node });
         }
-        let list = [&[successor], list].concat();
-        // In a small ring, the list ends where it would pass this node.
-        let ahead = list.windows(2).take_while(|two| self.gap(two[0].id) < self.gap(two[1].id));
-        self.successors = list[..SUCCESSORS.min(1 + ahead.count())].to_vec();
+        let mut list = [&[successor], list].concat();
+        // In a small ring, the list ends with this node.
+        if let Some(last) =
+            list.windows(2).position(|two| self.gap(two[1].id) <= self.gap(two[0].id))
+        {
+            list.truncate(last + 1);
+            list.push(self.me);
+            list.dedup();
+        }
+        list.truncate(SUCCESSORS);
+        let end = self.gap(list[list.len() - 1].id);
+        skipped.extend(self.known());
+        skipped.retain(|own| self.gap(own.id) < end && !list.contains(own));
+        skipped.sort_unstable_by_key(|own| self.gap(own.id));
+        skipped.dedup();
+        (self.successors, self.skipped) = (list, skipped);
         ctx.send(successor.node, Message::Notify { id: self.me.id });
     }
 

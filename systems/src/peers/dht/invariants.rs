@@ -117,6 +117,7 @@ fn members(world: World<'_>) -> Vec<&Chord> {
 }
 
 /// Every member has a live successor, and the first live successors form one cycle, which goes around the ring once.
+/// A skipped node counts as a successor, because it is asked in every round once the nodes before it are silent.
 fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
     let is_changed = matches!(step.event, Event::Deed(_))
         || step.notes.iter().any(|note| matches!(note, Note::Successor { .. }));
@@ -125,15 +126,16 @@ fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
     }
     let (members, mut wraps) = (members(world), vec![]);
     let mut links = vec![None; world.node_count() as usize];
-    for Chord { me, successors, .. } in &members {
-        let Some(best) = successors.iter().find(|next| is_member(world, next.node)) else {
+    for own @ Chord { me, successors, .. } in &members {
+        let live = own.known().filter(|next| is_member(world, next.node));
+        let Some(best) = live.min_by_key(|next| own.gap(next.id)) else {
             let list = few(successors.iter().map(|own| own.node));
             return vec![(
                 me.node,
                 format!("has lost the ring: all its successors are down ({list})"),
             )];
         };
-        links[me.node.index()] = Some((*me, *best));
+        links[me.node.index()] = Some((*me, best));
     }
     // Each walk ends at a node that an earlier walk has visited, or closes a new cycle.
     for own in &members {

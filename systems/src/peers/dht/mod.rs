@@ -151,13 +151,9 @@ impl Registration for Dht {
         vec![ratio(hops, lookups)]
     }
 
-    fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
-        use Family::{Crash, Delay, Duplication, Loss, Restart};
-        // Chord needs a live node in every successor list, and cannot merge the rings that a partition leaves.
-        let families = match parameters.algorithm {
-            Algorithm::Chord => vec![Crash, Restart, Loss, Duplication, Delay],
-            Algorithm::Kademlia => Family::CRASH_RECOVERY.to_vec(),
-        };
+    /// Chord needs a live node in every successor list, so few nodes may be down at a time.
+    fn fault_model(_: &Parameters, nodes: u32) -> FaultModel {
+        let families = Family::CRASH_RECOVERY.to_vec();
         FaultModel { families, ..only_delays((nodes / 4).min(2)) }
     }
 }

@@ -23,20 +23,60 @@ pub(super) trait Rules {
 }
 
 /// The first four are common, the next five are Chord's, and the last two Kademlia's. `call` pairs a request with its
-/// answer. `id` is the sender's identifier, except in `Place`.
+/// answer. `id` is the sender's identifier, except in `Place`. `skipped` are the nodes that the sender has passed over
+/// on the way to `next`, or within `after`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
-    Hello { joins: bool },
-    Place { id: u64, contacts: Vec<Contact> },
-    Ping { call: u64, id: u64 },
-    Pong { call: u64, id: u64 },
-    Route { call: u64, key: u64, avoid: Vec<NodeId> },
-    Hop { call: u64, next: Contact, is_owner: bool },
-    Stabilise { call: u64 },
-    Links { call: u64, before: Contact, after: Vec<Contact> },
-    Notify { id: u64 },
-    FindNode { call: u64, id: u64, key: u64 },
-    Nodes { call: u64, id: u64, contacts: Vec<Contact> },
+    Hello {
+        joins: bool,
+    },
+    Place {
+        id: u64,
+        contacts: Vec<Contact>,
+    },
+    Ping {
+        call: u64,
+        id: u64,
+    },
+    Pong {
+        call: u64,
+        id: u64,
+    },
+    Route {
+        call: u64,
+        key: u64,
+        avoid: Vec<NodeId>,
+    },
+    Hop {
+        call: u64,
+        next: Contact,
+        is_owner: bool,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        skipped: Vec<Contact>,
+    },
+    Stabilise {
+        call: u64,
+    },
+    Links {
+        call: u64,
+        before: Contact,
+        after: Vec<Contact>,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        skipped: Vec<Contact>,
+    },
+    Notify {
+        id: u64,
+    },
+    FindNode {
+        call: u64,
+        id: u64,
+        key: u64,
+    },
+    Nodes {
+        call: u64,
+        id: u64,
+        contacts: Vec<Contact>,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
