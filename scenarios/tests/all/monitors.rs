@@ -82,6 +82,16 @@ fn a_glance_at_a_process_of_multi_paxos_misses_nothing() {
     assert!(0 < caught, "{caught}");
 }
 
+/// The votes are in time here, and the participants abort because they wait too long for the outcome.
+#[test]
+fn ac4_excuses_no_abort_after_timely_votes() {
+    let text = include_str!("rare/late-vote.toml").replace("vote_timeout", "inquiry");
+    let (scenario, registry) = (Scenario::from_text("x.toml", &text).unwrap(), registry());
+    let case = scenario.case(&registry, None, &[], &[String::from("T3")]).unwrap();
+    let report = registry.get("commit").unwrap().run(&case, &RunOptions::default()).unwrap();
+    assert_eq!(report.violation.unwrap().rule, "AC4 Non-Triviality");
+}
+
 /// Two updates of one key spread from opposite corners. With G8, the sites that have different ones count as equal.
 #[test]
 fn the_spatial_scenario_is_long_enough_to_judge_convergence() {
