@@ -6,6 +6,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use orrery_scenarios::{Catalogue, Token};
+
 const MARK: &str = "<!-- orrery ";
 const FENCE: &str = "```";
 
@@ -99,4 +101,40 @@ fn what_the_documentation_shows_is_current() {
         );
     }
     assert!(5 < blocks, "{blocks}");
+}
+
+/// The text with the fingerprints of today in its tokens of the catalogue.
+fn with_current_tokens(text: &str, catalogue: &Catalogue) -> String {
+    let is_end = |letter: char| letter.is_whitespace() || letter == '`';
+    let current = |word: &str| {
+        let token: Token = word.parse().ok()?;
+        let scenario = catalogue.get(&token.scenario)?;
+        Some(Token::of(&scenario, token.seed, &token.overrides, &token.bugs).to_string())
+    };
+    let piece = |piece: &str| {
+        let word = piece.trim_end_matches(is_end);
+        current(word).map_or_else(|| piece.to_string(), |token| token + &piece[word.len()..])
+    };
+    text.split_inclusive(is_end).map(piece).collect()
+}
+
+/// `orrery bugs --verify` checks that these runs still catch their bugs.
+#[test]
+fn the_tokens_of_planted_bugs_are_of_the_current_revisions() {
+    let catalogue = Catalogue::builtin();
+    for file in ["bug-tokens.txt", "../docs/bugs.md"] {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
+        let text = std::fs::read_to_string(&path).unwrap();
+        let current = with_current_tokens(&text, &catalogue);
+        #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+        if std::env::var_os("UPDATE_DOCS").is_some() {
+            std::fs::write(&path, &current).unwrap();
+            continue;
+        }
+        let differs = text.lines().zip(current.lines()).find(|(old, new)| old != new);
+        assert_eq!(
+            differs, None,
+            "{file} is stale: UPDATE_DOCS=1 cargo test --workspace --test docs"
+        );
+    }
 }
