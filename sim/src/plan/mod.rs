@@ -46,15 +46,15 @@ impl<O> Plan<O> {
     }
 }
 
-/// Limits how many nodes the crashes of some items take down at one time. In some protocols, a restarted node counts as
-/// down until it has recovered what it lost in the crash, so the number is known only during the run.
+/// Limits how many nodes the faults of some items take down at one time. A node also counts as down while it is
+/// [recovering](crate::Node::is_recovering), and while its disk is full or fails, because it stops at its next sync. So
+/// the number is known only during the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CrashLimit {
     /// The places of the items.
     pub items: Range<usize>,
-    /// These items crash no node while some node is recovering ([`Node::is_recovering`](crate::Node::is_recovering))
-    /// and at least this many nodes are recovering or down. If one of them has a predicate as its trigger, the times of
-    /// crashes are not known before the run, so the limit also holds while no node is recovering.
+    /// While this many nodes count as down, these items spare all others: they do not crash them, wipe them, or make
+    /// their disks fail. While this many are really down or recovering, the items do not crash a recovering node again.
     pub nodes: u32,
 }
 

@@ -1,5 +1,7 @@
 //! Calling a node's handlers.
 
+use std::sync::Arc;
+
 use serde::Serialize;
 
 use crate::buggify::Places;
@@ -10,7 +12,7 @@ use crate::journal::{DiskError, Position};
 use crate::node::{Node, Protocol, Start};
 use crate::queue::QueueError;
 use crate::random::{Domain, Stream, StreamId};
-use crate::time::LocalTime;
+use crate::time::{LocalTime, SimTime};
 
 use super::World;
 
@@ -64,7 +66,46 @@ pub struct Impurity {
     pub difference: String,
 }
 
+/// A call of a handler.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Handling {
+    pub node: NodeId,
+    pub handler: &'static str,
+    pub event: u64,
+    pub time: SimTime,
+}
+
+/// Surrounds each call of a handler, so that another thread can name one that does not return.
+#[doc(hidden)]
+pub trait CallWatcher: std::fmt::Debug + Send + Sync {
+    /// Must call `handler` once.
+    fn watch(&self, handling: Handling, handler: &mut dyn FnMut());
+}
+
 impl<N: Node> World<N> {
+    /// Makes all calls of handlers through `watcher`. The run stays the same.
+    #[doc(hidden)]
+    pub fn watch_calls(&mut self, watcher: Arc<dyn CallWatcher>) {
+        self.watcher = Some(watcher);
+        self.is_attended = true;
+    }
+
+    /// Runs `call`, which calls this handler, through the watcher if there is one.
+    fn watched<T>(
+        &mut self,
+        (node, handler): (NodeId, &'static str),
+        call: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let Some(watcher) = self.watcher.take() else { return call(self) };
+        let handling = Handling { node, handler, event: self.step.number, time: self.now };
+        let (mut call, mut result) = (Some(call), None);
+        watcher.watch(handling, &mut || result = call.take().map(|call| call(self)));
+        self.watcher = Some(watcher);
+        result.expect("a watcher calls the handler once")
+    }
+
     /// Runs every handler twice, on the node and on a copy. A pure handler produces the same effects and the same
     /// state. The first one that does not is kept in [`World::impurity`].
     pub fn check_purity(&mut self)
@@ -72,6 +113,7 @@ impl<N: Node> World<N> {
         N: Clone,
     {
         self.purity = Some(N::clone);
+        self.is_attended = true;
     }
 
     /// The first handler that gave two results for the same input.
@@ -94,11 +136,20 @@ impl<N: Node> World<N> {
         if self.is_described {
             self.observe(id);
         }
-        match self.purity {
-            Some(copy) => self.call_twice(id, call, copy),
-            None => self.call_once(id, call),
+        if self.is_attended {
+            self.call_attended(id, call);
+        } else {
+            self.call_once(id, call);
         }
         self.settle_here(id)
+    }
+
+    #[cold]
+    fn call_attended(&mut self, id: NodeId, call: Call<N::Protocol>) {
+        self.watched((id, call.handler()), |world| match world.purity {
+            Some(copy) => world.call_twice(id, call, copy),
+            None => world.call_once(id, call),
+        });
     }
 
     #[inline(always)]
@@ -157,13 +208,14 @@ impl<N: Node> World<N> {
         slot.stream = Stream::new(StreamId::new(Domain::Node, id.0, slot.incarnation));
         let now = slot.clock.read(self.now);
         let before = self.purity.is_some().then(|| self.places.clone());
-        let node = self.construct(id, now);
+        let construct = |world: &mut Self| world.construct(id, now);
+        let node = self.watched((id, "on_start"), construct);
         if let Some(before) = before {
             let first = std::mem::take(&mut self.effects);
             let places = std::mem::replace(&mut self.places, before);
             let slot = &mut self.nodes[id.index()];
             slot.stream = Stream::new(StreamId::new(Domain::Node, id.0, slot.incarnation));
-            let second = self.construct(id, now);
+            let second = self.watched((id, "on_start"), construct);
             let again = std::mem::replace(&mut self.effects, first);
             self.places = places;
             self.report_difference(id, || "on_start".into(), (&second, &again), &node);

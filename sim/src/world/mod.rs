@@ -20,6 +20,7 @@ mod view;
 mod waiting;
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use serde::Serialize;
 
@@ -46,7 +47,7 @@ use crate::timers::{Chase, Timers};
 use crate::wall::Wall;
 
 pub use apart::{Apart, Asker, Unsettled};
-pub use calls::Impurity;
+pub use calls::{CallWatcher, Handling, Impurity};
 pub use disks::DiskCondition;
 pub use setup::{DamageBudget, Disk, Setup, SetupError};
 pub use stage::Stage;
@@ -161,6 +162,9 @@ pub struct World<N: Node> {
     /// Copies a node. It is set if handlers are run twice.
     purity: Option<fn(&N) -> N>,
     impurity: Option<Impurity>,
+    watcher: Option<Arc<dyn CallWatcher>>,
+    /// Whether handlers are run twice or watched. Other calls check only this flag.
+    is_attended: bool,
     step: Step<N::Protocol>,
     /// Writes of the current handler that it has not synced yet.
     writes_since_sync: u64,

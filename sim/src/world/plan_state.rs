@@ -17,6 +17,8 @@ use super::actions::connections::News;
 pub(super) struct PlanState<O> {
     items: Arc<Vec<Item<O>>>,
     pub crash_limit: Option<CrashLimit>,
+    /// Whether the crash limit also holds for pauses and stalled disks.
+    pub limits_pauses: bool,
     /// The place that each item uses as the address of its random draws, if it is not its own: see [`Plan::places`].
     places: Vec<u32>,
     /// For each item, whether it was carried out.
@@ -90,6 +92,7 @@ impl<O> PlanState<O> {
             done: vec![None; items.len()],
             items,
             crash_limit: plan.crash_limit,
+            limits_pauses: false,
             places: plan.places,
             waiting: vec![],
         }

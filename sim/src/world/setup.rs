@@ -188,6 +188,8 @@ impl<N: Node> World<N> {
             observed: (0, None),
             purity: None,
             impurity: None,
+            watcher: None,
+            is_attended: false,
             step: Step {
                 number: 0,
                 time: SimTime::ZERO,

@@ -288,8 +288,10 @@ impl<N: Node> World<N> {
         *self.plan.watching_mut() = watching;
         for (item, inside) in fired {
             // A node can crash only inside its own event. Otherwise the crash happens after the event.
-            let may_crash =
-                |_: &u32| self.is_about_event(&items[item].action) && !self.must_spare(Some(item));
+            let may_crash = |_: &u32| {
+                self.is_about_event(&items[item].action)
+                    && self.step.event.node().is_some_and(|id| !self.must_spare(Some(item), id))
+            };
             match inside.filter(may_crash) {
                 Some(after) => self.crash_inside = Some((item, after)),
                 None => self.interrupt(Urgent::Item(item)),

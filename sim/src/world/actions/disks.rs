@@ -13,6 +13,7 @@ use crate::step::Deed;
 
 use crate::world::World;
 use crate::world::actions::deed;
+use crate::world::actions::nodes::SPARED;
 use crate::world::disks::DiskCondition;
 
 /// The address for random draws of faults that have no address in the plan.
@@ -83,16 +84,21 @@ impl<N: Node> World<N> {
         Ok(Deed { detail, changed: was_up || 0 < was_durable, ..deed("wipe", Some(id)) })
     }
 
-    /// Carries out and counts a disk fault. Damage beyond the budget counts as planned only.
+    /// Carries out and counts a disk fault. Damage beyond the budget counts as planned only, and so does a fault
+    /// beyond the crash limit.
     pub(in crate::world) fn do_disk(
         &mut self,
         item: Option<usize>,
         id: NodeId,
         fault: DiskFault,
     ) -> Result<(), QueueError> {
+        let is_limited = matches!(fault, DiskFault::Error | DiskFault::Full)
+            || (fault == DiskFault::Stall && self.plan.limits_pauses);
+        let is_spared = is_limited && self.is_needed(item, id);
         let condition = &mut self.nodes[id.index()].disk.condition;
         let (word, family) = (fault.word(), fault.family());
         let strike = match fault {
+            _ if is_spared => Err(String::from(SPARED)),
             DiskFault::Mend => Ok((self.mend(id)?, String::new())),
             DiskFault::Answer => Ok((self.answer_now(item, id)?, String::new())),
             DiskFault::Corrupt(record) => self.damage(item, id, (Damage::Corrupt, record)),

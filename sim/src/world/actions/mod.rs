@@ -138,7 +138,7 @@ impl<N: Node> World<N> {
                 let Some(id) = self.resolve_down(node) else { return Ok(None) };
                 return self.do_restart(item, id).map(Some);
             }
-            Action::Pause(node) => self.resolve(node).map(|id| self.do_pause(id)),
+            Action::Pause(node) => self.resolve(node).map(|id| self.do_pause(item, id)),
             Action::Resume(node) => match self.resolve(node) {
                 Some(id) => Some(self.do_resume(id)?),
                 None => None,
@@ -151,7 +151,7 @@ impl<N: Node> World<N> {
             Action::Duplicate(message) => Some(self.do_duplicate(item, *message)?),
             Action::Deliver(message) => Some(self.do_deliver(item, *message)?),
             Action::Wipe(node) => match self.resolve(node) {
-                Some(id) if self.must_spare(item) => Some(spared("wipe", id)),
+                Some(id) if self.must_spare(item, id) => Some(spared("wipe", id)),
                 Some(id) => Some(self.do_wipe(id)?),
                 None => None,
             },

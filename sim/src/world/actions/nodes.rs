@@ -3,13 +3,13 @@
 use crate::id::NodeId;
 use crate::ledger::Family;
 use crate::node::Node;
-use crate::plan::{Item, Trigger};
+use crate::plan::{CrashLimit, Item, Trigger};
 use crate::queue::QueueError;
 use crate::step::Deed;
 
 use crate::world::actions::deed;
 use crate::world::plan_state::Urgent;
-use crate::world::{Pending, Slot, What, World};
+use crate::world::{DiskCondition, Pending, Slot, What, World};
 
 /// The state of the node that crashed last, before the crash.
 #[derive(Clone, Debug)]
@@ -28,23 +28,51 @@ impl<N: Node> World<N> {
         self.node(id).or(fallen.map(|fallen| &fallen.state)).or(self.fallen_earlier.get(&id))
     }
 
-    /// Whether another crash by this item would exceed the crash limit of the plan.
-    pub(in crate::world) fn must_spare(&self, item: Option<usize>) -> bool {
+    /// Makes the plan's [`CrashLimit`] also count nodes that are paused or whose disk stalls, and spare nodes these faults.
+    pub const fn limit_pauses(&mut self) {
+        self.plan.limits_pauses = true;
+    }
+
+    fn limit_of(&self, item: Option<usize>) -> Option<&CrashLimit> {
         let limit = self.plan.crash_limit.as_ref();
-        let limit = limit.filter(|limit| item.is_some_and(|item| limit.items.contains(&item)));
-        let recovers = |slot: &Slot<N>| slot.node.as_ref().is_some_and(Node::is_recovering);
-        let is_away = |slot: &&Slot<N>| slot.node.is_none() || recovers(slot);
-        let is_aimed = |item: &Item<_>| matches!(item.trigger, Trigger::When(_));
-        limit.is_some_and(|limit| {
-            let items = self.plan.items();
-            let drawn = items.get(limit.items.clone()).unwrap_or_default();
-            limit.nodes as usize <= self.nodes.iter().filter(is_away).count()
-                && (self.nodes.iter().any(recovers) || drawn.iter().any(is_aimed))
+        limit.filter(|limit| item.is_some_and(|item| limit.items.contains(&item)))
+    }
+
+    /// Whether a node counts for the crash limit.
+    fn is_away(&self, slot: &Slot<N>) -> bool {
+        let DiskCondition { is_stalled, room, is_failing, .. } = slot.disk.condition;
+        // A paused or slow node learns late that its sync has failed, even after its disk is repaired.
+        let is_failure = |pending: &Pending<_>| matches!(pending.what, What::SyncFailed { .. });
+        let may_stop = is_failing || room.is_some() || slot.inbox.iter().any(is_failure);
+        slot.node.as_ref().is_none_or(Node::is_recovering)
+            || may_stop
+            || (self.plan.limits_pauses && (slot.is_paused || is_stalled))
+    }
+
+    /// Whether the crash limit of the plan forbids this item to take `id` away.
+    pub(in crate::world) fn is_needed(&self, item: Option<usize>, id: NodeId) -> bool {
+        self.limit_of(item).is_some_and(|limit| {
+            let away = self.nodes.iter().filter(|slot| self.is_away(slot)).count();
+            limit.nodes as usize <= away && !self.is_away(&self.nodes[id.index()])
         })
     }
 
+    /// Whether the crash limit of the plan forbids this item to crash `id`.
+    pub(in crate::world) fn must_spare(&self, item: Option<usize>, id: NodeId) -> bool {
+        let recovers = |slot: &Slot<N>| slot.node.as_ref().is_some_and(Node::is_recovering);
+        let is_down = |slot: &&Slot<N>| slot.node.is_none() || recovers(slot);
+        let is_aimed = |item: &Item<_>| matches!(item.trigger, Trigger::When(_));
+        let spares_all = |limit: &CrashLimit| {
+            let items = self.plan.items();
+            let drawn = items.get(limit.items.clone()).unwrap_or_default();
+            limit.nodes as usize <= self.nodes.iter().filter(is_down).count()
+                && (self.nodes.iter().any(recovers) || drawn.iter().any(is_aimed))
+        };
+        self.is_needed(item, id) || self.limit_of(item).is_some_and(spares_all)
+    }
+
     pub(in crate::world) fn do_crash(&mut self, item: Option<usize>, id: NodeId) -> Deed {
-        if self.must_spare(item) {
+        if self.must_spare(item, id) {
             return spared("crash", id);
         }
         let changed = self.crash(id);
@@ -98,7 +126,10 @@ impl<N: Node> World<N> {
         self.start(id)
     }
 
-    pub(in crate::world) fn do_pause(&mut self, id: NodeId) -> Deed {
+    pub(in crate::world) fn do_pause(&mut self, item: Option<usize>, id: NodeId) -> Deed {
+        if self.plan.limits_pauses && self.is_needed(item, id) {
+            return spared("pause", id);
+        }
         let slot = &mut self.nodes[id.index()];
         let changed = slot.node.is_some() && !slot.is_paused;
         slot.is_paused |= changed;
@@ -150,8 +181,10 @@ impl<N: Node> World<N> {
     }
 }
 
+/// Why the crash limit suppressed a fault.
+pub(super) const SPARED: &str = "spared: others have not recovered yet";
+
 /// The record of a fault that was suppressed by the crash limit.
 pub(in crate::world) fn spared(word: &'static str, id: NodeId) -> Deed {
-    let detail = "spared: others have not recovered yet".into();
-    Deed { detail, changed: false, ..deed(word, Some(id)) }
+    Deed { detail: SPARED.into(), changed: false, ..deed(word, Some(id)) }
 }
