@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use orrery_sim::ledger::Family;
 use orrery_sim::plan::{
     Action, ActionKind, Cut, Item, NodeChange, Part, PartMut, Plan, Target, Trigger,
 };
@@ -14,6 +15,16 @@ use crate::case::Case;
 /// Whether an item is an operation of a client.
 pub(super) const fn is_operation(item: &Item<Json>) -> bool {
     matches!(item.action, Action::Request { .. })
+}
+
+/// Whether an item begins a fault.
+pub(super) fn is_fault(item: &Item<Json>) -> bool {
+    item.action.family().is_some_and(|family| family != Family::Restart)
+}
+
+/// Whether an item is a fault that the fault model allows on only some nodes at a time.
+pub(super) fn takes_node_away(item: &Item<Json>) -> bool {
+    item.action.family().is_some_and(|family| family.traits().takes_node_away)
 }
 
 /// The case without the items for which `is_out` is true, and without those that depend on them.
@@ -138,18 +149,32 @@ fn ends(begin: &Item<Json>, later: &Item<Json>) -> bool {
         && nodes_of(&begin.action) == nodes_of(&later.action)
 }
 
-/// The number of faults that nothing ends.
-pub(super) fn endless(plan: &Plan<Json>) -> usize {
-    let is_ended = |(place, begin): (usize, &Item<Json>)| {
-        let Some(end) = begin.action.kind().traits().ended_by else { return true };
-        let ends_all = |later: &Item<Json>| {
-            later.action.kind() == end
-                && later.action.parts().into_iter().any(|part| matches!(part, Part::Ended(_)))
+/// The addresses of the faults that are not over at `time`.
+pub(super) fn lasting(plan: &Plan<Json>, time: SimTime) -> BTreeSet<u32> {
+    let is_over = |place: usize, begin: &Item<Json>| {
+        let Some(end) = begin.action.kind().traits().ended_by else {
+            return time_of(begin).is_none_or(|own| own < time);
         };
-        begin.action.family().is_none()
-            || plan.items[place + 1..].iter().any(|later| ends(begin, later) || ends_all(later))
+        let ends_all = |later: &Item<Json>| match &later.action {
+            Action::Heal(None) | Action::Release(None) => later.action.kind() == end,
+            Action::Calm => !matches!(end, ActionKind::Restart | ActionKind::Resume),
+            _ => false,
+        };
+        // Rounding moves items, so the order of the plan is not that of their times.
+        let is_between = |other: usize, later: &Item<Json>| match (time_of(begin), time_of(later)) {
+            (Some(first), Some(second)) => (first, place) < (second, other) && second <= time,
+            _ => place < other,
+        };
+        let mut items = plan.items.iter().enumerate();
+        items.any(|(other, later)| {
+            is_between(other, later) && (ends(begin, later) || ends_all(later))
+        })
     };
-    plan.items.iter().enumerate().filter(|item| !is_ended(*item)).count()
+    let faults = plan.items.iter().enumerate().filter(|(_, item)| is_fault(item));
+    faults
+        .filter(|(place, item)| !is_over(*place, item))
+        .map(|(place, _)| plan.address(place))
+        .collect()
 }
 
 /// The case with its end at `stop_at`, without later items.

@@ -8,7 +8,8 @@ use orrery_sim::{Duration, Law, NodeId};
 use serde_json::Value as Json;
 
 use super::Witness;
-use super::edit::{is_empty, without};
+use super::edit::{is_empty, takes_node_away, without};
+use super::heal::Heal;
 use crate::case::{Case, Clients};
 
 /// Which parts of a run are made explicit.
@@ -22,8 +23,8 @@ pub(super) struct Extent {
     pub effective: bool,
 }
 
-/// The explicit case of a run.
-pub(super) fn explicit(witness: &Witness, extent: Extent) -> Case {
+/// The explicit case of a run. It has all items of `heal`.
+pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -> Case {
     let mut case = witness.case.clone();
     case.swarm = None;
     case.liveness = None;
@@ -34,7 +35,8 @@ pub(super) fn explicit(witness: &Witness, extent: Extent) -> Case {
     let mut items = Vec::new();
     for (place, item) in drawn.items.iter().enumerate() {
         let written = if extent.moments {
-            timed(witness, &drawn, place, extent.effective)
+            let stays = heal.is_some_and(|heal| heal.has(drawn.address(place)));
+            timed(witness, &drawn, place, extent.effective, stays)
         } else {
             Some(item.clone())
         };
@@ -90,12 +92,13 @@ fn requests(witness: &Witness) -> impl Iterator<Item = Item<Json>> + '_ {
 }
 
 /// The item at `place`, at the time at which it happened. Returns `None` if it never happened, or if `effective` is set
-/// and it changed nothing.
+/// and it changed nothing, unless it `stays`.
 fn timed(
     witness: &Witness,
     plan: &Plan<Json>,
     place: usize,
     effective: bool,
+    stays: bool,
 ) -> Option<Item<Json>> {
     let item = &plan.items[place];
     let happened = witness.happened.get(&place)?;
@@ -106,10 +109,9 @@ fn timed(
     let changes_later =
         item.action.kind().traits().acts_later || matches!(item.action, Action::Release(Some(_)));
     let is_effective =
-        happened.changed || changes_later || item.name.as_ref().is_some_and(is_awaited);
-    // The explicit plan has no crash limit, so a crash that the limit prevented would happen in it.
-    let is_crash = matches!(item.action, Action::Crash { .. });
-    if !is_effective && (effective || is_crash) {
+        stays || happened.changed || changes_later || item.name.as_ref().is_some_and(is_awaited);
+    // The explicit plan has no crash limit, so a fault that the limit prevented would happen in it.
+    if !is_effective && (effective || takes_node_away(item)) {
         return None;
     }
     // The items that followed a moment get its time and its node.

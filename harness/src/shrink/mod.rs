@@ -10,6 +10,7 @@
 mod edit;
 mod explicit;
 mod fingerprint;
+mod heal;
 mod search;
 mod story;
 mod values;
@@ -82,6 +83,20 @@ impl Size {
     pub const fn total(&self) -> usize {
         self.items + self.operations
     }
+
+    /// What is left of a run of the size `first`, as in "2 of 3 nodes, 2 of 37 faults, 3 of 31 operations and 24 of 102
+    /// events". A run with fewer faults can have more events, because its nodes are up for longer.
+    pub fn left_of(&self, first: &Self) -> String {
+        let events = if self.events <= first.events {
+            format!("{} of {} events", self.events, first.events)
+        } else {
+            format!("{} events, where the first run had {}", self.events, first.events)
+        };
+        format!(
+            "{} of {} nodes, {} of {} faults, {} of {} operations and {events}",
+            self.nodes, first.nodes, self.items, first.items, self.operations, first.operations
+        )
+    }
 }
 
 /// The result of shrinking a failure.
@@ -137,7 +152,7 @@ pub fn shrink(
     search.runs += 1 + u64::from(!case.bugs.is_empty());
     let is_explicit = start(&mut search, &witness)?;
     let before = size_before(&witness);
-    search.shrink();
+    search.shrink(witness.case.plan.crash_limit.as_ref().map(|limit| limit.nodes));
     let after = Size::of(&search.best, &search.report);
     Ok(Shrunk {
         before,
@@ -183,7 +198,7 @@ fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> 
         Extent { operations: false, moments: false, effective: false },
     ];
     for extent in EXTENTS {
-        let mut case = explicit::explicit(witness, extent);
+        let mut case = explicit::explicit(witness, extent, search.heal.as_ref());
         search.judge_only_what_failed(&mut case);
         if search.attempt(case) {
             return Ok(extent.operations && extent.moments);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::plan::Item;
+use orrery_sim::plan::{CrashLimit, Item};
 use orrery_sim::{Digest, SimTime};
 use serde_json::Value as Json;
 
@@ -11,8 +11,9 @@ use crate::report::{Report, Verdict};
 use crate::subject::{RunOptions, Subject};
 use crate::why;
 
-use super::edit::{self, down_at_once, endless, groups, is_in_order, until, with_nodes, without};
+use super::edit::{self, down_at_once, groups, is_in_order, lasting, until, with_nodes, without};
 use super::explicit::time_of;
+use super::heal::Heal;
 use super::{Fingerprint, ShrinkOptions, Witness, end_after};
 
 /// The smallest failing run so far, and the conditions for a smaller one.
@@ -24,9 +25,13 @@ pub(super) struct Search<'a> {
     is_goal: bool,
     /// Whether a candidate must not fail in the same way without its planted bugs.
     pub control: bool,
-    /// The largest number of nodes that were down at one time in the first run. A run with more would be a different
-    /// failure.
-    down_at_most: usize,
+    /// The largest number of nodes that the plan of the first run kept down at one time. A run with more would be a
+    /// different failure. It is known once that run is explicit.
+    down_at_most: Option<usize>,
+    /// The limit that the fault model sets for nodes that are down, if the explicit run keeps to it.
+    crash_limit: Option<u32>,
+    /// The end of the faults, if a goal was missed after it.
+    pub heal: Option<Heal>,
     pub best: Case,
     pub report: Report,
     pub runs: u64,
@@ -46,10 +51,12 @@ impl<'a> Search<'a> {
         Self {
             subject,
             options,
+            heal: is_goal.then(|| Heal::before(&wanted.rule, witness)).flatten(),
             wanted,
             is_goal,
             control,
-            down_at_most: usize::MAX,
+            down_at_most: None,
+            crash_limit: None,
             best: witness.case.clone(),
             report: witness.report.clone(),
             runs: 0,
@@ -58,7 +65,9 @@ impl<'a> Search<'a> {
     }
 
     pub(super) const fn is_spent(&self) -> bool {
-        self.options.runs <= self.runs
+        // The last two runs are for `fewer_repairs`.
+        let reserved = if self.heal.is_some() && self.down_at_most.is_some() { 2 } else { 0 };
+        self.options.runs <= self.runs + reserved
     }
 
     /// Removes the goals that were not missed, because a shorter run may not have the time to reach them.
@@ -75,13 +84,7 @@ impl<'a> Search<'a> {
 
     /// Runs a candidate and keeps it if it fails in the same way as the first run.
     pub(super) fn attempt(&mut self, candidate: Case) -> bool {
-        if self.is_spent() || !is_in_order(&candidate.plan) {
-            return false;
-        }
-        if self.down_at_most < down_at_once(&candidate) {
-            return false;
-        }
-        if self.is_cautious() && endless(&self.best.plan) < endless(&candidate.plan) {
+        if self.is_spent() || !is_in_order(&candidate.plan) || self.is_harsher(&candidate) {
             return false;
         }
         let text = format!("{candidate:?}");
@@ -99,9 +102,41 @@ impl<'a> Search<'a> {
                 return false;
             }
         }
+        if !self.keeps_to_crash_limit(&candidate, &report.digest) {
+            return false;
+        }
         self.best = candidate;
         self.report = report;
         true
+    }
+
+    /// Whether the plan of a candidate has more nodes down than the first run, or a fault that has lost its end and can
+    /// prevent the goal.
+    fn is_harsher(&self, candidate: &Case) -> bool {
+        let Some(down_at_most) = self.down_at_most else { return false };
+        let (own, best) = (&candidate.plan, &self.best.plan);
+        down_at_most < down_at_once(candidate)
+            || (self.is_cautious()
+                && !lasting(own, SimTime::MAX).is_subset(&lasting(best, SimTime::MAX)))
+            || self
+                .heal
+                .as_ref()
+                .is_some_and(|heal| !heal.outliving(own).is_subset(&heal.outliving(best)))
+    }
+
+    /// Whether the run of `case`, which has this digest, stays the same under the crash limit of the swarm. A plan does
+    /// not show which nodes stop after a failed sync, or for how long they recover.
+    fn keeps_to_crash_limit(&mut self, case: &Case, digest: &str) -> bool {
+        let faults = case.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
+        let can_exceed = |nodes: &u32| *nodes < case.nodes && (*nodes as usize) < faults;
+        let Some(nodes) = self.crash_limit.filter(can_exceed) else { return true };
+        if self.is_spent() {
+            return false;
+        }
+        self.runs += 1;
+        let mut limited = case.clone();
+        limited.plan.crash_limit = Some(CrashLimit { items: 0..case.plan.items.len(), nodes });
+        self.subject.run(&limited, &RunOptions::default()).is_ok_and(|own| own.digest == digest)
     }
 
     /// Runs a case. Returns its report if it fails in the same way as the first run.
@@ -116,15 +151,21 @@ impl<'a> Search<'a> {
         (found == self.wanted).then_some(report)
     }
 
-    /// Repeats all passes until none of them finds a smaller run.
-    pub(super) fn shrink(&mut self) {
-        self.down_at_most = down_at_once(&self.best);
+    /// Repeats all passes until none of them finds a smaller run. `crash_limit` is that of the first run.
+    pub(super) fn shrink(&mut self, crash_limit: Option<u32>) {
+        self.down_at_most = Some(down_at_once(&self.best));
+        self.crash_limit = crash_limit;
+        // The limit does not bind the scenario's own plan, which may exceed it.
+        if !self.keeps_to_crash_limit(&self.best.clone(), &self.report.digest.clone()) {
+            self.crash_limit = None;
+        }
         self.shorten();
         self.only_causes();
         self.few_clients();
         loop {
             let before = format!("{:?}", self.best);
             self.fewer_groups();
+            self.heal_all_nodes();
             self.shorten();
             self.fewer_nodes();
             self.fewer_items();
@@ -137,6 +178,39 @@ impl<'a> Search<'a> {
         }
         self.rounder_values();
         self.few_clients();
+        self.fewer_repairs();
+    }
+
+    /// Whether the item with this address must stay as it is.
+    pub(super) fn is_fixed(&self, address: u32) -> bool {
+        self.heal.as_ref().is_some_and(|heal| heal.has(address))
+    }
+
+    /// The units without the items that must stay.
+    fn removable(&self, mut units: Vec<Vec<u32>>) -> Vec<Vec<u32>> {
+        for unit in &mut units {
+            unit.retain(|address| !self.is_fixed(*address));
+        }
+        units.retain(|unit| !unit.is_empty());
+        units
+    }
+
+    /// Heals the nodes outside of the core too.
+    fn heal_all_nodes(&mut self) {
+        if let Some(candidate) = self.heal.as_ref().and_then(|heal| heal.of_all_nodes(&self.best)) {
+            self.attempt(candidate);
+        }
+    }
+
+    /// Removes the items of the heal that change nothing. It is the last pass, so no fault can come to need them.
+    fn fewer_repairs(&mut self) {
+        let Some(heal) = &self.heal else { return };
+        let Ok(witness) = self.subject.witness(&self.best) else { return };
+        let candidate = heal.without_idle_repairs(&self.best, &witness);
+        self.runs += 2;
+        if let Some(report) = self.fails(&candidate) {
+            (self.best, self.report) = (candidate, report);
+        }
     }
 
     /// Ends the run where it fails.
@@ -188,7 +262,7 @@ impl<'a> Search<'a> {
 
     /// Removes operations, and faults together with their ends.
     fn fewer_groups(&mut self) {
-        let mut units = groups(&self.best.plan);
+        let mut units = self.removable(groups(&self.best.plan));
         if self.is_cautious() {
             units.retain(|unit| self.is_fault(unit));
         }
@@ -202,19 +276,14 @@ impl<'a> Search<'a> {
         }
         let plan = &self.best.plan;
         let units = (0..plan.items.len()).map(|place| vec![plan.address(place)]).collect();
-        self.take_out(units);
+        self.take_out(self.removable(units));
     }
 
     /// Whether a group begins with a fault, not with an operation or a general heal.
     fn is_fault(&self, unit: &[u32]) -> bool {
         let plan = &self.best.plan;
         let first = (0..plan.items.len()).find(|place| Some(&plan.address(*place)) == unit.first());
-        first.is_some_and(|place| {
-            plan.items[place]
-                .action
-                .family()
-                .is_some_and(|family| family != orrery_sim::ledger::Family::Restart)
-        })
+        first.is_some_and(|place| edit::is_fault(&plan.items[place]))
     }
 
     /// Delta debugging: removes chunks of `units` while the run still fails without them. It starts with all units and
@@ -248,7 +317,7 @@ impl<'a> Search<'a> {
         if self.is_cautious() {
             return false;
         }
-        let units = groups(&self.best.plan);
+        let units = self.removable(groups(&self.best.plan));
         // A rare race needs more luck than a common one. Many units left are a sign of one.
         let seeds = if FEW < units.len() { 4 * SEEDS } else { SEEDS };
         let mut parts: Vec<Vec<Vec<u32>>> = vec![];
@@ -281,14 +350,28 @@ impl<'a> Search<'a> {
 
     /// Reduces the number of nodes. The remaining ones keep their names.
     fn fewer_nodes(&mut self) {
+        if self.is_cautious() {
+            return;
+        }
         for count in 1..self.best.nodes {
             let mut candidate = with_nodes(&self.best, count);
             let completed = self.subject.complete_parameters(&candidate.parameters, count);
             let Ok(parameters) = completed else { continue };
             candidate.parameters = parameters;
-            if self.attempt(candidate) {
+            let idle = without(&candidate, |_, _| true);
+            let larger = (self.best.clone(), self.report.clone());
+            if !self.attempt(candidate) {
+                continue;
+            }
+            if self.control || larger.0.plan.items.is_empty() {
                 return;
             }
+            // If fewer nodes fail although nothing happens to them, the rule assumes their number.
+            self.runs += 1;
+            if self.fails(&idle).is_none() {
+                return;
+            }
+            (self.best, self.report) = larger;
         }
     }
 

@@ -86,15 +86,18 @@ impl Search<'_> {
         for place in 0..self.best.plan.items.len() {
             self.plainer_item(place);
         }
+        let plan = &self.best.plan;
+        let places: Vec<usize> =
+            (0..plan.items.len()).filter(|place| !self.is_fixed(plan.address(*place))).collect();
         for grain in GRAINS {
             let all = |case: &mut Case| {
-                (0..case.plan.items.len()).try_for_each(|place| round_item(case, place, grain))
+                places.iter().try_for_each(|place| round_item(case, *place, grain))
             };
             if self.try_change(all) {
                 break;
             }
         }
-        for place in 0..self.best.plan.items.len() {
+        for place in places {
             for grain in GRAINS {
                 if self.try_change(|case| round_item(case, place, grain)) {
                     break;

@@ -46,6 +46,27 @@ pub(super) fn heal(
     Ok(())
 }
 
+/// The nodes that the plan of a drawn or shrunk case keeps out of the core; none if it heals all nodes.
+pub(crate) fn outside(case: &Case) -> Vec<NodeId> {
+    let items = &case.plan.items;
+    let is_end = |item: &&Item<Json>| {
+        item.name.as_deref() == Some(Swarm::QUIET) && item.action == Action::Release(None)
+    };
+    let Some(end) = items.iter().find(is_end) else { return vec![] };
+    let at_the_end = items.iter().filter(|item| item.trigger == end.trigger);
+    at_the_end.filter_map(|item| shut_out_by(&item.action)).collect()
+}
+
+/// The node that an action keeps out of a core, if it is a crash or the cut of one node in both directions.
+pub(crate) fn shut_out_by(action: &Action<Json>) -> Option<NodeId> {
+    let own = match action {
+        Action::Crash { node, .. } => std::slice::from_ref(node),
+        Action::Cut(Cut::Between(own, _)) => own.as_slice(),
+        _ => return None,
+    };
+    if let [Target::Node(node)] = own { Some(*node) } else { None }
+}
+
 /// A random set of nodes that can make progress alone, and all other nodes. In half of the runs it is as small as
 /// possible.
 fn core(

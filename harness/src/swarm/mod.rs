@@ -16,6 +16,7 @@ use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
 use crate::case::{Case, Swarm};
 use crate::subject::CaseError;
 
+pub(crate) use self::core::{outside, shut_out_by};
 use moments::Moments;
 pub(crate) use moments::{Names, moment};
 
@@ -156,7 +157,8 @@ impl Faults<'_> {
     }
 
     /// Reserves a period in which a fault of `family` takes a node away. Returns false if the fault model allows no
-    /// more such faults at that time.
+    /// more such faults at that time. The engine limits all families together during the run ([`CrashLimit`]), because
+    /// only the run shows which node a fault hits, and for how long.
     fn reserve(&mut self, family: Family, start: SimTime, end: SimTime) -> bool {
         let overlaps = |(own, from, to): &&(Family, SimTime, SimTime)| {
             *own == family && *from <= end && start <= *to

@@ -147,15 +147,7 @@ fn about(resolved: &Resolved, shrunk: &Shrunk) -> Result<Vec<String>, CliError> 
     let (before, after) = (shrunk.before, shrunk.after);
     let mut lines = vec![
         format!("Shrunk from {} in {} runs:", resolved.case.token, shrunk.runs),
-        format!(
-            "{} of {} items of the plan, {} of {} operations, {} of {} events are left.",
-            after.items,
-            before.items,
-            after.operations,
-            before.operations,
-            after.events,
-            before.events
-        ),
+        format!("It has {}.", after.left_of(&before)),
     ];
     if let Some(failure) = &shrunk.report.violation {
         lines.push(String::new());
