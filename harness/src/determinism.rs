@@ -17,6 +17,9 @@ use crate::session::{Row, RowKind};
 use crate::subject::{CaseError, RunOptions, Subject};
 use orrery_sim::step::Arrival;
 
+/// The options of a run that copies a node before each call of a handler.
+const WITH_COPIES: RunOptions = RunOptions { check_purity: true };
+
 /// The result of comparing two runs of the same case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Determinism {
@@ -71,28 +74,105 @@ pub struct Shown {
     pub notes: Vec<String>,
 }
 
-/// Runs `case` twice in this process, the first time with every handler called twice on copies.
+/// Runs `case` twice in this process, the first time with every handler called twice on copies. If only the copies
+/// differ from their originals, the last fact of the difference says so.
 ///
 /// # Errors
 /// If the case cannot be run.
 pub fn verify(subject: &dyn Subject, case: &Case) -> Result<Determinism, CaseError> {
-    let first = subject.run(case, &RunOptions { check_purity: true })?;
+    Ok(match examine(subject, case)? {
+        Finding::Same(report) => Determinism::Same(report),
+        Finding::RunsDiffer(difference) => Determinism::Differs(difference),
+        Finding::CopyDiffers(mut difference) => {
+            difference.facts.push(String::from(
+                "runs without copies are equal, so `Clone` of the node is the cause: correct it, or use `Replayed`",
+            ));
+            Determinism::Differs(difference)
+        }
+    })
+}
+
+/// [`Determinism`], with the cause of a difference.
+pub(crate) enum Finding {
+    Same(Box<Report>),
+    /// The code depends on something besides its inputs.
+    RunsDiffer(Difference),
+    /// Runs repeat, but a copy of a node differs from its original.
+    CopyDiffers(Difference),
+}
+
+/// [`verify`], which also tells the cause of a difference.
+pub(crate) fn examine(subject: &dyn Subject, case: &Case) -> Result<Finding, CaseError> {
+    let first = subject.run(case, &WITH_COPIES)?;
     if let Some(failure) = first.violation.as_ref().filter(|f| f.found_by == PURITY) {
-        let (event, facts) = (failure.event, failure.facts.clone());
-        return Ok(Determinism::Differs(Difference { event, facts }));
+        let difference = Difference { event: failure.event, facts: failure.facts.clone() };
+        // `on_start` is called twice without a copy, and so is `forge`. Programs are not copied at all.
+        let is_of_copy = |fact: &String| fact.starts_with("on_") && !fact.starts_with("on_start");
+        let is_of_copy = failure.facts.first().is_some_and(is_of_copy) && !subject.runs_programs();
+        return Ok(if is_of_copy && repeats(subject, case, failure.event)? {
+            Finding::CopyDiffers(difference)
+        } else {
+            Finding::RunsDiffer(difference)
+        });
     }
     let second = subject.run(case, &RunOptions::default())?;
     if first == second {
-        return Ok(Determinism::Same(Box::new(first)));
+        return Ok(Finding::Same(Box::new(first)));
     }
     let make = |events: Range<u64>| subject.trace(case, events);
-    let found = first_difference(make, make)?;
+    if let Some(difference) = first_difference(make, make)? {
+        return Ok(Finding::RunsDiffer(difference));
+    }
+    let is_repeated = !subject.runs_programs()
+        && first == subject.run(case, &WITH_COPIES)?
+        && second == subject.run(case, &RunOptions::default())?;
+    if is_repeated {
+        let difference = with_and_without_copies(subject, case, &first)?;
+        if repeats(subject, case, difference.event)? {
+            return Ok(Finding::CopyDiffers(difference));
+        }
+    }
     // Runs that never repeat may agree by chance when they are made again, but the digests have already differed.
-    let ends = || Difference {
-        event: 0,
-        facts: vec![format!("one digest is {}, the other {}", first.digest, second.digest)],
-    };
-    Ok(Determinism::Differs(found.unwrap_or_else(ends)))
+    let facts = vec![format!("one digest is {}, the other {}", first.digest, second.digest)];
+    Ok(Finding::RunsDiffer(Difference { event: 0, facts }))
+}
+
+/// Whether runs without copies are equal: as a whole, and in the states of their nodes after `event`.
+fn repeats(subject: &dyn Subject, case: &Case, event: u64) -> Result<bool, CaseError> {
+    // Two runs may agree by chance, as the orders of two small hash maps do.
+    const TRIES: usize = 16;
+    for (event_budget, tries) in [(event, TRIES), (case.event_budget, 2)] {
+        let case = Case { event_budget, ..case.clone() };
+        let first = subject.trace(&case, 0..0)?;
+        for _ in 1..tries {
+            if first != subject.trace(&case, 0..0)? {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
+}
+
+/// Finds by bisection the first event in which the run with copies, whose report is `copied`, differs from one without.
+fn with_and_without_copies(
+    subject: &dyn Subject,
+    case: &Case,
+    copied: &Report,
+) -> Result<Difference, CaseError> {
+    let (mut same, mut event) = (0, copied.events);
+    while same + 1 < event {
+        let middle = same.midpoint(event);
+        let part = Case { event_budget: middle, ..case.clone() };
+        let digest = |options: &RunOptions| subject.run(&part, options).map(|report| report.digest);
+        let is_same = digest(&WITH_COPIES)? == digest(&RunOptions::default())?;
+        if is_same { same = middle } else { event = middle }
+    }
+    let shown = subject.trace(case, event..event + 1)?.shown;
+    let mut facts: Vec<String> =
+        shown.iter().map(|shown| format!("a copy does not do this: {shown}")).collect();
+    let failure = copied.violation.as_ref().filter(|failure| failure.event == event);
+    facts.extend(failure.and_then(|failure| failure.facts.first().cloned()));
+    Ok(Difference { event, facts })
 }
 
 /// Makes both runs, finds the range in which they start to differ by bisecting their chains of digests, and then the
