@@ -14,7 +14,7 @@ use orrery_sim::erased::{self, AnyConfig, AnyData, AnyNode, AnyProtocol};
 use orrery_sim::registration::{FaultModel, NoteEntry, Registration, Statistic, Workload};
 use orrery_sim::{
     Bug, Conformance, Duration, Monitors, Node, NodeId, Panel, Protocol, SimTime, Summarize,
-    Vocabulary, WorldRef,
+    Vocabulary, World, WorldRef,
 };
 
 use crate::case::Case;
@@ -137,6 +137,10 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     /// Draws what else the seed of `case` decides about its world, in addition to the faults of its swarm.
     fn draw(&self, _case: &mut Case) {}
 
+    /// Sets what no case can say in the world of `case`, before its first event.
+    #[doc(hidden)]
+    fn prepare(&self, _case: &Case, _world: &mut World<AnyNode>) {}
+
     /// Checks whether the history is linearizable for a model that the definition itself provides; `None` if `model` is
     /// one of [`MODELS`](crate::history::MODELS).
     ///
@@ -168,6 +172,8 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
 
 /// Watches a run for something.
 pub trait Watch<N: Node = AnyNode>: Send {
+    /// Tells the watch of a goal its case, with the swarm drawn, before the first event.
+    fn begin(&mut self, _case: &Case) {}
     /// Whether it is true after the last event. Only what happened from `since` on counts.
     fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool;
     /// A copy that continues independently.
@@ -389,6 +395,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     fn draw(&self, case: &mut Case) {
         self.0.draw(case);
     }
+    fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
+        self.0.prepare(case, world);
+    }
     fn linearizable(
         &self,
         model: &str,
@@ -410,6 +419,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
 struct Watching<N: Node>(Box<dyn Watch<N>>);
 
 impl<N: Node> Watch for Watching<N> {
+    fn begin(&mut self, case: &Case) {
+        self.0.begin(case);
+    }
     fn sees(&mut self, world: WorldRef<'_, AnyNode>, since: SimTime) -> bool {
         self.0.sees(world.known(), since)
     }

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_hook};
 use std::sync::Once;
 
-// The only state outside of a run. It holds the message of a panic from the panic hook until the panic is caught on the
+// State outside of a run. It holds the message of a panic from the panic hook until the panic is caught on the
 // same thread. No run can read it.
 mod heard {
     use super::{Cell, RefCell};

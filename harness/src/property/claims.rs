@@ -12,14 +12,20 @@ use serde_json::Value as Json;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::{Completion, Generator};
+use orrery_sim::erased::AnyNode;
+use orrery_sim::monitor::MonitorState;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::step::Step;
-use orrery_sim::{Bug, Monitor, Monitors, NodeId, Panel, SimTime, Violation, WorldRef};
+use orrery_sim::{
+    Bug, Changes, Digest, Monitor, Monitors, NodeId, Panel, SimTime, Value, Violation, World,
+    WorldRef,
+};
 
 use super::faults::{self, Faults};
 use super::model::Judge;
 use super::seen::Seen;
+use super::watchdog::{self, Watchdog};
 use crate::case::Case;
 use crate::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
 use crate::history::Judgement;
@@ -51,6 +57,7 @@ pub(super) struct Claims<N: Testable> {
     pub model: Option<Arc<dyn Judge<N::Protocol>>>,
     /// The claims that must become true, in every run or in one.
     pub sights: Vec<(&'static str, Holds<N, bool>)>,
+    pub watchdog: Option<Arc<Watchdog>>,
 }
 
 impl<N: Testable> Claims<N> {
@@ -67,6 +74,7 @@ impl<N: Testable> Claims<N> {
             monitors: vec![],
             model: None,
             sights: vec![],
+            watchdog: None,
         }
     }
 }
@@ -128,7 +136,8 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         Ok(configs)
     }
     fn monitors(&self, _: u32) -> Box<dyn Panel<N>> {
-        Box::new(self.monitors.iter().map(|monitor| monitor.copy()).collect::<Monitors<_>>())
+        let watched = self.monitors.iter().map(|monitor| Box::new(Watched(monitor.copy())) as _);
+        Box::new(watched.collect::<Monitors<N>>())
     }
     fn measure(
         &self,
@@ -164,6 +173,13 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         }
     }
 
+    fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
+        world.limit_pauses();
+        if let Some(watchdog) = &self.watchdog {
+            world.watch_calls(watchdog.watcher(case.seed));
+        }
+    }
+
     fn linearizable(
         &self,
         _: &str,
@@ -173,21 +189,69 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     }
 
     fn watch(&self, name: &str) -> Option<Box<dyn Watch<N>>> {
-        let (_, holds) = self.sights.iter().find(|(own, _)| *own == name)?;
-        Some(Box::new(Sight(Arc::clone(holds))))
+        let (name, holds) = self.sights.iter().find(|(own, _)| *own == name)?;
+        Some(Box::new(Sight { name, holds: Arc::clone(holds), outside: vec![] }))
     }
 }
 
 /// Watches for a claim to become true.
-struct Sight<N: Testable>(Holds<N, bool>);
+struct Sight<N: Testable> {
+    name: &'static str,
+    holds: Holds<N, bool>,
+    /// The nodes that the claim does not see.
+    outside: Vec<NodeId>,
+}
 
 impl<N: Testable> Watch<N> for Sight<N> {
+    fn begin(&mut self, case: &Case) {
+        self.outside = crate::swarm::outside(case);
+    }
+
     fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool {
-        (self.0)(&Seen::new(world, since))
+        watchdog::claim(self.name, || (self.holds)(&Seen::new(world, since, &self.outside)))
     }
 
     fn copy(&self) -> Box<dyn Watch<N>> {
-        Box::new(Self(Arc::clone(&self.0)))
+        Box::new(Self {
+            name: self.name,
+            holds: Arc::clone(&self.holds),
+            outside: self.outside.clone(),
+        })
+    }
+}
+
+/// A monitor that the watchdog can name.
+struct Watched<N: Testable>(Box<dyn Monitor<N>>);
+
+impl<N: Testable> Monitor<N> for Watched<N> {
+    fn name(&self) -> &'static str {
+        self.0.name()
+    }
+
+    fn depends_on(&self) -> Changes {
+        self.0.depends_on()
+    }
+
+    fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
+        watchdog::claim(self.0.name(), || self.0.after(step, world))
+    }
+
+    fn finish(&mut self, world: WorldRef<'_, N>) -> Result<(), Violation> {
+        watchdog::claim(self.0.name(), || self.0.finish(world))
+    }
+}
+
+impl<N: Testable> MonitorState<N> for Watched<N> {
+    fn copy(&self) -> Box<dyn Monitor<N>> {
+        Box::new(Self((*self.0).copy()))
+    }
+
+    fn memory(&self) -> Digest {
+        (*self.0).memory()
+    }
+
+    fn memory_tree(&self) -> Value {
+        (*self.0).memory_tree()
     }
 }
 
@@ -220,7 +284,7 @@ impl<N: Testable> Monitor<N> for Always<N> {
     }
 
     fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
-        (self.holds)(&Seen::new(world, SimTime::ZERO)).map_err(|reason| {
+        (self.holds)(&Seen::new(world, SimTime::ZERO, &[])).map_err(|reason| {
             let fact = if reason.is_empty() { "it does not hold" } else { &reason };
             Violation {
                 rule: self.name,

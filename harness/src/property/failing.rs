@@ -2,8 +2,11 @@
 
 use std::fmt;
 
+use orrery_sim::NodeId;
+
+use super::watchdog;
 use crate::case::Case;
-use crate::report::{Report, Verdict};
+use crate::report::{Failure, Report, Verdict};
 use crate::shrink::{self, ShrinkOptions, Size};
 use crate::subject::{CaseError, Subject};
 
@@ -34,20 +37,20 @@ pub struct Failing {
 
 impl Failing {
     /// Shrinks the failing run of `case`, whose report is `report`. Also returns whether the limit on runs ended the search.
+    /// `progress` gets the number of runs so far.
     pub(super) fn of(
         subject: &dyn Subject,
         case: &Case,
         report: &Report,
         runs: u64,
+        progress: &dyn Fn(u64),
     ) -> Result<(Self, bool), CaseError> {
-        let name =
-            if case.scenario.is_empty() { String::new() } else { format!("{}@", case.scenario) };
-        let digits = report.digest.get(..TOKEN_DIGITS).unwrap_or(&report.digest);
-        let token = format!("{name}{}~{digits}", case.seed);
+        let token = token(case, report);
         let (small, came_to, size, runs, is_spent) = if report.verdict == Verdict::Fail {
             let runs = runs.max(FEWEST_RUNS);
-            let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-            let shrunk = shrink::shrink(subject, case, &options)?;
+            let options = ShrinkOptions { runs, progress: &|made, _| progress(made) };
+            let shrunk =
+                watchdog::shrinking(case.seed, || shrink::shrink(subject, case, &options))?;
             let size = [shrunk.before, shrunk.after];
             (shrunk.case, shrunk.report, size, shrunk.runs, shrunk.is_spent)
         } else {
@@ -62,12 +65,23 @@ impl Failing {
 
     /// What failed, in one line.
     pub fn summary(&self) -> String {
-        let violation = self.report.violation.as_ref();
-        let broken = violation
-            .map_or_else(|| self.report.verdict.to_string(), crate::report::Failure::headline);
-        let fact = violation.and_then(|failure| failure.facts.first());
-        fact.map_or(broken.clone(), |fact| format!("{broken}: {fact}"))
+        summary(&self.report)
     }
+}
+
+/// The token of the run of `case`.
+pub(super) fn token(case: &Case, report: &Report) -> String {
+    let name = if case.scenario.is_empty() { String::new() } else { format!("{}@", case.scenario) };
+    let digits = report.digest.get(..TOKEN_DIGITS).unwrap_or(&report.digest);
+    format!("{name}{}~{digits}", case.seed)
+}
+
+/// What failed in a run, in one line.
+pub(super) fn summary(report: &Report) -> String {
+    let violation = report.violation.as_ref();
+    let broken = violation.map_or_else(|| report.verdict.to_string(), Failure::headline);
+    let fact = violation.and_then(|failure| failure.facts.first());
+    fact.map_or(broken.clone(), |fact| format!("{broken}: {fact}"))
 }
 
 impl fmt::Display for Failing {
@@ -76,19 +90,22 @@ impl fmt::Display for Failing {
         writeln!(f, "{}", self.summary())?;
         if let Some(failure) = &self.report.violation {
             failure.facts.iter().skip(1).try_for_each(|fact| writeln!(f, "  {fact}"))?;
+            let outside = crate::swarm::outside(&self.case);
+            if failure.is_goal() && !outside.is_empty() {
+                let names: Vec<String> = outside.iter().map(NodeId::to_string).collect();
+                writeln!(
+                    f,
+                    "  outside of the healed core, and hidden from the claim: {}",
+                    names.join(", ")
+                )?;
+            }
         }
         writeln!(f)?;
         if 0 < self.runs {
+            let (left, runs) = (after.left_of(&before), self.runs);
             writeln!(
                 f,
-                "The smallest run that fails this way has {} of {} faults, {} of {} operations and {} of {} events ({} runs were tried):",
-                after.items,
-                before.items,
-                after.operations,
-                before.operations,
-                after.events,
-                before.events,
-                self.runs
+                "The smallest run that fails this way has {left} ({runs} runs were tried):"
             )?;
         }
         writeln!(f)?;

@@ -44,7 +44,8 @@ impl Faults {
         faults
     }
 
-    /// Sets how many nodes may be down, be paused or have a failing disk at the same time.
+    /// Sets how many nodes may be down, be paused or have a failing disk at the same time, all counted together. A node
+    /// that has stopped after a failed sync, or that cannot start from a damaged disk, is down.
     #[must_use]
     pub const fn down_at_most(mut self, nodes: u32) -> Self {
         self.down_at_most = Some(nodes);

@@ -16,8 +16,11 @@ pub(super) fn seeds(place: &'static Location<'static>) -> Vec<u64> {
     kept.iter().filter_map(|seed| own_seed(&seed.to_string())).collect()
 }
 
-/// Adds a seed, with a comment that says what failed.
+/// Adds a seed if it is new, with a comment that says what failed.
 pub(super) fn add(place: &'static Location<'static>, seed: u64, summary: String) {
+    if seeds(place).contains(&seed) {
+        return;
+    }
     if let Ok(seed) = proptest_seed(seed).parse::<PersistedSeed>() {
         let mut kept = FILE;
         kept.save_persisted_failure2(Some(place.file()), seed, &Words(summary));

@@ -24,6 +24,7 @@ mod progress;
 mod run;
 mod seen;
 mod settings;
+mod watchdog;
 
 use std::ops::Range;
 use std::panic::Location;
@@ -46,6 +47,7 @@ use crate::sweep::SweepReport;
 use claims::{Always, Claims, Drawn, drawn};
 use faults::Faults;
 use model::Judge;
+use watchdog::Watchdog;
 
 pub use failing::Failing;
 pub use seen::{Answered, Answers, Held, Seen};
@@ -79,16 +81,21 @@ pub type Viewer = Arc<dyn Fn(Box<dyn Session>) -> Result<(), String> + Send + Sy
 const CALM: Duration = Duration::from_millis(100);
 /// How long the faults last by default.
 const STORM: Duration = Duration::from_secs(5);
+/// The faults last at least this many times as long as the longest outage by default, so that several outages fit.
+const OUTAGES_IN_STORM: u64 = 5;
 /// How long a run continues after the faults, unless a goal needs more time.
 const REST: Duration = Duration::from_secs(1);
-/// The largest number of events in a run. A run with more is assumed to be endless.
+/// The largest number of events in a run, for each [`STORM`] that its faults last. A run with more is assumed to be endless.
 const EVENTS: u64 = 1_000_000;
 
 /// A property test of nodes of type `N`: their claims, and how to test them. Created by [`sweep`].
 pub struct PropertyTest<N: Testable> {
     claims: Claims<N>,
     case: Case,
-    storm: Duration,
+    /// How long the faults last, if the test says so.
+    storm: Option<Duration>,
+    outages: Option<Range<Duration>>,
+    hang_limit: Duration,
     place: &'static Location<'static>,
     viewer: Option<Viewer>,
     has_connections: bool,
@@ -134,7 +141,9 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
     PropertyTest {
         claims: Claims::new(name, config),
         case,
-        storm: STORM,
+        storm: None,
+        outages: None,
+        hang_limit: watchdog::LIMIT,
         place: Location::caller(),
         viewer: None,
         has_connections: false,
@@ -211,9 +220,27 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Sets how long faults occur. The default is five seconds.
+    /// Sets how long faults occur. The default is five seconds, or more for long [`outages`](Self::outages).
     pub const fn faults_for(mut self, duration: Duration) -> Self {
-        self.storm = duration;
+        self.storm = Some(duration);
+        self
+    }
+
+    /// Sets how long a crash, pause, partition or disk fault lasts. The default is `ms(0)..ms(500)`, which never lets a
+    /// longer timeout expire. For a timeout of four seconds, write `.outages(ms(0)..secs(12))`. Short outages are more
+    /// frequent than long ones.
+    ///
+    /// Faults then occur for five times the longest outage, and for at least five seconds. If
+    /// [`faults_for`](Self::faults_for) sets this time, it must be at least twice the longest outage.
+    pub const fn outages(mut self, lengths: Range<Duration>) -> Self {
+        self.outages = Some(lengths);
+        self
+    }
+
+    /// Sets the real time after which the test fails if a handler or a claim has not returned. The default is ten
+    /// seconds, and zero is no limit. `ORRERY_HANG=60` overrides it, in seconds.
+    pub const fn hangs_after(mut self, limit: Duration) -> Self {
+        self.hang_limit = limit;
         self
     }
 
@@ -247,7 +274,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// After the faults, keeps as many nodes down or partitioned for good as the fault model allows.
-    /// [`after_heal`](Self::after_heal) then applies only to the others.
+    /// The claims of [`after_heal`](Self::after_heal) then see only the others, the [core](Seen::core).
     pub fn heals_only_a_core(mut self) -> Self {
         self.case.liveness = Some(Liveness { at: SimTime::ZERO, is_harsh: false });
         self
@@ -388,14 +415,17 @@ impl<N: Testable> PropertyTest<N> {
     /// file. `ORRERY_SEED=17` runs only one seed, `ORRERY_RUNS=100000` sets the number of runs, and
     /// `ORRERY_SHRINK=20000` the largest number of runs for finding the smallest failing one.
     ///
-    /// Panics if a claim fails, with the smallest run that violates it.
+    /// Panics if a claim fails, with the smallest run that violates it. Also panics if a handler
+    /// [does not return](Self::hangs_after).
     #[track_caller]
     pub fn run(self, seeds: Range<u64>) -> SweepReport {
         let (place, viewer) = (self.place, self.viewer.clone());
-        let (subject, case) = self.built();
-        match run::run(subject.as_ref(), &case, seeds, place, viewer.as_ref()) {
-            Ok(report) => report,
-            Err(problem) => panic!("{problem}"),
+        let outcome = self.watched(Some(place), move |subject, case| {
+            run::run(subject, case, seeds, place, viewer.as_ref())
+        });
+        match outcome {
+            Ok(Ok(report)) => report,
+            Ok(Err(problem)) | Err(problem) => panic!("{problem}"),
         }
     }
 
@@ -403,15 +433,57 @@ impl<N: Testable> PropertyTest<N> {
     /// nor writes the file of failed seeds.
     ///
     /// # Errors
-    /// If the test cannot be run.
+    /// If the test cannot be run, or if a handler [does not return](Self::hangs_after).
     pub fn find(self, seeds: Range<u64>) -> Result<Option<Failing>, crate::CaseError> {
+        let found = self.watched(None, move |subject, case| run::find(subject, case, seeds));
+        found.map_err(crate::CaseError)?
+    }
+
+    /// Does `work` with the [built](Self::built) test. Returns a message if its settings are wrong, or if a call does
+    /// not return. The seed of that call is kept for the tests in the file of `place`.
+    fn watched<T: Send + 'static>(
+        mut self,
+        place: Option<&'static Location<'static>>,
+        work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
+    ) -> Result<T, String> {
+        self.storm()?;
+        let limit = settings::hang_limit()?.unwrap_or(self.hang_limit);
+        let watchdog = Arc::new(Watchdog::default());
+        self.claims.watchdog = Some(Arc::clone(&watchdog));
         let (subject, case) = self.built();
-        run::find(subject.as_ref(), &case, seeds)
+        let own = case.clone();
+        let outcome =
+            watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &own));
+        outcome.map_err(|call| run::hung(&case, &call, limit, place))
+    }
+
+    /// How long the faults last. The error says why the outages do not fit.
+    fn storm(&self) -> Result<Duration, String> {
+        let Some(Range { start, end }) = self.outages.clone() else {
+            return Ok(self.storm.unwrap_or(STORM));
+        };
+        let times = |count: u64| Duration::from_nanos(end.as_nanos().saturating_mul(count));
+        match self.storm {
+            _ if end <= start => Err(format!(
+                "`.outages` has the empty range {start}..{end}: write the shortest outage, and then a longer one"
+            )),
+            Some(storm) if storm < times(2) => Err(format!(
+                "outages of up to {end} do not fit into faults that occur for {storm}: \
+                raise `.faults_for` to at least {}, or leave it out",
+                times(2)
+            )),
+            Some(storm) => Ok(storm),
+            None => Ok(STORM.max(times(OUTAGES_IN_STORM))),
+        }
     }
 
     /// The protocol in the form that the rest of this crate uses, and the case to run with each seed.
+    ///
+    /// Panics if the [outages](Self::outages) do not fit into the time of the faults.
     pub fn built(self) -> (Arc<dyn Subject>, Case) {
-        let Self { mut claims, mut case, storm, has_connections, aimed, .. } = self;
+        let storm = self.storm().unwrap_or_else(|problem| panic!("{problem}"));
+        let Self { mut claims, mut case, outages, has_connections, aimed, .. } = self;
+        case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);
         let rest = case.checks.goals.iter().filter_map(|goal| goal.within).max();
@@ -430,6 +502,14 @@ impl<N: Testable> PropertyTest<N> {
         if 0 < aimed {
             // This comes after the test's own draws, which may have set another swarm.
             claims.drawn.push(Arc::new(move |case, _| crate::swarm::set_aimed(case, aimed)));
+        }
+        if let Some(Range { start, end }) = outages {
+            // So does this.
+            claims.drawn.push(Arc::new(move |case, _| {
+                if let Some(swarm) = &mut case.swarm {
+                    (swarm.outage_at_least, swarm.outage) = (start, end);
+                }
+            }));
         }
         case.swarm = Some(swarm);
         (defined(Arc::new(Arc::new(claims))), case)

@@ -16,14 +16,16 @@ const PATIENCE: Duration = Duration::from_secs(4);
 pub(super) struct Progress<'a> {
     name: &'a str,
     runs: u64,
+    /// What follows the number of runs.
+    unit: &'static str,
     started: Instant,
     /// When the next line is due.
     due: Mutex<Duration>,
 }
 
 impl<'a> Progress<'a> {
-    pub(super) fn new(name: &'a str, runs: u64) -> Self {
-        Self { name, runs, started: Instant::now(), due: Mutex::new(PATIENCE) }
+    pub(super) fn new(name: &'a str, runs: u64, unit: &'static str) -> Self {
+        Self { name, runs, unit, started: Instant::now(), due: Mutex::new(PATIENCE) }
     }
 
     /// Reports the number of finished runs, now and then.
@@ -34,8 +36,8 @@ impl<'a> Progress<'a> {
             return;
         }
         *due = elapsed * 2;
-        let (name, runs) = (self.name, self.runs);
-        tell(&format!("{name}: {done} of {runs} runs after {} s", elapsed.as_secs()));
+        let Self { name, runs, unit, .. } = self;
+        tell(&format!("{name}: {done} of {runs} {unit} after {} s", elapsed.as_secs()));
     }
 }
 
@@ -63,6 +65,6 @@ pub(super) fn name_slow_claim(subject: &dyn Subject, case: &Case, name: &str, ru
 }
 
 /// Writes a line to the terminal at once. The test runner would keep back what is printed until the test ends.
-fn tell(line: &str) {
+pub(super) fn tell(line: &str) {
     let _ = writeln!(std::io::stderr().lock(), "{line}");
 }

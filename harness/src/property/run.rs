@@ -4,22 +4,52 @@ use std::ops::Range;
 use std::panic::Location;
 use std::path::{Path, PathBuf};
 
+use orrery_sim::Duration;
+
 use crate::case::Case;
-use crate::determinism::{self, Determinism};
+use crate::determinism::{self, Finding};
 use crate::recording::{self, Source};
-use crate::report::Verdict;
+use crate::report::{Report, Verdict};
 use crate::subject::{CaseError, RunOptions, Subject};
 use crate::sweep::{self, FailedSeed, SweepOptions, SweepReport};
 use crate::text::shell_path;
 
-use super::progress::{Progress, name_slow_claim};
+use super::failing::{summary, token};
+use super::progress::{Progress, name_slow_claim, tell};
 use super::settings::{Settings, variable};
+use super::watchdog::Call;
 use super::{Failing, Viewer, kept};
 
 /// The name of the current test. It is the name of the thread, or empty if tests run on the main thread.
 pub(super) fn test_name() -> String {
     let thread = std::thread::current();
     thread.name().filter(|name| *name != "main").unwrap_or_default().to_string()
+}
+
+/// How messages call the test of `case`.
+pub(super) fn name_of(case: &Case) -> &str {
+    if case.scenario.is_empty() { "the test" } else { &case.scenario }
+}
+
+/// The message about a call that did not return within `limit`, in the test of `case`. With a `place`, it keeps the seed
+/// for the tests in that file, and says how to repeat the run.
+pub(super) fn hung(
+    case: &Case,
+    call: &Call,
+    limit: Duration,
+    place: Option<&'static Location<'static>>,
+) -> String {
+    let told = call.told(limit);
+    let message = format!(
+        "{told}.\n\n\
+        Look for a loop without an end, or for a wait: no message arrives and no time passes until the call returns.\n\
+        If it is only slow, raise the limit with `.hangs_after(secs(60))` on the test, or with ORRERY_HANG=60. 0 is no limit."
+    );
+    let Some(place) = place else { return message };
+    if variable("ORRERY_SEED").is_none() {
+        kept::add(place, call.seed, told);
+    }
+    format!("{message}\n\nagain:   ORRERY_SEED={} {}", call.seed, cargo_command(&case.scenario))
 }
 
 /// A test that is running.
@@ -53,7 +83,7 @@ impl Test<'_> {
         let case = self.with(seed);
         let report = self.subject.run(&case, &RunOptions::default()).map_err(told)?;
         if report.verdict != Verdict::Pass {
-            let message = self.failure(seed, |_| {})?;
+            let message = self.failure(&report, None)?;
             let is_other = digits.is_some_and(|digits| !report.digest.starts_with(digits));
             let note = "\n\nThis run differs from the token's run: the code has changed since.";
             return Err(format!("{message}{}", if is_other { note } else { "" }));
@@ -74,7 +104,7 @@ impl Test<'_> {
             let report =
                 self.subject.run(&self.with(seed), &RunOptions::default()).map_err(told)?;
             if report.verdict != Verdict::Pass {
-                return Err(self.failure(seed, |_| {})?);
+                return Err(self.failure(&report, None)?);
             }
         }
         let seeds = match self.settings.runs {
@@ -82,17 +112,18 @@ impl Test<'_> {
             None => seeds,
         };
         let runs = seeds.end.saturating_sub(seeds.start);
-        let name = if self.case.scenario.is_empty() { "the test" } else { &self.case.scenario };
+        let name = name_of(self.case);
         if 0 < runs {
             self.verify(seeds.start)?;
             name_slow_claim(self.subject, &self.with(seeds.start), name, runs);
         }
-        let progress = Progress::new(name, runs);
+        let progress = Progress::new(name, runs, "runs");
         let report = sweep(self.subject, self.case, seeds, &|done| progress.reached(done));
         let report = report.map_err(told)?;
         if let Some(FailedSeed { seed, .. }) = report.failures.first() {
-            let keep = |failing: &Failing| kept::add(place, failing.seed, failing.summary());
-            return Err(self.failure(*seed, keep)?);
+            let report =
+                self.subject.run(&self.with(*seed), &RunOptions::default()).map_err(told)?;
+            return Err(self.failure(&report, Some(place))?);
         }
         let sights = &self.case.checks.sometimes;
         let is_missed =
@@ -112,28 +143,53 @@ impl Test<'_> {
         Case { seed, ..self.case.clone() }
     }
 
-    /// Returns an error if two runs with this seed differ.
+    /// Returns an error if two runs with this seed differ, or if a copy of a node differs from its original.
     fn verify(&self, seed: u64) -> Result<(), String> {
-        let verified = determinism::verify(self.subject, &self.with(seed)).map_err(told)?;
-        let Determinism::Differs(difference) = verified else { return Ok(()) };
-        Err(format!(
-            "this code is not deterministic: two runs with seed {seed} differ at event {}.\n  {}\n\n\
-            A node may use only its state and what `Context` gives it: no clock, no random generator, no global, and no \
-            order of a `HashMap` or `HashSet`.",
-            difference.event,
-            difference.facts.join("\n  ")
-        ))
+        match determinism::examine(self.subject, &self.with(seed)).map_err(told)? {
+            Finding::Same(_) => Ok(()),
+            Finding::RunsDiffer(difference) => Err(format!(
+                "this code is not deterministic: two runs with seed {seed} differ at event {}.\n  {}\n\n\
+                A node may use only its state and what `Context` gives it: no clock, no random generator, no global, and no \
+                order of a `HashMap` or `HashSet`.",
+                difference.event,
+                difference.facts.join("\n  ")
+            )),
+            Finding::CopyDiffers(difference) => Err(format!(
+                "a copy of a node differs from its original, at event {} of seed {seed}.\n  {}\n\n\
+                Runs without copies are equal. So the cause is `Clone` of `{node}`, or of something in it: it leaves out, resets \
+                or shares some state. Orrery copies nodes to check them and to step back.\n\
+                Correct that `Clone`, or test `Replayed<{node}>`, which needs none: it copies a node by replaying its calls.",
+                difference.event,
+                difference.facts.join("\n  "),
+                node = self.case.protocol
+            )),
+        }
     }
 
-    /// The message about the failing run of `seed`. Shows the run in the debugger first, if that was requested. `keep`
-    /// gets the smallest run.
-    fn failure(&self, seed: u64, keep: impl FnOnce(&Failing)) -> Result<String, String> {
+    /// The message about the run that has this report. Names the run at once, because shrinking can take minutes. Keeps
+    /// its seed for the tests in the file of `place`. Shows the smallest run in the debugger, if that was requested.
+    fn failure(
+        &self,
+        report: &Report,
+        place: Option<&'static Location<'static>>,
+    ) -> Result<String, String> {
+        let (seed, name, budget) = (report.seed, name_of(self.case), self.settings.shrink);
+        let (case, command) = (self.with(seed), cargo_command(&self.case.scenario));
+        let (summary, token) = (summary(report), token(&case, report));
+        let is_shrunk = report.verdict == Verdict::Fail;
+        let next =
+            if is_shrunk { "\n  looking for the smallest run that fails this way" } else { "" };
+        tell(&format!(
+            "{name}: seed {seed} fails: {summary}\n  again: ORRERY_SEED={token} {command}{next}"
+        ));
         self.verify(seed)?;
-        let (case, budget) = (self.with(seed), self.settings.shrink);
-        let report = self.subject.run(&case, &RunOptions::default()).map_err(told)?;
-        let failing = Failing::of(self.subject, &case, &report, budget).map_err(told)?;
-        let (failing, is_spent) = failing;
-        keep(&failing);
+        if let Some(place) = place {
+            kept::add(place, seed, summary);
+        }
+        let progress = Progress::new(name, budget, "runs for shrinking");
+        let failing =
+            Failing::of(self.subject, &case, report, budget, &|made| progress.reached(made));
+        let (failing, is_spent) = failing.map_err(told)?;
         let mut parts = vec![failing.to_string()];
         parts.extend(crate::shrink::last_figure(self.subject, &failing.case).map_err(told)?);
         if is_spent {
@@ -148,7 +204,6 @@ impl Test<'_> {
             parts.extend(problem.map(|it| format!("\nThe debugger did not open: {it}")));
             return Ok(parts.join("\n"));
         }
-        let command = cargo_command(&self.case.scenario);
         parts.push(format!("\nsee it:  ORRERY_TUI=1 {command}"));
         parts.push(format!("again:   ORRERY_SEED={} {command}", failing.token));
         let recording = self.record(&failing.case);
@@ -207,7 +262,7 @@ pub(super) fn find(
     let Some(failed) = report.failures.first() else { return Ok(None) };
     let own = Case { seed: failed.seed, ..case.clone() };
     let report = subject.run(&own, &RunOptions::default())?;
-    let (failing, _) = Failing::of(subject, &own, &report, Settings::USUAL.shrink)?;
+    let (failing, _) = Failing::of(subject, &own, &report, Settings::USUAL.shrink, &|_| {})?;
     Ok(Some(failing))
 }
 

@@ -5,24 +5,38 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::{ClientId, Node, NodeId, OperationId, Protocol, SimTime, WorldRef};
 
 /// A run at one moment.
+///
+/// After [`heals_only_a_core`](super::PropertyTest::heals_only_a_core), a claim of
+/// [`after_heal`](super::PropertyTest::after_heal) sees only the nodes of the [`core`](Self::core). The others look as if
+/// they were down, except in [`world`](Self::world).
 pub struct Seen<'a, N: Node> {
     world: WorldRef<'a, N>,
     since: SimTime,
+    /// The nodes outside of the core.
+    outside: &'a [NodeId],
 }
 
 impl<'a, N: Node> Seen<'a, N> {
-    pub(super) const fn new(world: WorldRef<'a, N>, since: SimTime) -> Self {
-        Self { world, since }
+    pub(super) const fn new(world: WorldRef<'a, N>, since: SimTime, outside: &'a [NodeId]) -> Self {
+        Self { world, since, outside }
     }
 
     /// The nodes that are up.
     pub fn up(&self) -> impl Iterator<Item = &'a N> + use<'a, N> {
-        self.world.up().map(|(_, node)| node)
+        let outside = self.outside;
+        self.world.up().filter(move |(id, _)| !outside.contains(id)).map(|(_, node)| node)
     }
 
     /// The state of a node, where `n1` is `node(1)`; `None` while it is down.
     pub fn node(&self, number: u32) -> Option<&'a N> {
-        self.world.node(NodeId(number))
+        self.world.node(NodeId(number)).filter(|_| !self.outside.contains(&NodeId(number)))
+    }
+
+    /// The nodes that were healed, in a claim of [`after_heal`](super::PropertyTest::after_heal). Other claims get all
+    /// nodes.
+    pub fn core(&self) -> impl Iterator<Item = NodeId> + use<'a, N> {
+        let outside = self.outside;
+        NodeId::all(self.world.node_count()).filter(move |id| !outside.contains(id))
     }
 
     /// The operations of clients so far.
@@ -32,7 +46,7 @@ impl<'a, N: Node> Seen<'a, N> {
 
     /// Whether nothing is pending: no message in flight, and no effect that waits for a disk.
     pub fn is_quiet(&self) -> bool {
-        let waits = NodeId::all(self.world.node_count()).any(|id| self.world.waits_for_disk(id));
+        let waits = self.core().any(|id| self.world.waits_for_disk(id));
         self.world.in_flight() == 0 && !waits
     }
 

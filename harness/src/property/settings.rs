@@ -1,5 +1,7 @@
 //! The settings of a test run, from environment variables.
 
+use orrery_sim::Duration;
+
 use crate::shrink;
 
 /// What the person who runs the tests asked for. It decides which runs are made, not what happens in them.
@@ -48,6 +50,17 @@ impl Settings {
             is_shown: variable("ORRERY_TUI").is_some_and(|value| value != "0"),
         })
     }
+}
+
+/// How long a call may take before it counts as endless, if the person has said so.
+pub(super) fn hang_limit() -> Result<Option<Duration>, String> {
+    let limit = variable("ORRERY_HANG").map(|text| match text.parse::<u32>() {
+        Ok(seconds) => Ok(Duration::from_secs(seconds.into())),
+        Err(_) => Err(format!(
+            "ORRERY_HANG={text} is not a number of seconds: write one such as 60, or 0 for no limit"
+        )),
+    });
+    limit.transpose()
 }
 
 #[expect(clippy::disallowed_methods, reason = "it decides which runs are made, not what happens")]

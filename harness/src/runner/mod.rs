@@ -96,6 +96,7 @@ impl Runner {
         let (definition, case) = drawn(definition, case)?;
         let setup = set_up(&*definition, &case)?;
         let mut world = World::new(setup).map_err(|error| CaseError(error.to_string()))?;
+        definition.prepare(&case, &mut world);
         if options.check_purity {
             world.check_purity();
         }
@@ -563,7 +564,10 @@ fn goal_state(
     case: &Case,
     goal: &Goal,
 ) -> Result<GoalState, CaseError> {
-    let watch = if goal.when.is_none() { definition.watch(&goal.name) } else { None };
+    let mut watch = if goal.when.is_none() { definition.watch(&goal.name) } else { None };
+    if let Some(watch) = &mut watch {
+        watch.begin(case);
+    }
     if goal.when.is_none() && watch.is_none() {
         return Err(CaseError(format!(
             "nothing says when the goal `{}` of `{}` is reached",

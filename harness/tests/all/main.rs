@@ -3,7 +3,9 @@
 mod determinism;
 mod explore;
 mod explored_cases;
+mod fault_models;
 mod hunt;
+mod messages;
 mod progress;
 mod properties;
 mod recordings;
