@@ -92,16 +92,23 @@ impl Scenario {
         &self.header.protocol
     }
 
+    /// The document with these overrides, except for those that only the protocol knows. Errors are reported when the case is
+    /// made.
+    pub(crate) fn document_with(&self, overrides: &[Override]) -> Tree {
+        let unheard = &mut Problems::default();
+        let mut document = compare::choose(&self.document, overrides, unheard);
+        for change in overrides {
+            change.apply(&mut document, None, unheard);
+        }
+        plain(&document)
+    }
+
     /// The name of the protocol that runs with these overrides.
     pub(crate) fn protocol_with(&self, overrides: &[Override]) -> String {
-        // A sweep asks for every failure, and most scenarios can name only one protocol.
         if overrides.is_empty() {
             return self.protocol().into();
         }
-        // Errors are reported when the case is made.
-        let unheard = &mut Problems::default();
-        let document = plain(&compare::choose(&self.document, overrides, unheard));
-        compare::protocol_of(&document).0.unwrap_or(self.protocol()).into()
+        compare::protocol_of(&self.document_with(overrides)).0.unwrap_or(self.protocol()).into()
     }
 
     /// The default seed.

@@ -60,6 +60,7 @@ fn omnipaxos_needs_links_that_keep_the_order() {
 #[test]
 fn raft_is_linearizable_under_all_faults() {
     store::<Tikv>(Use::Right).run(0..100);
+    store::<Tikv>(Use::Right).hunt(50_000);
 }
 
 #[test]

@@ -18,6 +18,22 @@ fn claims(waits: bool) -> PropertyTest<Lock> {
 #[test]
 fn one_holder() {
     claims(true).run(0..1_000);
+    claims(true).hunt(200_000);
+}
+
+#[test]
+#[should_panic(expected = "Only these messages arrive")]
+fn a_hunt_finds_the_forgotten_vote() {
+    claims(false).hunt(1_000_000);
+}
+
+#[test]
+fn the_lock_is_acquired_again_and_again_but_nobody_holds_it_for_good() {
+    let acquired = |w: &Seen<'_, Lock>| w.history().ok_since_heal(Op::Acquire) > 0;
+    claims(true).recurs_after_heal("acquired again", secs(5), acquired).run(0..20);
+    let held = claims(true).stays_after_heal("held", secs(1), |w| w.up().any(Lock::holds));
+    let failing = held.find(0..20).unwrap().expect("clients release the lock");
+    assert!(failing.summary().contains("held"), "{failing}");
 }
 
 /// Fails on purpose, to show a failure report: `cargo test -p lock -- --ignored`.

@@ -58,6 +58,7 @@ fn claims(syncs: bool) -> PropertyTest<Counter> {
 #[test]
 fn with_sync() {
     claims(true).run(0..1_000);
+    claims(true).hunt(100_000);
 }
 
 #[test]

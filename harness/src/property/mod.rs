@@ -19,6 +19,7 @@ pub mod strategies;
 
 mod claims;
 mod failing;
+mod hunt;
 mod kept;
 mod progress;
 mod run;
@@ -36,8 +37,9 @@ use orrery_sim::client::Completion;
 use orrery_sim::ledger::Family;
 use orrery_sim::{Bug, Clock, Disk, Duration, Links, Monitor, NodeId, Order, SimTime};
 
-use crate::case::{Case, Checks, Clients, Goal, Liveness, Swarm};
+use crate::case::{Case, Checks, Clients, Goal, Lasting, Liveness, Swarm};
 use crate::definition::{ConfigOf, OperationOf, Testable};
+use crate::hunt::Coverage;
 use crate::registered::defined;
 use crate::report::Verdict;
 use crate::session::Session;
@@ -85,6 +87,8 @@ const STORM: Duration = Duration::from_secs(5);
 const OUTAGES_IN_STORM: u64 = 5;
 /// How long a run continues after the faults, unless a goal needs more time.
 const REST: Duration = Duration::from_secs(1);
+/// A claim that must last is checked for this many times its bound.
+const LASTING: u64 = 3;
 /// The largest number of events in a run, for each [`STORM`] that its faults last. A run with more is assumed to be endless.
 const EVENTS: u64 = 1_000_000;
 
@@ -405,6 +409,30 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
+    /// Like [`after_heal`](Self::after_heal), but it must be true at every moment from `within` after the faults on. So a
+    /// stall is found even if it ends by itself.
+    pub fn stays_after_heal(
+        mut self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.case.checks.set_lasting(name, Lasting::Stays);
+        self.after_heal(name, within, holds)
+    }
+
+    /// Like [`after_heal`](Self::after_heal), but it must become true again and again, each time within this time. The claim
+    /// sees only the answers since it was last true.
+    pub fn recurs_after_heal(
+        mut self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.case.checks.set_lasting(name, Lasting::Recurs);
+        self.after_heal(name, within, holds)
+    }
+
     /// Sets what shows the failing run if `ORRERY_TUI=1` is set. The crate `orrery` provides its debugger.
     pub fn viewer(mut self, viewer: Viewer) -> Self {
         self.viewer = Some(viewer);
@@ -425,6 +453,22 @@ impl<N: Testable> PropertyTest<N> {
         });
         match outcome {
             Ok(Ok(report)) => report,
+            Ok(Err(problem)) | Err(problem) => panic!("{problem}"),
+        }
+    }
+
+    /// Lets an [adversary](crate::hunt) search for a run that violates a claim, for this many events. It finds rare orders
+    /// of messages much sooner than [`run`](Self::run), but does not check [`sometimes`](Self::sometimes). The result is the same
+    /// on any number of cores. `ORRERY_HUNT=100_000_000` sets the number of events, and `ORRERY_SEED` selects another search.
+    ///
+    /// Panics if a claim fails, with the story of the smallest run that violates it.
+    #[track_caller]
+    pub fn hunt(self, events: u64) -> Coverage {
+        let viewer = self.viewer.clone();
+        match self
+            .watched(None, move |subject, case| hunt::hunt(subject, case, events, viewer.as_ref()))
+        {
+            Ok(Ok(coverage)) => coverage,
             Ok(Err(problem)) | Err(problem) => panic!("{problem}"),
         }
     }
@@ -486,7 +530,11 @@ impl<N: Testable> PropertyTest<N> {
         case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);
-        let rest = case.checks.goals.iter().filter_map(|goal| goal.within).max();
+        let time_of = |goal: &Goal| {
+            let times = if case.checks.lasting(&goal.name).is_some() { LASTING } else { 1 };
+            goal.within.map(|within| Duration::from_nanos(within.as_nanos().saturating_mul(times)))
+        };
+        let rest = case.checks.goals.iter().filter_map(time_of).max();
         case.stop_at = until.saturating_add(rest.unwrap_or(Duration::ZERO).max(REST));
         if let Some(liveness) = &mut case.liveness {
             liveness.at = until;

@@ -53,11 +53,11 @@ pub(super) fn hung(
 }
 
 /// A test that is running.
-struct Test<'a> {
-    subject: &'a dyn Subject,
-    case: &'a Case,
-    settings: Settings,
-    viewer: Option<&'a Viewer>,
+pub(super) struct Test<'a> {
+    pub subject: &'a dyn Subject,
+    pub case: &'a Case,
+    pub settings: Settings,
+    pub viewer: Option<&'a Viewer>,
 }
 
 /// Runs `case` with each of `seeds` and with those that failed in the past. Returns a message if a claim fails.
@@ -144,7 +144,7 @@ impl Test<'_> {
     }
 
     /// Returns an error if two runs with this seed differ, or if a copy of a node differs from its original.
-    fn verify(&self, seed: u64) -> Result<(), String> {
+    pub(super) fn verify(&self, seed: u64) -> Result<(), String> {
         match determinism::examine(self.subject, &self.with(seed)).map_err(told)? {
             Finding::Same(_) => Ok(()),
             Finding::RunsDiffer(difference) => Err(format!(
@@ -199,16 +199,31 @@ impl Test<'_> {
                 budget.saturating_mul(10)
             ));
         }
+        Ok(self.with_next_steps(
+            parts,
+            &failing.case,
+            &format!("ORRERY_SEED={} {command}", failing.token),
+        ))
+    }
+
+    /// Ends the message about the failing run of `case` with what to do next, or shows the run if that was requested.
+    /// `again` is the command that repeats the failure.
+    pub(super) fn with_next_steps(
+        &self,
+        mut parts: Vec<String>,
+        case: &Case,
+        again: &str,
+    ) -> String {
         if self.settings.is_shown {
-            let problem = self.show(&failing.case).err();
+            let problem = self.show(case).err();
             parts.extend(problem.map(|it| format!("\nThe debugger did not open: {it}")));
-            return Ok(parts.join("\n"));
+            return parts.join("\n");
         }
-        parts.push(format!("\nsee it:  ORRERY_TUI=1 {command}"));
-        parts.push(format!("again:   ORRERY_SEED={} {command}", failing.token));
-        let recording = self.record(&failing.case);
+        parts.push(format!("\nsee it:  ORRERY_TUI=1 {}", cargo_command(&self.case.scenario)));
+        parts.push(format!("again:   {again}"));
+        let recording = self.record(case);
         parts.extend(recording.map(|path| format!("share:   orrery tui {}", shell_path(&path))));
-        Ok(parts.join("\n"))
+        parts.join("\n")
     }
 
     fn show(&self, case: &Case) -> Result<(), String> {
@@ -241,7 +256,7 @@ fn told(error: CaseError) -> String {
 }
 
 /// The command that runs only this test, from any folder of the workspace.
-fn cargo_command(test: &str) -> String {
+pub(super) fn cargo_command(test: &str) -> String {
     let package = variable("CARGO_PKG_NAME").map(|name| format!(" -p {name}")).unwrap_or_default();
     let name = if test.is_empty() { String::new() } else { format!(" {test}") };
     let is_ignored = std::env::args().any(|argument| argument.ends_with("ignored"));

@@ -52,6 +52,17 @@ impl Settings {
     }
 }
 
+/// The number of events of a hunt, if the person has said so.
+pub(super) fn hunt_events() -> Result<Option<u64>, String> {
+    let events = variable("ORRERY_HUNT").map(|text| {
+        let wrong = |_| {
+            format!("ORRERY_HUNT={text} is not a number of events: write one such as 100_000_000")
+        };
+        text.replace('_', "").parse().map_err(wrong)
+    });
+    events.transpose()
+}
+
 /// How long a call may take before it counts as endless, if the person has said so.
 pub(super) fn hang_limit() -> Result<Option<Duration>, String> {
     let limit = variable("ORRERY_HANG").map(|text| match text.parse::<u32>() {

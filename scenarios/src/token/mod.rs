@@ -17,6 +17,8 @@ use crate::read::ONE_SEED;
 use crate::scenario::Scenario;
 use crate::text::saved;
 
+use revisions::Scope;
+
 /// The key under which a token names bugs.
 const BUG: &str = "bug";
 /// The key under which a token names a plan file.
@@ -86,18 +88,25 @@ pub struct Revised {
     pub protocol: String,
     /// What it does since each change, oldest first.
     pub changes: Vec<&'static str>,
-    /// Whether the token is known to be older than a change. Tokens of version 0.1.0 do not say which build made them.
-    pub is_certain: bool,
+    /// Whether the protocol itself is known to have changed. Otherwise the change concerns only a few runs of any protocol,
+    /// or the token is one of version 0.1.0, which does not say which build made it.
+    pub is_of_protocol: bool,
 }
 
 impl fmt::Display for Revised {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let when = if self.is_certain { "after" } else { "at about the time when" };
         let protocol = &self.protocol;
-        write!(
-            f,
-            "`{protocol}` was corrected {when} this token was made, so its seed can give another run now:"
-        )?;
+        if self.is_of_protocol {
+            write!(
+                f,
+                "`{protocol}` was corrected after this token was made, so its seed can give another run now:"
+            )?;
+        } else {
+            write!(
+                f,
+                "this token may be older than these corrections, and then its seed can give another run of `{protocol}` now:"
+            )?;
+        }
         self.changes.iter().try_for_each(|change| write!(f, "\n  - {change}"))
     }
 }
@@ -129,7 +138,7 @@ impl Token {
             scenario = scenario.with_plan(PlanFile::load(path)?);
         }
         let is_text_same = is_text_of(self.text_digits(), &scenario);
-        let latest = revisions::counted(&scenario.protocol_with(&self.overrides)).len();
+        let latest = revisions::counted(&scenario.document_with(&self.overrides)).len();
         let is_engine_same = self.revision().is_some_and(|revision| revision <= latest);
         let by = match (is_text_same, is_engine_same, &self.plan) {
             (true, true, _) => {
@@ -148,15 +157,16 @@ impl Token {
         Err(TokenError::Mismatch { by, command: self.arguments() })
     }
 
-    /// How `protocol`, the protocol of its run, has changed since the token was made. `None` if it has not.
-    pub fn revised(&self, protocol: &str) -> Option<Revised> {
-        let revision = self.revision()?;
-        let counted = revisions::counted(protocol);
+    /// What has changed for the runs of its scenario since the token was made. `None` if nothing has.
+    pub fn revised(&self, scenario: &Scenario) -> Option<Revised> {
+        let (revision, document) = (self.revision()?, scenario.document_with(&self.overrides));
+        let counted = revisions::counted(&document);
         let later = counted.get(revision..)?;
-        let mut changes = if revision == 0 { revisions::uncounted(protocol) } else { vec![] };
-        changes.extend(later);
-        let is_certain = !later.is_empty();
-        (!changes.is_empty()).then(|| Revised { protocol: protocol.into(), changes, is_certain })
+        let doubtful = if revision == 0 { revisions::uncounted(&document) } else { vec![] };
+        let changes: Vec<_> = doubtful.iter().chain(later).map(|change| change.what).collect();
+        let is_of_protocol = later.iter().any(|change| matches!(change.scope, Scope::Protocols(_)));
+        let protocol = scenario.protocol_with(&self.overrides);
+        (!changes.is_empty()).then_some(Revised { protocol, changes, is_of_protocol })
     }
 
     /// The token of the same scenario and seed in revision 0 of the protocol. It is the same in every release.
@@ -196,7 +206,7 @@ impl Token {
 
 /// The digits of the scenario's text and its plan file's, then those of the engine and the protocol.
 fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
-    let revision = revisions::counted(&scenario.protocol_with(overrides)).len();
+    let revision = revisions::counted(&scenario.document_with(overrides)).len();
     text_digits(scenario.text(), scenario.plan_file().map(PlanFile::text)) + &code_digits(revision)
 }
 
@@ -385,7 +395,34 @@ mod tests {
         let token: Token = "ping/lossy@0+bug=H1~f3a862e6".parse().unwrap();
         let (scenario, seed, overrides, bugs) = token.resolve(&Catalogue::builtin()).unwrap();
         assert_eq!(Token::of(&scenario, seed, &overrides, &bugs), token);
-        assert_eq!(token.revised("ping"), None);
+        assert_eq!(token.revised(&scenario), None);
+    }
+
+    #[test]
+    fn a_token_of_a_corrected_protocol_says_what_changed() {
+        let catalogue = Catalogue::builtin();
+        let released: Token = "raft/figure-8@8+bug=R1~a54ee2e6".parse().unwrap();
+        let (scenario, seed, overrides, bugs) = released.resolve(&catalogue).unwrap();
+        let revised = released.revised(&scenario).unwrap();
+        assert!(revised.is_of_protocol && revised.to_string().contains("learner"), "{revised}");
+        let today = Token::of(&scenario, seed, &overrides, &bugs);
+        assert_eq!((today.revised(&scenario), today.unrevised()), (None, released));
+        // A later release has a revision that this one does not know.
+        let latest = today.revision().unwrap();
+        let later = Token {
+            fingerprint: today.text_digits().to_string() + &code_digits(latest + 1),
+            ..today
+        };
+        assert!(later.resolve(&catalogue).is_err());
+    }
+
+    #[test]
+    fn the_revision_is_that_of_the_run_with_its_overrides() {
+        let scenario = Scenario::from_text("a", TEXT).unwrap();
+        let revision =
+            |set: &str| Token::of(&scenario, 1, &[set.parse().unwrap()], &[]).revision().unwrap();
+        assert_eq!(revision("swarm.crashes=2"), 0);
+        assert!(0 < revision("protocol=raft") && 0 < revision("swarm.errors=2"));
     }
 
     #[test]

@@ -1,64 +1,119 @@
 //! The revisions of the protocols' behaviour. A token names the revision that made it.
 
+use crate::compare;
+use crate::tree::{Tree, Value};
+
 /// A change after which a seed can give another run.
+#[derive(Clone, Copy)]
 pub(super) struct Change {
-    /// The protocols whose runs can differ.
-    protocols: &'static [&'static str],
-    /// What the protocols do since the change. People with an older token read it.
+    pub scope: Scope,
+    /// What happens since the change. People with an older token read it.
     pub what: &'static str,
 }
 
-/// The changes in the order in which they were made. The revision of a protocol is the number of those that name it. So
-/// add new ones at the end, and never remove one that was released.
-const REVISIONS: &[Change] = &[];
+/// The runs that a change can affect.
+#[derive(Clone, Copy)]
+pub(super) enum Scope {
+    /// Those of these protocols.
+    Protocols(&'static [&'static str]),
+    /// Those of any protocol whose scenario is of some kind. Most of them stay the same.
+    Scenarios(fn(&Tree) -> bool),
+}
+
+const fn of(protocols: &'static [&'static str], what: &'static str) -> Change {
+    Change { scope: Scope::Protocols(protocols), what }
+}
+
+/// The changes in the order in which they were made. The revision of a run is the number of those that can affect it. So
+/// add new ones at the end, and never alter the scope of one that was released.
+const REVISIONS: &[Change] = &[
+    of(
+        &["chain", "craq"],
+        "a server records each configuration, and ignores earlier ones after a restart",
+    ),
+    of(
+        &["raft"],
+        "a learner that blocks an election starts one, and a retried change of membership takes effect once",
+    ),
+    of(
+        &["multi-paxos"],
+        "a process votes after a crash before its first sync, and a retried reconfiguration takes effect once",
+    ),
+    of(
+        &["commit"],
+        "work from before a restart is refused, and a heuristic decision waits for the true outcome",
+    ),
+    of(&["records"], "a server drops a spare copy only on reports that are younger than that copy"),
+    of(&["dht"], "a Chord node remembers silent successors and asks them again"),
+    Change {
+        scope: Scope::Scenarios(has_swarm_and_other_outages),
+        what: "random faults count a node as down whatever took it down, such as a full or failing disk",
+    },
+];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
 const UNCOUNTED: &[Change] = &[
-    Change {
-        protocols: &["raft"],
-        what: "a refusal of an old request confirms no read, and changes of membership stall less",
-    },
-    Change {
-        protocols: &["multi-paxos"],
-        what: "agreement, leases and elections hold under late messages and reconfigurations",
-    },
-    Change {
-        protocols: &["raft", "multi-paxos", "vr", "chain", "craq", "primary-backup"],
-        what: "the store remembers the last operation of an expired session",
-    },
-    Change {
-        protocols: &["commit"],
-        what: "votes and aborts count only when they are durable, and dropped work stays dropped",
-    },
-    Change {
-        protocols: &["chain", "craq"],
-        what: "a former tail ignores late configurations, and lost acknowledgements are repeated",
-    },
-    Change {
-        protocols: &["primary-backup"],
-        what: "a primary serves only once its epoch is durable",
-    },
-    Change {
-        protocols: &["dynamo"],
-        what: "`grace` counts from the last confirmation of a tombstone, and an operation makes one version",
-    },
-    Change { protocols: &["crdt"], what: "late acknowledgements of a crashed replica are ignored" },
-    Change { protocols: &["hyparview"], what: "two nodes with the same phase stay connected" },
+    of(
+        &["raft"],
+        "a refusal of an old request confirms no read, and changes of membership stall less",
+    ),
+    of(
+        &["multi-paxos"],
+        "agreement, leases and elections hold under late messages and reconfigurations",
+    ),
+    of(
+        &["raft", "multi-paxos", "vr", "chain", "craq", "primary-backup"],
+        "the store remembers the last operation of an expired session",
+    ),
+    of(
+        &["commit"],
+        "votes and aborts count only when they are durable, and dropped work stays dropped",
+    ),
+    of(
+        &["chain", "craq"],
+        "a former tail ignores late configurations, and lost acknowledgements are repeated",
+    ),
+    of(&["primary-backup"], "a primary serves only once its epoch is durable"),
+    of(
+        &["dynamo"],
+        "`grace` counts from the last confirmation of a tombstone, and an operation makes one version",
+    ),
+    of(&["crdt"], "late acknowledgements of a crashed replica are ignored"),
+    of(&["hyparview"], "two nodes with the same phase stay connected"),
 ];
 
-fn of(changes: &'static [Change], protocol: &str) -> Vec<&'static str> {
-    let own = changes.iter().filter(|change| change.protocols.contains(&protocol));
-    own.map(|change| change.what).collect()
+/// Whether a swarm meets nodes that are down for another reason than its own crashes.
+fn has_swarm_and_other_outages(document: &Tree) -> bool {
+    let get = |tree: &'_ Tree, key| tree.as_table().and_then(|table| table.get(key)).is_some();
+    let Some(top) = document.as_table() else { return false };
+    let Some(swarm) = top.get("swarm") else { return false };
+    let items = match top.get("plan").map(|plan| &plan.value.value) {
+        Some(Value::List(items)) => &items[..],
+        _ => &[],
+    };
+    ["errors", "full", "wipes", "corrupt", "misdirect", "lies"]
+        .into_iter()
+        .any(|key| get(&swarm.value, key))
+        || items.iter().any(|item| ["crash", "wipe", "disk"].into_iter().any(|key| get(item, key)))
 }
 
-/// What each revision of `protocol` changed, from revision 1 on.
-pub(super) fn counted(protocol: &str) -> Vec<&'static str> {
-    of(REVISIONS, protocol)
+fn affecting(changes: &[Change], document: &Tree) -> Vec<Change> {
+    let protocol = compare::protocol_of(document).0.unwrap_or_default();
+    let affects = |change: &&Change| match change.scope {
+        Scope::Protocols(protocols) => protocols.contains(&protocol),
+        Scope::Scenarios(is_of_kind) => is_of_kind(document),
+    };
+    changes.iter().filter(affects).copied().collect()
 }
 
-/// What changed within revision 0 of `protocol`.
-pub(super) fn uncounted(protocol: &str) -> Vec<&'static str> {
-    of(UNCOUNTED, protocol)
+/// What each revision changed for the runs of a scenario's document, from revision 1 on.
+pub(super) fn counted(document: &Tree) -> Vec<Change> {
+    affecting(REVISIONS, document)
+}
+
+/// What changed within revision 0.
+pub(super) fn uncounted(document: &Tree) -> Vec<Change> {
+    affecting(UNCOUNTED, document)
 }
 
 #[cfg(test)]
@@ -68,8 +123,10 @@ mod tests {
     #[test]
     fn changes_name_protocols_that_exist() {
         let registry = crate::registry();
-        for name in REVISIONS.iter().chain(UNCOUNTED).flat_map(|change| change.protocols) {
-            assert!(registry.get(name).is_some(), "{name}");
+        for change in REVISIONS.iter().chain(UNCOUNTED) {
+            if let Scope::Protocols(names) = change.scope {
+                assert!(names.iter().all(|name| registry.get(name).is_some()), "{names:?}");
+            }
         }
     }
 }

@@ -51,12 +51,24 @@ fn recording(cli: &Cli, arguments: &Replay, output: &mut Output) -> Result<Exit,
     let lines = resolved.subject.record(&resolved.case, &resolved.source())?;
     let difference = compare(&mut reader, lines)?;
     let is_same = difference.is_none();
+    let revised = reader
+        .header()
+        .token
+        .parse::<Token>()
+        .ok()
+        .and_then(|token| token.revised(&resolved.scenario));
     if arguments.json {
-        output.json(&as_json(&reader, difference.as_ref()))?;
+        output.json(&as_json(&reader, difference.as_ref(), revised))?;
     } else if arguments.quiet {
         output.line(if is_same { "the same" } else { "different" })?;
     } else if let Some(difference) = &difference {
         tell(&reader, difference, output)?;
+        if let Some(Revised { protocol, changes, .. }) = revised {
+            output.line(format!(
+                "  the recording may be older than these corrections of `{protocol}`:"
+            ))?;
+            changes.iter().try_for_each(|change| output.line(format!("    - {change}")))?;
+        }
     } else if let Some(end) = reader.end() {
         let (events, digest, verdict) = (end.end, &end.digest, &end.verdict);
         let word = output.paint(Tone::Good, "the same");
@@ -119,13 +131,13 @@ fn fields(line: &str) -> Json {
     fields
 }
 
-fn as_json(reader: &Reader, difference: Option<&Difference>) -> Json {
+fn as_json(reader: &Reader, difference: Option<&Difference>, revised: Option<Revised>) -> Json {
     let header = reader.header();
     let engines = serde_json::json!({ "recorded": header.engine, "now": engine() });
     match (difference, reader.end()) {
         (Some(Difference { event, recorded, now }), _) => serde_json::json!({
             "same": false, "event": event, "recorded": recorded, "now": now, "engine": engines,
-            "corrections": revised(reader).map(|revised| revised.changes).unwrap_or_default(),
+            "corrections": revised.map(|revised| revised.changes).unwrap_or_default(),
         }),
         (None, end) => serde_json::json!({
             "same": true,
@@ -135,12 +147,6 @@ fn as_json(reader: &Reader, difference: Option<&Difference>) -> Json {
             "engine": engines,
         }),
     }
-}
-
-/// How the protocol has changed since the recording was made.
-fn revised(reader: &Reader) -> Option<Revised> {
-    let header = reader.header();
-    header.token.parse::<Token>().ok()?.revised(&header.protocol)
 }
 
 /// Prints the parts of the first different event that differ.
@@ -171,13 +177,6 @@ fn tell(reader: &Reader, difference: &Difference, output: &mut Output) -> Result
     let (made_by, this) = (&reader.header().engine, engine());
     if *made_by != this {
         output.line(format!("  it was recorded by orrery {made_by}; this is {this}"))?;
-    }
-    if let Some(revised) = revised(reader) {
-        output.line(format!(
-            "  `{}` has these corrections, which the recording may lack:",
-            revised.protocol
-        ))?;
-        revised.changes.iter().try_for_each(|change| output.line(format!("    - {change}")))?;
     }
     Ok(())
 }

@@ -106,8 +106,8 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     overrides.extend(which.shorthands.and(&which.set));
     bugs.extend(which.bugs.iter().filter(|bug| !bugs.contains(bug)).cloned().collect::<Vec<_>>());
     let resolved = complete(cli, scenario, Some(which.seed.unwrap_or(seed)), overrides, bugs)?;
-    match token.revised(&resolved.case.protocol) {
-        Some(revised) if revised.is_certain => {
+    match token.revised(&resolved.scenario) {
+        Some(revised) if revised.is_of_protocol => {
             let Resolved { scenario, case, overrides, bugs, .. } = &resolved;
             let today = Token::of(scenario, case.seed, overrides, bugs);
             return Err(CliError::Input(format!(

@@ -1,0 +1,55 @@
+//! Hunts for a run that breaks a claim of a property test.
+
+use std::ops::ControlFlow;
+
+use super::Viewer;
+use super::failing::summary;
+use super::progress::{Progress, tell};
+use super::run::{Test, cargo_command, name_of};
+use super::settings::{Settings, hunt_events};
+use crate::case::Case;
+use crate::hunt::{Coverage, Search};
+use crate::subject::{CaseError, Subject};
+
+/// Searches the world of `case`. Returns a message if a claim fails.
+pub(super) fn hunt(
+    subject: &dyn Subject,
+    case: &Case,
+    events: u64,
+    viewer: Option<&Viewer>,
+) -> Result<Coverage, String> {
+    let told = |error: CaseError| error.0;
+    let test = Test { subject, case, settings: Settings::read()?, viewer };
+    let events = hunt_events()?.unwrap_or(events);
+    let seed = test.settings.seed.as_ref().map_or(1, |(seed, _)| *seed);
+    let (name, command) = (name_of(case), cargo_command(&case.scenario));
+    test.verify(seed)?;
+    let definition = subject.definition().ok_or("the test has no definition")?;
+    let worlds = |_| Ok(case.clone());
+    let progress = Progress::new(name, events, "events");
+    let searched =
+        Search::new(&*definition, &worlds).seed(seed).events(events).run(&mut |coverage| {
+            progress.reached(coverage.events());
+            ControlFlow::Continue(())
+        });
+    let (coverage, found) = searched.map_err(told)?;
+    let Some(found) = found else { return Ok(coverage) };
+    let broken = found.failure().map(crate::report::Failure::headline).unwrap_or_default();
+    tell(&format!(
+        "{name}: the hunt fails: {broken}\n  looking for the smallest run that fails this way"
+    ));
+    let finding = found.shrink(subject).map_err(told)?;
+
+    let facts = finding.report.violation.iter().flat_map(|failure| failure.facts.iter().skip(1));
+    let mut parts = vec![summary(&finding.report)];
+    parts.extend(facts.map(|fact| format!("  {fact}")));
+    parts.push(format!(
+        "\nThe hunt found it after {} events. {}\n",
+        coverage.events(),
+        finding.setting()
+    ));
+    parts.extend(finding.story);
+    parts.extend(crate::shrink::last_figure(subject, &finding.case).map_err(told)?);
+    let again = format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {command}");
+    Err(test.with_next_steps(parts, &finding.case, &again))
+}
