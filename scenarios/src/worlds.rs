@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use orrery_harness::{Case, Registry, Verdict};
+use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
 use crate::catalogue::Catalogue;
@@ -138,11 +138,20 @@ impl Worlds {
             drawn.extend(
                 self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned(),
             );
-            if let Ok(case) = self.case(scenario, &drawn) {
+            if let Some(case) = self.case(scenario, &drawn).ok().filter(|case| self.can_start(case))
+            {
                 return Ok(case);
             }
         }
         self.case(scenario, entry)
+    }
+
+    /// Some contradictions show only when the swarm is drawn.
+    fn can_start(&self, case: &Case) -> bool {
+        let subject = self.registry.get(&case.protocol).filter(|own| !own.runs_programs());
+        subject.is_none_or(|own| {
+            own.run(&Case { event_budget: 0, ..case.clone() }, &RunOptions::default()).is_ok()
+        })
     }
 
     /// The user's overrides come last, so they hold in every world.

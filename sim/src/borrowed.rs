@@ -166,6 +166,11 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.in_flight().len())
     }
 
+    /// The number of messages that a hold or a clog keeps back.
+    pub fn kept_back(self) -> usize {
+        either!(self.world, world => world.kept_back().count())
+    }
+
     /// The directed pairs that are cut, in order. Messages that reach the end of such a link are lost.
     pub fn closed_pairs(self) -> Vec<(NodeId, NodeId)> {
         either!(self.world, world => world.closed_pairs())

@@ -124,7 +124,8 @@ pub trait Registration: Send + Sync + 'static {
     }
 
     /// The longest that a message may be on its way, if the protocol is correct only with such a bound. A hunt delivers no
-    /// older message. A protocol that tolerates no delay at all leaves [`Family::Delay`] out of its fault model.
+    /// older message. With zero, it leaves the times of messages to the links, as a protocol needs that relies on a least
+    /// latency.
     fn message_lifetime(_parameters: &Self::Parameters) -> Option<Duration> {
         None
     }

@@ -28,6 +28,9 @@ pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
 pub use search::{Search, Worlds};
 
+/// Goals get this many times their bound, because a hunt leaves more to repair than the scenario does.
+const SLACK: u64 = 3;
+
 /// A choice of release 0.1.0. All variants select the same search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]

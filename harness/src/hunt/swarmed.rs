@@ -1,9 +1,11 @@
 //! Whole runs of a scenario with the next seeds, as in a sweep. They have what episodes lack: drifting clocks, failing
 //! disks, crashes inside events, and long histories. If the scenario has a swarm, they get more faults and clients.
 
+use orrery_sim::Duration;
+
 use super::campaign::{Campaign, Find};
 use super::novelty::Trail;
-use super::{crowd, noise};
+use super::{SLACK, crowd, noise};
 use crate::case::{Case, Goal, Swarm};
 use crate::definition::Definition;
 use crate::report::{Failure, Report, Verdict};
@@ -53,11 +55,35 @@ pub(super) fn run(
             let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
             own.clients == case.clients && (follows_faults || has_same_faults)
         };
-        if is_finding(&report, case, is_fair) {
+        if !is_finding(&report, case, is_fair) {
+            continue;
+        }
+        if !report.violation.as_ref().is_some_and(Failure::is_goal) {
             return Ok(Some(Find::Run(Box::new((own, report)))));
+        }
+        let patient = with_slack(own.clone());
+        let report = Runner::new(definition, &patient, &RunOptions::default())?.finish();
+        if is_finding(&report, case, is_fair) {
+            return Ok(Some(Find::Run(Box::new((patient, report)))));
         }
     }
     Ok(None)
+}
+
+/// The case with more time for the goals that follow its faults.
+fn with_slack(mut case: Case) -> Case {
+    let Some(quiet) = case.swarm.as_ref().map(|swarm| swarm.until) else { return case };
+    let longer = |time: Duration| Duration::from_nanos(time.as_nanos().saturating_mul(SLACK));
+    let checks = case.checks.clone();
+    if checks.goals.iter().any(|goal| checks.lasting(&goal.name).is_some()) {
+        return case;
+    }
+    for goal in &mut case.checks.goals {
+        goal.within = goal.within.map(longer);
+    }
+    case.stop_at = quiet.saturating_add(longer(case.stop_at.since(quiet)));
+    case.event_budget = case.event_budget.saturating_mul(SLACK);
+    case
 }
 
 /// The number of aimed faults for a swarm that has none.

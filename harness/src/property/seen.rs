@@ -44,10 +44,10 @@ impl<'a, N: Node> Seen<'a, N> {
         Answers { entries: self.world.history(), since: self.since, client: None }
     }
 
-    /// Whether nothing is pending: no message in flight, and no effect that waits for a disk.
+    /// Whether nothing is pending: no message in flight or kept back, and no effect that waits for a disk.
     pub fn is_quiet(&self) -> bool {
         let waits = self.core().any(|id| self.world.waits_for_disk(id));
-        self.world.in_flight() == 0 && !waits
+        self.world.in_flight() == 0 && self.world.kept_back() == 0 && !waits
     }
 
     /// Everything else: names, clocks, journals, messages in flight.

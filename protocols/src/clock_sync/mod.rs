@@ -177,6 +177,11 @@ impl Registration for ClockSync {
         false
     }
 
+    /// The error bounds rely on `min_delay`, and an adversary delivers messages at once.
+    fn message_lifetime(parameters: &Parameters) -> Option<Duration> {
+        (Duration::ZERO < parameters.min_delay).then_some(Duration::ZERO)
+    }
+
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
         let mut families = vec![Family::Clock, Family::Loss, Family::Burst, Family::Partition];
         if parameters.algorithm != Algorithm::LundeliusLynch {

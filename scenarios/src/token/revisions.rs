@@ -29,7 +29,7 @@ const fn of(protocols: &'static [&'static str], what: &'static str) -> Change {
 const REVISIONS: &[Change] = &[
     of(
         &["chain", "craq"],
-        "a server records each configuration, and ignores earlier ones after a restart",
+        "a server ignores earlier configurations after a restart, and repeats lost acknowledgements sooner",
     ),
     of(
         &["raft"],
@@ -43,6 +43,7 @@ const REVISIONS: &[Change] = &[
         &["commit"],
         "work from before a restart is refused, and a heuristic decision waits for the true outcome",
     ),
+    of(&["paxos"], "a process votes after a crash before its first sync"),
     of(&["records"], "a server drops a spare copy only on reports that are younger than that copy"),
     of(&["dht"], "a Chord node remembers silent successors and asks them again"),
     Change {

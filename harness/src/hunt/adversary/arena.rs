@@ -9,6 +9,7 @@ use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
 use super::operations::Operations;
 use crate::case::{Case, Goal, Swarm};
 use crate::definition::Definition;
+use crate::hunt::SLACK;
 use crate::hunt::dice::Dice;
 use crate::subject::CaseError;
 
@@ -16,8 +17,6 @@ use crate::subject::CaseError;
 const NODES_AT_MOST: u32 = 16;
 /// An episode with more events has a node that runs away.
 const EVENTS_AT_MOST: u64 = 200_000;
-/// Goals get this many times the time that the scenario gives them, because an episode can leave more to repair.
-const SLACK: u64 = 3;
 
 /// A world without faults of its own, and the rules of its episodes.
 pub(in crate::hunt) struct Arena {
@@ -73,7 +72,7 @@ impl Arena {
         if lifetime.is_some() {
             // These would keep messages too, and an old one must be lost.
             families.retain(|family| !matches!(family, Family::Pause | Family::DiskStall));
-            if !allows_loss(&families) {
+            if lifetime == Some(Duration::ZERO) || !allows_loss(&families) {
                 return Ok(None);
             }
         }

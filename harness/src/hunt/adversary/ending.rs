@@ -6,14 +6,14 @@ use orrery_sim::plan::{Action, Cut, Target};
 use orrery_sim::step::Event;
 use orrery_sim::{ClientId, Duration, NodeId, SimTime};
 
-use super::episode::{Fault, Game};
+use super::episode::{Due, Fault, Game};
 use crate::case::Swarm;
 use crate::hunt::dice::Dice;
 
-/// Clients invoke their operations in batches, which are spread over the time of the goals. Goals on the state of nodes may
-/// need the pauses.
+/// One client invokes the operations, so that none conflicts with another. They come in batches, which are spread over the
+/// time of the goals, because goals on the state of nodes may need the pauses.
 const BATCHES: u64 = 12;
-const BATCH: u64 = 16;
+const BATCH: u64 = 12;
 
 /// How an episode ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,43 +110,48 @@ impl Game<'_> {
         }
     }
 
-    /// Runs until the goals are reached or the time is up. Clients invoke one operation at a time, so that none conflicts
-    /// with another, and a stalled one stalls all. Returns whether the checks of the end are fair.
+    /// Runs until the goals are reached or the time is up. Returns whether the checks of the end are fair.
     fn serve(&mut self, deadline: SimTime, ending: &Ending) -> bool {
-        let mut dice = Dice::new(ending.seed, 0);
-        let (clients, lasts) =
-            (u64::from(self.arena.case.clients.count), self.arena.has_lasting_goal);
-        let pause = Duration::from_nanos(self.arena.goal_time.as_nanos() / (BATCHES + 1));
-        let (mut asked, mut has_more, mut next_batch) =
-            (0, 0 < clients && self.arena.operations.has_workload(), SimTime::ZERO);
+        let (arena, mut dice) = (self.arena, Dice::new(ending.seed, 0));
+        let lasts = arena.has_lasting_goal;
+        let pause = Duration::from_nanos(arena.goal_time.as_nanos() / (BATCHES + 1));
+        let has_workload = 0 < arena.case.clients.count && arena.operations.has_workload();
+        let (mut batches, mut next_batch) = (if has_workload { BATCHES } else { 0 }, SimTime::ZERO);
+        let size = if arena.case.checks.goals.is_empty() { ending.operations } else { BATCH };
+        // An operation that is open blocks those behind it, so a stalled one stalls all.
+        let clients = (1..=arena.case.clients.count).map(ClientId);
+        let client =
+            dice.any(clients.filter(|id| self.is_pending(Due::Client(*id)))).unwrap_or(ClientId(1));
+        // Each operation has two entries in the history.
+        let seen_enough = self.world().history().len() + 2 * ending.operations as usize;
         while !self.has_ended() && self.world().now() <= deadline {
-            let is_idle = self.world().are_clients_idle();
-            let has_seen_enough = !has_more || ending.operations <= asked && is_idle;
+            let (world, is_first) = (self.world(), batches == BATCHES);
+            let is_idle = world.are_clients_idle();
+            let has_seen_enough =
+                !has_workload || seen_enough <= world.history().len() && (is_idle || !ending.rests);
             if has_seen_enough && !lasts && self.episode.runner.are_goals_reached() {
                 break;
             }
-            if !(has_more && is_idle) {
+            if lasts && has_workload && batches == 0 && is_idle {
+                // A goal that recurs needs more operations.
+                return false;
+            }
+            if batches == 0 || !(is_first || is_idle) {
                 self.step();
-            } else if self.world().now() < next_batch
-                && self.world().next_time().is_some_and(|next| next < next_batch)
-            {
+            } else if !lasts && world.next_time().is_some_and(|next| next < next_batch) {
                 // The entry in the queue may be stale, so that the pause lasts too long.
                 if !self.step() || deadline < self.world().now() {
                     return false;
                 }
             } else {
-                let client = ClientId(1 + (asked % clients) as u32);
-                // Goals can count operations, so a workload that runs out may leave them open.
-                let Some(operation) = self.draw_operation(client, &mut dice) else { return false };
-                self.ask(client, operation, None);
-                asked += 1;
-                has_more = asked < BATCHES * BATCH;
-                // A goal that recurs allows no pause.
-                if lasts && !has_more {
-                    return false;
-                } else if !lasts && asked % BATCH == 0 {
-                    next_batch = self.world().now().saturating_add(pause);
+                for _ in 0..size {
+                    // Goals can count operations, so a workload that runs out may leave them open.
+                    let Some(operation) = self.draw_operation(client, &mut dice) else {
+                        return false;
+                    };
+                    self.act(&Action::Request { client, operation, to: None });
                 }
+                (batches, next_batch) = (batches - 1, self.world().now().saturating_add(pause));
             }
         }
         !(lasts && self.episode.runner.are_goals_reached())

@@ -308,7 +308,7 @@ impl<'a> Game<'a> {
         while self.step() && matches!(self.world().last().event, Event::Deed(_)) {}
     }
 
-    pub(super) fn ask(&mut self, client: ClientId, operation: AnyData, to: Option<NodeId>) {
+    fn ask(&mut self, client: ClientId, operation: AnyData, to: Option<NodeId>) {
         if !self.is_pending(Due::Client(client)) {
             self.episode.clients[client.index()].0 = true;
             self.act(&Action::Request { client, operation, to: to.map(Target::Node) });
