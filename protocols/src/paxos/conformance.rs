@@ -1,6 +1,6 @@
 //! The [conformance rules](crate::conformance) of Paxos. Sections are those of *Paxos Made Simple*.
 
-use orrery_sim::Ending;
+use orrery_sim::{Ending, Position};
 
 use crate::conformance::{
     self, Check, Conforming, Input, Rule, answers_clients, implies, require, rule, sends_to_others,
@@ -63,7 +63,7 @@ fn stable_storage(turn: &Turn<'_>) -> Check {
     let known = turn.before.acceptor.clone().filter(|_| !turn.is_start()).unwrap_or_default();
     for (record, written) in turn.appended() {
         let is_news = match record {
-            Record::Joined => turn.incarnation == 0,
+            Record::Joined => written.position == Position(1),
             Record::Tried { .. } => true,
             Record::Promised { ballot } => known.promised < Some(*ballot),
             Record::Accepted { proposal } => known.accepted.as_ref() != Some(proposal),

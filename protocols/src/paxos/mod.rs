@@ -49,7 +49,8 @@
 //!   as for agents of other processes.
 //! - A process also abandons its number when its own acceptor promises a higher one.
 //! - An acceptor whose disk was lost does not take part again, as in *Paxos Made Live* (Chandra, Griesemer and Redstone
-//!   2007, §5.1). It recognizes this by its first record, which says that it has joined.
+//!   2007, §5.1). Its journal is then empty although a write has reached it. One that crashed before its first sync has
+//!   promised nothing, and takes part.
 //!
 //! # Left out
 //!

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
+use orrery_sim::journal::Damaged;
 use orrery_sim::{
     Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
 };
@@ -91,7 +92,7 @@ pub enum Learning {
 /// A record of the journal: what an agent must remember (§2.5).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
-    /// The process has begun to take part. An empty journal later on is a lost one.
+    /// The process has begun to take part. If this record was durable and is gone, the disk was lost.
     Joined,
     /// As a proposer: the highest number that it has tried.
     Tried {
@@ -153,7 +154,7 @@ pub enum Note {
         /// At which number it was chosen, and what.
         proposal: Proposal,
     },
-    /// A process found its disk empty that should not be: it only learns from now on.
+    /// A process found at a restart that its disk was lost: it only learns from now on.
     LostDisk,
 }
 
@@ -193,10 +194,7 @@ impl Node for Process {
 
     fn on_start(start: Start<'_, Paxos>, ctx: &mut Context<'_, Paxos>) -> Self {
         let mut process = Self::recover(&start, ctx);
-        if start.incarnation == 0 {
-            process.write(Record::Joined, ctx);
-            process.sync(ctx);
-        }
+        process.join(&start, ctx);
         if process.settings.distinguished == Some(start.id) && process.proposer.is_some() {
             process.prepare(ctx);
         }
@@ -243,6 +241,12 @@ impl Node for Process {
         }
     }
 
+    /// A crash interrupted the first write, so no sync has completed and the process has promised nothing. If the engine
+    /// cut the damage off, the disk would look lost.
+    fn recovers_from(_config: &Settings, damage: &[Damaged]) -> bool {
+        damage.first().is_some_and(|first| first.place == 0 && first.damage.is_of_crash())
+    }
+
     /// `leader` is a proposer that has, or had, the promises of a majority.
     fn role(&self) -> &'static str {
         match self.proposer.as_ref().map(|proposer| &proposer.phase) {
@@ -275,11 +279,13 @@ impl Process {
     /// only learns: it may have promised or accepted anything, or used any number.
     fn recover(start: &Start<'_, Paxos>, ctx: &mut Context<'_, Paxos>) -> Self {
         let settings = start.config.clone();
-        let has_joined = start.incarnation == 0 || !start.journal.records().is_empty();
-        if !has_joined {
+        // The journal's position outlives the disk, like the marker in GFS of Paxos Made Live, §5.1. A disk that is
+        // empty although a write has reached it was replaced.
+        let has_disk = start.journal.written() == Position(0) || 0 < start.journal.entries().len();
+        if !has_disk {
             ctx.note(Note::LostDisk);
         }
-        let takes_part = has_joined || ctx.bug(&P17);
+        let takes_part = has_disk || ctx.bug(&P17);
         let is_acceptor = takes_part && settings.acceptors.contains(&start.id);
         let is_proposer = takes_part && settings.is_proposer;
         let is_learner = is_proposer || settings.learners.contains(&start.id);
@@ -308,6 +314,16 @@ impl Process {
             durable: start.journal.synced(),
             waiting: VecDeque::new(),
         }
+    }
+
+    /// Marks a new disk as used, before anything can be promised.
+    fn join(&mut self, start: &Start<'_, Paxos>, ctx: &mut Context<'_, Paxos>) {
+        if start.journal.is_damaged() {
+            self.written = ctx.checkpoint(vec![Record::Joined]);
+        } else if self.written == Position(0) {
+            self.write(Record::Joined, ctx);
+        }
+        self.sync(ctx);
     }
 
     /// Writes a record to the journal, without syncing.

@@ -168,16 +168,16 @@ fn a_process_without_its_disk_only_learns() {
     assert!(run.notes.iter().any(|entry| entry.note == Note::LostDisk));
 }
 
-/// A process that crashed before its first record was durable cannot know whether it lost anything.
+/// A process that crashed before its first record was durable has promised nothing.
 #[test]
-fn a_process_that_never_joined_stays_out() {
+fn a_process_that_never_joined_joins_at_its_restart() {
     let mut setup = quiet(1, 3, &patient(), &[]);
     setup.disk.sync = Law::Constant(ms(5));
     setup.plan.items = vec![item(3, crash(2)), item(10, restart(2)), item(20, crash(3))];
     setup.plan.items.push(item(30, restart(3)));
     let mut run = Run::new(setup);
     run.safely_until(100);
-    assert!(run.process(2).acceptor().is_none());
+    assert!(run.process(2).acceptor().is_some());
     assert!(run.process(3).acceptor().is_some());
 }
 
