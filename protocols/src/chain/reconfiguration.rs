@@ -82,11 +82,10 @@ impl Server {
             self.acknowledged = self.hist.last();
         }
         // Sent minus what the new successor has (§3, message 4 of a middle server's failure).
-        let from = self.acknowledged.max(self.successor_has);
-        if before.is_some() && from < self.hist.last() {
+        if before.is_some() && self.acknowledged.max(self.successor_has) < self.hist.last() {
             ctx.probe("resent");
         }
-        self.resend(from, ctx);
+        self.resend(self.unacknowledged(), ctx);
     }
 
     /// The tail failed, or this is the only server. All earlier servers have processed what this one has. So all its
@@ -123,7 +122,7 @@ impl Server {
             let through = transfer.through;
             self.rewrite(Record::Transferred(transfer.clone()), ctx);
             self.take_over(transfer);
-            (self.acknowledged, self.is_recovering) = (through, false);
+            (self.acknowledged, self.is_recovering, self.restored) = (through, false, None);
             self.durable = through;
             ctx.note(Note::Transferred { through });
         }

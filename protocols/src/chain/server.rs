@@ -38,6 +38,9 @@ pub struct Server {
     pub(super) successor_has: Place,
     /// Whether it forgot in a crash which updates were acknowledged.
     pub(super) is_recovering: bool,
+    /// While it recovers, the last update that it read from its journal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) restored: Option<Place>,
     /// The latest configuration that it has; `None` after a crash.
     pub(crate) configuration: Option<Configuration>,
     /// By its own clock, the time until which it will not be replaced.
@@ -99,6 +102,7 @@ impl Server {
             acknowledged: Place(0),
             successor_has: Place(0),
             is_recovering: !is_first_life,
+            restored: None,
             configuration: is_first_life.then(|| settings.first.clone()),
             lease_until: None,
             joiner: None,
@@ -124,6 +128,7 @@ impl Server {
         }
         server.acknowledged = server.hist.base;
         server.durable = server.hist.last();
+        server.restored = Some(server.durable).filter(|last| server.hist.base < *last);
         server
     }
 

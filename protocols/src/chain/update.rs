@@ -28,7 +28,7 @@ impl Server {
             |(_, processed): (Place, &super::hist::Processed)| processed.update.request.id == id;
         if self.hist.behind_place(self.acknowledged).any(is_known) {
             ctx.probe("asked-again");
-            return self.ask_for_ack(ctx); // In `Sent`: it is on its way to the tail.
+            return; // In `Sent`: it is on its way to the tail.
         }
         if ctx.bug(&Q8) {
             variants::answer_at_once(&self.store, self.hist.last().next(), &update, ctx);
@@ -63,8 +63,7 @@ impl Server {
             return;
         }
         if place <= self.hist.last() {
-            self.send_ack(ctx); // Sent again: the acknowledgement was lost, perhaps.
-            return self.ask_for_ack(ctx);
+            return self.send_ack(ctx); // Sent again: the acknowledgement was lost, perhaps.
         }
         if place != self.hist.last().next() {
             ctx.probe("out-of-order");
@@ -95,10 +94,12 @@ impl Server {
         if self.durable <= from || !(self.is_tail() || self.has_joined()) {
             return;
         }
-        let was_recovering = self.is_recovering;
+        let restored = self.restored;
         self.acknowledge(self.durable, ctx);
         // Clients that may have been answered before a crash are not answered again. Those that were not will retry.
-        for place in (from.next().0..=self.durable.0).map(Place).filter(|_| !was_recovering) {
+        for place in
+            (from.next().0..=self.durable.0).map(Place).filter(|place| restored < Some(*place))
+        {
             self.reply(place, ctx);
         }
         self.send_ack(ctx);
@@ -128,18 +129,11 @@ impl Server {
         }
     }
 
-    /// `Sent` starts after this place.
-    fn unacknowledged(&self) -> Place {
-        self.acknowledged.max(self.successor_has)
-    }
-
-    /// Sends the last update again if the successor is known to have all of `Sent`. No timer repeats these updates, so
-    /// nothing else replaces an acknowledgement that was lost or forgotten.
-    fn ask_for_ack(&self, ctx: &mut Context<'_, Chain>) {
-        let last = self.hist.last();
-        if self.acknowledged < last && last <= self.successor_has {
-            self.send_forward(last, ctx);
-        }
+    /// The updates after this place are repeated until they are acknowledged: `Sent` minus what the successor has. The
+    /// last update of `Sent` is always among them, so that the successor repeats an acknowledgement that was lost.
+    pub(super) fn unacknowledged(&self) -> Place {
+        let before_last = Place(self.hist.last().0.saturating_sub(1));
+        self.acknowledged.max(self.successor_has.min(before_last))
     }
 
     /// Tells the predecessor which updates the tail has processed.
@@ -176,7 +170,7 @@ impl Server {
     /// The tail has processed everything up to `through`.
     fn acknowledge(&mut self, through: Place, ctx: &mut Context<'_, Chain>) {
         if self.is_recovering {
-            self.is_recovering = false;
+            (self.is_recovering, self.restored) = (false, None);
             ctx.note(Note::Recovered { through: self.hist.base });
         }
         for (place, processed) in self.hist.behind_place(self.acknowledged) {
