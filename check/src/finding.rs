@@ -415,6 +415,9 @@ pub struct Explanation {
     /// would remove the violation. An operation whose result shows the effect of others ([`Model::may_see`]) is kept
     /// together with all operations that it can have seen in real time, or with one representative of equal ones. For
     /// a dirty or future read, the operation whose effect it shows is included too.
+    ///
+    /// If that would be a long list, the operations that lead to a state are replaced by fewer that lead to the same
+    /// state, or are left out. The sentence then says so, and [`Stuck::around`] begins with the state before the window.
     pub window: Vec<WindowOperation>,
     /// Whether the window would satisfy the rule without any one of its operations and the operations that depend on
     /// it. False if the budget was exhausted while operations were removed.

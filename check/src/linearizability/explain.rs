@@ -7,6 +7,8 @@ use crate::picture::Around;
 use crate::sorting;
 
 use super::search::{Answer, OperationOf, Search};
+use super::shorten::{Earlier, Short, shorten};
+use super::shrink::{READABLE, Shrunk};
 use super::sight::{self, Sight};
 use super::window::Window;
 use super::{Consistency, Part, candidate, kinds, shrink, trim};
@@ -42,6 +44,9 @@ impl Pattern {
 /// How many operations are examined to find one whose effect a response shows.
 const SUSPECTS: usize = 100;
 
+/// A window of at most this many operations is shown as it is.
+const SHORT: usize = 6;
+
 /// Explains why no order explains the responses of `part` up to that of `last`.
 pub(super) fn explain<M: Model>(
     model: &M,
@@ -66,13 +71,59 @@ pub(super) fn explain<M: Model>(
             Shortcut::Order(_) => None,
         }
     });
-    let mut shrunk = known.unwrap_or_else(|| {
+    let shrunk = known.unwrap_or_else(|| {
         let matter = sight::that_matter(model, &operations, consistency);
         let operations: Vec<_> = matter.into_iter().map(|index| operations[index]).collect();
         shrink::shrink(model, &operations, last, question)
     });
-    trim::trim(model, &mut shrunk, question);
-    tell(model, part, &shrunk, question)
+    let (shrunk, earlier) = shortest(model, &operations, shrunk, last, question);
+    tell(model, part, (&shrunk, &earlier), question)
+}
+
+/// Trims the window, or replaces it by a shorter one that leaves out how a state came about.
+fn shortest<'a, M: Model>(
+    model: &M,
+    operations: &[&'a OperationOf<M>],
+    mut shrunk: Shrunk<'a, M>,
+    last: &'a OperationOf<M>,
+    question @ (consistency, budget): (Consistency, Budget),
+) -> (Shrunk<'a, M>, Earlier<M::State>) {
+    let window = shrunk.window.operations();
+    let is_whole = window.iter().all(|operation| shrunk.window.words(operation).is_none());
+    let places: Vec<_> = window.iter().map(|operation| operation.invoked.position).collect();
+    let short = || {
+        if consistency != Consistency::Linearizable || operations.len() <= SHORT + 1 {
+            return None;
+        }
+        let matter = sight::that_matter(model, operations, consistency);
+        let all: Vec<_> = matter.into_iter().map(|index| operations[index]).collect();
+        let is_shown =
+            |one: &&OperationOf<M>| is_whole && places.binary_search(&one.invoked.position).is_ok();
+        let minimal: Vec<_> = operations.iter().copied().filter(is_shown).collect();
+        shorten(model, (&all, &minimal), last, budget)
+    };
+    // Trimming a long window takes long, and it cannot improve on a few operations with their cause.
+    let early = (places.len() > READABLE).then(short);
+    let is_good = |short: &Short<'a, M>| {
+        short.is_stale && short.shows_cause && short.operations.len() <= SHORT
+    };
+    if !early.iter().flatten().any(is_good) {
+        trim::trim(model, &mut shrunk, question);
+    }
+    let len = shrunk.window.kept.len();
+    let is_better = |short: &Short<'a, M>| match len {
+        // A response alone would be told as one that nothing can have led to.
+        1 => short.is_stale && short.operations.len() <= SHORT,
+        _ => short.operations.len() < len && (short.shows_cause || len > READABLE),
+    };
+    let is_wanted = len == 1 || len > SHORT;
+    match is_wanted.then(|| early.unwrap_or_else(short)).flatten().filter(is_better) {
+        Some(Short { operations, earlier, .. }) => {
+            let window = Window::whole(&operations, (0..operations.len()).collect());
+            (Shrunk { window, is_minimal: true }, earlier)
+        }
+        None => (shrunk, Earlier::Nothing),
+    }
 }
 
 /// Returns these operations, and those invoked after `end` whose effect some of them may have
@@ -109,12 +160,16 @@ fn with_later_sources<'a, M: Model>(
 fn tell<M: Model>(
     model: &M,
     part: &Part<'_, M>,
-    shrunk: &shrink::Shrunk<'_, M>,
+    (shrunk, earlier): (&Shrunk<'_, M>, &Earlier<M::State>),
     (consistency, budget): (Consistency, Budget),
 ) -> Explanation {
     let window = shrunk.window.operations();
+    let start = match earlier {
+        Earlier::State(state) => state.clone(),
+        Earlier::Nothing | Earlier::Detours => model.initial(),
+    };
     // A guard would end the search before the response that is to be explained.
-    let mut search = Search::new(model, &window, consistency).recording().unguarded();
+    let mut search = Search::new(model, &window, consistency).recording().starting_at(&start);
     if search.run(budget) != Answer::None {
         search = Search::new(model, &window, consistency).recording();
         search.run(budget);
@@ -124,7 +179,7 @@ fn tell<M: Model>(
     let prefix: Vec<_> = frontier.prefix.iter().map(|&index| window[index]).collect();
     let mut states: Vec<String> = states.iter().map(|state| model.describe_state(state)).collect();
     states.sort();
-    let around = around(model, prefix.iter().copied().chain([stuck]));
+    let around = around(model, start, prefix.iter().copied().chain([stuck]));
 
     let (pattern, against) = classify(model, part, &prefix, stuck, consistency);
     let show = |operation: &OperationOf<M>| show(model, &shrunk.window, operation);
@@ -145,6 +200,7 @@ fn tell<M: Model>(
     if is_partial {
         sentence.push_str(" In answers, `..` stands for what operations not shown here wrote.");
     }
+    sentence.extend(left_out(model, earlier));
     Explanation {
         rule: consistency.rule(),
         key: part.key.as_deref().map(str::to_owned),
@@ -164,6 +220,18 @@ fn tell<M: Model>(
     }
 }
 
+/// Returns the sentence that says what happened before the window.
+fn left_out<M: Model>(model: &M, earlier: &Earlier<M::State>) -> Option<String> {
+    match earlier {
+        Earlier::Nothing => None,
+        Earlier::Detours => Some(" The operations not shown lead to the same state.".to_owned()),
+        Earlier::State(state) => Some(format!(
+            " The operations before those shown left {}.",
+            model.describe_state(state)
+        )),
+    }
+}
+
 /// Returns a hint if the response has text where other operations, or the states before it, have a
 /// number, or the other way round.
 fn confused<M: Model>(
@@ -179,12 +247,16 @@ fn confused<M: Model>(
 }
 
 /// Returns the states before and after each operation, up to the first one that is impossible.
-fn around<'a, M: Model>(model: &M, order: impl Iterator<Item = &'a OperationOf<M>>) -> Vec<Around>
+fn around<'a, M: Model>(
+    model: &M,
+    start: M::State,
+    order: impl Iterator<Item = &'a OperationOf<M>>,
+) -> Vec<Around>
 where
     M::Input: 'a,
     M::Output: 'a,
 {
-    let mut state = Some(model.initial());
+    let mut state = Some(start);
     let one = |operation: &OperationOf<M>| {
         let before = state.take()?;
         state = model.step(&before, &operation.input, operation.output());

@@ -19,6 +19,7 @@ pub(crate) mod provenance;
 mod search;
 pub mod sequential;
 mod settle;
+mod shorten;
 mod shrink;
 mod sight;
 mod stream;

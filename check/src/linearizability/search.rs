@@ -199,6 +199,12 @@ impl<'a, M: Model> Search<'a, M> {
         Self { guard: None, ..self }
     }
 
+    /// Makes the search begin in this state. The guard assumes the initial one, so it is removed.
+    pub(crate) fn starting_at(mut self, state: &M::State) -> Self {
+        self.state = self.states.number_of(state);
+        self.unguarded()
+    }
+
     /// Removes the order of the operations of each process. With [`Consistency::Sequential`], no
     /// order is left then.
     pub(crate) fn unordered(mut self) -> Self {

@@ -28,7 +28,7 @@ pub(crate) struct Shrunk<'a, M: Model> {
 }
 
 /// A window with more operations than this is hard to read.
-const READABLE: usize = 12;
+pub(super) const READABLE: usize = 12;
 
 /// For histories with more operations than this, responses are shown without the effects of removed
 /// operations, if the model supports this. To look for a small window with whole responses first

@@ -145,3 +145,67 @@ fn what_nobody_saw_need_not_have_happened() {
         assert_eq!(judge(model, &lines).verdict(), "violated", "{model}");
     }
 }
+
+/// `first`, then `count` operations from `each`, then `last`.
+fn long(first: &[&str], count: usize, each: fn(usize) -> String, last: &[&str]) -> Vec<String> {
+    let own = |lines: &[&str]| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
+    [own(first), (0..count).map(each).collect(), own(last)].concat()
+}
+
+fn explained_long(model: &str, lines: &[String]) -> (String, Vec<String>) {
+    explained(model, &lines.iter().map(String::as_str).collect::<Vec<_>>())
+}
+
+#[test]
+fn detours_to_a_state_are_left_out() {
+    let swap: fn(usize) -> String = |at| ["cas [0,4]", "cas [4,0]"][at % 2].into();
+    let lock: fn(usize) -> String = |at| ["acquire null", "release null"][at % 2].into();
+    let pass: fn(usize) -> String = |at| ["enqueue 1", "dequeue null 1"][at % 2].into();
+    let flip: fn(usize) -> String = |at| ["add 1 true", "remove 1 true"][at % 2].into();
+    for count in [8, 24, 1_500] {
+        for (model, first, each, last, shown) in [
+            ("cas-register", &["write 0"][..], swap, &["write 3", "read null 4"][..], 4),
+            ("cas-register", &["write 0"], swap, &["read null 4"], 4),
+            ("kv", &["put 0"], swap, &["put 3", "get null 4"], 4),
+            ("mutex", &[], lock, &["acquire null", "acquire null"], 2),
+            ("queue", &[], pass, &["dequeue null 1"], 3),
+            ("set", &[], flip, &["contains 1 true"], 3),
+        ] {
+            let lines = long(first, count, each, last);
+            let (sentence, window) = explained_long(model, &lines);
+            assert_eq!(window.len(), shown, "{model}, {count}: {window:?}");
+            let overwriter = format!("was asked after p{} ", lines.len() - 2);
+            assert!(sentence.contains(&overwriter), "{model}, {count}: {sentence}");
+        }
+    }
+}
+
+#[test]
+fn a_long_way_to_a_state_is_replaced_by_the_state() {
+    let chain: fn(usize) -> String = |at| format!("cas [{at},{}]", at + 1);
+    let add: fn(usize) -> String = |_| "add 1".into();
+    let append: fn(usize) -> String = |_| "append \"x\"".into();
+    for (model, lines, left) in [
+        ("cas-register", long(&["write 0"], 2_000, chain, &["read null 1999"]), "1999"),
+        ("cas-register", long(&["write 0"], 30, chain, &["cas [29,77]"]), "29"),
+        ("cas-register", long(&["write 0"], 30, chain, &["read null 15"]), "15"),
+        ("counter", long(&[], 9, add, &["read null 8"]), "8"),
+        ("counter", long(&[], 90, add, &["read null 89"]), "89"),
+        ("kv", long(&[], 8, append, &["get null \"xxxxxxx\""]), "xxxxxxx"),
+    ] {
+        let (sentence, window) = explained_long(model, &lines);
+        assert_eq!(window.len(), 2, "{model}: {window:?}");
+        assert!(sentence.ends_with(&format!("before those shown left {left}.")), "{sentence}");
+    }
+}
+
+#[test]
+fn appends_that_were_replaced_are_not_told_as_unwritten() {
+    let text: String = (0..30).map(|at| at.to_string() + ";").collect();
+    for replace in ["delete null", &format!("cas [\"{text}\",\"q\"]")] {
+        let last = [replace, &format!("get null \"{text}\"")];
+        let lines = long(&[], 30, |at| format!("append \"{at};\""), &last);
+        let (sentence, window) = explained_long("kv", &lines);
+        assert!(window.len() == 2 && sentence.contains("was asked after p30 "), "{sentence}");
+    }
+}
