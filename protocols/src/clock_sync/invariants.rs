@@ -24,26 +24,27 @@ pub(super) fn monitors() -> Vec<Box<dyn Monitor<Host>>> {
     vec![Box::new(bound), Box::new(NoteMonitor::new("Monotonic Clock", "Cristian 1989", monotonic))]
 }
 
-/// The true distance of two clocks and the bound that their nodes claim. `None` if the algorithm promises nothing for
-/// them: a client is compared with its server, and other nodes with those that adjusted in the same round.
-pub(super) fn distance(one: NodeId, other: NodeId, world: World<'_>) -> Option<(i64, i64)> {
+/// The true distance of two clocks, and the bound that their nodes claim. `None` unless the algorithm compares them: a
+/// client with its server, or any two nodes if there is none. A client claims a bound once it has adjusted its clock, and
+/// other nodes if they adjusted in the same round.
+pub(super) fn distance(one: NodeId, other: NodeId, world: World<'_>) -> Option<(i64, Option<i64>)> {
     let (a, b) = (world.node(one)?, world.node(other)?);
-    let is_promised =
-        if a.parameters.algorithm.has_server() { other == FIRST } else { a.adjusted == b.adjusted };
-    if one == other || a.adjusted == 0 || !is_promised {
+    let has_server = a.parameters.algorithm.has_server();
+    if one == other || has_server && other != FIRST {
         return None;
     }
+    let is_promised = 0 < a.adjusted && (has_server || a.adjusted == b.adjusted);
     let [a, b] = [(one, a), (other, b)].map(|(id, host)| {
         let (now, estimate) = (host.hardware(world.clock(id)), host.clock.estimate);
         let age = if host.adjusted == 0 { 0 } else { now - estimate.since };
         (host.clock.target(now), estimate.bound + host.parameters.drift_during(age))
     });
-    Some(((a.0 - b.0).abs(), a.1 + b.1))
+    Some(((a.0 - b.0).abs(), is_promised.then_some(a.1 + b.1)))
 }
 
 fn error_bound(node: NodeId, world: World<'_>) -> Finding {
     world.up().try_for_each(|(other, _)| match distance(node, other, world) {
-        Some((error, bound)) if bound + ROUNDING < error => Err([
+        Some((error, Some(bound))) if bound + ROUNDING < error => Err([
             (node, format!("must be within {} of {other}", shown(bound))),
             (other, format!("differs from it by {}", shown(error))),
         ]),

@@ -136,7 +136,7 @@ impl Registration for ClockSync {
             name: "bound",
             scale: 1_000_000,
             unit: "ms",
-            about: "the largest error that the algorithm allows",
+            about: "the largest error that the algorithm allows, if it bounds all these distances",
         },
     ];
 
@@ -168,9 +168,12 @@ impl Registration for ClockSync {
         let distances = world.up().flat_map(|(one, _)| {
             world.up().filter_map(move |(other, _)| invariants::distance(one, other, world))
         });
-        let (error, bound) = distances.reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))).unzip();
+        let larger = |a: Option<i64>, b: Option<i64>| Some(a?.max(b?));
+        let (error, bound) = distances.reduce(|a, b| (a.0.max(b.0), larger(a.1, b.1))).unzip();
         // Whole microseconds hide the rounding of the algorithms' divisions.
-        [error, bound].map(|nanos| nanos.map(|nanos| (nanos + 500) / 1_000 * 1_000)).to_vec()
+        [error, bound.flatten()]
+            .map(|nanos| nanos.map(|nanos| (nanos + 500) / 1_000 * 1_000))
+            .to_vec()
     }
 
     fn is_measured(_note: &Note) -> bool {

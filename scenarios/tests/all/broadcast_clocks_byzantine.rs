@@ -34,6 +34,19 @@ fn formulas_hold_at_several_sizes() {
 }
 
 #[test]
+fn the_error_of_clocks_includes_those_that_never_adjust() {
+    for settings in [
+        "algorithm=lundelius-lynch asymmetry=9s",
+        "algorithm=cristian link.loss=100%",
+        "algorithm=berkeley link.loss=100%",
+    ] {
+        let stats = run(&case(&format!("clocks/sync {settings}"))).stats;
+        assert!(10 * stats["error"].scale.cast_signed() < stats["error"].value, "{settings}");
+        assert!(!stats.contains_key("bound"), "{settings}");
+    }
+}
+
+#[test]
 fn chaos_raises_no_false_alarm() {
     for (words, values) in [
         ("broadcast/chaos algorithm", "best-effort reliable uniform fifo sequencer lamport isis"),
