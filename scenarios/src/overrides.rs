@@ -109,15 +109,16 @@ impl Override {
         } else if TOP_LEVEL.contains(&key) {
             self.put(document, &[key], value, problems);
         } else {
-            problems.push(self.unknown(&knobs, &parameters));
+            problems.push(self.unknown(document, &knobs, &parameters));
         }
     }
 
-    fn unknown(&self, knobs: &[String], parameters: &[String]) -> Problem {
+    fn unknown(&self, document: &Tree, knobs: &[String], parameters: &[String]) -> Problem {
         let message = format!("there is neither a knob nor a parameter `{}`", self.key);
         let all: Vec<&str> =
             knobs.iter().chain(parameters).map(String::as_str).chain(TOP_LEVEL).collect();
-        let deeper = paths_to(&self.key);
+        let deeper = Some(paths_in_lists(document, &self.key)).filter(|paths| !paths.is_empty());
+        let deeper = deeper.unwrap_or_else(|| paths_to(&self.key));
         let hint = match (deeper.is_empty(), closest(&self.key, &all)) {
             (false, _) => format!("it belongs inside a table: write {}\n", quoted_list(&deeper)),
             (true, Some(near)) => format!("did you mean `{near}`?\n"),
@@ -183,6 +184,20 @@ impl Override {
         };
         Problem::at(&self.key_place(), message).help(help)
     }
+}
+
+/// The paths to `key` in the named tables that parameters list, such as the parts of a service.
+fn paths_in_lists(document: &Tree, key: &str) -> Vec<String> {
+    let parameters =
+        document.as_table().and_then(|table| table.get("parameters")?.value.as_table());
+    let mut paths = Vec::new();
+    for list in parameters.iter().flat_map(|table| &table.0) {
+        let Value::List(items) = &list.value.value else { continue };
+        let tables = items.iter().filter_map(Tree::as_table).filter(|own| own.get(key).is_some());
+        let names = tables.filter_map(|table| table.get("name")?.value.as_text());
+        paths.extend(names.map(|name| format!("parameters.{}.{name}.{key}", list.key)));
+    }
+    paths
 }
 
 fn table_keys(document: &Tree, key: &str) -> Vec<String> {

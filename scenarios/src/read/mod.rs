@@ -231,7 +231,8 @@ pub(crate) fn case(
     }
     let stop_at = stop_at.and_then(|tree| fields::time(tree, problems));
     let budget = fields.get("event_budget").and_then(|tree| whole(tree, 1, problems));
-    let parameters = parameters::parameters(fields.entry("parameters"), nodes, subject, problems);
+    let counted = nodes.zip(fields.get("nodes"));
+    let parameters = parameters::parameters(fields.entry("parameters"), counted, subject, problems);
     let bugs = bugs(fields.get("bugs"), subject, problems);
     let tie = fields.get("tie").and_then(|tree| tie(tree, problems)).unwrap_or_default();
     let links = geography::wide(fields.get("topology"), fields.get("geography"), nodes, problems);

@@ -11,7 +11,7 @@ use crate::tree::{Entry, Table, Tree, Value};
 /// The parameters with all defaults filled in, if they are valid.
 pub(super) fn parameters(
     entry: Option<&Entry>,
-    nodes: Option<u32>,
+    nodes: Option<(u32, &Tree)>,
     subject: Option<&dyn Subject>,
     problems: &mut Problems,
 ) -> Json {
@@ -22,7 +22,7 @@ pub(super) fn parameters(
         problems.push(entry.value.problem(message).help("write `parameters = { .. }`"));
         return json;
     }
-    let (Some(subject), Some(nodes)) = (subject, nodes) else { return json };
+    let (Some(subject), Some((nodes, written))) = (subject, nodes) else { return json };
     match subject.complete_parameters(&json, nodes) {
         Ok(complete) => complete,
         Err(message) => {
@@ -30,6 +30,7 @@ pub(super) fn parameters(
             let single = table.map(|table| one_by_one(table, subject, nodes)).unwrap_or_default();
             if single.is_empty() {
                 problems.push(match entry {
+                    _ if message.starts_with("`nodes`") => explained(written.problem(""), &message),
                     Some(entry) => explained(Problem::at(&entry.key_place, ""), &message),
                     None => explained(Problem::nowhere(""), &message),
                 });
@@ -49,22 +50,26 @@ pub(crate) fn parameter_names(subject: &dyn Subject) -> Vec<String> {
     properties.map(|properties| properties.keys().cloned().collect()).unwrap_or_default()
 }
 
-/// Checks each parameter alone, so that all errors are reported and each points at its own key.
+/// The errors that single parameters cause, each at its own key. A parameter causes an error if the table has that error,
+/// the parameter alone has it too, and the defaults do not.
 fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> {
     let names = parameter_names(subject);
-    let mut found = Vec::new();
-    for entry in &table.0 {
-        if !names.is_empty() && !names.contains(&entry.key) {
-            let message = format!("`{}` has no parameter `{}`", subject.name(), entry.key);
-            let hint = did_you_mean(&entry.key, &names, "parameters");
-            found.push(Problem::at(&entry.key_place, message).help(hint));
-            continue;
-        }
-        let alone =
-            Json::Object([(entry.key.clone(), entry.value.to_json())].into_iter().collect());
-        if let Err(message) = subject.complete_parameters(&alone, nodes) {
-            found.push(explained(culprit(&entry.value, &message).problem(""), &message));
-        }
+    let (mut left, unknown): (Vec<&Entry>, Vec<&Entry>) =
+        table.0.iter().partition(|entry| names.is_empty() || names.contains(&entry.key));
+    let unknown = unknown.into_iter().map(|entry| {
+        let message = format!("`{}` has no parameter `{}`", subject.name(), entry.key);
+        Problem::at(&entry.key_place, message).help(did_you_mean(&entry.key, &names, "parameters"))
+    });
+    let mut found: Vec<Problem> = unknown.collect();
+    let error = |entries: &[&Entry]| {
+        let pairs = entries.iter().map(|entry| (entry.key.clone(), entry.value.to_json()));
+        subject.complete_parameters(&Json::Object(pairs.collect()), nodes).err()
+    };
+    let of_defaults = error(&[]);
+    while let Some(message) = error(&left).filter(|own| Some(own) != of_defaults.as_ref())
+        && let Some(place) = left.iter().position(|one| error(&[*one]).as_ref() == Some(&message))
+    {
+        found.push(explained(culprit(&left.remove(place).value, &message).problem(""), &message));
     }
     found
 }
