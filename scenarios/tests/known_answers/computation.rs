@@ -39,6 +39,7 @@ fn learning_agrees_with_theory() {
     let [a, b, c] = [0.5_f64, 1.0, 1.5].map(|curvature| 1.0 - (1.0 - 0.8 * curvature).powi(3));
     let fixed_point = [(b + 4.0 * c) / (a + b + c), 7.0 / 3.0];
     check("learning/average", &["steps=3", "rate=0.8"], 2, "fixed_point", fixed_point);
+    check("learning/average", &["steps=1", "rate=1.2"], 2, "fixed_point", [7.0 / 3.0, 5.0 / 3.0]);
     check("learning/all-reduce", &["nodes=7"], 2, "traffic", [12.0 / 7.0, 6.0]);
 }
 
@@ -61,12 +62,19 @@ fn bad_settings_are_refused_with_what_would_be_right() {
         ("compute/vote", "quorum=0", "from 1 to 100"),
         ("compute/mapreduce", "backups=6", "more `nodes`"),
         ("learning/average", "rate=0", "from 0.00005"),
+        ("learning/average", "rate=1.4", "to 1.99995"),
+        ("learning/average", "rate=fast", "not a learning rate"),
+        ("ledger/selfish", "nodes=1", "--set nodes=1: `nodes` is 1"),
+        ("learning/average", "nodes=1", "from 2 to 1000"),
+        ("compute/mapreduce", "nodes=1", "`nodes`"),
         ("ledger/race", "share=0.5", "at most 49%"),
         ("ledger/forks", "interval=0", "from 1ms"),
     ] {
         let scenario = Catalogue::builtin().load(name).unwrap();
         let case = scenario.case(&registry(), None, &[setting.parse().unwrap()], &[]);
-        assert!(case.unwrap_err().plain().contains(advice), "{name} {setting}");
+        let errors = case.unwrap_err();
+        assert!(errors.plain().contains(advice), "{name} {setting}: {}", errors.plain());
+        assert_eq!(errors.errors().len(), 1, "{}", errors.plain());
     }
 }
 

@@ -39,11 +39,31 @@ struct Dataset {
     examples: u32,
 }
 
+/// A learning rate. It may exceed 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(
+    untagged,
+    expecting = "this is not a learning rate: write a positive number, such as `0.1` or `1.2`"
+)]
+enum Rate {
+    Share(Probability),
+    Number(Millionths),
+}
+
+impl Rate {
+    fn billionths(self) -> i128 {
+        match self {
+            Self::Share(share) => share.as_ppb().into(),
+            Self::Number(number) => i128::from(number.0) * 1_000,
+        }
+    }
+}
+
 parameters! {
     /// The steps of gradient descent that a client takes in a round.
     steps: u32 = 5,
-    /// The learning rate, from 0 to 1.
-    rate: Probability = Probability::ratio(1, 10),
+    /// The learning rate. Its product with each curvature must be below 2.
+    rate: Rate = Rate::Share(Probability::ratio(1, 10)),
     /// Training ends after this many rounds if it has not converged before.
     rounds: u32 = 1_000_000,
     /// The data of `n2`, `n3` and so on. A list that is too short is repeated.
@@ -57,7 +77,7 @@ impl Parameters {
 
     /// Rate × curvature: the share of the way to the optimum that one step covers, in units of a model.
     fn stride(&self, data: &Dataset) -> i128 {
-        i128::from(self.rate.as_ppb()) * i128::from(data.curvature.0)
+        self.rate.billionths().saturating_mul(data.curvature.0.into())
     }
 
     /// `ClientUpdate` of algorithm 1.
