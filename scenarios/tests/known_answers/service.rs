@@ -248,3 +248,87 @@ fn random_faults_break_no_invariant() {
     assert!(0.0 < report.stats["applied"].mean);
     assert_near(report.stats["duplicates"].max, 0.0, 0.0);
 }
+
+#[test]
+fn a_request_without_an_answer_did_not_succeed() {
+    let source = "rate = 10, arrival = 'constant', requests = 90, slow_after = '1s'";
+    let crash = |node| format!("plan = [{{ at = '1ms', crash = '{node}' }}]");
+    let of = |statistic| pair(source, 3, "service = '5ms'", &crash("n4"), statistic);
+    assert_near(of("succeeded"), 2.0 / 3.0, 1e-9);
+    assert_near(of("slow_share"), 1.0 / 3.0, 1e-9);
+    assert_near(of("recovered"), 0.0, 0.0);
+    assert_near(pair(source, 1, "service = '5ms', silence = 1", "", "succeeded"), 0.0, 0.0);
+    // The one request that reaches the server before its crash is in the warm-up.
+    let late = format!("{source}, warm_up = 1");
+    assert_near(pair(&late, 1, "service = '5ms'", &crash("n2"), "succeeded"), 0.0, 0.0);
+}
+
+/// A statistic of a source with the keys `source`, whose requests pass the part `edge` on their way to a store.
+#[track_caller]
+fn through(source: &str, count: u32, edge: &str, statistic: &str) -> f64 {
+    let parts = format!(
+        "{{ name = 'users', kind = 'source', {source} }},
+        {{ name = 'edge', count = {count}, calls = 'origin', {edge} }},
+        {{ name = 'origin', kind = 'store' }}"
+    );
+    value(&compose(count + 2, &parts, "link.latency = '1ms'").unwrap(), statistic)
+}
+
+#[test]
+fn caches_and_functions_measure_their_own_work() {
+    let source = "rate = 1, arrival = 'constant', requests = 100";
+    for (calls, expected) in [
+        ("calls = 'edge', timeout = '1ms'", 0.99),
+        ("calls = 'edge', warm_up = 1", 1.0),
+        ("calls = ['edge', 'origin']", 0.99),
+    ] {
+        let source = format!("{source}, {calls}");
+        assert_near(through(&source, 1, "kind = 'cache'", "hit_ratio"), expected, 1e-9);
+    }
+    let function = "kind = 'function', service = 0, startup = '100ms', keep_alive = '500ms'";
+    let hasty = format!("{source}, calls = 'edge', timeout = '50ms'");
+    assert_near(through(&hasty, 1, function, "cold"), 1.0, 0.0);
+}
+
+#[test]
+fn a_warm_cache_with_a_ttl_has_copies_of_all_ages() {
+    let weights = || (1..=300).map(|rank| 1.0 / f64::from(rank));
+    let hits = |share: f64| share * share * 900.0 / (1.0 + share * 900.0);
+    let total: f64 = weights().sum();
+    let expected = weights().map(|weight| hits(weight / total)).sum();
+    for policy in ["lru", "lfu", "fifo"] {
+        let settings = "objects=300 exponent=1 capacity=unlimited ttl=900 requests=300";
+        let measured = sweep("cache", &format!("{settings} policy={policy}"), 8).stats["hit_ratio"];
+        assert!(agrees(&measured, expected), "{policy}: {measured:?}, not {expected}");
+    }
+}
+
+/// The tolerance is about four standard errors.
+#[test]
+fn a_warm_cache_starts_like_one_that_has_been_running() {
+    for (source, count, cache) in [
+        ("balance = 'key'", 4, "capacity = 250"),
+        ("writes = '40%'", 1, "capacity = 'unlimited'"),
+        ("balance = 'random'", 3, "ttl = '30s'"),
+    ] {
+        let hit_ratio = |start: &str, warm: bool| {
+            let keys = "rate = 100, keys = 2000, requests = 1000, calls = 'edge'";
+            let cache = format!("kind = 'cache', warm = {warm}, {cache}");
+            through(&format!("{keys}, {source}, {start}"), count, &cache, "hit_ratio")
+        };
+        assert_near(hit_ratio("warm_up = 0", true), hit_ratio("warm_up = 8000", false), 0.1);
+    }
+}
+
+#[test]
+fn the_advice_for_an_overload_works() {
+    let scenario = orrery_scenarios::Catalogue::builtin().load("service/balance").unwrap();
+    let case = |settings: &[&str]| {
+        let settings: Vec<_> = settings.iter().map(|text| text.parse().unwrap()).collect();
+        scenario.case(&registry(), None, &settings, &[]).map_err(|errors| errors.plain())
+    };
+    let refusal = case(&["utilisation=1.2"]).unwrap_err();
+    let advice = refusal.split("`--set ").nth(1).and_then(|rest| rest.split('`').next()).unwrap();
+    assert!(case(&["utilisation=1.2", advice]).is_ok(), "{advice}");
+    assert!(case(&["service=2s"]).unwrap_err().contains("`parameters.parts.web.service`"));
+}

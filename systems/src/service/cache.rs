@@ -4,7 +4,6 @@
 //! Memcache at Facebook*, 2013 (stale sets and thundering herds).
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use serde::Serialize;
 
@@ -16,7 +15,7 @@ use super::eviction::{Contents, Eviction, Stored};
 use super::figure::Row;
 use super::keys::{Keys, UNLIMITED};
 use super::node::{Behaviour, Io, Job};
-use super::popularity::Popularity;
+use super::warm::{self, Feed};
 use super::wire::{Answer, Note, Status};
 
 const POLICIES: [(&str, Eviction); 4] = [
@@ -31,15 +30,15 @@ const SHARED: u64 = 1;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Settings {
-    capacity: u64,
-    eviction: Eviction,
+    pub(super) capacity: u64,
+    pub(super) eviction: Eviction,
     pub(super) ttl: Option<Duration>,
     /// How long after its `ttl` a copy is still served while a new one is fetched.
     pub(super) grace: Duration,
     coalesces: bool,
-    is_warm: bool,
-    /// The keys of the first source whose requests reach the cache.
-    pub(super) popularity: Option<Arc<Popularity>>,
+    pub(super) is_warm: bool,
+    /// What a warm cache has seen before the run.
+    pub(super) feeds: Vec<Feed>,
 }
 
 impl Settings {
@@ -52,7 +51,7 @@ impl Settings {
             grace: keys.duration("stale_while_revalidate").unwrap_or_default(),
             coalesces: keys.flag("coalesce").unwrap_or(false),
             is_warm: keys.flag("warm").unwrap_or(false),
-            popularity: None,
+            feeds: vec![],
         }
     }
 }
@@ -73,12 +72,8 @@ pub(super) struct Cache {
 
 impl Cache {
     pub(super) fn new(settings: &Settings, is_restart: bool, io: &mut Io<'_, '_>) -> Self {
-        let mut contents = Contents::new(settings.eviction, settings.capacity);
-        if let Some(popularity) =
-            settings.popularity.as_ref().filter(|_| settings.is_warm && !is_restart)
-        {
-            contents.warm(popularity, io.ctx);
-        }
+        let warm = if is_restart { None } else { warm::contents(&settings.feeds, io.ctx) };
+        let contents = warm.unwrap_or_else(|| Contents::new(settings.eviction, settings.capacity));
         let (floors, fetching) = (BTreeMap::new(), BTreeMap::new());
         Self { settings: settings.clone(), contents, floors, fetching, open: 0, reads: 0, hits: 0 }
     }
@@ -141,7 +136,11 @@ impl Behaviour for Cache {
     fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
         let is_read = !job.request.is_write;
         self.reads += u64::from(is_read);
-        if is_read && self.serve(&job, io) {
+        let is_hit = is_read && self.serve(&job, io);
+        if is_read {
+            io.measure(&job, is_hit);
+        }
+        if is_hit {
             return;
         }
         if is_read && self.settings.coalesces {

@@ -80,6 +80,10 @@ impl Calls {
         self.joins.len()
     }
 
+    pub(super) fn waiting(&self) -> impl Iterator<Item = &Job> {
+        self.joins.iter().map(|(_, join)| &join.job)
+    }
+
     pub(super) fn start(&mut self, mut job: Job, target: Target, io: &mut Io<'_, '_>) {
         let own = self.part.deadline.map(|deadline| job.arrived + deadline);
         job.deadline = job.deadline.into_iter().chain(own).min();

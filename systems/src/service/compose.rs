@@ -10,6 +10,7 @@ use orrery_sim::{Duration, NodeId};
 
 use super::keys::{Keys, hint};
 use super::policy::{self, Policy};
+use super::tally::Measured;
 use super::{broker, cache, gate, guard, replayer, rollout, server, sizing, source};
 
 const NODES_MAX: u64 = 100_000;
@@ -140,6 +141,7 @@ pub(super) struct Part {
     pub(super) deadline: Option<Duration>,
     /// Whether it puts the time of its wall clock on each attempt.
     pub(super) signs: bool,
+    pub(super) measured: Measured,
 }
 
 impl Part {
@@ -160,6 +162,7 @@ impl Part {
             is_parallel: false,
             deadline: None,
             signs: kind.is_origin() && directory.has(Kind::Guard),
+            measured: Measured::default(),
         };
         if !matches!(kind, Kind::Store | Kind::Authority) {
             part.read_calls(&mut keys, directory);

@@ -6,12 +6,6 @@ use serde::Serialize;
 
 use orrery_sim::{LocalTime, WallTime};
 
-use super::Ctx;
-use super::popularity::Popularity;
-
-/// The most requests that a warm cache has seen before the run.
-const HISTORY_MAX: u64 = 20_000_000;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Eviction {
     /// The copy that was used least recently.
@@ -70,7 +64,12 @@ impl Contents {
         Some(copy)
     }
 
-    fn count(&mut self, key: u32) {
+    /// For LFU, the keys that were requested.
+    pub(super) fn counted(&self) -> Vec<u32> {
+        (0..).zip(&self.counts).filter(|(_, count)| 0 < **count).map(|(key, _)| key).collect()
+    }
+
+    pub(super) fn count(&mut self, key: u32) {
         self.requests += 1;
         if self.eviction == Eviction::Lfu {
             self.counts.resize(self.counts.len().max(key as usize + 1), 0);
@@ -98,27 +97,6 @@ impl Contents {
         if let Some(&(rank, _)) = self.copies.get(&key).filter(|(_, copy)| copy.version < version) {
             self.copies.remove(&key);
             self.order.remove(&(rank, key));
-        }
-    }
-
-    /// Replays so many earlier requests that the contents no longer depend on the empty start. LRU and FIFO need a few
-    /// times the requests that fill the cache. LFU needs more, to tell apart keys of nearly equal popularity.
-    pub(super) fn warm(&mut self, popularity: &Popularity, ctx: &mut Ctx<'_>) {
-        let copy = Stored { version: 0, date: WallTime::default(), born: ctx.now() };
-        let history = popularity.draws_to_see(self.capacity).saturating_mul(8).saturating_add(100);
-        if self.eviction == Eviction::Lfu {
-            let history = history.max(self.capacity.min(popularity.keys.into()) * 5_000);
-            (0..history.min(HISTORY_MAX)).for_each(|_| self.count(popularity.draw(ctx)));
-            for key in 1..self.counts.len() {
-                self.insert(key as u32, copy);
-            }
-            return;
-        }
-        for _ in 0..history.min(HISTORY_MAX) {
-            let key = popularity.draw(ctx);
-            if self.request(key).is_none() {
-                self.insert(key, copy);
-            }
         }
     }
 }

@@ -35,6 +35,7 @@ mod source;
 mod statistics;
 mod store;
 mod tally;
+mod warm;
 mod wire;
 
 use schemars::JsonSchema;

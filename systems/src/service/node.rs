@@ -21,6 +21,7 @@ use super::replayer::Replayer;
 use super::rollout::Rollout;
 use super::server::Server;
 use super::source::Source;
+use super::tally::Sample;
 use super::wire::{Answer, Message, Note, Record, Request, Status, Timer};
 use super::{Ctx, Service};
 use crate::numbers::happens;
@@ -91,6 +92,9 @@ pub(super) struct Common {
     /// The jobs that it ended with success, and the others.
     pub(super) ok: u64,
     pub(super) failed: u64,
+    /// The hits among the reads of a cache, or the cold starts among the jobs of a function.
+    #[serde(skip)]
+    pub(super) sample: Sample,
 }
 
 /// All that a part can do.
@@ -151,6 +155,11 @@ impl Io<'_, '_> {
         if let Some(Caller { node, call, attempt }) = job.caller {
             self.ctx.send(node, Message::Reply { id: job.request.id, answer, call, attempt });
         }
+    }
+
+    /// Adds a job to the node's sample, unless statistics ignore its request.
+    pub(super) fn measure(&mut self, job: &Job, is_marked: bool) {
+        self.common.sample.add(job.request.id, is_marked);
     }
 
     /// Writes a record. Later messages and the note wait until it is durable.
@@ -225,7 +234,8 @@ impl Node for Member {
     type Protocol = Service;
 
     fn on_start(start: Start<'_, Service>, ctx: &mut Ctx<'_>) -> Self {
-        let (part, mut common) = (&start.config.0, Common::default());
+        let part = &start.config.0;
+        let mut common = Common { sample: Sample::of(&part.measured), ..Common::default() };
         let io = &mut Io { ctx, common: &mut common };
         let first = u64::from(start.incarnation) * NUMBERS_PER_START;
         let is_restart = 0 < start.incarnation;

@@ -151,6 +151,9 @@ impl Server {
         let law = if io.chance(*share) { slow } else { &self.settings.service };
         let service = io.draw(law);
         let placed = self.instances.as_mut().map(|own| own.place(io)).unwrap_or_default();
+        if self.instances.is_some() {
+            io.measure(&job, placed.is_cold);
+        }
         let saw_stock = self.store.as_ref().is_some_and(Store::has_stock);
         let task = Task { job, instance: placed.instance, is_cold: placed.is_cold, saw_stock };
         io.set(Timer::Work, placed.delay + service, self.tasks.insert(task));

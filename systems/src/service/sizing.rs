@@ -1,5 +1,5 @@
-//! Completes the settings that depend on other parts: the rate for a utilisation, the length of a warm-up, and the keys
-//! that a warm cache has seen.
+//! Completes the settings that depend on other parts: the rate for a utilisation, the length of a warm-up, the requests
+//! that statistics count, and those that a warm cache has seen.
 
 use std::sync::Arc;
 
@@ -9,8 +9,9 @@ use super::broker::Guarantee;
 use super::compose::{Address, Kind, Part, Settings, reached};
 use super::keys::{LONGEST, MILLION, UNLIMITED};
 use super::policy::Balance;
-use super::server;
 use super::source::{self, Rate};
+use super::tally::Measured;
+use super::{server, warm};
 
 /// The longest automatic warm-up, in requests.
 const WARM_UP_MAX: u128 = 200_000_000;
@@ -18,23 +19,67 @@ const WARM_UP_MAX: u128 = 200_000_000;
 const CALLS_MIN: u64 = 2_000;
 const REQUESTS_MIN: u64 = 60;
 const ONE: u128 = MILLION as u128;
+/// In a message, this stands for the key that `--set` takes for the warm-up of the source.
+const WARM_UP: &str = "WARM_UP";
 
 pub(super) fn complete(parts: &mut [Part]) -> Result<(), String> {
     for index in 0..parts.len() {
         let Settings::Source(written) = &parts[index].settings else { continue };
         let mut settings = source::Settings::clone(written);
         let place = parts[index].address.place();
-        size(&mut settings, parts, index).map_err(|mistake| format!("{place} {mistake}"))?;
+        let key = format!("parameters.parts.{}.warm_up", parts[index].address.name);
+        size(&mut settings, parts, index)
+            .map_err(|mistake| format!("{place} {}", mistake.replace(WARM_UP, &key)))?;
         settings.keeper = keeper(parts, index, &mut vec![false; parts.len()]);
-        let reached = reached(parts, index);
-        for (part, _) in parts.iter_mut().zip(reached).filter(|(_, is_reached)| *is_reached) {
-            if let Settings::Cache(cache) = &mut part.settings {
-                cache.popularity.get_or_insert_with(|| Arc::clone(&settings.popularity));
-            }
-        }
         parts[index].settings = Settings::Source(Arc::new(settings));
     }
+    let counted = sources(parts).filter(|(_, own)| own.is_measured);
+    let counted = counted.map(|(Address { first, count, .. }, own)| {
+        (first.0..first.0 + count, own.warm_up.unwrap_or(0))
+    });
+    let measured: Measured = counted.collect();
+    for index in 0..parts.len() {
+        parts[index].measured = Arc::clone(&measured);
+        if matches!(&parts[index].settings, Settings::Cache(own) if own.is_warm) {
+            let feeds = feeds(parts, index);
+            if let Settings::Cache(own) = &mut parts[index].settings {
+                own.feeds = feeds;
+            }
+        }
+    }
     Ok(())
+}
+
+fn sources(parts: &[Part]) -> impl Iterator<Item = (&Address, &source::Settings)> {
+    parts.iter().filter_map(|part| match &part.settings {
+        Settings::Source(own) => Some((&part.address, &**own)),
+        _ => None,
+    })
+}
+
+/// What a cache has seen of the sources that start no later than its first reader.
+fn feeds(parts: &[Part], cache: usize) -> Vec<warm::Feed> {
+    let readers = sources(parts).filter(|(from, own)| {
+        own.writes != Probability::ALWAYS && reached(parts, from.index)[cache]
+    });
+    let start = readers.map(|(_, own)| own.rates[0].0).min();
+    let running = sources(parts).filter(|(_, own)| Some(own.rates[0].0) <= start);
+    running
+        .flat_map(|(from, own)| warm::feeds(parts, from.index, cache, rate(parts, from, own)))
+        .collect()
+}
+
+/// The first rate of all nodes of a source, in millionths of a request per second. A user is taken to wait for one
+/// service time, and to need at least a millisecond for each request.
+fn rate(parts: &[Part], from: &Address, settings: &source::Settings) -> u64 {
+    let Rate { requests, period } = settings.users.map_or(settings.rates[0].1, |users| {
+        let think = settings.think.mean().unwrap_or(LONGEST).as_nanos();
+        let service = pool(parts, from.index).map_or(0, |pool| pool.mean);
+        Rate { requests: users.into(), period: (u128::from(think) + service).max(ONE) }
+    });
+    let second = u128::from(Duration::from_secs(1).as_nanos());
+    let rate = requests.saturating_mul(u128::from(from.count) * second * ONE).div_ceil(period);
+    u64::try_from(rate).unwrap_or(u64::MAX)
 }
 
 /// The first servers on the way of a source's requests.
@@ -73,7 +118,7 @@ fn size(settings: &mut source::Settings, parts: &[Part], index: usize) -> Result
     if let Some(utilisation) = settings.utilisation {
         let Some(pool) = pool.as_ref().filter(|pool| pool.settings.workers != UNLIMITED) else {
             return Err(
-                "has `utilisation`, but its servers have no finite capacity: write a `rate`",
+                "has `utilisation`, but its servers have no finite capacity: write a `rate` in its place",
             );
         };
         let requests = u128::from(utilisation) * pool.workers;
@@ -86,7 +131,7 @@ fn size(settings: &mut source::Settings, parts: &[Part], index: usize) -> Result
     if settings.warm_up.is_none() {
         let Some(pool) = pool.filter(|_| settings.users.is_none()) else {
             return Err(
-                "has no rate or no service time for `warm_up = \"auto\"`: write a number of requests",
+                "has no rate or no service time for `warm_up = \"auto\"`: write a number of requests, as in `--set WARM_UP=100`",
             );
         };
         settings.warm_up = Some(warm_up(&pool, settings.rates[0].1, sources)?);
@@ -109,13 +154,13 @@ fn warm_up(pool: &Pool<'_>, rate: Rate, sources: u128) -> Result<u64, &'static s
     let bounded = (queue != UNLIMITED).then(|| 16 * (u128::from(queue) + 1).pow(2));
     let Some(service_times) = unbounded.into_iter().chain(bounded).min() else {
         return Err(
-            "overloads its servers, so their queues never settle: lower the load, or write a number for `warm_up`",
+            "overloads its servers, so their queues never settle: lower the load, or write a number for `warm_up`, as in `--set WARM_UP=0`",
         );
     };
     match service_times.saturating_mul(arrivals) / ONE + 20 {
         requests if requests <= WARM_UP_MAX => Ok(requests as u64),
         _ => Err(
-            "needs a warm-up of more than 200 million requests: lower the load, or write a number for `warm_up`",
+            "needs a warm-up of more than 200 million requests: lower the load, or write a number for `warm_up`, as in `--set WARM_UP=0`",
         ),
     }
 }

@@ -42,7 +42,7 @@ pub(super) struct Settings {
     /// The distribution of the gaps between requests, with a mean of one second.
     gaps: Law,
     pub(super) users: Option<u64>,
-    think: Law,
+    pub(super) think: Law,
     /// The requests at the start that statistics ignore, and those after them. `None` stands for `"auto"`, until
     /// [`sizing`](super::sizing) has chosen a number.
     pub(super) warm_up: Option<u64>,
@@ -50,7 +50,7 @@ pub(super) struct Settings {
     until: Duration,
     extends: bool,
     pub(super) popularity: Arc<Popularity>,
-    writes: Probability,
+    pub(super) writes: Probability,
     /// The token of another source, which this one has stolen.
     pub(super) stolen: Option<NodeId>,
     pub(super) is_measured: bool,

@@ -1,10 +1,10 @@
-//! The statistics. Those about requests are measured by the sources, from the replies that they get.
+//! The statistics. Sources measure what becomes of their requests. Caches and functions measure their own work.
 
 use std::collections::BTreeSet;
 
 use orrery_protocols::kit::count;
-use orrery_sim::NodeId;
 use orrery_sim::registration::Statistic;
+use orrery_sim::{Duration, NodeId};
 
 use super::World;
 use super::compose::Kind;
@@ -24,11 +24,11 @@ pub(super) const ALL: &[Statistic] = &[
         "mean time of a successful request at its first server, queue included",
     ),
     decimal_in("elapsed", "s", "time from the first request of a source to its last reply"),
-    decimal("succeeded", "share of requests that succeeded"),
+    decimal("succeeded", "share of the requests sent that succeeded"),
     decimal("refused", "share of requests that a queue, limiter or breaker turned away"),
     decimal("slow_share", "share of requests that took longer than `slow_after`"),
-    decimal("hit_ratio", "share of reads that a cache answered from a copy"),
-    decimal("cold", "share of requests that started an instance of a function"),
+    decimal("hit_ratio", "share of their reads that caches answered from a copy"),
+    decimal("cold", "share of their jobs for which functions started an instance"),
     count(
         "recovered",
         "1 if the last request before the end of the load succeeded without a retry",
@@ -65,12 +65,47 @@ fn sources(world: World<'_>) -> impl Iterator<Item = (NodeId, &Source)> {
     })
 }
 
+/// The requests of a source that have no answer when the run ends.
+struct Open {
+    requests: u128,
+    slow: u128,
+    /// Whether one that is newer than all ended requests has waited longer than any success took.
+    is_stuck: bool,
+}
+
+fn open(world: World<'_>, id: NodeId, Source { settings, tally, .. }: &Source) -> Open {
+    let (mut open, now) = (Open { requests: 0, slow: 0, is_stuck: false }, world.clock(id));
+    let Some(member) = world.node(id) else { return open };
+    for job in member.calls.waiting().filter(|job| member.common.sample.counts(job.request.id)) {
+        // If nothing can happen any more, the run ends early and the request waits for ever.
+        let waited = world.next_time().map_or(Duration::MAX, |_| now.since(job.arrived));
+        open.requests += 1;
+        open.slow += u128::from(settings.slow_after.is_some_and(|limit| limit < waited));
+        open.is_stuck |= tally.newest < job.request.id.number && tally.longest < waited;
+    }
+    open
+}
+
+/// The marked share of the samples of all nodes of a kind.
+fn sampled(world: World<'_>, kind: Kind) -> Option<u128> {
+    let members = world.up().filter(|(_, member)| member.part.0.address.kind == kind);
+    let samples = members.map(|(_, member)| &member.common.sample);
+    let (marked, all) = samples.fold((0, 0), |sum, own| (sum.0 + own.marked, sum.1 + own.all));
+    ratio(marked, all)
+}
+
 fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
-    let measured = || sources(world).map(|(_, own)| own).filter(|own| own.settings.is_measured);
-    let tallies: Vec<&Tally> = measured().map(|source| &source.tally).collect();
+    let measured = sources(world).filter(|(_, own)| own.settings.is_measured);
+    let measured: Vec<_> = measured.map(|(id, own)| (own, open(world, id, own))).collect();
+    let tallies: Vec<&Tally> = measured.iter().map(|(source, _)| &source.tally).collect();
     let sum = |of: fn(&Tally) -> u128| tallies.iter().map(|tally| of(tally)).sum::<u128>();
-    let (requests, ok) = (sum(|own| own.requests.into()), sum(|own| own.ok.into()));
-    let has_limit = measured().any(|source| source.settings.slow_after.is_some());
+    let unanswered = |of: fn(&Open) -> u128| measured.iter().map(|own| of(&own.1)).sum::<u128>();
+    let requests = sum(|own| own.requests.into()) + unanswered(|own| own.requests);
+    let (ok, slow) = (sum(|own| own.ok.into()), sum(|own| own.slow.into()));
+    let has_limit = measured.iter().any(|(source, _)| source.settings.slow_after.is_some());
+    let is_healthy = |(source, open): &(&Source, Open)| {
+        if open.is_stuck { Some(false) } else { source.is_healthy }
+    };
     [
         sum(|own| own.latency).checked_div(ok),
         percentile(&tallies, 99).map(u128::from),
@@ -78,11 +113,10 @@ fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
         tallies.iter().filter_map(|own| own.elapsed()).max().map(|time| time.as_nanos().into()),
         ratio(ok, requests),
         ratio(sum(|own| own.refused.into()), requests),
-        ratio(sum(|own| own.slow.into()), requests).filter(|_| has_limit),
-        ratio(sum(|own| own.hits.into()), sum(|own| own.reads.into()))
-            .filter(|_| has(world, Kind::Cache)),
-        ratio(sum(|own| own.cold.into()), requests).filter(|_| has(world, Kind::Function)),
-        measured().filter_map(|source| source.is_healthy).min().map(u128::from),
+        ratio(slow + unanswered(|own| own.slow), requests).filter(|_| has_limit),
+        sampled(world, Kind::Cache),
+        sampled(world, Kind::Function),
+        measured.iter().filter_map(is_healthy).min().map(u128::from),
     ]
 }
 
