@@ -500,6 +500,8 @@ fn a_build_that_does_otherwise_is_shown_side_by_side_at_its_first_event() {
     let same = ["verify-determinism", "ping/lossy", "--against", env!("CARGO_BIN_EXE_orrery")];
     assert_eq!(orrery(&same).status.code(), Some(0));
     let output = orrery(&["verify-determinism", "ping/lossy", "--against", &path]);
+    let runs = judged(1, &["verify-determinism", "ping/lossy", "--against", &path]);
+    assert!(runs["runs"][0]["same"] == false && runs["runs"][0]["event"].is_u64(), "{runs}");
     std::fs::remove_dir_all(&folder).expect("the folder is ours");
     let text = out(&output);
     assert_eq!(output.status.code(), Some(1), "{text}{}", err(&output));
@@ -512,4 +514,52 @@ fn a_build_that_does_otherwise_is_shown_side_by_side_at_its_first_event() {
 fn inevitable_says_when_the_plan_decides() {
     let text = out(&orrery(&["inevitable", "raft/figure-8", "--bug=R1", "--runs=2", "--points=2"]));
     assert!(text.contains("Decided by the scenario's own plan"), "{text}");
+}
+
+/// The one JSON object of a command that ends with `code`, with and without `--json`.
+#[track_caller]
+fn judged(code: i32, arguments: &[&str]) -> serde_json::Value {
+    let output = orrery(&[arguments, &["--json"]].concat());
+    assert_eq!(output.status.code(), Some(code), "{arguments:?}: {}", err(&output));
+    assert_eq!(orrery(arguments).status.code(), Some(code), "{arguments:?}");
+    let object: serde_json::Value = serde_json::from_slice(&output.stdout).expect("one document");
+    assert_eq!(object["as_expected"], code == 0, "{object}");
+    object
+}
+
+#[test]
+fn commands_that_judge_print_one_json_object() {
+    let runs = &judged(0, &["verify-determinism", "ping/hello", "ping/lossy"])["runs"];
+    assert!(runs[0]["events"] == 10 && runs[1]["same"] == true, "{runs}");
+    let bugs = &judged(0, &["bugs", "--verify", "--only", "H1"])["bugs"];
+    assert!(bugs[0]["id"] == "H1" && bugs[0]["caught"] == true && bugs[1].is_null(), "{bugs}");
+    let lesson = ["lesson", "raft/first-election"];
+    assert!(judged(0, &[&lesson[..], &["--check"]].concat())["lesson"]["steps"].is_u64());
+    let idle = judged(1, &[&lesson[..], &["--did", "raft/election"]].concat());
+    assert!(idle["task"]["done"] == false && idle["task"]["reason"].is_string(), "{idle}");
+    assert_eq!(orrery(&[&lesson[..], &["--json"]].concat()).status.code(), Some(2));
+
+    let folder = scratch("judged");
+    let [tables, page] =
+        ["tables.toml", "bugs.md"].map(|name| folder.join(name).display().to_string());
+    let table = "[[table]]\ntitle = 't'\nsource = 's'\nscenario = 'clocks/sync'\nruns = 2\n\
+        columns = ['error', 'bound']\nrows = [{ set = [], answers = ['2', '3'] }]";
+    std::fs::write(&tables, table).expect("the folder is ours");
+    let cells = &judged(1, &["answers", &tables])["tables"][0]["rows"][0]["cells"];
+    assert!(cells[0]["agrees"] == true && cells[1]["agrees"] == false, "{cells}");
+    assert_eq!(cells[1]["measured"]["mean"], 2.0);
+    let missed = &judged(0, &["bugs", "--table", &page, "--only", "H1", "--bases", "1"])["missed"];
+    assert_eq!(*missed, serde_json::json!([]));
+    std::fs::remove_dir_all(&folder).expect("the folder is ours");
+}
+
+#[test]
+fn tables_show_the_digits_of_small_numbers() {
+    let service = "parameters.parts.listener.service=12345ns";
+    for command in [&["run"][..], &["compare"], &["sweep", "--seeds", "0..1"]] {
+        let settings =
+            ["--set", service, "--set", "check.stats=['latency']", "--set", "requests=9"];
+        let text = out(&orrery(&[command, &["service/backlog"], &settings].concat()));
+        assert!(text.contains(" 0.0000123"), "{text}");
+    }
 }

@@ -88,7 +88,7 @@ pub fn seconds(time: SimTime) -> String {
 /// `value / scale` with about three significant digits, and without zeros at the end.
 pub fn decimal(value: i64, scale: u64) -> String {
     let (size, scale) = (u128::from(value.unsigned_abs()), u128::from(scale.max(1)));
-    let places = (0..6).find(|places| 100 * scale <= size * 10_u128.pow(*places)).unwrap_or(6);
+    let places = (0..15).find(|places| 100 * scale <= size * 10_u128.pow(*places)).unwrap_or(15);
     let unit = 10_u128.pow(places);
     let rounded = (size * unit + scale / 2) / scale;
     let sign = if value < 0 { "-" } else { "" };

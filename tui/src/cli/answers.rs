@@ -5,6 +5,7 @@ use std::fmt::Write;
 use orrery_harness::sweep::{Summary, SweepOptions, sweep};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::{Answer, AnswerRow, AnswerTable, Override, shell_word};
+use serde_json::{Value as Json, json};
 
 use super::args::{self, Which};
 use super::output::Output;
@@ -28,17 +29,25 @@ pub(super) fn answers(
     arguments: &args::Answers,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    output.line(HEAD)?;
-    let mut exit = Exit::AsExpected;
-    for (family, tables) in chosen(&arguments.what)? {
-        output.line(format!("\n## {family}"))?;
-        for table in tables {
-            if !measure(cli, arguments, &table, output)? {
-                exit = Exit::NotAsExpected;
+    output.text_or_json(arguments.json, "tables", |output| {
+        output.line(HEAD)?;
+        let (mut exit, mut measured) = (Exit::AsExpected, Vec::new());
+        for (family, tables) in chosen(&arguments.what)? {
+            output.line(format!("\n## {family}"))?;
+            for table in tables {
+                let (agrees, rows) = measure(cli, arguments, &table, output)?;
+                if !agrees {
+                    exit = Exit::NotAsExpected;
+                }
+                let AnswerTable { title, source, scenario, .. } = table;
+                measured.push(json!({
+                    "family": family, "title": title, "source": source, "scenario": scenario,
+                    "agrees": agrees, "rows": rows,
+                }));
             }
         }
-    }
-    Ok(exit)
+        Ok((exit, measured))
+    })
 }
 
 /// The requested tables.
@@ -65,31 +74,40 @@ fn chosen(what: &[String]) -> Result<Vec<(String, Vec<AnswerTable>)>, CliError> 
     what.iter().map(one).collect()
 }
 
-/// Measures a table and prints it row by row. Returns whether all of it agrees.
+/// Measures a table and prints it row by row. Returns whether all of it agrees, and its rows.
 fn measure(
     cli: &Cli,
     arguments: &args::Answers,
     table: &AnswerTable,
     output: &mut Output,
-) -> Result<bool, CliError> {
+) -> Result<(bool, Vec<Json>), CliError> {
     let runs = arguments.runs.map_or(table.runs, std::num::NonZeroU64::get);
     let example = table.rows.first().map(|row| command(table, row, runs)).unwrap_or_default();
     output.line(format!("\n### {}\n\n{}. `{example}`\n", table.title, table.source))?;
     output.line(format!("| | {} |", table.columns.join(" | ")))?;
     output.line(format!("|---|{}", "---|".repeat(table.columns.len())))?;
-    let mut agrees = true;
+    let (mut agrees, mut rows) = (true, Vec::new());
     for row in &table.rows {
         let summaries = sweep_row(cli, arguments.jobs, table, row, runs)?;
         let mut line = format!("| {} |", row.set.join(", "));
+        let mut cells = Vec::new();
         for (place, summary) in summaries.iter().enumerate() {
             let (cell, is_as_known) = cell(table, row, place, summary);
             agrees &= is_as_known;
             let _ = write!(line, " {cell} |");
+            let answer = Answer::read(&row.answers[place]).map(|answer| answer.value);
+            cells.push(json!({
+                "statistic": table.columns[place],
+                "paper": row.paper.get(place).filter(|paper| !paper.is_empty()),
+                "answer": answer, "measured": summary, "agrees": answer.map(|_| is_as_known),
+            }));
         }
+        let set: Vec<&str> = table.settings(row).collect();
+        rows.push(json!({ "set": set, "runs": runs, "cells": cells }));
         output.line(line)?;
         output.flush()?;
     }
-    Ok(agrees)
+    Ok((agrees, rows))
 }
 
 /// The command that measures a row.
@@ -169,7 +187,7 @@ fn with_error(measured: &Summary) -> String {
     }
     let mut places = 0;
     let mut unit = 1.0_f64;
-    while measured.se < 10.0 * unit && places < 9 {
+    while measured.se < 10.0 * unit && places < 15 {
         places += 1;
         unit = 10_f64.powi(-places);
     }

@@ -458,7 +458,7 @@ pub(super) struct Compare {
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(super) struct Bugs {
-    /// Print one JSON array
+    /// Print one JSON array; with --verify or --table, one JSON object
     #[arg(long)]
     pub json: bool,
     /// Replay the committed token of each bug, and fail if a bug is not caught
@@ -476,7 +476,7 @@ pub(super) struct Bugs {
     /// With --table: write the tokens of the runs that were found to a file
     #[arg(long, value_name = "FILE", requires = "table")]
     pub tokens: Option<PathBuf>,
-    /// With --table or --shrink: measure only this bug (repeatable); the files keep their entries for other bugs
+    /// With --verify, --table or --shrink: take only this bug (repeatable); the files keep their entries for other bugs
     #[arg(long, value_name = "ID")]
     pub only: Vec<String>,
     /// With --table: keep the results of the searches, and measure again their time and the size of their shrunk runs
@@ -559,6 +559,9 @@ pub(super) struct Answers {
     /// How many runs to make at a time [default: one per core]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     pub jobs: usize,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -572,6 +575,9 @@ pub(super) struct Verify {
     /// Skip the run in a second process
     #[arg(long)]
     pub in_process: bool,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
     /// Print what identifies the run, and its events from A up to, but not including, B, for a second process
     #[arg(long, value_name = "A..B", hide = true)]
     pub print: Option<Seeds>,
@@ -706,8 +712,8 @@ pub(super) struct Lesson {
     /// With --keys: the width and height of the screen
     #[arg(long, value_name = "WxH", default_value = "120x36", value_parser = size)]
     pub size: (u16, u16),
-    /// Print the list as one JSON array
-    #[arg(long, conflicts_with = "what")]
+    /// Print the list as one JSON array, or the result of --check or --did as one JSON object
+    #[arg(long, conflicts_with_all = ["text", "keys"])]
     pub json: bool,
 }
 

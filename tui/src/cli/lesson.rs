@@ -2,6 +2,7 @@
 
 use orrery_scenarios::lesson::{Attempt, FAMILIES, Lesson, Prepared};
 use serde::Serialize;
+use serde_json::{Value as Json, json};
 
 use crate::export::{keys_of, screen_text};
 use crate::terminal;
@@ -35,21 +36,16 @@ pub(super) fn lesson(
     let Some(what) = &arguments.what else { return list(arguments.json, output) };
     let prepared = prepare(cli, what)?;
     if arguments.check {
-        prepared.check_task(&cli.registry, &cli.catalogue)?;
-        prepared.check_points()?;
-        let steps = prepared.stops.len();
-        output
-            .line(format!("{what}: {steps} steps have their places, and the task can be done"))?;
-        if !prepared.is_solvable_at_start() {
-            let start = prepared.task_start();
-            output.line(format!(
-                "note: the task starts at event {start}, but the solution does not work if all of it is done there: say in a hint when to act"
-            ))?;
-        }
-        return Ok(Exit::AsExpected);
+        return output
+            .text_or_json(arguments.json, "lesson", |output| check(cli, what, &prepared, output));
     }
     if let Some(token) = &arguments.did {
-        return judge(cli, &prepared, token, output);
+        return output
+            .text_or_json(arguments.json, "task", |output| judge(cli, &prepared, token, output));
+    }
+    if arguments.json {
+        let message = "a lesson has no JSON form: add `--check` or `--did TOKEN`, or use `--text`";
+        return Err(CliError::Input(message.into()));
     }
     if let Some(keys) = &arguments.keys {
         return screen(prepared, keys, arguments.size, output);
@@ -63,6 +59,29 @@ pub(super) fn lesson(
     ui::take_lesson(prepared, &Options::from_environment(), tui::files(cli, true))
         .map_err(failed)?;
     Ok(Exit::AsExpected)
+}
+
+/// Checks that the lesson fits its run. One that does not is an error in its file.
+fn check(
+    cli: &Cli,
+    name: &str,
+    prepared: &Prepared,
+    output: &mut Output,
+) -> Result<(Exit, Json), CliError> {
+    prepared.check_task(&cli.registry, &cli.catalogue)?;
+    prepared.check_points()?;
+    let (steps, is_solvable) = (prepared.stops.len(), prepared.is_solvable_at_start());
+    output.line(format!("{name}: {steps} steps have their places, and the task can be done"))?;
+    if !is_solvable {
+        let start = prepared.task_start();
+        output.line(format!(
+            "note: the task starts at event {start}, but the solution does not work if all of it is done there: say in a hint when to act"
+        ))?;
+    }
+    Ok((
+        Exit::AsExpected,
+        json!({ "name": name, "steps": steps, "solvable_at_start": is_solvable }),
+    ))
 }
 
 /// The requested lesson with its run.
@@ -135,18 +154,18 @@ fn judge(
     prepared: &Prepared,
     token: &str,
     output: &mut Output,
-) -> Result<Exit, CliError> {
+) -> Result<(Exit, Json), CliError> {
     let which = Which { what: token.into(), ..Which::default() };
     let case = resolve(cli, &which)?.case;
     match prepared.attempt(&case)? {
         Attempt::Done(event) => {
             let place = event.map(|event| format!(", at event {event}")).unwrap_or_default();
             output.line(format!("{}{place}", output.paint(Tone::Good, "done")))?;
-            Ok(Exit::AsExpected)
+            Ok((Exit::AsExpected, json!({ "done": true, "event": event })))
         }
         Attempt::NotYet(why) => {
             output.line(format!("{}: {why}", output.paint(Tone::Bad, "not yet")))?;
-            Ok(Exit::NotAsExpected)
+            Ok((Exit::NotAsExpected, json!({ "done": false, "reason": why })))
         }
     }
 }

@@ -6,6 +6,7 @@ mod bench;
 mod bugs;
 mod check;
 mod compare;
+mod digits;
 mod environment;
 mod explore;
 mod export;

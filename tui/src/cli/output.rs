@@ -10,6 +10,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use orrery_harness::text::{shown, shown_json};
 use serde::Serialize;
 
+use super::{CliError, Exit};
 use crate::terminal;
 
 /// Standard output, with or without colours.
@@ -73,7 +74,6 @@ impl Output {
     }
 
     /// An output that discards everything.
-    #[cfg(test)]
     pub(super) fn nowhere() -> Self {
         let brush = Brush { has_colour: false, escape: String::new() };
         Self { out: Box::new(io::sink()), brush }
@@ -103,6 +103,22 @@ impl Output {
     pub(super) fn json<T: Serialize>(&mut self, value: &T) -> io::Result<()> {
         let text = serde_json::to_string(value).map_err(io::Error::other)?;
         writeln!(self.out, "{}", shown_json(&text))
+    }
+
+    /// Runs a command that reports as it goes. With `is_json`, its text is discarded, and one JSON object is printed at the
+    /// end: `as_expected`, and the command's results under `key`.
+    pub(super) fn text_or_json<T: Serialize>(
+        &mut self,
+        is_json: bool,
+        key: &str,
+        command: impl FnOnce(&mut Self) -> Result<(Exit, T), CliError>,
+    ) -> Result<Exit, CliError> {
+        if !is_json {
+            return Ok(command(self)?.0);
+        }
+        let (exit, results) = command(&mut Self::nowhere())?;
+        self.json(&serde_json::json!({ "as_expected": exit == Exit::AsExpected, key: results }))?;
+        Ok(exit)
     }
 
     /// Colours a text. The meaning never depends on the colour alone.

@@ -179,16 +179,18 @@ fn write_history(resolved: &Resolved, path: &Path) -> Result<usize, CliError> {
     Ok(records.len())
 }
 
-/// Statistics in their unit.
+/// A statistic in its unit.
 #[expect(
     clippy::float_arithmetic,
     clippy::cast_precision_loss,
     reason = "an integer becomes a printed decimal here"
 )]
+pub(super) fn in_unit(measured: &orrery_harness::report::Measured) -> f64 {
+    measured.value as f64 / measured.scale as f64
+}
+
 fn shown_statistics(report: &Report) -> std::collections::BTreeMap<&str, f64> {
-    let shown =
-        |measured: &orrery_harness::report::Measured| measured.value as f64 / measured.scale as f64;
-    report.stats.iter().map(|(name, measured)| (name.as_str(), shown(measured))).collect()
+    report.stats.iter().map(|(name, measured)| (name.as_str(), in_unit(measured))).collect()
 }
 
 /// Describes a run in at most forty lines. A failure comes first. `run` is what the debugger opens.

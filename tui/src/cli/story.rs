@@ -4,7 +4,6 @@ use std::collections::VecDeque;
 use std::io;
 
 use orrery_check::finding::Explanation;
-use orrery_harness::figure::chart::decimal;
 use orrery_harness::report::Failure;
 use orrery_harness::session::{Header, Row, RowKind};
 use orrery_harness::text::one_line;
@@ -279,7 +278,7 @@ fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::
     let shown = |name: &String| {
         let unit = known.iter().find(|own| own.name == name)?.unit;
         let measured = report.stats.get(name)?;
-        let value = decimal(measured.value, measured.scale);
+        let value = super::digits::significant(super::run::in_unit(measured), 3, 0);
         Some(format!("{name} {value} {unit}").trim_end().to_string())
     };
     let named: Vec<String> = resolved.case.checks.statistics.iter().filter_map(shown).collect();

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use orrery_harness::determinism::{Determinism, Trace, first_difference, verify as verify_twice};
+use serde::Serialize;
 
 use super::args::{Seeds, Verify, Which};
 use super::output::{Output, Tone};
@@ -15,33 +16,84 @@ use super::{Cli, CliError, Exit};
 pub(super) fn verify(cli: &Cli, arguments: &Verify, output: &mut Output) -> Result<Exit, CliError> {
     let all = || cli.catalogue.names().map(ToString::to_string).collect();
     let names: Vec<String> = if arguments.what.is_empty() { all() } else { arguments.what.clone() };
-    let mut exit = Exit::AsExpected;
-    for name in names {
+    let resolved = |name: String| -> Result<Resolved, CliError> {
         let which = Which { what: name, ..Which::default() };
-        let resolved = resolve(cli, &which)?.repeatable()?.announced();
-        if let Some(Seeds(events)) = &arguments.print {
-            print(&resolved, events.clone(), output)?;
-        } else if !one(&resolved, arguments, output)? {
-            exit = Exit::NotAsExpected;
-        }
-        output.flush()?;
+        Ok(resolve(cli, &which)?.repeatable()?.announced())
+    };
+    if let Some(Seeds(events)) = &arguments.print {
+        names.into_iter().try_for_each(|name| print(&resolved(name)?, events.clone(), output))?;
+        return Ok(Exit::AsExpected);
     }
-    Ok(exit)
+    output.text_or_json(arguments.json, "runs", |output| {
+        let (mut exit, mut runs) = (Exit::AsExpected, Vec::new());
+        for name in names {
+            let resolved = resolved(name)?;
+            let outcome = one(&resolved, arguments)?;
+            let same = matches!(outcome, Outcome::Same { .. });
+            if !same {
+                exit = Exit::NotAsExpected;
+            }
+            let (scenario, token) = (resolved.case.scenario.clone(), resolved.case.token.clone());
+            let run = Verified { scenario, token, same, outcome };
+            tell(&run, output)?;
+            runs.push(run);
+        }
+        Ok((exit, runs))
+    })
 }
 
-/// Verifies one run. Returns whether it is always the same.
-fn one(resolved: &Resolved, arguments: &Verify, output: &mut Output) -> Result<bool, CliError> {
+/// A run with its result.
+#[derive(Serialize)]
+struct Verified {
+    scenario: String,
+    token: String,
+    same: bool,
+    #[serde(flatten)]
+    outcome: Outcome,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Outcome {
+    Same {
+        digest: String,
+        events: u64,
+        checked: Vec<&'static str>,
+    },
+    /// `event` is the first that differs. `program` made the other run, unless this process did.
+    Differs {
+        event: u64,
+        facts: Vec<String>,
+        program: Option<String>,
+    },
+}
+
+fn tell(run: &Verified, output: &mut Output) -> std::io::Result<()> {
+    let name = &run.scenario;
+    match &run.outcome {
+        Outcome::Same { digest, events, checked } => {
+            let (word, events) = (output.paint(Tone::Good, "the same"), grouped(*events));
+            let checked = checked.join(", ");
+            output.line(format!("{word}  {name:<24} {digest}  {events} events, {checked}"))?;
+        }
+        Outcome::Differs { event, facts, program } => {
+            let word = output.paint(Tone::Bad, "differs");
+            let name = if program.is_some() { &run.token } else { name };
+            output.line(format!("{word}  {name}: first at event {event}"))?;
+            facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
+        }
+    }
+    output.flush()
+}
+
+/// Verifies one run.
+fn one(resolved: &Resolved, arguments: &Verify) -> Result<Outcome, CliError> {
     let case = &resolved.case;
     let report = match verify_twice(resolved.subject.as_ref(), case)? {
         Determinism::Same(report) => report,
         Determinism::Differs(difference) => {
-            let word = output.paint(Tone::Bad, "differs");
-            output
-                .line(format!("{word}  {}: first at event {}", case.scenario, difference.event))?;
-            for fact in difference.facts {
-                output.line(format!("  - {fact}"))?;
-            }
-            return Ok(false);
+            let (event, facts) = (difference.event, difference.facts);
+            return Ok(Outcome::Differs { event, facts, program: None });
         }
     };
     let own = resolved.subject.trace(case, 0..0)?;
@@ -49,53 +101,45 @@ fn one(resolved: &Resolved, arguments: &Verify, output: &mut Output) -> Result<b
     if !arguments.in_process {
         let program = std::env::current_exe()
             .map_err(|error| CliError::Internal(format!("cannot find this program: {error}")))?;
-        if !agrees(&program, resolved, &own, output)? {
-            return Ok(false);
+        if let Some(differs) = difference(&program, resolved, &own)? {
+            return Ok(differs);
         }
         checked.push("in a second process");
     }
     if let Some(other) = &arguments.against {
-        if !agrees(other, resolved, &own, output)? {
-            return Ok(false);
+        if let Some(differs) = difference(other, resolved, &own)? {
+            return Ok(differs);
         }
         checked.push("in the other build");
     }
-    let word = output.paint(Tone::Good, "the same");
-    let (name, digest, events) = (&case.scenario, &report.digest, grouped(report.events));
-    output.line(format!("{word}  {name:<24} {digest}  {events} events, {}", checked.join(", ")))?;
-    Ok(true)
+    Ok(Outcome::Same { digest: report.digest.clone(), events: report.events, checked })
 }
 
-/// Whether `program` makes the same run. If not, prints the first event that differs from both.
-fn agrees(
+/// The first event that differs, if `program` makes another run.
+fn difference(
     program: &Path,
     resolved: &Resolved,
     own: &Trace,
-    output: &mut Output,
-) -> Result<bool, CliError> {
+) -> Result<Option<Outcome>, CliError> {
     let token = resolved.case.token.as_str();
     let there = trace_of(program, token, &(0..0))?;
     if there == *own {
-        return Ok(true);
+        return Ok(None);
     }
-    let word = output.paint(Tone::Bad, "differs");
     let here = |events: Range<u64>| -> Result<Trace, CliError> {
         Ok(resolved.subject.trace(&resolved.case, events)?)
     };
     let found = first_difference(here, |events| trace_of(program, token, &events))?;
-    let first = found.as_ref().map_or(0, |found| found.event);
-    output.line(format!("{word}  {token}: first at event {first}"))?;
-    output.line(format!("  - here:  {}", own.digest))?;
-    output.line(format!("  - there: {} ({})", there.digest, program.display()))?;
+    let (event, program) = (found.as_ref().map_or(0, |found| found.event), program.display());
+    let mut facts =
+        vec![format!("here:  {}", own.digest), format!("there: {} ({program})", there.digest)];
     match found {
-        Some(found) => {
-            found.facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
+        Some(found) => facts.extend(found.facts),
+        None => {
+            facts.push("both agreed when they were repeated: the difference is intermittent".into())
         }
-        None => output.line(String::from(
-            "  - both agreed when they were repeated: the difference is intermittent",
-        ))?,
     }
-    Ok(false)
+    Ok(Some(Outcome::Differs { event, facts, program: Some(program.to_string()) }))
 }
 
 /// The run of `token` as another process makes it.

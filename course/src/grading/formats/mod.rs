@@ -3,6 +3,7 @@
 mod classroom;
 mod feedback;
 mod gradescope;
+mod json;
 mod junit;
 mod notes;
 mod page;

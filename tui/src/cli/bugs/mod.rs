@@ -10,6 +10,7 @@ mod tests;
 use orrery_harness::{Report, RunOptions, Verdict};
 use orrery_sim::{Bug, Difficulty};
 use serde::Serialize;
+use serde_json::{Value as Json, json};
 
 use super::args::{Bugs, Which};
 use super::output::{Output, Tone};
@@ -33,13 +34,15 @@ struct Entry {
 
 pub(super) fn bugs(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<Exit, CliError> {
     if arguments.verify {
-        return verify(cli, output);
+        return output
+            .text_or_json(arguments.json, "bugs", |output| verify(cli, arguments, output));
     }
     if arguments.shrink {
         return sizes::sizes(cli, arguments, output);
     }
     if let Some(path) = &arguments.table {
-        return table::table(cli, arguments, path, output);
+        let table = |output: &mut Output| table::table(cli, arguments, path, output);
+        return output.text_or_json(arguments.json, "missed", table);
     }
     let entries: Vec<Entry> = all(cli).map(|(protocol, bug)| entry(protocol, &bug)).collect();
     if arguments.json {
@@ -78,10 +81,19 @@ const fn entry(protocol: &'static str, bug: &Bug) -> Entry {
     }
 }
 
-/// Replays the committed token of every bug.
-fn verify(cli: &Cli, output: &mut Output) -> Result<Exit, CliError> {
-    let mut exit = Exit::AsExpected;
-    for (_, bug) in all(cli) {
+/// The bugs that `--only` names, or all of them.
+fn chosen(cli: &Cli, only: &[String]) -> Result<Vec<(&'static str, Bug)>, CliError> {
+    if let Some(id) = only.iter().find(|id| all(cli).all(|(_, bug)| bug.id != *id)) {
+        let known = all(cli).map(|(_, bug)| bug.id).collect::<Vec<_>>().join(", ");
+        return Err(CliError::Input(format!("there is no bug `{id}`: there are {known}")));
+    }
+    Ok(all(cli).filter(|(_, bug)| only.is_empty() || only.iter().any(|id| id == bug.id)).collect())
+}
+
+/// Replays the committed token of each bug.
+fn verify(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<(Exit, Vec<Json>), CliError> {
+    let (mut exit, mut results) = (Exit::AsExpected, Vec::new());
+    for (_, bug) in chosen(cli, &arguments.only)? {
         let said = match token_of(&bug) {
             None => Err(String::from("no token is committed for it")),
             Some(token) => caught(cli, token, &bug)?,
@@ -91,15 +103,19 @@ fn verify(cli: &Cli, output: &mut Output) -> Result<Exit, CliError> {
                 let word = output.paint(Tone::Good, "caught");
                 let finder = report.violation.map_or(String::new(), |failure| failure.found_by);
                 output.line(format!("{word}      {:<4} by {finder}: {}", bug.id, report.token))?;
+                results.push(
+                    json!({ "id": bug.id, "caught": true, "by": finder, "token": report.token }),
+                );
             }
             Err(reason) => {
                 exit = Exit::NotAsExpected;
                 let word = output.paint(Tone::Bad, "NOT caught");
                 output.line(format!("{word}  {:<4} {reason}", bug.id))?;
+                results.push(json!({ "id": bug.id, "caught": false, "reason": reason }));
             }
         }
     }
-    Ok(exit)
+    Ok((exit, results))
 }
 
 /// The committed token of a bug.

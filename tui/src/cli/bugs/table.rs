@@ -46,34 +46,24 @@ struct Row {
     token: Option<String>,
 }
 
-/// Measures how fast each bug is found and writes the table.
+/// Measures how fast each bug is found and writes the table. Also returns the bugs that are harder to find than they say.
 pub(super) fn table(
     cli: &Cli,
     arguments: &Bugs,
     path: &Path,
     output: &mut Output,
-) -> Result<Exit, CliError> {
-    let bugs: Vec<(&'static str, Bug)> = all(cli).collect();
-    for id in &arguments.only {
-        if !bugs.iter().any(|(_, bug)| bug.id == id) {
-            let known: Vec<&str> = bugs.iter().map(|(_, bug)| bug.id).collect();
-            let known = known.join(", ");
-            return Err(CliError::Input(format!("there is no bug `{id}`: there are {known}")));
-        }
-    }
-    let is_meant =
-        |bug: &Bug| arguments.only.is_empty() || arguments.only.iter().any(|id| id == bug.id);
+) -> Result<(Exit, Vec<&'static str>), CliError> {
+    let bugs = super::chosen(cli, &arguments.only)?;
     let mut rows = Lines::kept(path, COLUMNS, |line| line.strip_prefix("| ")?.split(" |").next());
     let tokens_path = arguments.tokens.as_deref();
     let mut tokens = tokens_path
         .map_or_else(Lines::default, |path| Lines::kept(path, "", |line| line.split(' ').next()));
     let mut searches = Searches::open(&path_beside(path))?;
     if arguments.fresh {
-        let meant = bugs.iter().map(|(_, bug)| bug).filter(|bug| is_meant(bug));
-        searches.forget(&meant.map(|bug| bug.id).collect::<Vec<_>>())?;
+        searches.forget(&bugs.iter().map(|(_, bug)| bug.id).collect::<Vec<_>>())?;
     }
-    let mut exit = Exit::AsExpected;
-    for (protocol, bug) in bugs.iter().filter(|(_, bug)| is_meant(bug)) {
+    let mut missed = Vec::new();
+    for (protocol, bug) in &bugs {
         let old = rows.0.get(bug.id).cloned().unwrap_or_default();
         if arguments.costs {
             if old.is_empty() {
@@ -89,19 +79,19 @@ pub(super) fn table(
         let found = measure(cli, bug, arguments, &mut searches, output)?;
         let standing = standing(bug, &found, arguments.limit);
         if standing.is_some_and(|word| word == "missed") {
-            exit = Exit::NotAsExpected;
+            missed.push(bug.id);
         }
         let lines = described(protocol, bug, standing, &found, arguments.limit);
         rows.put(bug.id, completed(cli, &lines, &old, &mut searches, output)?);
         let token = found.iter().find_map(|row| row.token.as_ref());
         tokens.put(bug.id, token.map_or(String::new(), |token| format!("{} {token}\n", bug.id)));
     }
-    let order: Vec<&str> = bugs.iter().map(|(_, bug)| bug.id).collect();
+    let order: Vec<&str> = all(cli).map(|(_, bug)| bug.id).collect();
     write(path, &[HEAD, &origin(arguments, path), COLUMNS, &rows.text(&order)].concat())?;
     if let Some(path) = tokens_path {
         write(path, &tokens.text(&order))?;
     }
-    Ok(exit)
+    Ok((if missed.is_empty() { Exit::AsExpected } else { Exit::NotAsExpected }, missed))
 }
 
 /// The paragraph that says how the rows were measured. It stays as it is in the file if most rows do.

@@ -52,7 +52,7 @@ impl Files {
             limit: 40,
         };
         change(&mut arguments);
-        table(cli, &arguments, &self.table, &mut Output::nowhere())
+        table(cli, &arguments, &self.table, &mut Output::nowhere()).map(|(exit, _)| exit)
     }
 
     /// The cells of each row.

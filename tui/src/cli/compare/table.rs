@@ -8,6 +8,7 @@ use orrery_sim::registration::Statistic;
 
 use super::Row;
 use crate::cli::CliError;
+use crate::cli::digits::significant;
 use crate::cli::output::{Output, Tone};
 
 /// The width of the terminal.
@@ -28,7 +29,7 @@ type Cell = Box<dyn Fn(&Row) -> Option<String>>;
 
 /// The cells of one line, each at the right end of its column.
 fn aligned<T: Display>(cells: impl Iterator<Item = T>, width: usize) -> String {
-    cells.fold(String::new(), |line, cell| format!("{line}{cell:>width$}"))
+    cells.fold(String::new(), |line, cell| format!("{line} {cell:>0$}", width - 1))
 }
 
 /// Prints the table, as many columns beside each other as fit.
@@ -138,11 +139,6 @@ fn own(rows: &[Row]) -> Vec<Line> {
 
 /// Formats a number: large ones without decimals, small ones with three significant digits.
 fn shown(number: f64) -> String {
-    let text = match number.abs() {
-        large if 1_000.0 <= large => return format!("{number:.0}"),
-        middle if 100.0 <= middle => format!("{number:.1}"),
-        _ => format!("{number:.2}"),
-    };
-    let trimmed = text.trim_end_matches('0').trim_end_matches('.');
-    if trimmed == "-0" { String::from("0") } else { trimmed.to_string() }
+    let places = [1_000.0, 100.0].into_iter().filter(|limit| number.abs() < *limit).count();
+    significant(number, 3, places)
 }

@@ -49,6 +49,9 @@ pub(in crate::cli) struct Calibrate {
     /// How many runs to make at a time [default: one per core]
     #[arg(long)]
     pub jobs: Option<NonZero<usize>>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
 }
 
 #[derive(Debug, Args)]
@@ -91,4 +94,7 @@ pub(in crate::cli) struct Grade {
     /// Test one part of the submissions, such as 1/4, and only save the results. `auto` is as for `sweep`
     #[arg(long, value_name = "I/N|auto")]
     pub shard: Option<ShardChoice>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
 }

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use orrery_course::grading::Course;
 use orrery_course::{Assignment, Calibration, Error, Options, Rejection, Requirement, evaluate};
+use serde_json::{Value as Json, json};
 
 use super::args::Calibrate;
 use crate::cli::output::{Output, Tone, bar};
@@ -17,12 +18,37 @@ pub(super) fn calibrate(
     arguments: &Calibrate,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
+    output.text_or_json(arguments.json, "assignments", |output| all(cli, arguments, output))
+}
+
+/// The result of one assignment for `--json`.
+pub(in crate::cli) fn as_json(calibration: &Calibration, problems: &[String]) -> Json {
+    let Calibration { reference, skeleton, wrong } = calibration;
+    let rejection = |own: &Rejection| {
+        json!({
+            "solution": own.solution, "requirement": own.outcome.name,
+            "rejected": own.problem().is_none(), "seed": own.seed(),
+        })
+    };
+    json!({
+        "assignment": reference.assignment, "problems": problems, "possible": reference.possible(),
+        "reference": { "points": reference.points(), "requirements": reference.requirements },
+        "skeleton": { "points": skeleton.points() },
+        "wrong": wrong.iter().map(rejection).collect::<Vec<_>>(),
+    })
+}
+
+fn all(
+    cli: &Cli,
+    arguments: &Calibrate,
+    output: &mut Output,
+) -> Result<(Exit, Vec<Json>), CliError> {
     let path = arguments.course.as_deref().unwrap_or(Path::new(Course::FILE));
     let is_needed = arguments.course.is_some() || arguments.assignments.is_empty();
     let course = (is_needed || path.exists()).then(|| Course::load(path)).transpose()?;
-    let mut exit = Exit::AsExpected;
+    let (mut exit, mut results) = (Exit::AsExpected, Vec::new());
     for assignment in chosen(course.as_ref(), &arguments.assignments)? {
-        let bar = bar(0, "testing {msg}", false);
+        let bar = bar(0, "testing {msg}", arguments.json);
         let options = Options {
             seeds: &|own: &Requirement| (0..arguments.seeds.max(own.seeds)).collect(),
             verify_below: Some(VERIFIED_SEEDS),
@@ -38,11 +64,12 @@ pub(super) fn calibrate(
         }
         bar.finish_and_clear();
         report(&calibration, &problems, output)?;
+        results.push(as_json(&calibration, &problems));
         if !problems.is_empty() {
             exit = Exit::NotAsExpected;
         }
     }
-    Ok(exit)
+    Ok((exit, results))
 }
 
 fn chosen(course: Option<&Course>, names: &[String]) -> Result<Vec<Assignment>, Error> {

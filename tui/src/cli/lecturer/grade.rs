@@ -1,6 +1,7 @@
 //! `orrery grade`: tests the submissions of a class, and writes the marks.
 
 use orrery_course::grading::{self, Course, Graded, Grader, Marks};
+use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
 use super::args::Grade;
@@ -18,7 +19,8 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         Output::aside(&format!("warning: this system does not isolate {gap}"));
     }
 
-    let bar = bar(entries.len() as u64, "{bar:30} {pos}/{len} submissions  {eta} left", false);
+    let bar =
+        bar(entries.len() as u64, "{bar:30} {pos}/{len} submissions  {eta} left", arguments.json);
     let graded = grader.grade(&entries, super::jobs(arguments.jobs), &|| bar.inc(1));
     bar.finish_and_clear();
     let resumed = graded.iter().filter(|own| own.is_resumed).count();
@@ -27,15 +29,27 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     let marks = Marks::new(&course, &graded);
     if shard.is_whole() {
         marks.write(out)?;
+    } else {
+        for error in graded.iter().filter_map(Graded::error) {
+            Output::complain(&error.to_string());
+        }
+    }
+    if arguments.json {
+        let notes = marks.notes(false);
+        output.json(&json!({
+            "as_expected": marks.are_certain(), "out": out.display().to_string(),
+            "shard": (!shard.is_whole()).then(|| shard.to_string()),
+            "submissions": graded.len(), "resumed": resumed,
+            "students": shard.is_whole().then(|| marks.json()),
+            "notes": notes.lines().collect::<Vec<_>>(),
+        }))?;
+    } else if shard.is_whole() {
         table(&marks.rows(), output)?;
         output.line(format!("\n{}", marks.notes(false)))?;
         let [csv, notes, pages] =
             ["marks.csv", "notes.txt", "students"].map(|name| out.join(name).display().to_string());
         output.line(format!("wrote {csv}, {notes}, and the pages in {pages}"))?;
     } else {
-        for error in graded.iter().filter_map(Graded::error) {
-            Output::complain(&error.to_string());
-        }
         output.line(format!(
             "shard {shard} is saved in {}: after all shards, run the command without `--shard`",
             out.display()

@@ -1,7 +1,7 @@
 //! The commands for lecturers.
 
 pub(super) mod args;
-mod calibrate;
+pub(super) mod calibrate;
 mod course;
 mod grade;
 

@@ -91,4 +91,7 @@ pub(in crate::cli) struct NewAssignment {
     /// Check only this requirement; can be repeated
     #[arg(long, requires = "check", value_name = "REQUIREMENT")]
     pub only: Vec<String>,
+    /// Print one JSON object
+    #[arg(long, requires = "check")]
+    pub json: bool,
 }

@@ -7,6 +7,7 @@ use orrery_harness::text::shell_path;
 
 use super::args::NewAssignment;
 use super::{report, with_progress};
+use crate::cli::lecturer::calibrate::as_json;
 use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, environment, new};
 
@@ -16,7 +17,8 @@ pub(in crate::cli) fn new_assignment(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     if arguments.check {
-        return check(cli, arguments, output);
+        return output
+            .text_or_json(arguments.json, "assignments", |output| check(cli, arguments, output));
     }
     let (folder, files) = (Path::new(&arguments.name), Assignment::template());
     if folder.exists() {
@@ -32,7 +34,11 @@ pub(in crate::cli) fn new_assignment(
     Ok(Exit::AsExpected)
 }
 
-fn check(cli: &Cli, arguments: &NewAssignment, output: &mut Output) -> Result<Exit, CliError> {
+fn check(
+    cli: &Cli,
+    arguments: &NewAssignment,
+    output: &mut Output,
+) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
     // An author who has a folder with a built-in name means the folder.
     let folder = Path::new(&arguments.name);
     let assignment = if folder.join("solutions").is_dir() {
@@ -54,16 +60,17 @@ fn check(cli: &Cli, arguments: &NewAssignment, output: &mut Output) -> Result<Ex
     output.line(output.paint(Tone::Strong, "\nThe wrong solutions"))?;
     rejections(&calibration.wrong, output)?;
     let problems = calibration.problems();
+    let results = [as_json(&calibration, &problems)];
     output.line("")?;
     for problem in &problems {
         output.line(format!("{}  {problem}", output.paint(Tone::Bad, "fail")))?;
     }
     if !problems.is_empty() {
-        return Ok(Exit::NotAsExpected);
+        return Ok((Exit::NotAsExpected, results));
     }
     let (word, points) = (output.paint(Tone::Good, "pass"), calibration.reference.points());
     output.line(format!("{word}  the reference earns all {points} points, the skeleton none, and each wrong solution is rejected"))?;
-    Ok(Exit::AsExpected)
+    Ok((Exit::AsExpected, results))
 }
 
 fn rejections(all: &[Rejection], output: &mut Output) -> Result<(), CliError> {

@@ -3,6 +3,7 @@
 use orrery_harness::Verdict;
 use orrery_harness::sweep::{SweepHeader, SweepReport};
 
+use crate::cli::digits::significant;
 use crate::cli::output::{Output, Tone};
 use crate::cli::story::grouped;
 use crate::cli::{CliError, environment};
@@ -93,9 +94,7 @@ fn statistics(
             unit => format!("{} ({unit})", known.name),
         };
         let numbers = [summary.mean, summary.sd, summary.min, summary.p50, summary.max];
-        let shown: Vec<String> = numbers.iter().map(|number| format!("{number:.4}")).collect();
-        let trimmed = shown.iter().map(|text| text.trim_end_matches('0').trim_end_matches('.'));
-        let cells: Vec<String> = trimmed.map(|text| format!("{text:>12}")).collect();
+        let cells = numbers.map(|number| format!("{:>12}", significant(number, 4, 4)));
         output.line(format!("  {name:<24} {}", cells.join(" ")))?;
     }
     Ok(())

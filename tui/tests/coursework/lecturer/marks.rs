@@ -129,3 +129,28 @@ fn a_node_that_is_not_deterministic_gets_the_same_files_twice() {
     class.shell("orrery grade in; orrery grade in --out again; diff -r marks again");
     class.assert_nothing_for("ada", "not deterministic");
 }
+
+#[test]
+fn grading_and_calibration_print_one_json_object() {
+    let class = Class::new("hidden_factor = 0");
+    let json = |code, command: &str| -> Json {
+        class.exits(code, &format!("orrery {command} --json >printed"));
+        class.read("printed").parse().unwrap()
+    };
+    class.submit("ada", "pass");
+    class.submit("ben", "return");
+    let shard = json(0, "grade in --shard 1/2");
+    assert!(shard["shard"] == "1/2" && shard["students"].is_null(), "{shard}");
+    let marks = json(0, "grade in");
+    let [ada, ben] = [0, 1].map(|place| &marks["students"][place]);
+    assert!(ada["student"] == "ada" && ada["assignments"][0]["points"] == 10, "{marks}");
+    assert!(ada["total"] == 100 && ben["total"] == 0 && marks["resumed"] == 1, "{marks}");
+    assert_has(&class.read("marks/marks.csv"), "ada,10,100");
+
+    for command in ["course calibrate --seeds 1", "new assignment ./mini --check"] {
+        assert_eq!(json(0, command)["assignments"][0]["reference"]["points"], 10);
+    }
+    class.write("mini/solutions/reference.py", class.read("in/mini/ben/node.py"));
+    let failed = json(1, "course calibrate --seeds 1");
+    assert!(failed["as_expected"] == false && failed["assignments"][0]["problems"][0].is_string());
+}
