@@ -7,7 +7,7 @@ use crate::picture::Around;
 use crate::sorting;
 
 use super::search::{Answer, OperationOf, Search};
-use super::shorten::{Earlier, Short, shorten};
+use super::shorten::{Earlier, SHORT, Short, shorten};
 use super::shrink::{READABLE, Shrunk};
 use super::sight::{self, Sight};
 use super::window::Window;
@@ -43,9 +43,6 @@ impl Pattern {
 
 /// How many operations are examined to find one whose effect a response shows.
 const SUSPECTS: usize = 100;
-
-/// A window of at most this many operations is shown as it is.
-const SHORT: usize = 6;
 
 /// Explains why no order explains the responses of `part` up to that of `last`.
 pub(super) fn explain<M: Model>(
@@ -104,10 +101,7 @@ fn shortest<'a, M: Model>(
     };
     // Trimming a long window takes long, and it cannot improve on a few operations with their cause.
     let early = (places.len() > READABLE).then(short);
-    let is_good = |short: &Short<'a, M>| {
-        short.is_stale && short.shows_cause && short.operations.len() <= SHORT
-    };
-    if !early.iter().flatten().any(is_good) {
+    if !early.iter().flatten().any(Short::is_good) {
         trim::trim(model, &mut shrunk, question);
     }
     let len = shrunk.window.kept.len();

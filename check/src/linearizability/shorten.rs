@@ -19,6 +19,9 @@ use super::Consistency;
 use super::search::{Answer, OperationOf, Search};
 use super::sight::{Sight, is_over};
 
+/// A window of at most this many operations is shown as it is.
+pub(super) const SHORT: usize = 6;
+
 /// The most operations that lead to the state of a cut, and the most that follow it.
 const LEAD: usize = 3;
 const TAIL: usize = 32;
@@ -51,6 +54,13 @@ pub(super) struct Short<'a, M: Model> {
     pub(super) is_stale: bool,
     /// Whether it shows the operation that ended this state, or shows how every state came about.
     pub(super) shows_cause: bool,
+}
+
+impl<M: Model> Short<'_, M> {
+    /// Returns whether no other window would be much easier to understand.
+    pub(super) const fn is_good(&self) -> bool {
+        self.is_stale && self.shows_cause && self.operations.len() <= SHORT
+    }
 }
 
 /// Returns the best short window for `operations`, which contradict each other from the response of

@@ -16,6 +16,7 @@ use super::candidate;
 use super::near;
 use super::search::OperationOf;
 use super::settle::{Found, settle};
+use super::shorten::shorten;
 use super::sight::{self, Facts, Sight};
 use super::window::Window;
 
@@ -39,6 +40,10 @@ const LONG: usize = 2 * READABLE;
 /// shrunk: each attempt to remove an operation takes as long as checking all of them.
 const ENDLESS: usize = 1_000;
 
+/// If no small part of more operations than this is violated, they probably form a chain. Shrinking
+/// it would take cubic time, and [`shorten`] would then replace the result.
+const CHAIN: usize = 200;
+
 /// Shrinks `operations`, which contradict each other from the response of `last` on.
 pub(super) fn shrink<'a, M: Model>(
     model: &M,
@@ -53,6 +58,14 @@ pub(super) fn shrink<'a, M: Model>(
     }
     let facts = facts(model, operations, question.0);
     let near = near::violated(model, operations, last, &facts, question);
+    if near.is_none()
+        && operations.len() > CHAIN
+        && question.0 == Consistency::Linearizable
+        && shorten(model, (operations, &[]), last, question.1).is_some_and(|short| short.is_good())
+    {
+        let window = Window::whole(operations, (0..operations.len()).collect());
+        return Shrunk { window, is_minimal: false };
+    }
     let whole = shrink_whole(model, near.as_deref().unwrap_or(operations), last, &facts, question);
     if whole.window.kept.len() <= READABLE {
         return whole;

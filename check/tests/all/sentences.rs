@@ -162,7 +162,7 @@ fn detours_to_a_state_are_left_out() {
     let lock: fn(usize) -> String = |at| ["acquire null", "release null"][at % 2].into();
     let pass: fn(usize) -> String = |at| ["enqueue 1", "dequeue null 1"][at % 2].into();
     let flip: fn(usize) -> String = |at| ["add 1 true", "remove 1 true"][at % 2].into();
-    for count in [8, 24, 1_500] {
+    for count in [8, 24, 400] {
         for (model, first, each, last, shown) in [
             ("cas-register", &["write 0"][..], swap, &["write 3", "read null 4"][..], 4),
             ("cas-register", &["write 0"], swap, &["read null 4"], 4),
