@@ -41,10 +41,13 @@ fn plan(scenario: &str) -> Option<usize> {
     lines.next().map(|_| lines.take_while(|line| *line != "]").count() + 2)
 }
 
-/// What is wrong with a script that a page names: `stories.rs::name`, or the scenario `raft/name`.
+/// What is wrong with a script that a page names: `stories.rs::name`, the scenario `raft/name`, or `rare/name`.
 fn problem(folder: &str, script: &str) -> Option<String> {
     let lines = match script.split_once("::") {
         Some((file, name)) => length(&read(format!("tests/{folder}/{file}")), name),
+        None if script.starts_with("rare/") => {
+            plan(&read(format!("../scenarios/tests/all/{script}.toml")))
+        }
         None => plan(&read(format!("../scenarios/catalogue/{script}.toml"))),
     };
     match lines {
