@@ -128,6 +128,10 @@ impl Worlds {
     pub fn draw(&self, seed: u64) -> Result<Case, ScenarioErrors> {
         let draw = &mut Randomness::new(seed).at(StreamId::new(Domain::Config, 0, 1), 0);
         let (scenario, entry) = pick(&self.scenarios, draw);
+        let plain = self.case(scenario, entry)?;
+        // Links between single nodes give these nodes their parts in the scenario.
+        let keeps_links =
+            |case: &Case| plain.links.overrides.is_empty() || plain.nodes <= case.nodes;
         for _ in 0..ATTEMPTS {
             let mut drawn = entry.clone();
             for alternatives in &self.declared {
@@ -138,12 +142,15 @@ impl Worlds {
             drawn.extend(
                 self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned(),
             );
-            if let Some(case) = self.case(scenario, &drawn).ok().filter(|case| self.can_start(case))
+            if let Some(case) = self
+                .case(scenario, &drawn)
+                .ok()
+                .filter(|case| keeps_links(case) && self.can_start(case))
             {
                 return Ok(case);
             }
         }
-        self.case(scenario, entry)
+        Ok(plain)
     }
 
     /// Some contradictions show only when the swarm is drawn.

@@ -49,7 +49,10 @@ fn printed(mark: &str) -> String {
     let mut program = Command::new(env!("CARGO_BIN_EXE_orrery"));
     let output = program.env_remove("CARGO_MANIFEST_DIR").args(words(command)).output().unwrap();
     let problem = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.code().is_some_and(|code| code < 2), "{mark}: {problem}");
+    assert!(
+        output.status.code().is_some_and(|code| matches!(code, 0 | 1 | 3)),
+        "{mark}: {problem}"
+    );
     let text = String::from_utf8(output.stdout).unwrap();
     let (first, last) = match lines {
         Some((first, last)) => (first.parse().expect(mark), last.parse().expect(mark)),

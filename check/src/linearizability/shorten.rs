@@ -153,9 +153,12 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
         };
         let (leads, is_stale) = (walk.leads(before), seen.is_some());
         for state in seen.filter(leads_on).into_iter().chain([anchor.before]) {
-            if let Some(operations) = leads.get(&state).map(|lead| window(lead))
-                && self.is_violated(&operations, walk.states.get(INITIAL))
+            // The lead can contradict the tail without some of its operations.
+            if let Some(all) = leads.get(&state).map(|lead| window(lead))
+                && let Some(needed) =
+                    self.shrunk(&all, (0..all.len()).collect(), walk.states.get(INITIAL))
             {
+                let operations = needed.into_iter().map(|index| all[index]).collect();
                 let earlier = Earlier::Detours;
                 return Some(Short { operations, earlier, is_stale, shows_cause: true });
             }

@@ -46,6 +46,10 @@ const REVISIONS: &[Change] = &[
     of(&["paxos"], "a process votes after a crash before its first sync"),
     of(&["records"], "a server drops a spare copy only on reports that are younger than that copy"),
     of(&["dht"], "a Chord node remembers silent successors and asks them again"),
+    of(
+        &["service"],
+        "a warm cache starts with the copies that expiry, writes and its share of the keys would have left",
+    ),
     Change {
         scope: Scope::Scenarios(has_swarm_and_other_outages),
         what: "random faults count a node as down whatever took it down, such as a full or failing disk",

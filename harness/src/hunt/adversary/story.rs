@@ -26,7 +26,18 @@ pub(in crate::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<
     let is_end = |row: &Row| matches!(action(row), Some(ActionKind::Cut | ActionKind::Calm));
     let (moves, end) = rows.split_at(rows.iter().position(is_end).unwrap_or(rows.len()));
 
-    let senders: BTreeSet<u64> = moves.iter().filter_map(|row| Some(arrival(row)?.1)).collect();
+    // A message that waits for a sync leaves in the event of the disk.
+    let origin = |sent: u64| {
+        Some(&rows[sent as usize - 1])
+            .filter(|row| row.kind == RowKind::Synced)
+            .and_then(|row| row.cause)
+            .unwrap_or(sent)
+    };
+    let senders: BTreeSet<u64> =
+        moves.iter().filter_map(|row| Some(origin(arrival(row)?.1))).collect();
+    let is_told_timer = |row: &Row| {
+        row.kind == RowKind::Timer && (senders.contains(&row.number) || !row.notes.is_empty())
+    };
     let matters =
         |row: &Row| row.number == last || cited.contains(&row.number) || is_milestone(row);
     let mut lines = vec![];
@@ -45,35 +56,32 @@ pub(in crate::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<
             };
             *later = message.number.max(*later);
             lines.push(line(row, &remark));
-        } else if matters(row)
-            || is_decision(row)
-            || row.kind == RowKind::Timer && senders.contains(&row.number)
-        {
+        } else if matters(row) || is_decision(row) || is_told_timer(row) {
             lines.push(line(row, ""));
         }
     }
-    if let Some(first) = end.first() {
-        let fate = if action(first) == Some(ActionKind::Cut) { "are lost" } else { "arrive" };
-        let text = format!("faults end: all other messages {fate}, and the network works");
-        lines.push(format!("{:>12}  #{:<5} {text}", first.time.to_string(), first.number));
-        let is_routine = |row: &Row| row.number != last && !cited.contains(&row.number);
-        let causes: BTreeSet<u64> =
-            why::cone(session, last).chain.into_iter().rev().take(END_LINES).collect();
-        let is_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
-        let is_cause =
-            |row: &Row| !is_goal && arrival(row).is_some() && causes.contains(&row.number);
-        let is_routine = |row: &Row| is_routine(row) && !is_cause(row);
-        let shown = end.iter().filter(|row| matters(row) || is_decision(row) || is_cause(row));
-        let mut room = END_LINES;
-        for row in shown.filter(|row| row.number != last || !is_goal) {
-            if is_routine(row) {
-                let Some(left) = room.checked_sub(1) else { continue };
-                room = left;
-            }
-            lines.push(line(row, ""));
-        }
-    }
+    let is_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
+    // The last steps towards a violation. A missed goal has none.
+    let chain = if is_goal { vec![] } else { why::cone(session, last).chain };
+    let causes: BTreeSet<u64> = chain.into_iter().rev().take(END_LINES).collect();
+    let is_needed = |row: &Row| {
+        cited.contains(&row.number)
+            || causes.contains(&row.number) && (row.number == last || arrival(row).is_some())
+    };
+    lines.extend(fair_end(end, is_needed));
     lines
+}
+
+/// The lines about the time after the moves: the events that are needed, and the first milestones.
+fn fair_end(rows: &[Row], is_needed: impl Fn(&Row) -> bool) -> Vec<String> {
+    let Some(first) = rows.first() else { return vec![] };
+    let fate = if action(first) == Some(ActionKind::Cut) { "are lost" } else { "arrive" };
+    let text = format!("faults end: all other messages {fate}, and the network works");
+    let heading = format!("{:>12}  #{:<5} {text}", first.time.to_string(), first.number);
+    let routine = rows.iter().filter(|row| is_milestone(row) || is_decision(row)).take(END_LINES);
+    let routine: BTreeSet<u64> = routine.map(|row| row.number).collect();
+    let shown = rows.iter().filter(|row| is_needed(row) || routine.contains(&row.number));
+    std::iter::once(heading).chain(shown.map(|row| line(row, ""))).collect()
 }
 
 fn action(row: &Row) -> Option<ActionKind> {

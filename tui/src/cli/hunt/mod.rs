@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Finding, Found, Search};
 use orrery_harness::{CaseError, Subject, write_whole};
-use orrery_scenarios::{Scenario, Token, Worlds, write_case};
+use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
 
 use super::args::Hunt;
 use super::output::{Output, bar};
@@ -77,6 +77,14 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
         })?;
         Ground { subject: Arc::clone(subject), worlds, seed: which.seed.unwrap_or(1) }
     } else {
+        let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
+        if !is_scenario && !which.what.contains(['/', '.', '@']) {
+            let hint = did_you_mean(&which.what, &names, "protocols");
+            return Err(CliError::Input(format!(
+                "there is no protocol or scenario `{}`: {hint}",
+                which.what
+            )));
+        }
         let resolved = resolve(cli, which)?.repeatable()?.announced();
         let worlds = Worlds::of_scenario(
             resolved.scenario,
