@@ -229,7 +229,7 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
     let is_late_vote =
         |line: &&str| line.contains("RequestVoteResponse yes") && line.contains("[late");
     assert!(
-        story.iter().flat_map(|line| line.as_str()).any(|line| is_late_vote(&line)),
+        story.iter().filter_map(serde_json::Value::as_str).any(|line| is_late_vote(&line)),
         "{story:#?}"
     );
     assert!(story.len() <= 30, "{story:#?}");

@@ -32,7 +32,7 @@ impl Runner {
                         if state.occurrences.after_fact(when, fact, world) {
                             (is_true, state.occurrences) = (true, Occurrences::default());
                         }
-                    })
+                    });
                 }
                 Some(_) | None => {}
             }

@@ -190,16 +190,7 @@ impl<N: Node> World<N> {
             impurity: None,
             watcher: None,
             is_attended: false,
-            step: Step {
-                number: 0,
-                time: SimTime::ZERO,
-                cause: None,
-                event: Event::Start { node: NodeId(1) },
-                handled_by: None,
-                outcomes: vec![],
-                notes: vec![],
-                ended: vec![],
-            },
+            step: before_the_first_event(),
             writes_since_sync: 0,
             effects: vec![],
             crash_inside: None,
@@ -225,6 +216,20 @@ impl<N: Node> World<N> {
         for index in 0..self.clients.len() {
             self.think(index).expect("a new queue has room for every client");
         }
+    }
+}
+
+/// The placeholder for the last step of a new world.
+const fn before_the_first_event<P: Protocol>() -> Step<P> {
+    Step {
+        number: 0,
+        time: SimTime::ZERO,
+        cause: None,
+        event: Event::Start { node: NodeId(1) },
+        handled_by: None,
+        outcomes: vec![],
+        notes: vec![],
+        ended: vec![],
     }
 }
 

@@ -90,7 +90,7 @@ mod tests {
             }
             assert!(slab.slots.len() < 80);
         }
-        assert_eq!(Vec::from_iter(slab.iter()), [(7, &0), (4_007, &4_000), (8_007, &8_000)]);
+        assert_eq!(slab.iter().collect::<Vec<_>>(), [(7, &0), (4_007, &4_000), (8_007, &8_000)]);
         assert_eq!((slab.get_mut(8).copied(), slab.next_number()), (None, 10_007));
         assert_eq!((slab.remove(4_007), slab.remove(4_007), slab.len()), (Some(4_000), None, 2));
     }

@@ -231,7 +231,7 @@ pub(super) struct Hunt {
     /// Stop after this long, such as 30s or 5min
     #[arg(long, value_name = "DURATION")]
     pub time: Option<orrery_sim::Duration>,
-    /// Stop after this many events; the result is the same on any number of cores [default without --time: 10_000_000]
+    /// Stop after this many events; the result is the same on any number of cores [default without --time: 10000000]
     #[arg(long, value_name = "N", value_parser = count)]
     pub events: Option<u64>,
     /// Give each world one of these values, such as nodes=3,4,5 (repeatable)

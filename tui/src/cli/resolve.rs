@@ -117,7 +117,7 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
             )));
         }
         Some(revised) => {
-            Output::aside(&format!("note: {revised}\nThis is its run on today's code."))
+            Output::aside(&format!("note: {revised}\nThis is its run on today's code."));
         }
         None => {}
     }

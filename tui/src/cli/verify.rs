@@ -136,7 +136,8 @@ fn difference(
     match found {
         Some(found) => facts.extend(found.facts),
         None => {
-            facts.push("both agreed when they were repeated: the difference is intermittent".into())
+            facts
+                .push("both agreed when they were repeated: the difference is intermittent".into());
         }
     }
     Ok(Some(Outcome::Differs { event, facts, program: Some(program.to_string()) }))

@@ -182,13 +182,11 @@ fn bare(case: &Case) -> Case {
 
 /// Whether a goal must be reached after any faults. Others depend on the scenario's plan or on its clients.
 fn is_fair(goal: &Goal, case: &Case) -> bool {
-    match goal.after.as_deref() {
-        Some(item) => item == Swarm::QUIET,
-        None => {
-            let runs_alone = case.clients.count == 0 && case.plan.items.is_empty();
-            case.swarm.is_some() && runs_alone && goal.within.is_none()
-        }
+    if let Some(item) = &goal.after {
+        return item == Swarm::QUIET;
     }
+    let runs_alone = case.clients.count == 0 && case.plan.items.is_empty();
+    case.swarm.is_some() && runs_alone && goal.within.is_none()
 }
 
 /// How long the goals of `bare` may take after the moves. The scenario's faults end at `quiet`, and its run at `end`.
