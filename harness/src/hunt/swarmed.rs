@@ -34,6 +34,7 @@ pub(super) fn run(
         campaign.episodes += 1;
         let mut own = Case { seed, ..aimed.clone() };
         noise::add(&mut own, seed, &model);
+        noise::delay(&mut own, seed, &model);
         // One run in six has no noise and keeps its clients, so that its goals count.
         if !seed.is_multiple_of(6) {
             crowd::gather(&mut own);
