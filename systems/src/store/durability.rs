@@ -260,7 +260,8 @@ impl Registration for Durability {
 
 /// While no message is in transit, the master counts exactly the copies that exist.
 fn counted((): &mut (), step: &Step<Durability>, world: WorldRef<'_, Machine>) -> Facts {
-    let is_quiet = world.in_flight() == 0 && !world.up().any(|(id, _)| world.is_paused(id));
+    let has_messages = 0 < world.in_flight() + world.kept_back();
+    let is_quiet = !has_messages && !world.up().any(|(id, _)| world.is_paused(id));
     let Some(master) = world.node(MASTER).filter(|_| is_quiet && !step.notes.is_empty()) else {
         return vec![];
     };

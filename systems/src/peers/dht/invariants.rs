@@ -83,7 +83,11 @@ fn correct_answer(churn: &mut Churn, step: &Step<Dht>, world: World<'_>) -> Fact
     } else {
         closest(all, *key, *bits, world, &mut truth);
     }
-    let is_cut = || !world.closed_pairs().is_empty() || !world.clogged_pairs().is_empty();
+    let is_cut = || {
+        !world.closed_pairs().is_empty()
+            || !world.clogged_pairs().is_empty()
+            || 0 < world.kept_back()
+    };
     if *owners == truth || is_cut() || world.up().any(|(node, _)| world.is_paused(node)) {
         return vec![];
     }
