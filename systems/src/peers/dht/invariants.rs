@@ -48,9 +48,13 @@ impl Churn {
             Note::Suspected { peer } => is_member(world, *peer),
             _ => *note == Note::Joined,
         };
-        let is_change =
-            matches!(step.event, Event::Deed(_) | Event::Timer { timer: Timer::Hello, .. });
-        if is_change && SimTime::ZERO < step.time || step.notes.iter().any(is_churn) {
+        let is_change = match step.event {
+            Event::Deed(_) => true,
+            // All founders say hello at the start.
+            Event::Timer { timer: Timer::Hello, .. } => SimTime::ZERO < step.time,
+            _ => false,
+        };
+        if is_change || step.notes.iter().any(is_churn) {
             self.1 = Some(step.time);
         }
         vec![]
