@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 
+use orrery_harness::case::Swarm;
 use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
@@ -147,7 +148,7 @@ impl Worlds {
                 .ok()
                 .filter(|case| keeps_links(case) && self.can_start(case))
             {
-                return Ok(case);
+                return Ok(with_general_goals(case, &plain));
             }
         }
         Ok(plain)
@@ -165,6 +166,16 @@ impl Worlds {
     fn case(&self, scenario: &Scenario, drawn: &[Override]) -> Result<Case, ScenarioErrors> {
         scenario.case(&self.registry, None, &[drawn, &self.overrides].concat(), &self.bugs)
     }
+}
+
+/// The world without the goals that need the nodes and parameters of `plain`, such as that all servers apply the clients'
+/// entries. Goals that count from the end of the faults stay, and so do those of a system without clients.
+fn with_general_goals(mut case: Case, plain: &Case) -> Case {
+    let is_other = (case.nodes, &case.parameters) != (plain.nodes, &plain.parameters);
+    if is_other && 0 < case.clients.count {
+        case.checks.goals.retain(|goal| goal.after.as_deref() == Some(Swarm::QUIET));
+    }
+    case
 }
 
 fn pick<'a, T>(choices: &'a [T], draw: &mut Draw<'_>) -> &'a T {
@@ -240,6 +251,15 @@ mod tests {
                 assert!(worlds.scenarios.iter().any(takes), "{protocol}: {set:?}");
             }
         }
+    }
+
+    #[test]
+    fn another_world_keeps_only_the_general_goals() {
+        let scenario = Catalogue::builtin().load("raft/options-chaos").unwrap();
+        let worlds = Worlds::of_scenario(scenario, &crate::registry(), &[], &[]);
+        assert_eq!(worlds.draw(0).unwrap().checks.goals.len(), 2);
+        let larger = worlds.vary("nodes", &[String::from("4")]).unwrap();
+        assert_eq!(larger.draw(0).unwrap().checks.goals.len(), 1);
     }
 
     #[test]
