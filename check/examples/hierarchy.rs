@@ -1,6 +1,6 @@
 //! One history per level of the hierarchy. Each satisfies the weaker levels and violates the stronger ones.
 //!
-//! `cargo run -p orrery-check --example hierarchy` prints what `docs/consistency.md` shows; a test
+//! `cargo run -p orrery-check --example hierarchy` prints what `docs/learn/consistency.md` shows; a test
 //! compares the two. Every verdict comes out of the checkers.
 
 use std::fmt::Write as _;

@@ -145,7 +145,7 @@ fn judgement(report: Report) -> Judgement {
             let (found_by, source) = if is_linearizability {
                 (LINEARIZABILITY, "Herlihy and Wing 1990, section 2")
             } else {
-                (HISTORY, "docs/consistency.md")
+                (HISTORY, "docs/learn/consistency.md")
             };
             Judgement::Violated(Box::new(Failure {
                 found_by: String::from(found_by),

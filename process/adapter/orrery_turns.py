@@ -1,4 +1,4 @@
-"""Speaks the protocol of turns for a program that knows only Maelstrom's. See docs/node-protocol.md."""
+"""Speaks the protocol of turns for a program that knows only Maelstrom's. See docs/reference/node-protocol.md."""
 
 from __future__ import annotations
 

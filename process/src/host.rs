@@ -162,7 +162,7 @@ impl Host for Processes {
         Some(Failure {
             found_by: String::from(PURITY),
             rule: String::from("same inputs, same effects"),
-            source: String::from("docs/processes.md"),
+            source: String::from("docs/test/processes.md"),
             facts,
             event: world.events(),
             time_ns: world.now().as_nanos(),

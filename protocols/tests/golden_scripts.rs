@@ -60,7 +60,7 @@ fn problem(folder: &str, script: &str) -> Option<String> {
 #[test]
 fn each_rule_has_a_short_script() {
     for (page, folder) in PAGES {
-        let text = read(format!("../docs/protocols/{page}.md"));
+        let text = read(format!("../docs/learn/protocols/{page}.md"));
         let is_of_rules =
             |line: &&str| line.starts_with("## ") && line.to_lowercase().contains("rules");
         let section = text.lines().skip_while(|line| !is_of_rules(line)).skip(1);

@@ -11,14 +11,29 @@ use orrery_scenarios::{Catalogue, Token};
 const MARK: &str = "<!-- orrery ";
 const FENCE: &str = "```";
 
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// The pages in this folder and below it.
+fn pages_in(folder: &Path) -> Vec<PathBuf> {
+    let mut pages = Vec::new();
+    for entry in std::fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            pages.extend(pages_in(&path));
+        } else if path.extension().is_some_and(|extension| extension == "md") {
+            pages.push(path);
+        }
+    }
+    pages.sort();
+    pages
+}
+
 /// The pages that may have such blocks.
 fn pages() -> Vec<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let files = std::fs::read_dir(root.join("docs")).unwrap().map(|entry| entry.unwrap().path());
-    let files = files.chain([root.join("README.md")]);
-    let mut pages: Vec<PathBuf> =
-        files.filter(|path| path.extension().is_some_and(|e| e == "md")).collect();
-    pages.sort();
+    let mut pages = pages_in(&root().join("docs"));
+    pages.push(root().join("README.md"));
     pages
 }
 

@@ -1,4 +1,4 @@
-//! The examples in docs/checking.md must be what the checkers print.
+//! The examples in docs/test/checking.md must be what the checkers print.
 
 use std::fmt::Write as _;
 
@@ -6,11 +6,11 @@ use orrery_check::file::{self, Asked};
 use orrery_check::formats::literal;
 use orrery_check::subject::subjects;
 
-const PAGE: &str = include_str!("../../../docs/checking.md");
+const PAGE: &str = include_str!("../../../docs/test/checking.md");
 
 /// Checks that the page has this text. Otherwise the message shows the text that it should have.
 fn shows(text: &str) {
-    assert!(PAGE.contains(text), "docs/checking.md does not show:\n{text}");
+    assert!(PAGE.contains(text), "docs/test/checking.md does not show:\n{text}");
 }
 
 #[test]

@@ -27,12 +27,13 @@ fn every_rung_is_where_it_should_be() {
 
 #[test]
 fn the_page_shows_what_the_checkers_say() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/consistency.md");
+    let path =
+        std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/learn/consistency.md");
     let page = std::fs::read_to_string(&path).unwrap();
     let made = example::page();
     assert!(
         page.ends_with(&made),
-        "docs/consistency.md is not up to date: its end, from the first `##` on, is what \
+        "docs/learn/consistency.md is not up to date: its end, from the first `##` on, is what \
          `cargo run -p orrery-check --example hierarchy` prints"
     );
 }

@@ -1,4 +1,4 @@
-//! An assignment: `assignment.toml` and the files beside it. `docs/assignments.md` describes the format.
+//! An assignment: `assignment.toml` and the files beside it. `docs/teach/assignments.md` describes the format.
 
 mod builtin;
 mod requirement;

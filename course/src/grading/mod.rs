@@ -1,4 +1,4 @@
-//! Grades a class. `docs/lecturers.md` describes the files.
+//! Grades a class. `docs/teach/lecturers.md` describes the files.
 //!
 //! [`find`] lists the submissions to a [`Course`]. A [`Grader`] tests them in isolation and saves each result. [`Marks`]
 //! applies weights and deductions, so a change to those needs no new tests.

@@ -80,7 +80,7 @@ fn without_faults_it_is_a_mutex() {
 /// `UPDATE_DOCS=1` rewrites the story in the page.
 #[test]
 fn the_page_tells_the_story_as_it_is() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/testing.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/test/testing.md");
     let page = std::fs::read_to_string(path).unwrap();
     let (before, rest) = page.split_once("<!-- story of forgetful -->\n```text\n").unwrap();
     let (_, after) = rest.split_once("```\n").unwrap();
@@ -90,5 +90,5 @@ fn the_page_tells_the_story_as_it_is() {
     if std::env::var_os("UPDATE_DOCS").is_some() {
         return std::fs::write(path, current).unwrap();
     }
-    assert!(page == current, "docs/testing.md is stale: UPDATE_DOCS=1 cargo test -p lock");
+    assert!(page == current, "docs/test/testing.md is stale: UPDATE_DOCS=1 cargo test -p lock");
 }

@@ -67,7 +67,7 @@ fn without_sync() {
     claims(false).run(0..1_000);
 }
 
-// docs/journal.md shows the file up to here. What follows tests that page.
+// docs/test/journal.md shows the file up to here. What follows tests that page.
 
 mod support;
 
@@ -129,7 +129,7 @@ mod in_background {
 #[test]
 fn the_page_shows_this_code_and_its_failing_run() {
     let trimmed = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
-    let page = include_str!("../../../docs/journal.md");
+    let page = include_str!("../../../docs/test/journal.md");
     let code = page.split("```").filter_map(|block| block.strip_prefix("rust\n"));
     let own = trimmed(include_str!("counter.rs"));
     assert_eq!(code.clone().count(), 2);
@@ -137,5 +137,5 @@ fn the_page_shows_this_code_and_its_failing_run() {
         assert!(own.contains(&trimmed(block)), "tests/counter.rs differs: {block}");
     }
     let story = claims(false).find(0..1_000).unwrap().expect("an answer is forgotten");
-    support::check_story("journal.md", "without_sync", &story.to_string());
+    support::check_story("test/journal.md", "without_sync", &story.to_string());
 }

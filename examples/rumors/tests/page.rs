@@ -1,4 +1,4 @@
-//! Checks that the steps in docs/first-protocol.md work.
+//! Checks that the steps in docs/test/first-protocol.md work.
 
 #[path = "../../../scenarios/starters/protocol/src/protocol.rs"]
 mod starter;
@@ -9,7 +9,7 @@ use std::process::Command;
 use orrery::prelude::*;
 use starter::{Gossip, Operation, Parameters};
 
-const PAGE: &str = include_str!("../../../docs/first-protocol.md");
+const PAGE: &str = include_str!("../../../docs/test/first-protocol.md");
 
 /// The page's fenced code blocks in this language.
 fn blocks(language: &str) -> Vec<&'static str> {
@@ -51,7 +51,7 @@ fn the_claim_of_the_page_fails_for_the_starter() {
         .unwrap()
         .expect("nobody tells a node what it missed while it was down");
     assert!(failing.summary().starts_with("all know the same"), "{failing}");
-    support::check_story("first-protocol.md", "the starter", &failing.to_string());
+    support::check_story("test/first-protocol.md", "the starter", &failing.to_string());
 }
 
 #[test]

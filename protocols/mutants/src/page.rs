@@ -16,7 +16,7 @@ detect measures how well they would find a mistake that nobody has planted.
 
 A search runs the protocol's scripts once, including those of rare schedules, and its scenarios with random faults with
 many seeds. It *detects* a mutant if a run does not pass, or has over ten times its usual events. The runs are checked by the
-invariants, the goals, the history and the [conformance rules](protocols/conformance.md), as with `orrery sweep --conformance`.
+invariants, the goals, the history and the [conformance rules](test/conformance.md), as with `orrery sweep --conformance`.
 `--without-rules` measures what a sweep detects without that option.
 An *equivalent* mutant makes the nodes send, write and answer the same. A *harmless* one makes
 them behave differently, and the protocol stays safe and live: most of these remove an optimisation. Both labels are

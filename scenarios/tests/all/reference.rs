@@ -8,14 +8,14 @@ use orrery_sim::Predicate;
 use orrery_sim::plan::{Action, DiskFault};
 use serde_json::Value as Json;
 
-const REFERENCE: &str = include_str!("../../../docs/scenario-reference.md");
+const REFERENCE: &str = include_str!("../../../docs/reference/scenarios.md");
 
 /// The pages with examples, which are complete scenarios or fragments that share a head.
 fn pages() -> Vec<(PathBuf, String)> {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference");
     let faults = std::fs::read_dir(docs.join("faults")).expect("the pages of faults");
     let mut paths: Vec<PathBuf> = faults.map(|entry| entry.expect("an entry").path()).collect();
-    paths.push(docs.join("scenario-reference.md"));
+    paths.push(docs.join("scenarios.md"));
     paths.sort();
     let read = |path: PathBuf| {
         let page = std::fs::read_to_string(&path).expect("a page");

@@ -64,7 +64,7 @@ pub struct Service;
 #[non_exhaustive]
 pub struct Parameters {
     /// The parts, in the order of their nodes. Each is a table with a `name`, a `kind` and the keys of that kind, which
-    /// `docs/systems/services.md` lists. Without parts, `n1` is a source and all other nodes are servers.
+    /// `docs/learn/systems/services.md` lists. Without parts, `n1` is a source and all other nodes are servers.
     pub parts: Vec<Json>,
 }
 

@@ -7,7 +7,7 @@ const ELECTION: &str = "process/election --command 'python3 election.py'";
 #[test]
 fn the_starter_passes_and_fails_without_its_sync() {
     let folder = Folder::python("starter");
-    let commands = blocks("processes.md", "sh")[0].replace("0..100", "0..20");
+    let commands = blocks("test/processes.md", "sh")[0].replace("0..100", "0..20");
     folder.run(&format!("set -e\n{commands}"), 0, &["20 pass"]);
     folder.run("grep -v 'self.sync()' broadcast.py > mine/node.py", 0, &[]);
     let sweep = "orrery sweep mine/scenario.toml --seeds 0..100 --stop-at-failure";
@@ -85,7 +85,7 @@ fn an_exploration_finds_a_run_that_fails() {
 #[test]
 fn a_store_gets_the_clients_and_checks_of_built_in_protocols() {
     let folder = Folder::python("store");
-    let scenario = &blocks("processes.md", "toml")[0];
+    let scenario = &blocks("test/processes.md", "toml")[0];
     folder.write("kv.toml", &scenario.replace("5s", "1s").replace("2s", "500ms"));
     folder.run("orrery run kv.toml --set nodes=1", 0, &["linearizable (kv)"]);
     folder.run("orrery export jsonl kv.toml --to 9", 0, &["print asked to"]);
@@ -98,8 +98,8 @@ fn a_store_gets_the_clients_and_checks_of_built_in_protocols() {
 #[test]
 fn a_checker_program_passes_fails_or_leaves_the_verdict_unknown() {
     let folder = Folder::python("checker");
-    folder.write("check.py", &blocks("checker-programs.md", "python")[0]);
-    let keys = blocks("checker-programs.md", "toml")[0].replace("node.py", "store.py");
+    folder.write("check.py", &blocks("test/checker-programs.md", "python")[0]);
+    let keys = blocks("test/checker-programs.md", "toml")[0].replace("node.py", "store.py");
     let rest = "format = 1\ntitle = 'x'\nnodes = 1\nstop_at = '1s'\nclients = { count = 1, mix = { put = 1 } }";
     folder.write("own.toml", &format!("{keys}{rest}"));
     folder.run("orrery run own.toml", 1, &["fail  Agreement", "(#3) n1 noted decided"]);

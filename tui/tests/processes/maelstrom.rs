@@ -32,7 +32,8 @@ fn every_workload_passes_a_correct_node_and_fails_a_wrong_one() {
 #[test]
 fn the_page_leads_from_a_solution_to_its_bug() {
     let folder = Folder::new("page", "process/unmodified");
-    let (commands, story) = (blocks("maelstrom.md", "sh"), &blocks("maelstrom.md", "text")[0]);
+    let (commands, story) =
+        (blocks("test/maelstrom.md", "sh"), &blocks("test/maelstrom.md", "text")[0]);
     folder.run(&commands[0], 1, &[story]);
     let screen = commands[1].replace("tui", "export screen").replace("--at", "--to");
     folder.run(&screen, 0, &["no lost messages"]);

@@ -120,9 +120,12 @@ fn table() -> String {
 
 #[test]
 fn the_page_has_the_table() {
-    let page = include_str!("../../../../docs/transactions.md");
+    let page = include_str!("../../../../docs/test/transactions.md");
     let table = table();
-    assert!(page.contains(&table), "docs/transactions.md has another table than this:\n{table}");
+    assert!(
+        page.contains(&table),
+        "docs/test/transactions.md has another table than this:\n{table}"
+    );
 }
 
 #[test]

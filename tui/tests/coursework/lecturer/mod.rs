@@ -7,7 +7,7 @@ mod services;
 
 use class::Class;
 
-const PAGE: &str = include_str!("../../../../docs/lecturers.md");
+const PAGE: &str = include_str!("../../../../docs/teach/lecturers.md");
 
 fn blocks(language: &str) -> String {
     PAGE.split("```").skip(1).step_by(2).filter_map(|block| block.strip_prefix(language)).collect()

@@ -30,10 +30,10 @@ fn follow(page: &str) {
 
 #[test]
 fn the_page_for_students_works() {
-    follow(include_str!("../../../../docs/students.md"));
+    follow(include_str!("../../../../docs/learn/students.md"));
 }
 
 #[test]
 fn the_page_for_authors_works() {
-    follow(include_str!("../../../../docs/assignments.md"));
+    follow(include_str!("../../../../docs/teach/assignments.md"));
 }
