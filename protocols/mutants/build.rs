@@ -19,10 +19,11 @@ const USED: &[&str] = &[
     "replicated",
     "undisturbed",
 ];
-/// The files and folders of a protocol that judge, measure, show or falsify its rules.
+/// The files and folders of a protocol that describe, judge, measure, show or falsify its rules.
 const NO_RULES: &[&str] = &[
     "bugs",
     "conformance",
+    "details.md",
     "figure",
     "forge",
     "invariants",

@@ -25,6 +25,8 @@
 //! because our links lose messages; a process also sends to itself over the network, as "to all processors" says, so
 //! that *n* replicas cost *n* messages whichever process asks. **Left out:** bounded labels (ABD, section 5), changing
 //! quorums (LS, section 4), and the optimization that skips the second phase of a read if a majority agreed at once.
+//!
+#![doc = include_str!("abd.md")]
 
 mod figure;
 mod invariants;

@@ -25,6 +25,8 @@
 //!   waits for the tail's answer about its key. *protocol-bugs-list* also notes that the paper's rule is not
 //!   sufficient. [`Q12`] is the mistake.
 //! - A version is identified by the place in `Hist` of the update that created it.
+//! - A server returns the version that the tail names only while it is in the chain and has its lease. A removed head may
+//!   have another update at that place.
 //!
 //! # Left out
 //!

@@ -1,20 +1,20 @@
-//! Every rule on the page of a consensus or replication protocol has a golden script: a fixed schedule with an expected
-//! result, short enough to be read next to the paper. The tables of the pages name them. This test checks that they
+//! Every rule of a consensus or replication protocol has a golden script: a fixed schedule with an expected result,
+//! short enough to be read next to the paper. Tables in the crate's documentation name them. This test checks that they
 //! exist.
 
 use std::fs;
 use std::path::Path;
 
-/// Pages, and the folders of their tests.
+/// Files of documentation in `src`, and the folders of their tests.
 const PAGES: &[(&str, &str)] = &[
-    ("raft", "raft"),
-    ("paxos", "paxos"),
-    ("multi-paxos", "multi_paxos"),
-    ("fast-paxos", "fast_paxos"),
-    ("vr", "vr"),
-    ("chain", "chain"),
-    ("abd", "replication"),
-    ("primary-backup", "replication"),
+    ("raft/details.md", "raft"),
+    ("paxos/details.md", "paxos"),
+    ("multi_paxos/details.md", "multi_paxos"),
+    ("fast_paxos/details.md", "fast_paxos"),
+    ("viewstamped/details.md", "vr"),
+    ("chain/details.md", "chain"),
+    ("abd.md", "replication"),
+    ("primary_backup/details.md", "replication"),
 ];
 /// The largest number of lines in a script.
 const LONGEST: usize = 60;
@@ -60,11 +60,9 @@ fn problem(folder: &str, script: &str) -> Option<String> {
 #[test]
 fn each_rule_has_a_short_script() {
     for (page, folder) in PAGES {
-        let text = read(format!("../docs/learn/protocols/{page}.md"));
-        let is_of_rules =
-            |line: &&str| line.starts_with("## ") && line.to_lowercase().contains("rules");
-        let section = text.lines().skip_while(|line| !is_of_rules(line)).skip(1);
-        let section = section.take_while(|line| !line.starts_with("## "));
+        let text = read(format!("src/{page}"));
+        let section = text.lines().skip_while(|line| *line != "# Rules and their tests").skip(1);
+        let section = section.take_while(|line| !line.starts_with("# "));
         let mut table = section.filter(|line| line.starts_with('|'));
         assert!(table.next().is_some_and(|head| head.ends_with("| golden script |")), "{page}");
         let rules: Vec<&str> = table.skip(1).collect();

@@ -54,17 +54,22 @@
 //!   so a wrongly suspected server no longer answers. `suspicion` exceeds `lease` by more than clocks may drift.
 //! - `Hist` is durable before an update is forwarded or acknowledged. The paper's servers lose everything in a crash,
 //!   so the last server of a chain must not fail. Here it may, and the service continues after its restart.
-//! - A server records each configuration before it works in it, and ignores earlier ones after a restart.
+//! - A server records each configuration before it works in it, and ignores earlier ones after a restart. A new head
+//!   would otherwise acknowledge its own updates to the removed head.
 //! - A tail stops being the tail before a new one starts. It tells the master only after the new one has all updates
 //!   that the old one has answered.
 //! - A new tail answers the clients whose updates were not acknowledged. A retry is processed only once (client
 //!   sessions, as in Ongaro's dissertation, §6.3): it enters the chain but does not take effect again.
+//! - A server repeats the last update of `Sent` until it is acknowledged, even if the successor has it. The successor then
+//!   repeats an acknowledgement that was lost, or forgotten in a crash.
 //!
 //! # Left out
 //!
 //! - Many chains, placed on servers by hashing, and the master's balancing of them (§4.3, §5).
 //! - Replication of the master (§3 refers to Paxos for it).
 //! - Pruning of `Hist`: it grows as long as the run does.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod bugs;
 mod client;

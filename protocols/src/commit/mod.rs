@@ -48,11 +48,19 @@
 //!   this. Work names the restart count of its participant, so that a late copy has no effect after a crash either.
 //! - A transaction's name contains its coordinator's restart count, so no disk write is needed to make it unique.
 //! - In linear and decentralised commit, an uncertain participant asks the next one in the chain, or all others.
+//! - In three-phase commit, a pre-commit is durable before it is acknowledged. So the participants can decide after all
+//!   of them have crashed and returned.
+//! - Successors are not elected. Participants take over in turn, and the lower id continues if two turns coincide.
+//! - After a crash, a coordinator answers a client's retry that it does not know, because the transaction may have
+//!   committed.
 //!
 //! # Left out
 //!
 //! - Hierarchies of coordinators; read-only votes in linear, decentralised, three-phase and Paxos Commit.
 //! - Deadlock detection: work that waits too long for locks is cancelled.
+//! - The removal of remembered outcomes; checkpoints on nodes that also coordinate or accept.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod bugs;
 mod conformance;

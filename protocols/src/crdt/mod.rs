@@ -29,6 +29,8 @@
 //! **Kept:** all of that. **Ours:** one protocol for all types; version vectors beside every state, by which a rule
 //! knows what a replica has received; a replica that restarts has a new name. **Left out:** garbage collection of
 //! tombstones, types within types.
+//!
+#![doc = include_str!("details.md")]
 
 mod bugs;
 mod deltas;

@@ -54,6 +54,8 @@
 //! # Left out
 //!
 //! Several thresholds on the same level for different uses; gossip about suspicions, which is in [`swim`](crate::swim).
+//!
+#![doc = include_str!("details.md")]
 
 pub mod bugs;
 mod estimate;

@@ -44,11 +44,19 @@
 //!   sent together.
 //! - Hashes are compared in two steps, the root and then 16 leaves, instead of a deep tree.
 //! - One place per node on the ring.
+//! - A coordinator makes one version for an operation, and gives up a further attempt with an unknown result.
+//! - The first owner of a key removes its tombstones `grace` after the last owner has confirmed the same state. The paper
+//!   does not say when. Cassandra removes them by age alone, and warns that deleted data may return.
 //!
 //! # Left out
 //!
 //! Virtual nodes, joining and leaving, the gossip of membership (§4.8), session guarantees, truncation of clocks except
 //! as a planted bug.
+//!
+//! # Cost
+//!
+//! Without faults, and with a coordinator that owns the key, `Get` and `Add` take 2 message delays and 2(N − 1) messages.
+//! `Put` and `Delete` take twice as much. `protocols/tests/dynamo/stories.rs` tests these as equalities.
 
 pub mod bugs;
 mod coordinator;

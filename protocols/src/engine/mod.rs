@@ -6,6 +6,8 @@
 //! - [`quorum_wait`]: how long the *k*-th of *n* answers takes.
 //! - [`retry_layers`]: services that retry each other, and how their retries multiply.
 //! - [`commit_wait`]: timestamps from inexact clocks.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod at_least_once;
 pub mod commit_wait;

@@ -43,7 +43,8 @@
 //! - Every process has all roles. The roles of one process communicate without messages, and only after the data is
 //!   durable.
 //! - A round consists of a count, its coordinator and its kind. The classic round with a count comes directly after the
-//!   fast one, for its coordinator to recover in.
+//!   fast one, for its coordinator to recover in. In a round between them, acceptors could have voted for something that
+//!   the reported votes do not show.
 //! - Phase 1 asks a classic quorum in fast rounds too, because the proof requires no more.
 //! - Any process whose client waits too long starts a classic round of its own, so no leader election is needed.
 //! - Acceptors vote for the value that reached them first, even if it arrived before *any*.
@@ -53,6 +54,8 @@
 //! - Uncoordinated recovery (§3.2.2), and fast rounds after the first.
 //! - A sequence of decisions.
 //! - Disks that are lost as a whole: that is in `paxos`.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod acceptor;
 pub mod bugs;

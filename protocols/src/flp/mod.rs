@@ -29,6 +29,17 @@
 //! which names the same leader to all (Chandra and Toueg 1996, Ω). They then decide within a few turns. With such a
 //! detector from the start, the scheduler fails immediately.
 //!
+//! # Where to read what
+//!
+//! | the paper (§2) | here |
+//! |---|---|
+//! | a process with an input bit, and an output that is written once | `consensus.rs::Process`: Paxos on one bit, without timers |
+//! | the message buffer; *receive* may return a message or nothing | `scheduler.rs`: it holds all messages, and sends a process its `Step` |
+//! | event, configuration | `configuration.rs::Event`, `Configuration` |
+//! | bivalence | `Configuration::reachable`, which tries only schedules in which one process is silent and another leads |
+//! | lemma 3 | `Configuration::postpone`: a breadth-first search for its steps |
+//! | lemma 2, a bivalent initial configuration | the parameter `inputs` |
+//!
 //! # Left out
 //!
 //! Crashes. The schedule needs none, which makes the result stronger than its name suggests. Unbounded ballots: the

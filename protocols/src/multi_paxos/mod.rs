@@ -58,6 +58,13 @@
 //!   preemption (§3).
 //! - An acceptor that has replaced slots by a snapshot sends the snapshot with its promise.
 //! - Clients' sessions, as for all replicated logs here: [`crate::kv`].
+//! - A process that lost its disk never votes again, and an administrator may replace it. Paxos Made Live (§5.1) lets it
+//!   vote after a whole instance, which is easy to get wrong: see Michael et al., *Recovering Shared Objects Without
+//!   Stable Storage*, 2017. The journal's position tells a lost disk from a new one, as in [`crate::paxos`].
+//! - A leader steps down when it installs a snapshot, or learns that another command than its own was chosen. It
+//!   announces decisions by their slots alone.
+//! - A leader counts its own promise and acceptances when they are durable, as it does those of others.
+//! - A client's request goes to the leader, not to all replicas. A leader that is preempted redirects its clients.
 //!
 //! # Left out
 //!
@@ -65,6 +72,10 @@
 //! - Snapshots in parts: one message carries all of it.
 //! - Processes with only one of the roles replica, leader and acceptor. However, processes outside of the configuration
 //!   only learn.
+//! - A poll before a scout, like Raft's Pre-Vote. A process that was cut off preempts the leader once when it returns.
+//! - A leader that steps down when it hears from nobody. Its clients wait for their timeout.
+//!
+#![doc = include_str!("details.md")]
 
 mod acceptor;
 pub mod bugs;

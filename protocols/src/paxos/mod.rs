@@ -58,6 +58,8 @@
 //! - Other quorums than majorities: that is Flexible Paxos.
 //! - Learners do not ask for missing messages. A learner that misses one learns the value when a proposer proposes
 //!   again.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod acceptor;
 mod ballot;

@@ -52,6 +52,8 @@
 //!
 //! **Left out:** replication of the view service; compaction of logs; the transfer of a state instead of its log;
 //! expiry of sessions.
+//!
+#![doc = include_str!("details.md")]
 
 mod backup;
 pub mod bugs;

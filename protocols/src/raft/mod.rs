@@ -75,19 +75,34 @@
 //!   it has. Changes of membership wait in a queue at the leader.
 //! - A configuration remembers each administrator's last change, so a retry of a change takes effect once.
 //! - A refused Pre-Vote contains the voter's term, from which the asking server continues. A server would only vote in
-//!   a term that it has not reached.
+//!   a term that it has not reached. Otherwise a long log in an old term and a short log in a new one refuse each other
+//!   forever (etcd #8243).
 //! - A learner that refuses a candidate for its log starts an election if no leader appears. It leads until it has
-//!   committed an entry.
-//! - Voters also stick to their leader for the shortest election timeout after a restart.
+//!   committed an entry. A candidate with an uncommitted promotion needs the learner's vote, and the learner's log may
+//!   keep all other voters from winning.
+//! - Voters also stick to their leader for the shortest election timeout after a restart, because a lease must survive
+//!   the crashes of its voters.
 //! - After a leader has sent `TimeoutNow`, it has no leases for the rest of its term, whatever the outcome of the
-//!   transfer.
+//!   transfer. The message may still be on its way (etcd #12704).
 //! - A leader that steps down redirects its waiting clients. Their operations may still take effect, and the session
 //!   table makes the retries harmless.
+//! - Messages have no `candidateId` or `leaderId`, because the network names the sender.
+//! - The first operation of a client opens its session. Servers remember the last number of an expired session, so a
+//!   retry of it ends without an answer, and never takes effect twice.
+//! - A new server is admitted after the first round of catching up that takes less than an election timeout, within ten
+//!   rounds. Further rounds would show the same.
+//! - A leader checks its quorum at each heartbeat, and needs no timer for it.
+//! - A voter that sticks to its leader drops a request for its vote, unless the request is of an older term or the
+//!   leader asked for it. Without check-quorum, it also heeds a candidate from outside of its configuration whose last
+//!   entry is of a later term than its own. That entry proves that the leader is deposed, and no heartbeat reaches this
+//!   candidate.
 //!
 //! # Left out
 //!
-//! - Clients on the network. They contact any server, without delay.
+//! - Clients on the network. They contact any server without delay, because their own latency would hide anomalies.
 //! - Priorities of servers in elections.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod administration;
 pub mod bugs;

@@ -17,6 +17,18 @@
 //! compensations are requested until they are answered, and a bank remembers both. It executes each of them once,
 //! compensates only steps that it has executed, and refuses a step that was compensated before it arrived.
 //!
+//! # Where to read what
+//!
+//! | rule | paper | function |
+//! |---|---|---|
+//! | begin, one step after the other, end | §2, §4 | `component.rs::begin`, `done`, `end` |
+//! | backward recovery | §2 | `component.rs::turn_back`, `compensated` |
+//! | after a crash, any step may have been executed | §4 | `component.rs::recover` |
+//! | each step is executed once | | `bank.rs::execute` |
+//! | each compensation is executed once, and only for a step that was executed | §2 | `bank.rs::compensate` |
+//!
+//! Without faults, a saga of *n* steps takes 2*n* messages and as many delays.
+//!
 //! # Ours
 //!
 //! - The component records when a saga begins, changes direction and ends. Its progress is known to the banks.
@@ -27,6 +39,7 @@
 //! # Left out
 //!
 //! - Save-points and forward recovery (§3), parallel sagas (§7). Compensations that fail (§4): here they cannot.
+//! - Banks never forget the steps that they remember.
 
 mod bank;
 pub mod bugs;

@@ -56,6 +56,8 @@
 //! # Left out
 //!
 //! Joining by multicast (§5), voluntary leaving, the proxy for members on one subnet (§5).
+//!
+#![doc = include_str!("details.md")]
 
 pub mod bugs;
 mod conformance;

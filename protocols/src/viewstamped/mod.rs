@@ -58,6 +58,8 @@
 //!
 //! Checkpoints and the garbage collection of the log (§5.1); witnesses, batching, fast reads at the primary and at
 //! backups (§6); reconfiguration (§7). A recovery and a view change carry whole logs.
+//!
+#![doc = include_str!("details.md")]
 
 pub mod bugs;
 mod crash_vector;

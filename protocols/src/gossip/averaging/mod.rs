@@ -20,6 +20,8 @@
 //! at random times, or all are matched in pairs twice per cycle. **Ours:** integers, of which no unit is lost: what
 //! does not divide by two stays with one of both, so that *mass conservation* is an identity; partners are always
 //! others; refusals. **Left out:** other aggregates, restarts of the protocol in epochs, sites that come and go.
+//!
+#![doc = include_str!("details.md")]
 
 mod bugs;
 mod figure;

@@ -26,6 +26,19 @@
 //! than what its site has, whatever the clock shows; an update is durable before other sites receive it; the hash tree,
 //! which is newer than the paper. **Left out:** compaction of the journal, several updates per mail, the topology of
 //! the Xerox internet.
+//!
+//! A dormant certificate is no part of the database, of checksums or of comparisons. A reactivated one keeps its original
+//! timestamp, so it deletes no later value. Without a copy at the site of the delete, an outage longer than `tau_1` could
+//! leave none at all.
+//!
+//! # Invariants
+//!
+//! | name | statement |
+//! |---|---|
+//! | No Creation | a client wrote each item that a site has, with the same timestamp |
+//! | Newer Wins | an item is replaced only by a newer one, unless it is an expired certificate |
+//! | Convergence | once nothing has happened for 2 ⌈log₂ *n*⌉ + 30 comparisons of each site, all sites have the same values. With a `space`, each adopted entry starts the count again, up to this number times the greatest distance from `n1` |
+//! | No Resurrection | none of the values on which the sites converge was deleted |
 
 mod bugs;
 mod compare;

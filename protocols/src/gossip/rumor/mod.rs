@@ -28,6 +28,8 @@
 //! others from the next one on. **Ours:** a cycle is an interval of each site's clock; contacts, answers and feedback
 //! are messages in it, so that they show in the debugger and can be lost. A site decides at the end of the cycle
 //! whether it remains interested. **Left out:** many updates at a time.
+//!
+#![doc = include_str!("details.md")]
 
 mod bugs;
 mod figure;
