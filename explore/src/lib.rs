@@ -73,10 +73,9 @@
 //! # Ok::<(), orrery_explore::Refusal>(())
 //! ```
 
-/// The README and the page of the documentation about this crate. Their examples are tested here.
+/// The README. Its example is tested here.
 #[cfg(doctest)]
 #[doc = include_str!("../README.md")]
-#[doc = include_str!("../page.md")]
 pub struct Pages;
 
 mod explorer;

@@ -1,5 +1,13 @@
 //! The engine's cost per delivered message, compared with a bare queue. That has the same ring and a draw per
 //! message, but no node, digest or streams. Run `cargo bench -p orrery-sim`, and read the rows as ratios.
+//!
+//! | row | what runs |
+//! |---|---|
+//! | `engine` | `World::step`: latency, random draws, handler, effects, counters, digest, description of the step |
+//! | `engine_without_draws` | the same with a constant latency, which needs no random words |
+//! | `floor` | a `BinaryHeap` of (time, order, node, payload), with latencies from one ChaCha8 stream |
+//! | `floor_with_eight_words` | the floor with the eight random words that the engine reserves for each message |
+//! | `own_queue` | the floor on the engine's own queue |
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,4 +1,4 @@
-//! The screens and outputs in the documentation are what the program prints now.
+//! The screens and outputs in the documentation are what the program prints now, and its links lead somewhere.
 //!
 //! Above such a fenced block is a comment `<!-- orrery ARGUMENTS -->`, which may end with `| 3..10` to select lines.
 //! `UPDATE_DOCS=1 cargo test --workspace --test docs` updates the blocks.
@@ -139,20 +139,65 @@ fn with_current_tokens(text: &str, catalogue: &Catalogue) -> String {
 /// `orrery bugs --verify` checks that these runs still catch their bugs.
 #[test]
 fn the_tokens_of_planted_bugs_are_of_the_current_revisions() {
-    let catalogue = Catalogue::builtin();
-    for file in ["bug-tokens.txt", "../docs/bugs.md"] {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
-        let text = std::fs::read_to_string(&path).unwrap();
-        let current = with_current_tokens(&text, &catalogue);
-        #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-        if std::env::var_os("UPDATE_DOCS").is_some() {
-            std::fs::write(&path, &current).unwrap();
-            continue;
+    let path = root().join("tui/bug-tokens.txt");
+    let text = std::fs::read_to_string(&path).unwrap();
+    let current = with_current_tokens(&text, &Catalogue::builtin());
+    #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+    if std::env::var_os("UPDATE_DOCS").is_some() {
+        return std::fs::write(&path, &current).unwrap();
+    }
+    let differs = text.lines().zip(current.lines()).find(|(old, new)| old != new);
+    assert_eq!(
+        differs, None,
+        "bug-tokens.txt is stale: UPDATE_DOCS=1 cargo test --workspace --test docs"
+    );
+}
+
+/// The lines of a page that are outside of its fenced blocks.
+fn prose(path: &Path) -> Vec<String> {
+    let page = std::fs::read_to_string(path).unwrap();
+    page.split("\n```").step_by(2).flat_map(str::lines).map(String::from).collect()
+}
+
+/// The files that a page links to, each with the name of a section or an empty text.
+fn links(page: &Path) -> Vec<(PathBuf, String)> {
+    let text = prose(page).join("\n").split('`').step_by(2).collect::<String>();
+    let targets = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+    let link = |target: &str| {
+        let (file, section) = target.split_once('#').unwrap_or((target, ""));
+        let file = if file.is_empty() { page.to_path_buf() } else { page.with_file_name(file) };
+        (file, section.to_string())
+    };
+    targets.filter(|target| !target.contains("://")).map(link).collect()
+}
+
+/// Whether the page has a heading that GitHub gives this name.
+fn has_section(page: &Path, section: &str) -> bool {
+    let is_kept = |letter: &char| letter.is_alphanumeric() || "-_".contains(*letter);
+    prose(page).iter().filter(|line| line.starts_with('#')).any(|line| {
+        let name = line.trim_start_matches(['#', ' ']).to_lowercase().replace(' ', "-");
+        name.chars().filter(is_kept).eq(section.chars())
+    })
+}
+
+#[test]
+fn every_link_leads_somewhere() {
+    let others = ["ARCHITECTURE.md", "CONTRIBUTING.md"].map(|name| root().join(name));
+    for page in pages().into_iter().chain(others) {
+        for (file, section) in links(&page) {
+            let exists = file.exists() && (section.is_empty() || has_section(&file, &section));
+            assert!(exists, "{} links to {}#{section}", page.display(), file.display());
         }
-        let differs = text.lines().zip(current.lines()).find(|(old, new)| old != new);
-        assert_eq!(
-            differs, None,
-            "{file} is stale: UPDATE_DOCS=1 cargo test --workspace --test docs"
-        );
+    }
+}
+
+#[test]
+fn the_index_lists_every_page() {
+    let docs = root().join("docs");
+    let listed = links(&docs.join("README.md"));
+    // The other files beside the index only point to pages that have moved.
+    for page in pages_in(&docs).iter().filter(|page| page.parent() != Some(&docs)) {
+        let is_listed = listed.iter().any(|(file, _)| file == page);
+        assert!(is_listed, "docs/README.md does not list {}", page.display());
     }
 }

@@ -1,4 +1,4 @@
-//! The results as a page of the manual.
+//! The results as a page of Markdown.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
@@ -12,15 +12,15 @@ const INTRODUCTION: &str = "\
 
 A mutant is a protocol with one changed condition, bound or statement. The share of mutants that the protocol's scenarios
 detect measures how well they would find a mistake that nobody has planted.
-[CONTRIBUTING.md](../CONTRIBUTING.md#measure-detection-by-mutation) explains the command and its changes.
+CONTRIBUTING.md explains the command and its changes.
 
 A search runs the protocol's scripts once, including those of rare schedules, and its scenarios with random faults with
 many seeds. It *detects* a mutant if a run does not pass, or has over ten times its usual events. The runs are checked by the
-invariants, the goals, the history and the [conformance rules](test/conformance.md), as with `orrery sweep --conformance`.
+invariants, the goals, the history and the conformance rules, as with `orrery sweep --conformance`.
 `--without-rules` measures what a sweep detects without that option.
 An *equivalent* mutant makes the nodes send, write and answer the same. A *harmless* one makes
 them behave differently, and the protocol stays safe and live: most of these remove an optimisation. Both labels are
-model-labelled and not proved; [reasons.toml](../protocols/mutants/reasons.toml) has the reason for each. All other mutants
+model-labelled and not proved; `protocols/mutants/reasons.toml` has the reason for each. All other mutants
 *survive*.
 ";
 

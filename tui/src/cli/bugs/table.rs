@@ -102,7 +102,7 @@ fn origin(arguments: &Bugs, path: &Path) -> String {
     match old {
         Some(old) if arguments.costs || !arguments.only.is_empty() => old.to_string(),
         _ => format!(
-            "{START}`orrery bugs --table docs/bugs.md --tokens tui/bug-tokens.txt`: {} searches each, of at most {} seeds.\n\n",
+            "{START}`orrery bugs --table`: {} searches each, of at most {} seeds.\n\n",
             arguments.bases,
             grouped(arguments.limit)
         ),
