@@ -25,7 +25,22 @@ impl fmt::Debug for ReplicaId {
 /// Serializes as it prints: `n1'0`.
 impl Serialize for ReplicaId {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&format_args!("{self:?}"))
+        match self.short() {
+            Some(text) if !serializer.is_human_readable() => serializer.serialize_bytes(&text),
+            _ => serializer.collect_str(&format_args!("{self:?}")),
+        }
+    }
+}
+
+impl ReplicaId {
+    /// Its text, if both numbers have one digit. Digests and sizes treat bytes like text, and a message can have hundreds of
+    /// names, so formatting them would take most of a run.
+    #[inline]
+    const fn short(self) -> Option<[u8; 4]> {
+        if 9 < self.node.0 || 9 < self.incarnation {
+            return None;
+        }
+        Some([b'n', b'0' + self.node.0 as u8, b'\'', b'0' + self.incarnation as u8])
     }
 }
 
@@ -46,8 +61,19 @@ impl fmt::Debug for Dot {
 
 /// Serializes as it prints: `n1'0.7`.
 impl Serialize for Dot {
+    #[inline]
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&format_args!("{self:?}"))
+        let short = if serializer.is_human_readable() { None } else { self.replica.short() };
+        match (short, self.number) {
+            (Some([n, node, mark, life]), number @ ..10) => {
+                serializer.serialize_bytes(&[n, node, mark, life, b'.', b'0' + number as u8])
+            }
+            (Some([n, node, mark, life]), number @ ..100) => {
+                let (tens, ones) = (b'0' + number as u8 / 10, b'0' + number as u8 % 10);
+                serializer.serialize_bytes(&[n, node, mark, life, b'.', tens, ones])
+            }
+            _ => serializer.collect_str(&format_args!("{self:?}")),
+        }
     }
 }
 

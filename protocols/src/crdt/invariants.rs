@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::step::Event;
-use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+use orrery_sim::{Digest, Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
 use crate::undisturbed::all_work;
 
 use super::dot::{Dot, ReplicaId, Versions};
-use super::meaning::{Made, meaning};
+use super::meaning::{AddWins, Made, meaning};
 use super::message::{Note, Value};
 use super::parameters::Kind;
 use super::registration::Crdt;
@@ -26,18 +26,26 @@ pub struct Meaning {
     made: BTreeMap<Dot, Made>,
     /// The updates and the value of each replica when it was last checked, `n1` first.
     seen: Vec<Option<(Versions, Value)>>,
+    /// What the updates of each replica meant at that time, if they are those of an observed-remove set.
+    #[serde(skip)]
+    sets: Vec<AddWins>,
 }
 
 impl Meaning {
     /// For this type and this many nodes.
     pub fn new(kind: Kind, nodes: u32) -> Self {
-        Self { kind, made: BTreeMap::new(), seen: vec![None; nodes as usize] }
+        let sets = vec![AddWins::default(); nodes as usize];
+        Self { kind, made: BTreeMap::new(), seen: vec![None; nodes as usize], sets }
     }
 
     fn make(&mut self, id: NodeId, step: &Step<Crdt>) -> Result<(), Violation> {
         for note in &step.notes {
             let Note::Updated { dot, update, known, .. } = note else { continue };
             let made = Made { update: update.clone(), known: known.clone() };
+            // A faulty replica can claim an update before it is made.
+            for set in self.sets.iter_mut().filter(|set| set.known.has(*dot)) {
+                *set = AddWins::default();
+            }
             if let Some(before) = self.made.insert(*dot, made) {
                 return Err(Violation {
                     rule: "Unique Updates",
@@ -63,13 +71,17 @@ impl Monitor<Replica> for Meaning {
         let Some(id) = step.handled_by else { return Ok(()) };
         self.make(id, step)?;
         let Some(replica) = world.node(id) else { return Ok(()) };
-        let now = Some((replica.known.clone(), replica.value()));
-        if self.seen[id.index()] == now {
+        let (seen, value) = (&mut self.seen[id.index()], replica.value());
+        if seen.as_ref().is_some_and(|seen| seen.0 == replica.known && seen.1 == value) {
             return Ok(());
         }
-        self.seen[id.index()] = now;
-        let (value, expected) = (replica.value(), meaning(self.kind, &self.made, &replica.known));
-        if value == expected {
+        let (known, value) = seen.insert((replica.known.clone(), value));
+        let expected = if self.kind == Kind::OrSet {
+            self.sets[id.index()].of(&self.made, known)
+        } else {
+            meaning(self.kind, &self.made, known)
+        };
+        if *value == expected {
             return Ok(());
         }
         Err(Violation {
@@ -92,18 +104,40 @@ struct Held {
     known: Versions,
 }
 
+/// The digest of what [`Held`] copies. Most events change nothing, and this shows it faster than a comparison.
+fn fingerprint(replica: &Replica) -> Option<Digest> {
+    let mut digest = Digest::default();
+    let word = |of: ReplicaId| u64::from(of.node.0) << 32 | u64::from(of.incarnation);
+    digest.word(word(replica.id));
+    replica.known.entries().for_each(|(of, count)| digest.pair(word(of), count));
+    let State::Observed { added, removed } = &replica.state else {
+        return digest.feed(&replica.state).ok().map(|()| digest);
+    };
+    let added = added.iter().map(|(element, dots)| (Some(element), dots));
+    for (element, dots) in added.chain([(None, removed)]) {
+        digest.feed(&(element, dots.len())).ok()?;
+        for dot in dots {
+            digest.pair(word(dot.replica), dot.number);
+        }
+    }
+    Some(digest)
+}
+
 /// States Only Grow: everything that happens to a replica moves its state up in the lattice. So joining its earlier
 /// state to the current one changes nothing.
 #[derive(Clone, Debug, Serialize)]
 pub struct StatesOnlyGrow {
     /// By node.
     held: Vec<Option<Held>>,
+    /// The [`fingerprint`] of each.
+    #[serde(skip)]
+    fingerprints: Vec<Option<Digest>>,
 }
 
 impl StatesOnlyGrow {
     /// For a run with this many nodes.
     pub fn new(nodes: u32) -> Self {
-        Self { held: vec![None; nodes as usize] }
+        Self { held: vec![None; nodes as usize], fingerprints: vec![None; nodes as usize] }
     }
 }
 
@@ -115,16 +149,15 @@ impl Monitor<Replica> for StatesOnlyGrow {
     fn after(&mut self, step: &Step<Crdt>, world: WorldRef<'_, Replica>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let Some(replica) = world.node(id) else { return Ok(()) };
+        let now = fingerprint(replica);
+        if now.is_some() && now == self.fingerprints[id.index()] {
+            return Ok(());
+        }
         let held = &mut self.held[id.index()];
         // A replica with a new name has started with an empty state.
         let before = held.as_ref().filter(|held| held.by == replica.id);
-        if before.is_some_and(|it| it.state == replica.state && it.known == replica.known) {
-            return Ok(());
-        }
         let shrinks = before.filter(|before| {
-            let mut joined = replica.state.clone();
-            joined.join(&before.state);
-            joined != replica.state || !replica.known.covers(&before.known)
+            !replica.state.includes(&before.state) || !replica.known.covers(&before.known)
         });
         if let Some(before) = shrinks {
             return Err(Violation {
@@ -139,6 +172,7 @@ impl Monitor<Replica> for StatesOnlyGrow {
         }
         let (by, state, known) = (replica.id, replica.state.clone(), replica.known.clone());
         *held = Some(Held { by, state, known });
+        self.fingerprints[id.index()] = now;
         Ok(())
     }
 }

@@ -24,7 +24,7 @@ pub fn meaning(kind: Kind, made: &BTreeMap<Dot, Made>, known: &Versions) -> Valu
     match kind {
         Kind::GCounter | Kind::PnCounter => Value::Number(count(&updates)),
         Kind::GSet | Kind::TwoPhaseSet => Value::Elements(never_removed(&updates)),
-        Kind::OrSet => Value::Elements(add_wins(&updates)),
+        Kind::OrSet => AddWins::default().of(made, known),
         Kind::Lww => Value::Elements(last(&updates)),
         Kind::Mv => Value::Elements(not_overwritten(&updates)),
         Kind::Rga => Value::Text(text(&updates)),
@@ -61,29 +61,46 @@ fn never_removed(updates: &Updates<'_>) -> Vec<String> {
     added.difference(&removed).cloned().collect()
 }
 
-/// Elements with an addition that no removal of them had seen.
-fn add_wins(updates: &Updates<'_>) -> Vec<String> {
-    let removals = |element: &String| {
-        let is_removal = |made: &&&Made| matches!(&made.update, Update::Remove { element: of, .. } if of == element);
-        updates
-            .iter()
-            .map(|(_, made)| made)
-            .filter(is_removal)
-            .map(|made| &made.known)
-            .collect::<Vec<_>>()
-    };
-    let there = updates.iter().filter_map(|(dot, made)| match &made.update {
-        Update::Add { element } => {
-            let is_removed = removals(element).iter().any(|known| known.has(*dot));
-            (!is_removed).then(|| element.clone())
+/// The elements with an addition that no removal of them had seen. It takes updates in any order.
+#[derive(Clone, Debug, Default)]
+pub(super) struct AddWins {
+    /// The updates that it has taken.
+    pub(super) known: Versions,
+    /// For each element, its last addition at each replica, and all updates that its removals had seen.
+    elements: BTreeMap<String, (Versions, Versions)>,
+}
+
+impl AddWins {
+    /// The elements that the updates in `known` define. Only updates that are new since the last call take time.
+    pub(super) fn of(&mut self, made: &BTreeMap<Dot, Made>, known: &Versions) -> Value {
+        if !known.covers(&self.known) {
+            *self = Self::default();
         }
-        Update::Count { .. }
-        | Update::Remove { .. }
-        | Update::Write { .. }
-        | Update::Insert { .. }
-        | Update::Delete { .. } => None,
-    });
-    there.collect::<BTreeSet<String>>().into_iter().collect()
+        for (replica, last) in known.entries() {
+            let taken = self.known.count(replica);
+            if taken < last {
+                let dot = |number| Dot { replica, number };
+                made.range(dot(taken + 1)..=dot(last))
+                    .for_each(|(dot, made)| self.take(*dot, made));
+            }
+        }
+        self.known.clone_from(known);
+        let there = self.elements.iter().filter(|(_, (added, seen))| !seen.covers(added));
+        Value::Elements(there.map(|(element, _)| element.clone()).collect())
+    }
+
+    fn take(&mut self, dot: Dot, made: &Made) {
+        match &made.update {
+            Update::Add { element } => self.elements.entry(element.clone()).or_default().0.add(dot),
+            Update::Remove { element, .. } => {
+                self.elements.entry(element.clone()).or_default().1.join(&made.known);
+            }
+            Update::Count { .. }
+            | Update::Write { .. }
+            | Update::Insert { .. }
+            | Update::Delete { .. } => {}
+        }
+    }
 }
 
 /// The value of the last write: by time, then by replica.

@@ -95,9 +95,12 @@ impl State {
                 Self::Observed { added: other_added, removed: other_removed },
             ) => {
                 for (element, dots) in other_added {
-                    added.entry(element.clone()).or_default().extend(dots);
+                    match added.get_mut(element) {
+                        Some(own) => join_dots(own, dots),
+                        None => drop(added.insert(element.clone(), dots.clone())),
+                    }
                 }
-                removed.extend(other_removed);
+                join_dots(removed, other_removed);
             }
             (Self::Last(own), Self::Last(other)) => {
                 if *own < *other {
@@ -114,6 +117,23 @@ impl State {
             }
             (own, other) => panic!("{own:?} and {other:?} are of different types"),
         }
+    }
+
+    /// Whether joining `other` would change nothing.
+    pub(super) fn includes(&self, other: &Self) -> bool {
+        if let (
+            Self::Observed { added, removed },
+            Self::Observed { added: adds, removed: removals },
+        ) = (self, other)
+        {
+            let has = |(element, dots): (&String, &BTreeSet<Dot>)| {
+                added.get(element).is_some_and(|own| dots.is_subset(own))
+            };
+            return adds.iter().all(has) && removals.is_subset(removed);
+        }
+        let mut joined = self.clone();
+        joined.join(other);
+        joined == *self
     }
 
     /// The delta of an update: what it adds to the state of its replica (Almeida, Shoker and Baquero 2018).
@@ -177,7 +197,8 @@ impl State {
                 Value::Elements(added.difference(removed).cloned().collect())
             }
             Self::Observed { added, removed } => {
-                let is_there = |dots: &BTreeSet<Dot>| dots.iter().any(|dot| !removed.contains(dot));
+                let is_there =
+                    |dots: &BTreeSet<Dot>| dots.iter().rev().any(|dot| !removed.contains(dot));
                 let there = added.iter().filter(|(_, dots)| is_there(dots));
                 Value::Elements(there.map(|(element, _)| element.clone()).collect())
             }
@@ -222,6 +243,14 @@ impl State {
             open.extend(children.get(&Some(id)).into_iter().flatten());
         }
         letters
+    }
+}
+
+/// Most dots that arrive are known, and one pass over both sets finds the others.
+fn join_dots(own: &mut BTreeSet<Dot>, other: &BTreeSet<Dot>) {
+    if own != other {
+        let new: Vec<Dot> = other.difference(own).copied().collect();
+        own.extend(new);
     }
 }
 

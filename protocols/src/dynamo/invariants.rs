@@ -10,7 +10,8 @@
 //! | [`StrictQuorumsMeet`] | with R + W > N and strict quorums, a read finds every write that was acknowledged before it, or what overwrites it | §4.5 |
 //! | [`ReplicasConverge`] | once the network is calm and nobody writes, all owners of a key have the same within [`convergence_bound`] | §4.7 |
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::Serialize;
 
@@ -40,27 +41,38 @@ pub fn convergence_bound(settings: &Settings, nodes: u32) -> Duration {
     by_any_clock(settings.anti_entropy * u64::from(nodes) * 2 + settings.timeout * 4)
 }
 
-/// For each version, those that it overwrites.
+/// By key: for each version, those that it overwrites.
 #[derive(Clone, Debug, Default, Serialize)]
-struct Causes(BTreeMap<(String, Name), BTreeSet<Name>>);
+struct Causes(BTreeMap<String, BTreeMap<Name, BTreeSet<Name>>>);
 
 impl Causes {
     fn remember(&mut self, note: &Note) {
         if let Note::Wrote { name, key, over } = note {
-            self.0.insert((key.clone(), *name), over.iter().copied().collect());
+            self.0.entry(key.clone()).or_default().insert(*name, over.iter().copied().collect());
         }
     }
 
-    /// These versions of a key and all that they overwrite, directly or not.
-    fn closure(&self, key: &str, names: impl IntoIterator<Item = Name>) -> BTreeSet<Name> {
-        let mut closure = BTreeSet::new();
-        let mut open: Vec<Name> = names.into_iter().collect();
-        while let Some(name) = open.pop() {
-            if closure.insert(name) {
-                open.extend(self.0.get(&(key.into(), name)).into_iter().flatten());
+    /// The versions that the writer of this one had seen.
+    fn of(&self, key: &str, name: Name) -> impl Iterator<Item = Name> {
+        self.0.get(key).and_then(|causes| causes.get(&name)).into_iter().flatten().copied()
+    }
+
+    /// Removes from `wanted` these versions of a key and all that they overwrite, directly or not. The search begins with
+    /// the nearest, and ends when nothing is left.
+    fn strike(&self, key: &str, names: impl IntoIterator<Item = Name>, wanted: &mut Vec<Name>) {
+        let mut visited = BTreeSet::new();
+        let mut open: VecDeque<Name> = names.into_iter().collect();
+        wanted.retain(|name| !open.contains(name));
+        while !wanted.is_empty()
+            && let Some(name) = open.pop_front()
+        {
+            if visited.insert(name) {
+                for older in self.of(key, name) {
+                    wanted.retain(|name| *name != older);
+                    open.push_back(older);
+                }
             }
         }
-        closure
     }
 }
 
@@ -72,6 +84,34 @@ struct Known {
     held: BTreeMap<String, BTreeSet<Name>>,
     /// Values that were dropped.
     dropped: BTreeSet<(String, Name)>,
+}
+
+impl Known {
+    /// The keys whose versions differ from those in `stored`, in order.
+    fn changed(&self, stored: &BTreeMap<String, Siblings>) -> Vec<String> {
+        let is_same = |held: &BTreeSet<Name>, siblings: &Siblings| {
+            let has = |name: &Name| siblings.versions().any(|(dot, it)| (it.id, dot) == *name);
+            held.len() == siblings.versions().len() && held.iter().all(has)
+        };
+        let mut changed = vec![];
+        let mut held = self.held.iter().peekable();
+        for (key, siblings) in stored {
+            let mut before = None;
+            while let Some((next, names)) = held.peek() {
+                match next.cmp(&key) {
+                    Ordering::Less => changed.push((*next).clone()),
+                    Ordering::Equal => before = Some(*names),
+                    Ordering::Greater => break,
+                }
+                held.next();
+            }
+            if !before.is_some_and(|before| is_same(before, siblings)) {
+                changed.push(key.clone());
+            }
+        }
+        changed.extend(held.map(|(key, _)| key.clone()));
+        changed
+    }
 }
 
 /// The rules of versions (§4.4).
@@ -105,8 +145,7 @@ impl Versions {
             }
         }
         for name in &now {
-            let older = self.causes.0.get(&(key.into(), *name)).into_iter().flatten();
-            if let Some(older) = older.into_iter().find(|older| now.contains(older)) {
+            if let Some(older) = self.causes.of(key, *name).find(|older| now.contains(older)) {
                 let fact =
                     format!("{key} has {name:?} beside {older:?}, which its writer had seen");
                 return Some(("Siblings Are Concurrent", fact));
@@ -114,10 +153,11 @@ impl Versions {
         }
         let before = self.nodes.get(&id).and_then(|known| known.held.get(key)).cloned();
         let before = before.unwrap_or_default();
-        let covered = self.causes.closure(key, now.iter().copied());
         let is_collected = |name: Name| self.collected.contains(&(key.into(), name));
-        let lost = before.iter().find(|name| !covered.contains(name) && !is_collected(**name));
-        if let Some(lost) = lost {
+        let mut lost: Vec<Name> =
+            before.difference(&now).copied().filter(|name| !is_collected(*name)).collect();
+        self.causes.strike(key, now.iter().copied(), &mut lost);
+        if let Some(lost) = lost.first() {
             let fact = format!("{key} had {lost:?}, which nothing of {now:?} overwrites");
             return Some(("Replicas Forget Nothing", fact));
         }
@@ -173,15 +213,9 @@ impl Monitor<Server> for Versions {
             }
             known.dropped.retain(|dropped| durable.contains(dropped));
         }
-        let mut keys: BTreeSet<String> = known.held.keys().cloned().collect();
-        keys.extend(server.store().keys.keys().cloned());
-        let changed = keys.into_iter().filter(|key| {
-            let held = known.held.get(key).cloned().unwrap_or_default();
-            held != server.store().keys.get(key).map(names).unwrap_or_default()
-        });
-        for key in changed.collect::<Vec<_>>() {
-            let siblings = server.store().keys.get(&key).cloned().unwrap_or_default();
-            if let Some((rule, fact)) = self.look_at(id, &key, &siblings) {
+        let (stored, none) = (&server.store().keys, Siblings::default());
+        for key in known.changed(stored) {
+            if let Some((rule, fact)) = self.look_at(id, &key, stored.get(&key).unwrap_or(&none)) {
                 let facts = vec![format!("{id} at {}", step.time), fact];
                 return Err(Violation { rule, source: "Dynamo, §4.4", facts, nodes: vec![id] });
             }
@@ -190,38 +224,60 @@ impl Monitor<Server> for Versions {
     }
 }
 
+/// The versions of a key that reads must find.
+#[derive(Clone, Debug, Default, Serialize)]
+struct Acknowledged {
+    /// The acknowledged versions that no other one overwrites. A read that finds these has found all.
+    latest: Vec<Name>,
+    /// These, and all that they overwrite.
+    covered: BTreeSet<Name>,
+}
+
 /// Strict Quorums Meet (§4.5).
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct StrictQuorumsMeet {
     causes: Causes,
-    /// Acknowledged versions, by key.
-    acknowledged: BTreeMap<String, BTreeSet<Name>>,
+    /// By key.
+    acknowledged: BTreeMap<String, Acknowledged>,
     /// For each read, the versions that it must find. The first attempt at a node counts, because its replies may answer
-    /// a later one. The set is empty once the read is done.
-    expected: BTreeMap<(NodeId, OperationId), (String, BTreeSet<Name>)>,
+    /// a later one. The list is empty once the read is done.
+    expected: BTreeMap<(NodeId, OperationId), (String, Vec<Name>)>,
 }
 
 impl StrictQuorumsMeet {
+    fn acknowledge(&mut self, key: &str, name: Name) {
+        let Acknowledged { latest, covered } = self.acknowledged.entry(key.into()).or_default();
+        if !covered.insert(name) {
+            return;
+        }
+        let mut open: Vec<Name> = self.causes.of(key, name).collect();
+        while let Some(older) = open.pop() {
+            latest.retain(|name| *name != older);
+            if covered.insert(older) {
+                open.extend(self.causes.of(key, older));
+            }
+        }
+        latest.insert(latest.partition_point(|other| *other < name), name);
+    }
+
     /// These versions, and those that they overwrite, need not be found any more.
     fn forget(&mut self, key: &str, names: &[Name]) {
-        let gone = self.causes.closure(key, names.iter().copied());
-        if let Some(acknowledged) = self.acknowledged.get_mut(key) {
-            acknowledged.retain(|name| !gone.contains(name));
+        if let Some(Acknowledged { latest, covered }) = self.acknowledged.get_mut(key) {
+            self.causes.strike(key, names.iter().copied(), latest);
+            // Only a late acknowledgement needs them, and it then adds them again.
+            *covered = latest.iter().copied().collect();
         }
-        for (it, expected) in self.expected.values_mut() {
-            if it == key {
-                expected.retain(|name| !gone.contains(name));
-            }
+        for (_, expected) in self.expected.values_mut().filter(|(it, _)| it == key) {
+            self.causes.strike(key, names.iter().copied(), expected);
         }
     }
 
     /// A version that a read should have found but did not.
     fn missed(&mut self, id: NodeId, read: OperationId, found: &[Name]) -> Option<(String, Name)> {
         let (key, expected) = self.expected.get_mut(&(id, read))?;
-        let (key, expected) = (key.clone(), std::mem::take(expected));
-        let covered = self.causes.closure(&key, found.iter().copied());
-        let missed = expected.difference(&covered).next().copied()?;
-        Some((key, missed))
+        let mut missed = std::mem::take(expected);
+        self.causes.strike(key, found.iter().copied(), &mut missed);
+        missed.first().map(|missed| (key.clone(), *missed))
     }
 }
 
@@ -241,12 +297,11 @@ impl Monitor<Server> for StrictQuorumsMeet {
             match note {
                 Note::Wrote { .. } => {}
                 Note::Reads { id: read, key } => {
-                    let expected = self.acknowledged.get(key).cloned().unwrap_or_default();
+                    let expected =
+                        self.acknowledged.get(key).map(|it| it.latest.clone()).unwrap_or_default();
                     self.expected.entry((id, *read)).or_insert_with(|| (key.clone(), expected));
                 }
-                Note::Acknowledged { name, key } => {
-                    self.acknowledged.entry(key.clone()).or_default().insert(*name);
-                }
+                Note::Acknowledged { name, key } => self.acknowledge(key, *name),
                 Note::Collected { key, names } => self.forget(key, names),
                 Note::Read { id: read, found, .. } => {
                     let Some((key, missed)) = self.missed(id, *read, found) else { continue };

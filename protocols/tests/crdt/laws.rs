@@ -201,3 +201,19 @@ fn a_version_vector_has_all_before_what_it_has() {
     versions.join(&other);
     assert!(versions.covers(&other));
 }
+
+#[test]
+fn a_name_has_the_digest_and_the_size_of_its_text() {
+    use orrery_sim::{Digest, measure::size_of};
+    for (node, incarnation) in [(1, 0), (9, 9), (10, 0), (1, 10)] {
+        let replica = ReplicaId { node: NodeId(node), incarnation };
+        for number in [1, 9, 10, 99, 100, 300] {
+            let names = (replica, Dot { replica, number });
+            let texts = (format!("{:?}", names.0), format!("{:?}", names.1));
+            assert_eq!(
+                (Digest::of(&names), size_of(&names)),
+                (Digest::of(&texts), size_of(&texts))
+            );
+        }
+    }
+}
