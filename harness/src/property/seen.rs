@@ -115,16 +115,24 @@ impl<'a, P: Protocol> Answers<'a, P> {
     fn since(&self, since: SimTime) -> impl Iterator<Item = Answered<P>> + use<'a, P> {
         let mut open: Vec<(OperationId, P::Operation, SimTime)> = vec![];
         let client = self.client;
-        self.entries.iter().filter_map(move |entry| {
+        // A claim that recurs is called after every event, so it must not read the history from its beginning.
+        let (mut first, mut end) = (0, self.entries.len());
+        while first < end {
+            let middle = first.midpoint(end);
+            if self.entries.range(middle..middle + 1).all(|entry| entry.time < since) {
+                first = middle + 1;
+            } else {
+                end = middle;
+            }
+        }
+        self.entries.range(first..self.entries.len()).filter_map(move |entry| {
             let id = entry.operation;
             if client.is_some_and(|client| client != id.client) {
                 return None;
             }
             match entry.what {
                 HistoryKind::Invoke(operation) => {
-                    if since <= entry.time {
-                        open.push((id, operation, entry.time));
-                    }
+                    open.push((id, operation, entry.time));
                     None
                 }
                 HistoryKind::Ok(output) => {
