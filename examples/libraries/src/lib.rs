@@ -3,6 +3,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod consensus;
 pub mod omni;
 pub mod store;
 pub mod tikv;

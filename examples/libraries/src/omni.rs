@@ -1,18 +1,16 @@
 //! A node that runs [OmniPaxos](https://omnipaxos.com). The library has no `Clone`, its messages have no `Eq`, and it
 //! writes through a storage trait.
 
-use std::collections::BTreeSet;
-
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::storage::{Entry, NoSnapshot, StopSign, Storage, StorageOp, StorageResult};
 use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use orrery_sim::foreign::{Serialized, Writes};
-use orrery_sim::{Context, Duration, Kind, Node, NodeId, OperationId, Protocol, Start};
+use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, OperationId, Protocol, Start};
 use serde::Serialize;
 
 use crate::Use;
-use crate::store::{Command, Operation, Output, Store};
+use crate::store::{Command, Executed, Operation, Output, Store};
 
 /// The protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +21,7 @@ impl Protocol for Omni {
     type Message = Serialized<Message<Command>>;
     type Timer = ();
     type Record = Vec<Change>;
-    type Note = ();
+    type Note = Executed;
     type Operation = Operation;
     type Output = Output;
 }
@@ -32,8 +30,8 @@ impl Entry for Command {
     type Snapshot = NoSnapshot;
 }
 
-/// How often the library's clock ticks.
-const TICK: Duration = Duration::from_millis(10);
+/// How often the library's clock ticks. Each tick ends a round of heartbeats, so it must outlast a slow round trip.
+const TICK: Duration = Duration::from_millis(100);
 
 /// A node.
 #[derive(Serialize)]
@@ -43,11 +41,7 @@ pub struct Server {
     #[serde(skip)]
     writes: Writes<Vec<Change>>,
     usage: Use,
-    /// How many decided entries the store has executed.
-    executed: usize,
     store: Store,
-    /// The operations that clients of this node wait for.
-    waiting: BTreeSet<OperationId>,
 }
 
 impl Server {
@@ -65,21 +59,11 @@ impl Server {
             let to = NodeId(message.get_receiver() as u32);
             ctx.send(to, Serialized::of_kind(kind(&message), message));
         }
-        let decided = self.library.read_decided_suffix(self.executed).unwrap_or_default();
+        let decided = self.library.read_decided_suffix(self.store.executed()).unwrap_or_default();
         for entry in decided {
             if let omnipaxos::util::LogEntry::Decided(command) = entry {
-                self.executed += 1;
-                self.store.apply(&command);
-                self.answer(command.id, ctx);
+                self.store.execute(&command, ctx);
             }
-        }
-    }
-
-    fn answer(&mut self, id: OperationId, ctx: &mut Context<'_, Omni>) {
-        if let Some(output) = self.store.answer(id)
-            && self.waiting.remove(&id)
-        {
-            ctx.complete(id, output);
         }
     }
 }
@@ -101,17 +85,16 @@ impl Node for Server {
         let writes = disk.writes.clone();
         let nodes = NodeId::all(ctx.node_count()).map(|id| id.0.into()).collect();
         let cluster = ClusterConfig { configuration_id: 1, nodes, flexible_quorum: None };
-        let server = ServerConfig { pid: start.id.0.into(), ..ServerConfig::default() };
+        let server = ServerConfig {
+            pid: start.id.0.into(),
+            election_tick_timeout: 1,
+            resend_message_tick_timeout: 5,
+            buffer_size: 100,
+            ..ServerConfig::default()
+        };
         let library = cluster.build_for_server(server, disk).expect("the configuration is valid");
         ctx.set_timer((), TICK);
-        let mut server = Self {
-            library,
-            writes,
-            usage: *start.config,
-            executed: 0,
-            store: Store::default(),
-            waiting: BTreeSet::new(),
-        };
+        let mut server = Self { library, writes, usage: *start.config, store: Store::default() };
         server.work(ctx);
         server
     }
@@ -133,11 +116,8 @@ impl Node for Server {
     }
 
     fn on_operation(&mut self, id: OperationId, operation: Operation, ctx: &mut Context<'_, Omni>) {
-        self.waiting.insert(id);
-        if self.store.answer(id).is_some() {
-            return self.answer(id, ctx);
-        }
-        self.library.append(Command { id, operation }).expect("nobody reconfigures");
+        let Some(command) = self.store.ask(id, operation, ctx) else { return };
+        self.library.append(command).expect("nobody reconfigures");
         self.work(ctx);
     }
 
@@ -145,6 +125,17 @@ impl Node for Server {
     fn on_connected(&mut self, peer: NodeId, ctx: &mut Context<'_, Omni>) {
         self.library.reconnected(peer.0.into());
         self.work(ctx);
+    }
+
+    fn label(data: Labelled<'_, Omni>) -> Option<String> {
+        match data {
+            Labelled::Note(note) => Some(note.label()),
+            _ => None,
+        }
+    }
+
+    fn epoch(&self) -> u64 {
+        self.library.get_promise().n.into()
     }
 }
 

@@ -1,8 +1,8 @@
-//! A key-value store: the state machine that both libraries replicate.
+//! A key-value store: the state machine that the consensus libraries replicate.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::{ClientId, OperationId};
+use orrery_sim::{ClientId, Context, OperationId, Protocol};
 use serde::{Deserialize, Serialize};
 
 /// What clients ask.
@@ -40,34 +40,84 @@ pub struct Command {
     pub operation: Operation,
 }
 
+/// The note of a node that has executed a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Executed {
+    /// The number of commands before it.
+    pub place: usize,
+    /// The command.
+    pub id: OperationId,
+}
+
+impl Executed {
+    /// Its text in stories.
+    pub fn label(&self) -> String {
+        format!("executes {} as command {}", self.id, self.place)
+    }
+}
+
 /// The state after all commands so far.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Store {
     values: BTreeMap<String, u64>,
+    executed: usize,
     /// Each client's last operation and its answer. A retry may be in the log twice, but takes effect once.
     answered: BTreeMap<ClientId, (OperationId, Output)>,
+    /// The operations that clients of this node wait for.
+    waiting: BTreeSet<OperationId>,
 }
 
 impl Store {
-    /// Executes a command, unless it is a retry.
-    pub fn apply(&mut self, Command { id, operation }: &Command) {
-        let last = self.answered.get(&id.client);
-        if last.is_some_and(|(last, _)| id.number <= last.number) {
-            return;
-        }
-        let output = match operation {
-            Operation::Put { key, value } => {
-                self.values.insert(key.clone(), *value);
-                Output::Written
-            }
-            Operation::Get { key } => Output::Value(self.values.get(key).copied()),
-        };
-        self.answered.insert(id.client, (*id, output));
+    /// The number of commands so far.
+    pub const fn executed(&self) -> usize {
+        self.executed
     }
 
-    /// The answer to an operation, if it was executed.
-    pub fn answer(&self, id: OperationId) -> Option<Output> {
-        let (last, output) = self.answered.get(&id.client)?;
-        (*last == id).then(|| output.clone())
+    /// Takes a client's operation. Returns the command to propose, unless it was executed and is answered at once.
+    pub fn ask<P: Protocol<Output = Output>>(
+        &mut self,
+        id: OperationId,
+        operation: Operation,
+        ctx: &mut Context<'_, P>,
+    ) -> Option<Command> {
+        self.waiting.insert(id);
+        self.answer(id, ctx);
+        self.waiting.contains(&id).then_some(Command { id, operation })
+    }
+
+    /// Sends the client of an operation to another node.
+    pub fn redirect<P: Protocol>(&mut self, id: OperationId, ctx: &mut Context<'_, P>) {
+        self.waiting.remove(&id);
+        ctx.redirect(id, None);
+    }
+
+    /// Executes the next command of the log, and answers its client if that waits here.
+    pub fn execute<P: Protocol<Output = Output, Note = Executed>>(
+        &mut self,
+        Command { id, operation }: &Command,
+        ctx: &mut Context<'_, P>,
+    ) {
+        ctx.note(Executed { place: self.executed, id: *id });
+        self.executed += 1;
+        if self.answered.get(&id.client).is_none_or(|(last, _)| last.number < id.number) {
+            let output = match operation {
+                Operation::Put { key, value } => {
+                    self.values.insert(key.clone(), *value);
+                    Output::Written
+                }
+                Operation::Get { key } => Output::Value(self.values.get(key).copied()),
+            };
+            self.answered.insert(id.client, (*id, output));
+        }
+        self.answer(*id, ctx);
+    }
+
+    fn answer<P: Protocol<Output = Output>>(&mut self, id: OperationId, ctx: &mut Context<'_, P>) {
+        if let Some((last, output)) = self.answered.get(&id.client)
+            && *last == id
+            && self.waiting.remove(&id)
+        {
+            ctx.complete(id, output.clone());
+        }
     }
 }

@@ -1,10 +1,8 @@
 //! A node that runs tikv's [raft](https://docs.rs/raft). The library has no `Clone`, its messages have neither `Eq` nor
 //! `Serialize`, and it leaves writing to its user.
 
-use std::collections::BTreeSet;
-
 use orrery_sim::foreign::Printed;
-use orrery_sim::{Context, Duration, Kind, Node, NodeId, OperationId, Protocol, Start};
+use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, OperationId, Protocol, Start};
 use protobuf::{Message as _, ProtobufEnum as _};
 use raft::eraftpb::{Entry, HardState, Message};
 use raft::storage::MemStorage;
@@ -12,7 +10,7 @@ use raft::{Config, RawNode, StateRole};
 use serde::Serialize;
 
 use crate::Use;
-use crate::store::{Command, Operation, Output, Store};
+use crate::store::{Command, Executed, Operation, Output, Store};
 
 /// The protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +21,7 @@ impl Protocol for Tikv {
     type Message = Printed<Message>;
     type Timer = ();
     type Record = Record;
-    type Note = ();
+    type Note = Executed;
     type Operation = Operation;
     type Output = Output;
 }
@@ -36,7 +34,7 @@ pub struct Record {
 }
 
 /// How often the library's clock ticks.
-const TICK: Duration = Duration::from_millis(10);
+const TICK: Duration = Duration::from_millis(25);
 /// The shortest election timeout, in ticks. The longest is twice that.
 const TIMEOUT: usize = 10;
 
@@ -50,8 +48,6 @@ pub struct Server {
     term: u64,
     timeout: usize,
     store: Store,
-    /// The operations that clients of this node wait for.
-    waiting: BTreeSet<OperationId>,
 }
 
 impl Server {
@@ -105,16 +101,7 @@ impl Server {
         // A new leader begins its term with an empty entry.
         for entry in entries.iter().filter(|entry| !entry.data.is_empty()) {
             let command: Command = serde_json::from_slice(&entry.data).expect("a node wrote it");
-            self.store.apply(&command);
-            self.answer(command.id, ctx);
-        }
-    }
-
-    fn answer(&mut self, id: OperationId, ctx: &mut Context<'_, Tikv>) {
-        if let Some(output) = self.store.answer(id)
-            && self.waiting.remove(&id)
-        {
-            ctx.complete(id, output);
+            self.store.execute(&command, ctx);
         }
     }
 }
@@ -161,7 +148,6 @@ impl Node for Server {
             term: 0,
             timeout: TIMEOUT,
             store: Store::default(),
-            waiting: BTreeSet::new(),
         };
         server.work(ctx);
         server
@@ -180,16 +166,19 @@ impl Node for Server {
     }
 
     fn on_operation(&mut self, id: OperationId, operation: Operation, ctx: &mut Context<'_, Tikv>) {
-        self.waiting.insert(id);
-        if self.store.answer(id).is_some() {
-            return self.answer(id, ctx);
-        }
-        let data = serde_json::to_vec(&Command { id, operation }).expect("a command has a form");
+        let Some(command) = self.store.ask(id, operation, ctx) else { return };
+        let data = serde_json::to_vec(&command).expect("a command has a form");
         if self.library.propose(vec![], data).is_err() {
-            self.waiting.remove(&id);
-            return ctx.redirect(id, None);
+            return self.store.redirect(id, ctx);
         }
         self.work(ctx);
+    }
+
+    fn label(data: Labelled<'_, Tikv>) -> Option<String> {
+        match data {
+            Labelled::Note(note) => Some(note.label()),
+            _ => None,
+        }
     }
 
     fn role(&self) -> &'static str {
