@@ -57,7 +57,7 @@ use actions::byzantine::Byzantine;
 use actions::connections::Connections;
 use actions::flap::Flap;
 use actions::links::ActiveDisturbance;
-use actions::messages::{Hold, Keeper};
+use actions::messages::{Hold, KeptBack};
 use actions::nodes::Fallen;
 use actions::slow::Service;
 use calls::Call;
@@ -128,7 +128,7 @@ pub struct World<N: Node> {
     flaps: Vec<Flap>,
     /// How many flappings have begun.
     flaps_made: u64,
-    kept_back: Vec<(Keeper, Pending<N::Protocol>)>,
+    kept_back: Vec<KeptBack<N::Protocol>>,
     connections: Connections,
     /// The behaviour of all disks.
     disk: Disk,

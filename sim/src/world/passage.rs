@@ -12,7 +12,7 @@ use crate::random::{Domain, StreamId};
 use crate::step::{Arrival, Event, Outcome, Passage};
 use crate::time::SimTime;
 
-use super::actions::messages::Keeper;
+use super::actions::messages::{Keeper, KeptBack};
 use super::{Pending, What, World, tag};
 
 impl<N: Node> World<N> {
@@ -142,8 +142,8 @@ impl<N: Node> World<N> {
         }
         self.describe_sent(address, kind, &message, Passage::Held);
         let what = What::Arrive { address, is_copy: false, message };
-        let pending = Pending { cause: self.step.number, what };
-        self.kept_back.push((Keeper::Hold(item), pending));
+        let pending = Pending { cause: self.step.number, what }.into();
+        self.kept_back.push(KeptBack { keeper: Keeper::Hold(item), address, pending });
     }
 
     /// What happens to a message at the end of a closed link or of a broken connection; `None` if it arrives.
@@ -175,8 +175,8 @@ impl<N: Node> World<N> {
         arrival: Arrival,
         what: What<N::Protocol>,
     ) -> Result<(), QueueError> {
-        let node = match &what {
-            What::Arrive { address, .. } | What::Damaged { address, .. } => address.to,
+        let address = match &what {
+            What::Arrive { address, .. } | What::Damaged { address, .. } => *address,
             What::Start(_)
             | What::Timer { .. }
             | What::Fire { .. }
@@ -191,10 +191,10 @@ impl<N: Node> World<N> {
             | What::Item(_) => return Ok(()),
         };
         match arrival {
-            Arrival::Waits => return self.wait(node, what),
+            Arrival::Waits => return self.wait(address.to, what),
             Arrival::Clogged => {
-                let cause = self.step.cause.unwrap_or(0);
-                self.kept_back.push((Keeper::Clog, Pending { cause, what }));
+                let pending = Pending { cause: self.step.cause.unwrap_or(0), what }.into();
+                self.kept_back.push(KeptBack { keeper: Keeper::Clog, address, pending });
             }
             Arrival::Damaged => self.counters.damaged += 1,
             Arrival::Down | Arrival::CutOff => self.counters.lost += 1,

@@ -211,14 +211,11 @@ impl<N: Node> World<N> {
             self.tell(ends, crashes, false);
         }
         // Messages that wait at a closed link are lost now, not when the link opens again.
-        let kept = std::mem::take(&mut self.kept_back);
-        let (lost, kept): (Vec<_>, Vec<_>) = kept.into_iter().partition(|(keeper, pending)| {
-            let link = pending.message().map(|(address, _)| [address.from, address.to]);
-            *keeper == Keeper::Clog
-                && link.is_some_and(|[from, to]| [from.min(to), from.max(to)] == ends)
+        let lost = Self::take_kept(&mut self.kept_back, |keeper, address| {
+            let (from, to) = (address.from, address.to);
+            keeper == Keeper::Clog && [from.min(to), from.max(to)] == ends
         });
-        self.kept_back = kept;
-        for (_, pending) in lost {
+        for pending in lost {
             let order = self.order(self.now, &pending.what);
             self.queue.push(self.now, order, pending)?;
         }

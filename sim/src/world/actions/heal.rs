@@ -67,21 +67,15 @@ impl<N: Node> World<N> {
             Some(Barrier::Cut) => !self.connections.is_up(from, to),
             Some(Barrier::Clog) => false,
         };
-        let is_free = |keeper: Keeper, pending: &Pending<N::Protocol>| {
-            let message = pending.message();
-            keeper == Keeper::Clog
-                && message.is_some_and(|(address, _)| is_open(address.from, address.to))
-        };
-        let kept = std::mem::take(&mut self.kept_back);
-        let (free, kept): (Vec<_>, Vec<_>) =
-            kept.into_iter().partition(|(keeper, pending)| is_free(*keeper, pending));
-        self.kept_back = kept;
+        let free = Self::take_kept(&mut self.kept_back, |keeper, address| {
+            keeper == Keeper::Clog && is_open(address.from, address.to)
+        });
         if free.is_empty() {
             return Ok(0);
         }
         let count = free.len();
         let behind = self.due_now_behind(&free);
-        for pending in free.into_iter().map(|(_, pending)| pending).chain(behind) {
+        for pending in free.into_iter().chain(behind) {
             let order = self.order(self.now, &pending.what);
             self.queue.push(self.now, order, pending)?;
         }
@@ -90,15 +84,11 @@ impl<N: Node> World<N> {
 
     /// Removes from the queue the messages that are due on the same links in this nanosecond. They were sent after the
     /// waiting ones and must arrive after them.
-    fn due_now_behind(
-        &mut self,
-        free: &[(Keeper, Pending<N::Protocol>)],
-    ) -> Vec<Pending<N::Protocol>> {
+    fn due_now_behind(&mut self, free: &[Pending<N::Protocol>]) -> Vec<Pending<N::Protocol>> {
         let link = |pending: &Pending<N::Protocol>| {
             pending.message().map(|(address, _)| (address.from, address.to))
         };
-        let links: std::collections::BTreeSet<_> =
-            free.iter().filter_map(|(_, pending)| link(pending)).collect();
+        let links: std::collections::BTreeSet<_> = free.iter().filter_map(link).collect();
         let due = self.queue.entries().into_iter().filter(|(time, _)| *time == self.now);
         let due = due.filter(|(_, pending)| link(pending).is_some_and(|own| links.contains(&own)));
         let names: Vec<_> = due.filter_map(|(_, pending)| pending.name()).collect();

@@ -1,5 +1,7 @@
 //! Actions on messages and timers: hold, release, drop, duplicate, deliver, delay and fire.
 
+use std::sync::Arc;
+
 use crate::id::NodeId;
 use crate::node::{Node, Protocol};
 use crate::plan::{MessageAddress, MessageFilter};
@@ -28,7 +30,24 @@ pub(in crate::world) enum Keeper {
     Clog,
 }
 
+/// A message that is kept back. Copies of a world share it, because a hunt keeps hundreds.
+#[derive(Clone, Debug)]
+pub(in crate::world) struct KeptBack<P: Protocol> {
+    pub keeper: Keeper,
+    pub address: MessageAddress,
+    pub pending: Arc<Pending<P>>,
+}
+
 impl<N: Node> World<N> {
+    /// Removes the messages that are kept back and `are_free`, and returns them in order.
+    pub(in crate::world) fn take_kept(
+        kept: &mut Vec<KeptBack<N::Protocol>>,
+        are_free: impl Fn(Keeper, MessageAddress) -> bool,
+    ) -> Vec<Pending<N::Protocol>> {
+        let free = kept.extract_if(.., |own| are_free(own.keeper, own.address));
+        free.map(|own| Arc::unwrap_or_clone(own.pending)).collect()
+    }
+
     pub(in crate::world) fn do_hold(
         &mut self,
         item: Option<usize>,
@@ -60,16 +79,12 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn release(&mut self, item: Option<usize>) -> Result<usize, QueueError> {
         self.held.retain(|hold| item.is_some() && hold.item != item);
         self.note_tampering();
-        let kept = std::mem::take(&mut self.kept_back);
-        let is_released = |keeper: Keeper| match keeper {
+        let released = Self::take_kept(&mut self.kept_back, |keeper, _| match keeper {
             Keeper::Hold(own) => item.is_none() || own == item,
             Keeper::Clog => false,
-        };
-        let (released, kept): (Vec<_>, Vec<_>) =
-            kept.into_iter().partition(|(keeper, _)| is_released(*keeper));
-        self.kept_back = kept;
+        });
         let count = released.len();
-        for (_, pending) in released {
+        for pending in released {
             let order = self.order(self.now, &pending.what);
             self.queue.push(self.now, order, pending)?;
         }
@@ -81,8 +96,8 @@ impl<N: Node> World<N> {
         let is_it = |pending: &Pending<N::Protocol>| {
             pending.message().is_some_and(|(own, _)| own == address)
         };
-        if let Some(place) = self.kept_back.iter().position(|(_, pending)| is_it(pending)) {
-            return Some(self.kept_back.remove(place).1);
+        if let Some(place) = self.kept_back.iter().position(|own| own.address == address) {
+            return Some(Arc::unwrap_or_clone(self.kept_back.remove(place).pending));
         }
         self.queue.take(is_it)
     }
@@ -144,10 +159,12 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         address: MessageAddress,
     ) -> Result<Deed, QueueError> {
-        let queued = self.queue.entries().into_iter().filter_map(|(_, pending)| pending.message());
-        let mut found = self.kept_back().chain(queued).filter(|(own, _)| *own == address);
-        let message = found.next().map(|(_, message)| message.clone());
-        drop(found);
+        let kept = self.kept_back.iter().find(|own| own.address == address);
+        let found = kept.and_then(|own| own.pending.message()).or_else(|| {
+            let queued = self.queue.entries().into_iter();
+            queued.filter_map(|(_, pending)| pending.message()).find(|(own, _)| *own == address)
+        });
+        let message = found.map(|(_, message)| message.clone());
         let changed = message.is_some();
         if let Some(message) = message {
             self.push_forced(item, What::Arrive { address, is_copy: true, message })?;
