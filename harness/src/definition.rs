@@ -133,6 +133,10 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     }
     /// As [`Registration::is_core`].
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool;
+    /// As [`Registration::has_core`].
+    fn has_core(&self, _world: WorldRef<'_, N>) -> Option<bool> {
+        None
+    }
 
     /// Draws what else the seed of `case` decides about its world, in addition to the faults of its swarm.
     fn draw(&self, _case: &mut Case) {}
@@ -292,6 +296,9 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         R::is_core(&self.0, nodes, set)
     }
+    fn has_core(&self, world: WorldRef<'_, R::Node>) -> Option<bool> {
+        R::has_core(world)
+    }
     fn models(&self) -> Vec<String> {
         self.1.iter().map(|model| model.name()).collect()
     }
@@ -391,6 +398,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         self.0.is_core(nodes, set)
+    }
+    fn has_core(&self, world: WorldRef<'_, AnyNode>) -> Option<bool> {
+        self.0.has_core(world.known())
     }
     fn draw(&self, case: &mut Case) {
         self.0.draw(case);

@@ -291,4 +291,8 @@ impl Registration for Craq {
     fn is_core(parameters: &Parameters, _nodes: u32, set: &[NodeId]) -> bool {
         chain::is_core(parameters, set)
     }
+
+    fn has_core(world: WorldRef<'_, Station>) -> Option<bool> {
+        Some(chain::has_core(world))
+    }
 }

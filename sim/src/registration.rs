@@ -134,6 +134,13 @@ pub trait Registration: Send + Sync + 'static {
     fn is_core(parameters: &Self::Parameters, nodes: u32, set: &[NodeId]) -> bool {
         nodes - Self::fault_model(parameters, nodes).down_at_most <= set.len() as u32
     }
+
+    /// Whether the nodes that are up in `world` can make progress if they are connected. A protocol says this if its core
+    /// depends on its state, such as its current members. A hunt then leaves any nodes down at the end of an episode, and
+    /// demands progress where this is true. With `None`, it asks [`is_core`](Self::is_core).
+    fn has_core(_world: WorldRef<'_, Self::Node>) -> Option<bool> {
+        None
+    }
 }
 
 /// A note that a node reported.

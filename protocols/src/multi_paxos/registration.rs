@@ -246,4 +246,19 @@ impl Registration for MultiPaxos {
         let (quorums, members) = (&parameters.quorums, parameters.initial_members(nodes));
         quorums.is_phase_1(&members, set) && quorums.is_phase_2(&members, set)
     }
+
+    /// They have both quorums in each configuration that one of them still needs. A new member learns of its
+    /// configuration from the old one.
+    fn has_core(world: WorldRef<'_, Server>) -> Option<bool> {
+        let up: Vec<NodeId> = world.up().map(|(id, _)| id).collect();
+        Some(
+            !up.is_empty()
+                && world.up().all(|(_, Server { replica, settings, .. })| {
+                    replica.configurations.governing_from(replica.slot_out).all(|known| {
+                        let (quorums, members) = (&settings.quorums, &known.members);
+                        quorums.is_phase_1(members, &up) && quorums.is_phase_2(members, &up)
+                    })
+                }),
+        )
+    }
 }

@@ -322,6 +322,22 @@ impl Registration for Raft {
         let able = able(parameters, nodes).filter(|id| set.contains(id));
         majority(voters) as usize <= able.count()
     }
+
+    /// They are a quorum of the configuration in their most up-to-date log, because only that log can win all their votes.
+    fn has_core(world: WorldRef<'_, Server>) -> Option<bool> {
+        let is_able = |id| world.node(id).is_some_and(|server| server.settings.is_live);
+        let servers = world.up().map(|(_, server)| server);
+        let best = servers.max_by_key(|server| (server.log.last_term(), server.log.last_index()));
+        let configuration = best.map(Server::configuration);
+        Some(configuration.is_some_and(|own| {
+            // A removed server that does not know it deposes every leader, unless a rule stops it (dissertation, §4.2.3).
+            let disrupts = |(id, server): (NodeId, &Server)| {
+                let is_stopped = server.settings.pre_vote || server.settings.sticky;
+                !own.is_voter(id) && server.configuration().is_voter(id) && !is_stopped
+            };
+            !own.is_empty() && own.is_quorum(is_able) && !world.up().any(disrupts)
+        }))
+    }
 }
 
 /// The voters of the first configuration that take part.

@@ -164,6 +164,11 @@ impl Registration for MapReduce {
         vec![Invariant::always("Sequential Output", source, sequential_output)]
     }
 
+    /// The master runs the tasks of lost workers again, so one worker is enough.
+    fn has_core(world: WorldRef<'_, Machine>) -> Option<bool> {
+        Some(world.node(MASTER).is_some() && 1 < world.up().count())
+    }
+
     fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let count = |is_counted: fn(&Note) -> bool| {
             notes.iter().filter(|entry| is_counted(&entry.note)).count().try_into().ok()
