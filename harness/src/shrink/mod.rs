@@ -19,7 +19,7 @@ mod witness;
 use orrery_sim::SimTime;
 use serde::Serialize;
 
-use crate::case::Case;
+use crate::case::{Case, Lasting};
 use crate::report::{PURITY, Report, Verdict};
 use crate::subject::{CaseError, RunOptions, Subject};
 
@@ -197,7 +197,10 @@ fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> 
         Extent { operations: true, moments: false, effective: false },
         Extent { operations: false, moments: false, effective: false },
     ];
-    for extent in EXTENTS {
+    // A goal that recurs needs clients that keep asking.
+    let checks = &witness.case.checks;
+    let recurs = checks.lasting(&search.wanted.rule) == Some(Lasting::Recurs);
+    for extent in EXTENTS.into_iter().filter(|extent| !(recurs && extent.operations)) {
         let mut case = explicit::explicit(witness, extent, search.heal.as_ref());
         search.judge_only_what_failed(&mut case);
         if search.attempt(case) {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::NodeId;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::predicate::EventKind;
 use orrery_sim::step::Arrival;
@@ -16,6 +17,9 @@ use crate::why;
 /// The largest number of lines.
 const LINES: usize = 24;
 
+/// So many late messages have their rank. Earlier ones count as milestones.
+const LATE_LINES: usize = 6;
+
 /// The largest number of characters in a line.
 const WIDTH: usize = 180;
 
@@ -25,6 +29,10 @@ const WIDTH: usize = 180;
 enum Rank {
     /// The event at which the run fails.
     Failure,
+    /// An event that the facts of the failure name.
+    Cited,
+    /// A message that can have contributed, and that arrived again or after a later one of its link.
+    Late,
     /// What the plan did, and what clients asked.
     Input,
     /// An answer to a client.
@@ -59,23 +67,62 @@ pub fn story(
     };
     let links = cone.chain.windows(2).filter(|pair| !(is_timer(pair[0]) && is_timer(pair[1])));
     let chain: BTreeSet<u64> = links.map(|pair| pair[0]).collect();
+    let cited: BTreeSet<u64> = why::grounds(session.as_ref(), last).into_keys().collect();
+    let mut late = BTreeMap::new();
+    let mut latest = BTreeMap::new();
     let mut ranks: BTreeMap<Rank, Vec<u64>> = BTreeMap::new();
     for (number, mark) in (1..=last).zip(session.marks().iter()) {
         let is_cause = chain.contains(&number);
         // Rows are costly, so events that cannot matter have none.
-        let may_matter = is_input(mark) || cone.events.contains(&number);
+        let may_matter = is_input(mark) || cone.events.contains(&number) || cited.contains(&number);
         let row = may_matter.then(|| session.row(number)).flatten();
-        let rank = row.and_then(|row| rank(&row, mark, is_cause, number == last));
+        let Some(row) = row else { continue };
+        let mut rank = rank(&row, mark, is_cause, number == last);
+        if let Some(sent) = overtaken(&row, &mut latest) {
+            late.insert(number, sent);
+            if has_effect(&row) {
+                rank = rank.map(|rank| rank.min(Rank::Late));
+            }
+        }
+        if cited.contains(&number) {
+            rank = Some(Rank::Cited);
+        }
         if let Some(rank) = rank {
             ranks.entry(rank).or_default().push(number);
         }
     }
+    if let Some(events) = ranks.get_mut(&Rank::Late) {
+        let earlier = events.drain(..events.len().saturating_sub(LATE_LINES)).collect::<Vec<_>>();
+        ranks.entry(Rank::Milestone).or_default().extend(earlier);
+    }
+    ranks.values_mut().for_each(|events| events.sort_unstable());
     if LINES < ranks.values().map(Vec::len).sum() {
         ranks.remove(&Rank::Message);
     }
     let ranked = ranks.into_values().flat_map(|events| events.into_iter().rev());
     let shown: BTreeSet<u64> = ranked.take(LINES).collect();
-    Ok(shown.into_iter().filter_map(|number| session.row(number)).map(|row| line(&row)).collect())
+    let told = |number| {
+        let sent = late.get(&number).and_then(|sent| session.marks().get(*sent as usize - 1));
+        let remark = sent.map(|sent| format!(" [late: sent at {}]", sent.time)).unwrap_or_default();
+        Some(line(&*session.row(number)?) + &remark)
+    };
+    Ok(shown.into_iter().filter_map(told).collect())
+}
+
+/// The event that sent the message of `row`, if a later one of its link or a copy has arrived before it. `latest` has the
+/// highest number that has arrived on each link.
+fn overtaken(row: &Row, latest: &mut BTreeMap<(NodeId, NodeId), u64>) -> Option<u64> {
+    let RowKind::Arrive { message, sent_at, fate: Arrival::Handled, .. } = row.kind else {
+        return None;
+    };
+    let highest = latest.entry((message.from, message.to)).or_default();
+    let is_late = message.number <= *highest;
+    *highest = message.number.max(*highest);
+    Some(sent_at).filter(|_| is_late && 0 < sent_at)
+}
+
+fn has_effect(row: &Row) -> bool {
+    !row.sent.is_empty() || !row.notes.is_empty() || row.new_role.is_some()
 }
 
 /// The figure at the end of the run of `case`, as a paragraph below its story. It is empty if the nodes have no state.
@@ -115,7 +162,7 @@ fn is_implied(word: &str) -> bool {
 
 /// `None` if the event is no part of the story.
 fn rank(row: &Row, mark: &Mark, is_cause: bool, is_last: bool) -> Option<Rank> {
-    let has_effect = !row.sent.is_empty() || !row.notes.is_empty() || row.new_role.is_some();
+    let has_effect = has_effect(row);
     match row.kind {
         _ if is_last || row.violation.is_some() => Some(Rank::Failure),
         RowKind::Panic => Some(Rank::Failure),
