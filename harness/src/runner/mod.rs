@@ -356,7 +356,10 @@ impl Runner {
         for (state, goal) in self.goals.iter_mut().zip(&case.checks.goals) {
             if state.since.is_none() && happened.is_some() && goal.after.as_deref() == happened {
                 state.since = Some(world.now());
-                continue;
+                // A condition on the state can hold already, and no event may follow.
+                if goal.when.as_ref().is_none_or(|when| when.event.is_some()) {
+                    continue;
+                }
             }
             let (None, Some(since), None) = (state.reached, state.since, state.lasting) else {
                 continue;
