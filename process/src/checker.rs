@@ -10,7 +10,7 @@ use orrery_harness::report::{Failure, HISTORY};
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::step::{Arrival, Event};
-use orrery_sim::{Node, NodeId, World, WorldRef};
+use orrery_sim::{Node, NodeId, SimTime, World, WorldRef};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -76,6 +76,9 @@ impl Checker {
             facts.push(fact.to_string().into());
         };
         match &step.event {
+            // The hold is the fault, and a hunt delivers every message in this way.
+            Event::Deed(deed)
+                if ["deliver", "duplicate"].contains(&deed.word) && world.has_lasting_fault() => {}
             Event::Deed(deed) if deed.changed && deed.client.is_none() => {
                 roles.retain(|id, _| world.node(*id).is_some());
                 let links = deed.pairs.iter().map(|(from, to)| [from.to_string(), to.to_string()]);
@@ -138,8 +141,8 @@ impl Checker {
 
     fn question(&self, world: &World<AnyNode>, observed: &Observed) -> String {
         let (counters, mut run) = (world.counters(), self.scenario.clone());
-        if self.event_budget <= world.events() {
-            // The run was cut short, so the nodes did not have the rest of the time.
+        if self.event_budget <= world.events() || run["end"] == SimTime::MAX.as_nanos() {
+            // The run was cut short, or it is an episode of a hunt, so the nodes did not have the rest of the time.
             run["end"] = world.now().as_nanos().into();
         }
         let down = NodeId::all(world.node_count()).filter(|id| world.node(*id).is_none());

@@ -4,6 +4,7 @@ use serde::Deserialize;
 
 use orrery_harness::case::Swarm;
 use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_sim::plan::Action;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
 use crate::catalogue::Catalogue;
@@ -43,6 +44,8 @@ pub struct Worlds {
     registry: Registry,
     /// Each scenario with the override that selects an entry of its comparison, if it has one.
     scenarios: Vec<(Scenario, Vec<Override>)>,
+    /// The places of the scenarios with administrative requests. They give half of the worlds, besides their share.
+    administered: Vec<usize>,
     /// What two worlds in three take.
     declared: Vec<Alternatives>,
     /// What all worlds take.
@@ -62,6 +65,7 @@ impl Worlds {
         Self {
             registry: registry.clone(),
             scenarios: vec![(scenario, vec![])],
+            administered: vec![],
             declared: vec![],
             varied: vec![],
             overrides: overrides.to_vec(),
@@ -89,16 +93,20 @@ impl Worlds {
                 if has_swarm { case.swarm.is_some() } else { case.nodes <= NODES_AT_MOST }
             },
         );
-        let (mut scenarios, mut refusal) = (vec![], None);
+        let (mut scenarios, mut administered, mut refusal) = (vec![], vec![], None);
         for (scenario, entry, _) in entries {
             match scenario.case(registry, None, &[&entry[..], overrides].concat(), bugs) {
-                Ok(_) => scenarios.push((scenario, entry)),
+                Ok(case) => {
+                    administered
+                        .extend(is_administered(&case, registry).then_some(scenarios.len()));
+                    scenarios.push((scenario, entry));
+                }
                 Err(errors) => refusal = refusal.or(Some(errors)),
             }
         }
         let Some((first, _)) = scenarios.first() else { return refusal.map_or(Ok(None), Err) };
         let plain = Self::of_scenario(first.clone(), registry, overrides, bugs);
-        Ok(Some(Self { scenarios, declared: declared(protocol), ..plain }))
+        Ok(Some(Self { scenarios, administered, declared: declared(protocol), ..plain }))
     }
 
     /// Gives `key` one of `values` in each world.
@@ -128,7 +136,12 @@ impl Worlds {
     /// If its scenario is invalid.
     pub fn draw(&self, seed: u64) -> Result<Case, ScenarioErrors> {
         let draw = &mut Randomness::new(seed).at(StreamId::new(Domain::Config, 0, 1), 0);
-        let (scenario, entry) = pick(&self.scenarios, draw);
+        let is_administered = !self.administered.is_empty() && draw.below(2) == 0;
+        let (scenario, entry) = if is_administered {
+            &self.scenarios[*pick(&self.administered, draw)]
+        } else {
+            pick(&self.scenarios, draw)
+        };
         let plain = self.case(scenario, entry)?;
         // Links between single nodes give these nodes their parts in the scenario.
         let keeps_links =
@@ -176,6 +189,15 @@ fn with_general_goals(mut case: Case, plain: &Case) -> Case {
         case.checks.goals.retain(|goal| goal.after.as_deref() == Some(Swarm::QUIET));
     }
     case
+}
+
+/// Whether the plan asks for other members, another leader, or the like.
+fn is_administered(case: &Case, registry: &Registry) -> bool {
+    let definition = registry.get(&case.protocol).and_then(|subject| subject.definition());
+    let names = definition.map_or(&[][..], |definition| definition.administrative());
+    case.plan.items.iter().any(|item| {
+        matches!(&item.action, Action::Request { operation, .. } if names.iter().any(|name| operation.get(name).is_some()))
+    })
 }
 
 fn pick<'a, T>(choices: &'a [T], draw: &mut Draw<'_>) -> &'a T {

@@ -89,11 +89,21 @@ pub const REAL_TIME: &str = "real_time";
 pub(crate) struct Hosted {
     tape: Tape,
     pub observed: Observed,
+    /// The number of the last event that the host has seen.
+    event: Option<u64>,
 }
 
 impl Hosted {
     pub(crate) fn new(tape: Tape) -> Self {
-        Self { tape, observed: Observed::default() }
+        Self { tape, observed: Observed::default(), event: None }
+    }
+
+    /// Lets the host see the last event, unless it has.
+    pub(crate) fn observe(&mut self, definition: &dyn Definition, world: &World<AnyNode>) {
+        let is_new = self.event.replace(world.events()) != Some(world.events());
+        if let Some(host) = definition.host().filter(|_| is_new) {
+            host.observe(world, &mut self.observed);
+        }
     }
 
     /// Must be called between any two events, and after the last one.
@@ -103,9 +113,7 @@ impl Hosted {
         definition: &dyn Definition,
         world: &mut World<AnyNode>,
     ) -> Result<(), String> {
-        if let Some(host) = definition.host() {
-            host.observe(world, &mut self.observed);
-        }
+        self.observe(definition, world);
         self.tape.play(world)
     }
 }

@@ -10,7 +10,7 @@ use crate::report::Report;
 use crate::subject::CaseError;
 
 /// The share of the campaigns that make whole runs although the adversary could play, in percent.
-const SWARMED: u32 = 20;
+const SWARMED: u32 = 12;
 
 /// The progress of a campaign.
 pub(super) struct Campaign<'a> {

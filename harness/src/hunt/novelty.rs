@@ -11,15 +11,19 @@ use orrery_sim::{Node, NodeId, World};
 use crate::report::Report;
 
 /// The number of counters. Features that share one look more common than they are.
-const COUNTERS: usize = 1 << 18;
+const COUNTERS: usize = 1 << 16;
 
 /// What a node showed after its last step.
 #[derive(Clone, Copy, Default)]
 struct Shown {
+    /// The number of that event.
+    event: u64,
     role: u64,
     epoch: u64,
     /// The signature of its last step that had an effect.
     step: u64,
+    /// The signature of its rarest step.
+    rarest: u64,
 }
 
 /// What the nodes of one run have shown.
@@ -30,9 +34,29 @@ impl Trail {
     pub(super) fn new(nodes: u32) -> Self {
         Self(vec![Shown::default(); nodes as usize])
     }
+
+    /// The number of the last event that the node handled.
+    pub(super) fn event(&self, id: NodeId) -> u64 {
+        self.0[id.index()].event
+    }
+
+    /// The hash of the role that the node had after it.
+    pub(super) fn role(&self, id: NodeId) -> u64 {
+        self.0[id.index()].role
+    }
+
+    pub(super) fn epoch(&self, id: NodeId) -> u64 {
+        self.0[id.index()].epoch
+    }
+
+    /// The signatures of the node's last step that had an effect, and of its rarest one.
+    pub(super) fn steps(&self, id: NodeId) -> [u64; 2] {
+        let Shown { step, rarest, .. } = self.0[id.index()];
+        [step, rarest]
+    }
 }
 
-/// A step in one of its contexts.
+/// A step, alone or with the one before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Feature(u32);
 
@@ -77,12 +101,17 @@ impl Novelty {
         let flags = u64::from(epoch != before.epoch) | u64::from(waits) << 1 | lateness << 2;
         let step = [role, kinds[0], kinds[1], flags].into_iter().fold(before.role, mix);
         let has_effect = 1 < fact_count || role != before.role;
-        trail.0[id.index()] =
-            Shown { role, epoch, step: if has_effect { step } else { before.step } };
-
-        let has_restarted = u64::from(0 < world.incarnation(id));
-        let contexts = [0, mix(before.step, has_restarted), cluster(world, trail, epoch)];
-        let features = contexts.map(|context| Feature((mix(step, context) >> 32) as u32));
+        let features = [0, before.step].map(|context| feature(step, context));
+        let is_rarest = has_effect
+            && (before.rarest == 0
+                || self.count(features[0]) <= self.count(feature(before.rarest, 0)));
+        trail.0[id.index()] = Shown {
+            event: world.events(),
+            role,
+            epoch,
+            step: if has_effect { step } else { before.step },
+            rarest: if is_rarest { step } else { before.rarest },
+        };
         for feature in features {
             let count = &mut self.counts[feature.0 as usize % COUNTERS];
             *count = count.saturating_add(1);
@@ -121,19 +150,14 @@ pub(super) fn named(kind: EventKind, name: &str) -> String {
     format!("{} {name}", kind.word())
 }
 
-/// The roles of all nodes in any order, each with whether its epoch is before or after `epoch`.
-fn cluster(world: &World<AnyNode>, trail: &Trail, epoch: u64) -> u64 {
-    let of_node = |(id, shown): (NodeId, &Shown)| match world.node(id) {
-        None => 1,
-        Some(_) => mix(shown.role, (shown.epoch.cmp(&epoch) as i8).cast_unsigned().into()),
-    };
-    NodeId::all(world.node_count()).zip(&trail.0).map(of_node).fold(1, u64::wrapping_add)
+fn feature(step: u64, context: u64) -> Feature {
+    Feature((mix(step, context) >> 32) as u32)
 }
 
-fn mix(hash: u64, word: u64) -> u64 {
+pub(super) fn mix(hash: u64, word: u64) -> u64 {
     (hash.rotate_left(23) ^ word).wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }
 
-fn hash(name: &str) -> u64 {
+pub(super) fn hash(name: &str) -> u64 {
     name.bytes().map(u64::from).fold(0, mix)
 }

@@ -17,7 +17,9 @@ use crate::subject::CaseError;
 use crate::sweep::Shard;
 
 /// The events of the shortest campaign.
-const SHORTEST: u64 = 25_000;
+const SHORTEST: u64 = 50_000;
+/// The same for programs. They are slower, and all turns of a campaign stay in memory.
+const SHORTEST_OF_PROGRAMS: u64 = 8_000;
 /// The longest campaign has 2^`DOUBLINGS` times as many.
 const DOUBLINGS: u32 = 5;
 /// How often the watcher is called while no campaign ends.
@@ -145,9 +147,11 @@ impl<'a> Search<'a> {
     /// The numbers of this shard's campaigns, with their events. Each length gets the same share of all events, because
     /// some bugs need a rare world and others a long search in one (after Luby, Sinclair and Zuckerman 1993).
     fn budgets(&self) -> impl Iterator<Item = (u64, u64)> + use<> {
+        let shortest =
+            if self.definition.host().is_some() { SHORTEST_OF_PROGRAMS } else { SHORTEST };
         let mut left = self.events.div_ceil(self.shard.count());
         (0_u64..).map_while(move |number| {
-            let budget = (SHORTEST << (number + 1).trailing_zeros().min(DOUBLINGS)).min(left);
+            let budget = (shortest << (number + 1).trailing_zeros().min(DOUBLINGS)).min(left);
             left -= budget;
             (0 < budget).then_some((number, budget))
         })

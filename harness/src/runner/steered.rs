@@ -13,6 +13,7 @@ impl Runner {
         if self.has_ended {
             return;
         }
+        self.observe_programs();
         match panics::catch(|| self.world.intervene(action)) {
             Ok(Ok(true)) => self.judge(),
             Ok(Ok(false)) => {}
@@ -29,6 +30,11 @@ impl Runner {
         for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             if goal.after.as_deref() == Some(item) {
                 state.since = Some(self.world.now());
+                let of_state = goal.when.as_ref().filter(|when| when.event.is_none());
+                let once = of_state.filter(|_| state.lasting.is_none());
+                if once.is_some_and(|when| state.occurrences.after_event(when, &self.world)) {
+                    state.reached = Some((self.world.events(), self.world.now()));
+                }
             }
         }
     }
@@ -42,10 +48,20 @@ impl Runner {
         !self.doubts.is_empty()
     }
 
-    /// Checks the history so far.
+    /// Lets the host of programs see the last event.
+    fn observe_programs(&mut self) {
+        if let Some(hosted) = &mut self.hosted {
+            hosted.observe(&*self.definition, &self.world);
+        }
+    }
+
+    /// Checks the history so far. What is undecided now can be decided later.
     pub(crate) fn check_history(&mut self) {
-        if self.failure.is_none() && !self.world.history().is_empty() {
+        if self.failure.is_none() && (self.hosted.is_some() || !self.world.history().is_empty()) {
+            let doubts = self.doubts.len();
+            self.observe_programs();
             self.judge_history();
+            self.doubts.truncate(doubts);
         }
     }
 

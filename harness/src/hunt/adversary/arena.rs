@@ -19,6 +19,7 @@ const NODES_AT_MOST: u32 = 16;
 const EVENTS_AT_MOST: u64 = 200_000;
 
 /// A world without faults of its own, and the rules of its episodes.
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(in crate::hunt) struct Arena {
     pub definition: Arc<dyn Definition>,
     /// The case without plan, swarm and workload.
@@ -26,12 +27,22 @@ pub(in crate::hunt) struct Arena {
     /// The faults that both the protocol and the scenario allow.
     families: Vec<Family>,
     pub down_at_most: usize,
+    /// Whether the messages of a link arrive in order.
     pub is_fifo: bool,
+    /// Whether links are connections, which lose messages only when they break.
+    pub has_connections: bool,
+    pub runs_programs: bool,
     /// The longest that a message may be on its way.
     pub lifetime: Option<Duration>,
     /// Whether the scenario demands progress of a core alone.
     pub heals_core: bool,
+    /// Whether the goals ask for nothing of a certain node, so that they can be reached while some are down.
+    pub has_general_goals: bool,
     pub has_lasting_goal: bool,
+    /// The weight of absences among the moves.
+    pub absences: usize,
+    /// Fair ends get one in so many events. There are none if clients know only one node.
+    pub end_share: Option<u64>,
     /// The time at which the moves end at the latest.
     pub horizon: SimTime,
     /// How long the goals may take after the moves.
@@ -49,23 +60,13 @@ impl Arena {
         case: &Case,
         dice: &mut Dice,
     ) -> Result<Option<Self>, CaseError> {
-        let definition = definition.with(&case.parameters).map_err(CaseError)?;
-        let nodes = crate::swarm::node_count(case);
-        let mut drawn = Case { nodes, ..case.clone() };
-        if case.swarm.is_some() {
-            definition.draw(&mut drawn);
-        }
-        let case = &drawn;
+        let Some((definition, case)) = &prepared(definition, case)? else { return Ok(None) };
+        let (nodes, runs_programs) = (case.nodes, definition.host().is_some());
         let model = definition.fault_model(nodes);
-        let order = case.links.default.order;
-        let can_play = model.families.contains(&Family::Delay)
-            && nodes <= NODES_AT_MOST
-            && definition.host().is_none()
-            && matches!(order, Order::Free | Order::Fifo)
-            && case.links.all().all(|link| link.order == order);
-        if !can_play {
+        if !model.families.contains(&Family::Delay) || NODES_AT_MOST < nodes {
             return Ok(None);
         }
+        let orders = || case.links.all().map(|link| link.order);
         let mut families = families_of(case);
         families.retain(|family| model.families.contains(family));
         let lifetime = definition.message_lifetime();
@@ -83,28 +84,37 @@ impl Arena {
         if !(families.contains(&Family::TornWrite) && dice.percent(50)) {
             base.disk.torn = case.disk.torn;
         }
-        base.clients.count = if case.clients.count == 0 { 0 } else { dice.pick(&[1, 2, 3, 3, 4]) };
-        let goal_time = goal_time(&base, case.stop_at, horizon);
-        let lasts = |goal: &Goal| case.checks.lasting(&goal.name).is_some();
-        for goal in base.checks.goals.iter_mut().filter(|goal| goal.after.is_some() && !lasts(goal))
-        {
-            goal.within = Some(goal_time);
-        }
-        let has_lasting_goal = base.checks.goals.iter().any(lasts);
+        let operations = Operations::new(&**definition, case, nodes, dice)?;
+        let entries = base.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes));
+        let keeps_clients = runs_programs && operations.is_scripted();
+        let known = if runs_programs { &[] } else { &entries[..] };
+        let has_one_entry = !keeps_clients && draw_clients(&mut base, known, dice);
+        let goal_time = relax_goals(&mut base, case.stop_at, horizon);
+        let has_lasting_goal =
+            base.checks.goals.iter().any(|goal| case.checks.lasting(&goal.name).is_some());
         // The claims of a property test find the core in the plan of a swarm.
         let heals_core =
             case.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
         Ok(Some(Self {
-            operations: Operations::new(&*definition, case, nodes, dice)?,
-            entries: base.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes)),
-            definition,
+            operations,
+            // Links between single nodes can make some of them too slow for a core.
+            has_general_goals: base.links.overrides.is_empty()
+                && base.checks.goals.iter().all(is_general),
+            entries,
+            end_share: (!has_one_entry)
+                .then(|| dice.pick(if runs_programs { &[6, 16] } else { &[2, 4, 8, 16] })),
+            definition: Arc::clone(definition),
             case: base,
             families,
             down_at_most: model.down_at_most as usize,
-            is_fifo: order == Order::Fifo,
+            // A reorder window allows the order of sending.
+            is_fifo: orders().any(|order| order != Order::Free),
+            has_connections: orders().any(|order| matches!(order, Order::Connection(_))),
+            runs_programs,
             lifetime,
             heals_core,
             has_lasting_goal,
+            absences: dice.pick(&[0, 1, 4, 4]),
             horizon,
             goal_time,
             rest: case.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),
@@ -117,8 +127,67 @@ impl Arena {
 
     /// Whether a message may never arrive.
     pub(super) fn allows_loss(&self) -> bool {
-        allows_loss(&self.families)
+        !self.has_connections && allows_loss(&self.families)
     }
+
+    pub(super) fn allows_disconnects(&self) -> bool {
+        self.has_connections && (self.allows(Family::Disconnect) || self.allows(Family::Partition))
+    }
+}
+
+/// The definition and the case of one run. `None` for programs that run in real time.
+fn prepared(
+    definition: &dyn Definition,
+    case: &Case,
+) -> Result<Option<(Arc<dyn Definition>, Case)>, CaseError> {
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
+    let mut case = Case { nodes: crate::swarm::node_count(case), ..case.clone() };
+    if case.swarm.is_some() {
+        definition.draw(&mut case);
+    }
+    let Some(host) = definition.host() else { return Ok(Some((definition, case))) };
+    if host.hosting(&case).map_err(CaseError)?.is_real_time {
+        return Ok(None);
+    }
+    Ok(Some((host.prepare(&mut case).map_err(CaseError)?, case)))
+}
+
+/// Draws the number of clients and their habits. Returns whether they know only one of `entries`.
+fn draw_clients(case: &mut Case, entries: &[NodeId], dice: &mut Dice) -> bool {
+    let clients = &mut case.clients;
+    if clients.count == 0 {
+        return false;
+    }
+    clients.count = dice.pick(&[3, 5, 8]);
+    // A client that asks again soon gives each leader the same operation, which hides their conflict.
+    if dice.percent(50) && clients.timeout < Duration::from_secs(1) {
+        let longer = |time: Duration| Duration::from_nanos(time.as_nanos().saturating_mul(6));
+        (clients.timeout, clients.patience) = (longer(clients.timeout), longer(clients.patience));
+    }
+    // A client that knows only one node repeats an operation there. It need not make progress.
+    let has_one_entry = clients.entries.is_none() && 1 < entries.len() && dice.percent(15);
+    if has_one_entry {
+        clients.entries = Some(vec![dice.pick(entries)]);
+        case.checks.goals.clear();
+    }
+    has_one_entry
+}
+
+/// Gives the goals of `bare` that follow the faults the [time of the goals](goal_time), and returns it.
+fn relax_goals(bare: &mut Case, end: SimTime, quiet: SimTime) -> Duration {
+    let (time, checks) = (goal_time(bare, end, quiet), bare.checks.clone());
+    for goal in bare.checks.goals.iter_mut().filter(|goal| goal.after.is_some()) {
+        if checks.lasting(&goal.name).is_none() {
+            goal.within = Some(time);
+        }
+    }
+    time
+}
+
+fn is_general(goal: &Goal) -> bool {
+    let when = goal.when.as_ref().filter(|when| when.condition.is_none());
+    let event = when.and_then(|when| when.event.as_ref());
+    event.is_some_and(|event| [&event.from, &event.to, &event.on].iter().all(|who| who.is_none()))
 }
 
 fn allows_loss(families: &[Family]) -> bool {

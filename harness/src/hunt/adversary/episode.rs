@@ -5,13 +5,15 @@ use serde_json::Value as Json;
 
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, DiskFault, Item, MessageAddress, MessageFilter, Target, Trigger};
+use orrery_sim::plan::{Action, Item, MessageAddress, MessageFilter, Target, Trigger};
 use orrery_sim::step::{Event, Outcome, Passage};
-use orrery_sim::{ClientId, Effect, Node, NodeId, Protocol, SimTime, World};
+use orrery_sim::{ClientId, Effect, Node, NodeId, Protocol, Sequence, SimTime, World};
 
 use super::arena::Arena;
 use super::ending::Ending;
-use crate::hunt::novelty::{Feature, Novelty, Trail};
+use super::faults::Fault;
+use super::knowledge::{Heard, Knowledge};
+use crate::hunt::novelty::{Feature, Novelty, Trail, hash};
 use crate::runner::Runner;
 use crate::subject::{CaseError, RunOptions};
 
@@ -51,21 +53,12 @@ pub(super) enum Due {
     Client(ClientId),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fault {
-    Crash,
-    Restart,
-    Pause,
-    Resume,
-    Stall,
-    Mend,
-}
-
 /// A message that was sent.
 #[derive(Clone, Copy)]
 pub(super) struct Letter {
     pub address: MessageAddress,
     pub kind: &'static str,
+    pub kind_hash: u64,
     /// Whether the world still keeps it back.
     pub is_kept: bool,
     pub has_arrived: bool,
@@ -73,9 +66,10 @@ pub(super) struct Letter {
     pub ordinal: u32,
     sent: SimTime,
     /// The epoch of its sender at that time.
-    epoch: u64,
+    pub epoch: u64,
     /// The restart counts of its sender and its receiver at that time.
     lives: (u32, u32),
+    heard: Heard,
 }
 
 /// A run in progress. Copies continue independently.
@@ -83,18 +77,21 @@ pub(super) struct Letter {
 pub(super) struct Episode {
     pub runner: Runner,
     /// The decisions that had an effect.
-    pub choices: Vec<Choice>,
+    pub choices: Sequence<Choice>,
     pub letters: Vec<Letter>,
     /// The places of the letters that the current exchange may still deliver.
     pub fresh: Vec<usize>,
-    /// How many letters of each kind were sent.
-    kinds: Vec<u32>,
+    /// The kinds of the letters, each with their number.
+    pub kinds: Vec<(&'static str, u32)>,
     /// For each node, the syncs that its disk has not answered.
     syncs: Vec<u32>,
     pub stalled: Vec<NodeId>,
     /// For each client, whether it has an open operation, and how many it has drawn.
     pub clients: Vec<(bool, u64)>,
-    trail: Trail,
+    /// The places of the plan's requests that were invoked, if each may be invoked only once.
+    pub requested: Vec<usize>,
+    pub trail: Trail,
+    pub knowledge: Knowledge,
     /// How the message of the next event is late.
     lateness: u64,
     /// The time by which the goals must be reached, once the moves have ended.
@@ -122,25 +119,29 @@ impl<'a> Game<'a> {
         let case = &arena.case;
         let mut runner = Runner::new(&*arena.definition, case, &RunOptions::default())?;
         runner.trace();
+        let nodes = runner.world().node_count();
         let episode = Episode {
             runner,
-            choices: vec![],
+            choices: Sequence::new(),
             letters: vec![],
             fresh: vec![],
             kinds: vec![],
-            syncs: vec![0; case.nodes as usize],
+            syncs: vec![0; nodes as usize],
             stalled: vec![],
             clients: vec![(false, 0); case.clients.count as usize],
-            trail: Trail::new(case.nodes),
+            requested: vec![],
+            trail: Trail::new(nodes),
+            knowledge: Knowledge::new(nodes),
             lateness: 0,
             deadline: None,
             plan: is_recorded.then(Vec::new),
         };
         let mut game = Self::resume(arena, episode, novelty);
         game.act(&Action::Hold(MessageFilter::default()));
-        for _ in 0..case.nodes {
+        for _ in 0..nodes {
             game.step();
         }
+        game.hear_news();
         Ok(game)
     }
 
@@ -164,9 +165,14 @@ impl<'a> Game<'a> {
         self.episode.runner.has_ended()
     }
 
+    /// Whether the time of the moves is over.
+    pub(super) fn is_over(&self) -> bool {
+        self.arena.horizon <= self.world().now()
+    }
+
     /// Carries out a decision. One that is impossible or against the rules changes nothing.
     pub(super) fn play(&mut self, choice: Choice) {
-        let is_late = self.arena.horizon <= self.world().now() && !matches!(choice, Choice::End(_));
+        let is_late = self.is_over() && !matches!(choice, Choice::End(_));
         if self.has_ended() || is_late {
             return;
         }
@@ -215,7 +221,7 @@ impl<'a> Game<'a> {
         let clients = (1..=self.arena.case.clients.count).map(|id| Due::Client(ClientId(id)));
         let is_any = self.nodes().map(Due::Sync).chain(clients).any(|due| self.is_pending(due))
             || self.nodes().any(|node| self.timers(node).next().is_some());
-        if !is_any || self.arena.horizon <= self.world().now() {
+        if !is_any || self.is_over() {
             return false;
         }
         while self.step() {
@@ -256,6 +262,11 @@ impl<'a> Game<'a> {
         }
     }
 
+    /// A sync that a disk will answer.
+    pub(super) fn pending_sync(&self) -> Option<Due> {
+        self.nodes().map(Due::Sync).find(|due| self.is_pending(*due))
+    }
+
     /// What the last event was, if time brought it.
     fn last_due(&self) -> Option<Due> {
         match &self.world().last().event {
@@ -285,7 +296,11 @@ impl<'a> Game<'a> {
                 self.deliver(earlier, false);
             }
         }
-        let may_copy = self.arena.allows(Family::Duplication) && !self.arena.is_fifo;
+        let (from, to) = link(&self.episode.letters[place]);
+        // The node of the services comes after the others, and expects each request once.
+        let may_copy = self.arena.allows(Family::Duplication)
+            && !self.arena.is_fifo
+            && from.max(to).0 <= self.arena.case.nodes;
         self.deliver(place, keeps_copy && may_copy);
     }
 
@@ -294,18 +309,23 @@ impl<'a> Game<'a> {
         let address = letter.address;
         self.episode.letters[place] = Letter { is_kept: keeps_copy, has_arrived: true, ..letter };
         self.act(&if keeps_copy { Action::Duplicate(address) } else { Action::Deliver(address) });
-        let world = self.world();
-        let epoch = world.node(address.to).map_or(0, Node::epoch);
-        let flags = [
-            letter.has_arrived,
-            !self.episode.fresh.contains(&place) && letter.sent < world.now(),
-            letter.epoch < epoch,
-            letter.lives.0 != world.incarnation(address.from),
-            letter.lives.1 != world.incarnation(address.to),
-        ];
-        self.episode.lateness = flags.into_iter().fold(0, |all, flag| all << 1 | u64::from(flag));
+        self.episode.knowledge.hear(address.to, letter.heard);
+        let is_stale = !self.episode.fresh.contains(&place) && letter.sent < self.world().now();
+        self.episode.lateness = self.lateness(&letter) << 1 | u64::from(is_stale);
         // Only the news that a node has stopped itself can come first.
         while self.step() && matches!(self.world().last().event, Event::Deed(_)) {}
+    }
+
+    /// The ways in which a letter is late, as flags.
+    pub(super) fn lateness(&self, letter: &Letter) -> u64 {
+        let (world, MessageAddress { from, to, .. }) = (self.world(), letter.address);
+        let flags = [
+            letter.has_arrived,
+            letter.epoch < self.episode.trail.epoch(to),
+            letter.lives.0 != world.incarnation(from),
+            letter.lives.1 != world.incarnation(to),
+        ];
+        flags.into_iter().fold(0, |all, flag| all << 1 | u64::from(flag))
     }
 
     fn ask(&mut self, client: ClientId, operation: AnyData, to: Option<NodeId>) {
@@ -313,40 +333,6 @@ impl<'a> Game<'a> {
             self.episode.clients[client.index()].0 = true;
             self.act(&Action::Request { client, operation, to: to.map(Target::Node) });
             while self.step() && self.last_due() != Some(Due::Client(client)) {}
-        }
-    }
-
-    pub(super) fn strike(&mut self, fault: Fault, id: NodeId) {
-        let (arena, world, node) = (self.arena, self.world(), Target::Node(id));
-        let has_room = |is_away: &dyn Fn(NodeId) -> bool| {
-            self.nodes().filter(|other| *other != id && is_away(*other)).count()
-                < arena.down_at_most
-        };
-        let is_down = |id| world.node(id).is_none_or(Node::is_recovering);
-        let (is_up, is_stalled) = (world.node(id).is_some(), self.episode.stalled.contains(&id));
-        match fault {
-            Fault::Crash if is_up && arena.allows(Family::Crash) && has_room(&is_down) => {
-                self.act(&Action::Crash { node, after_effects: None });
-            }
-            Fault::Restart if !is_up && arena.allows(Family::Restart) => {
-                self.act(&Action::Restart(node));
-            }
-            Fault::Pause if is_up && !world.is_paused(id) && arena.allows(Family::Pause) => {
-                self.act(&Action::Pause(node));
-            }
-            Fault::Resume if world.is_paused(id) => {
-                self.act(&Action::Resume(node));
-                while 0 < self.world().inbox_len(id) && self.step() {}
-            }
-            Fault::Stall if !is_stalled && arena.allows(Family::DiskStall) => {
-                self.episode.stalled.push(id);
-                self.act(&Action::Disk { node, fault: DiskFault::Stall });
-            }
-            Fault::Mend if is_stalled => {
-                self.episode.stalled.retain(|other| *other != id);
-                self.act(&Action::Disk { node, fault: DiskFault::Mend });
-            }
-            _ => {}
         }
     }
 
@@ -382,8 +368,18 @@ impl<'a> Game<'a> {
     }
 
     fn observe(&mut self) {
-        let Episode { runner, letters, fresh, kinds, syncs, clients, trail, lateness, .. } =
-            &mut self.episode;
+        let Episode {
+            runner,
+            letters,
+            fresh,
+            kinds,
+            syncs,
+            clients,
+            trail,
+            lateness,
+            knowledge,
+            ..
+        } = &mut self.episode;
         let world = runner.world();
         let step = world.last();
         match (&step.event, step.event.node()) {
@@ -393,23 +389,29 @@ impl<'a> Game<'a> {
             (Event::Deed(_), Some(id)) if world.node(id).is_none() => syncs[id.index()] = 0,
             _ => {}
         }
+        knowledge.observe(world);
         for operation in &step.ended {
             clients[operation.client.index()].0 = false;
         }
         for outcome in &step.outcomes {
             match (outcome, step.event.node()) {
                 (Outcome::Sent { message, kind, passage: Passage::Held, .. }, _) => {
-                    let index = kind.index as usize;
-                    kinds.resize(kinds.len().max(index + 1), 0);
-                    kinds[index] += 1;
+                    let index = kinds.iter().position(|(name, _)| *name == kind.name);
+                    let index = index.unwrap_or_else(|| {
+                        kinds.push((kind.name, 0));
+                        kinds.len() - 1
+                    });
+                    kinds[index].1 += 1;
                     fresh.push(letters.len());
                     letters.push(Letter {
                         address: *message,
                         kind: kind.name,
+                        kind_hash: hash(kind.name),
                         is_kept: true,
                         has_arrived: false,
-                        ordinal: kinds[index] - 1,
+                        ordinal: kinds[index].1 - 1,
                         sent: step.time,
+                        heard: knowledge.of(message.from),
                         epoch: world.node(message.from).map_or(0, Node::epoch),
                         lives: (world.incarnation(message.from), world.incarnation(message.to)),
                     });

@@ -4,9 +4,11 @@ use serde_json::Value as Json;
 
 use orrery_sim::client::Generator;
 use orrery_sim::erased::AnyData;
-use orrery_sim::plan::Action;
+use orrery_sim::plan::{Action, Target};
+use orrery_sim::registration::Workload;
 use orrery_sim::{ClientId, NodeId};
 
+use super::episode::Game;
 use crate::case::Case;
 use crate::definition::Definition;
 use crate::hunt::dice::Dice;
@@ -20,7 +22,7 @@ pub(super) struct Operations {
     /// Changes of membership and the like.
     pub administrative: Vec<AnyData>,
     /// The other requests of the plan, if the clients have no workload.
-    scripted: Vec<AnyData>,
+    scripted: Vec<(AnyData, Option<NodeId>)>,
 }
 
 impl Operations {
@@ -32,31 +34,38 @@ impl Operations {
     ) -> Result<Self, CaseError> {
         let mut workload = case.clients.workload.clone();
         // Operations on different keys show nothing about each other.
-        if let Some(workload) = workload.as_mut().filter(|_| dice.percent(75)) {
-            let few = workload.keys.min(dice.pick(&[1, 2]));
-            let fewer = orrery_sim::registration::Workload { keys: few, ..workload.clone() };
-            if definition.generator(&fewer).is_ok() {
+        if let Some(workload) = workload.as_mut().filter(|_| dice.percent(90)) {
+            let few = workload.keys.min(dice.pick(&[1, 1, 1, 2]));
+            let with = |keys| Workload { keys, ..workload.clone() };
+            let mut fewer = (few..workload.keys.min(few + 2)).map(with);
+            if let Some(fewer) = fewer.find(|own| definition.generator(own).is_ok()) {
                 *workload = fewer;
             }
         }
         let generator = workload.map(|workload| definition.generator(&workload));
         let items = case.plan.items.iter().chain(&case.interventions);
         let requests = items.filter_map(|item| match &item.action {
-            Action::Request { operation, .. } => Some(operation),
+            Action::Request { operation, to: Some(Target::Node(to)), .. } => {
+                Some((operation, Some(*to)))
+            }
+            Action::Request { operation, .. } => Some((operation, None)),
             _ => None,
         });
-        let is_administrative = |request: &&Json| {
+        let is_administrative = |(request, _): &(&Json, _)| {
             let name = request.as_object().and_then(|table| table.keys().next());
             let name = name.map(String::as_str).or(request.as_str());
             name.is_some_and(|name| definition.administrative().contains(&name))
         };
         let (administrative, scripted): (Vec<_>, Vec<_>) = requests.partition(is_administrative);
         let variants = administrative.iter().cycle().take(VARIANTS);
-        let variants = variants.map(|request| with_other_nodes(request, nodes, dice));
+        let variants = variants.map(|(request, _)| with_other_nodes(request, nodes, dice));
         Ok(Self {
             generator: generator.transpose().map_err(CaseError)?,
             administrative: variants.flat_map(|request| definition.operation(&request)).collect(),
-            scripted: scripted.into_iter().flat_map(|own| definition.operation(own)).collect(),
+            scripted: scripted
+                .into_iter()
+                .filter_map(|(own, to)| Some((definition.operation(own).ok()?, to)))
+                .collect(),
         })
     }
 
@@ -64,13 +73,34 @@ impl Operations {
         self.generator.is_some() || !self.scripted.is_empty()
     }
 
-    /// The operation with this number, from 1, of a client. `None` if there are no more.
-    pub(super) fn draw(&self, client: ClientId, number: u64, dice: &mut Dice) -> Option<AnyData> {
-        match &self.generator {
-            Some(generator) => generator(client, number, &mut dice.0),
-            None if self.scripted.is_empty() => None,
-            None => Some(self.scripted[dice.below(self.scripted.len())].clone()),
+    /// Whether the plan has all operations.
+    pub(super) const fn is_scripted(&self) -> bool {
+        self.generator.is_none() && !self.scripted.is_empty()
+    }
+}
+
+impl Game<'_> {
+    /// The next operation of a client, with the node that it must ask, if any. `None` if there are no more.
+    pub(super) fn draw_operation(
+        &mut self,
+        client: ClientId,
+        dice: &mut Dice,
+    ) -> Option<(AnyData, Option<NodeId>)> {
+        let Operations { generator, scripted, .. } = &self.arena.operations;
+        let number = &mut self.episode.clients[client.index()].1;
+        *number += 1;
+        if let Some(generator) = generator {
+            return Some((generator(client, *number, &mut dice.0)?, None));
         }
+        let requested = &mut self.episode.requested;
+        let place = dice.any((0..scripted.len()).filter(|place| !requested.contains(place)))?;
+        let (operation, to) = scripted[place].clone();
+        if !self.arena.runs_programs {
+            return Some((operation, None));
+        }
+        // A checker program may rely on the plan: that each request comes once, and at its node.
+        requested.push(place);
+        Some((operation, to))
     }
 }
 

@@ -59,8 +59,44 @@ impl Reach {
     }
 
     pub(super) fn has(&self, letter: &Letter) -> bool {
-        self.sides[letter.address.from.index()] == self.sides[letter.address.to.index()]
+        let side = |id: NodeId| self.sides.get(id.index());
+        // The node of the services has no side.
+        side(letter.address.from).zip(side(letter.address.to)).is_none_or(|(from, to)| from == to)
             && !self.blocked.iter().flatten().any(|filter| filter.matches(letter))
+    }
+
+    /// Whether two nodes are on the same side.
+    pub(super) fn joins(&self, one: NodeId, other: NodeId) -> bool {
+        self.sides.get(one.index()) == self.sides.get(other.index())
+    }
+
+    /// Whether there are several sides.
+    pub(super) fn is_apart(&self) -> bool {
+        self.sides.iter().any(|side| *side != self.sides[0])
+    }
+
+    /// Gives `node` a side of its own.
+    pub(super) fn isolate(&mut self, node: NodeId) {
+        self.sides[node.index()] = self.sides.iter().max().map_or(0, |last| last + 1);
+    }
+
+    /// Cuts off `node`, alone or with another one, or its messages of one direction, or those like `letter`.
+    pub(super) fn cut_off(&mut self, node: NodeId, letter: Option<Letter>, dice: &mut Dice) {
+        let other = dice.below(self.sides.len());
+        let (own, peer) = (Some(node), Some(NodeId::from_index(other)));
+        let (from, to, kind) = match (dice.below(10), letter) {
+            (0 | 1, Some(letter)) => (Some(letter.address.from), Some(letter.address.to), None),
+            (2, Some(letter)) => (None, Some(letter.address.to), Some(letter.kind)),
+            (3, _) => dice.pick(&[(own, None, None), (None, own, None), (own, peer, None)]),
+            (way, _) => {
+                self.isolate(node);
+                if way < 7 && 3 < self.sides.len() {
+                    self.sides[other] = self.sides[node.index()];
+                }
+                return;
+            }
+        };
+        self.blocked[0] = Some(Filter { from, to, kind });
     }
 
     /// Draws another group for `actor`.
@@ -68,6 +104,10 @@ impl Reach {
         let nodes = self.sides.len();
         let mut others: Vec<usize> = (0..nodes).filter(|other| *other != actor.index()).collect();
         dice.shuffle(&mut others);
+        // Nodes that have missed the latest events are the most likely to contradict them.
+        if dice.percent(35) {
+            others.sort_by_key(|other| game.episode.trail.event(NodeId::from_index(*other)));
+        }
         // How many others are on the actor's side: a bare majority, all, all but one, none, or any number.
         let (half, any) = (nodes / 2, dice.below(nodes));
         let with = dice.pick(&[half, half, nodes, nodes, nodes, nodes.saturating_sub(2), 0, any]);

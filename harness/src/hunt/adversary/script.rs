@@ -97,7 +97,8 @@ struct Shrinker<'a> {
 impl Shrinker<'_> {
     /// Keeps the decisions of `candidate` that have an effect, if it fails in the same way.
     fn attempt(&mut self, candidate: &[Choice]) -> bool {
-        if SHRINK_EVENTS <= self.events || candidate == self.best {
+        let limit = SHRINK_EVENTS / if self.script.arena.runs_programs { 20 } else { 1 };
+        if limit <= self.events || candidate == self.best {
             return false;
         }
         let mut game = Game::resume(&self.script.arena, self.start.clone(), None);
@@ -106,7 +107,7 @@ impl Shrinker<'_> {
         let fails =
             game.episode.runner.failure().is_some_and(|failure| self.script.is_same(failure));
         if fails {
-            self.best = game.episode.choices;
+            self.best = game.episode.choices.into_vec();
         }
         fails
     }
@@ -182,7 +183,8 @@ impl Shrinker<'_> {
             },
             |choice| {
                 if let Choice::End(ending) = choice {
-                    ending.operations = ending.operations.saturating_sub(1);
+                    ending.operations =
+                        ending.operations.saturating_sub(1).max(ending.is_brief.into());
                 }
             },
         ];

@@ -63,7 +63,12 @@ pub(in crate::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<
     let is_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
     // The last steps towards a violation. A missed goal has none.
     let chain = if is_goal { vec![] } else { why::cone(session, last).chain };
-    let causes: BTreeSet<u64> = chain.into_iter().rev().take(END_LINES).collect();
+    let mut causes: BTreeSet<u64> = chain.into_iter().rev().take(END_LINES).collect();
+    // The order of the last messages at the failing node can be the cause too.
+    let node = rows.last().and_then(|row| row.node).filter(|_| !is_goal);
+    let inputs =
+        end.iter().rev().filter(|row| arrival(row).is_some_and(|(own, _)| Some(own.to) == node));
+    causes.extend(inputs.take(END_LINES / 2).map(|row| row.number));
     let is_needed = |row: &Row| {
         cited.contains(&row.number)
             || causes.contains(&row.number) && (row.number == last || arrival(row).is_some())

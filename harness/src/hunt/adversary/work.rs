@@ -1,0 +1,99 @@
+//! Undisturbed work: all messages within reach arrive, time passes, and clients ask.
+
+use orrery_sim::NodeId;
+use orrery_sim::client::HistoryKind;
+
+use super::episode::{Choice, Game};
+use super::moves::Player;
+
+/// Clients invoke at most one operation in so many events, unless all are idle.
+const ASK_EVERY: u64 = 40;
+/// A kind of message is rare if at most one letter in so many has it.
+const RARE_SHARE: usize = 12;
+
+/// How long the nodes work.
+#[derive(Clone, Copy)]
+pub(super) struct Work {
+    /// The most events.
+    pub events: u64,
+    /// Clients ask until so many operations have succeeded, which ends the work. With zero, they do not ask.
+    pub successes: usize,
+    /// Clients do not ask this node or those on its side.
+    pub absent: Option<NodeId>,
+    /// The share of the remarkable letters at which the work ends, in percent.
+    pub interrupts: u32,
+}
+
+impl Work {
+    pub(super) const fn of(events: usize) -> Self {
+        Self { events: events as u64, successes: 0, absent: None, interrupts: 0 }
+    }
+}
+
+impl Player {
+    /// Lets the nodes work. Returns the place of the letter at which the work was interrupted, if it was.
+    pub(super) fn work(&mut self, game: &mut Game<'_>, work: Work) -> Option<usize> {
+        let (start, first_entry) = (game.world().events(), game.world().history().len());
+        let (mut next_ask, administers) = (start, self.dice.pick(&[0, 30, 60]));
+        // Mostly the messages that follow the last answer still arrive.
+        let (settles, mut round) = (self.dice.percent(70), vec![]);
+        while game.world().events() < start + work.events && !game.has_ended() && !game.is_over() {
+            let history = game.world().history();
+            let new = history.range(first_entry..history.len());
+            let successes = new.filter(|entry| matches!(entry.what, HistoryKind::Ok(_))).count();
+            let is_done = 0 < work.successes && work.successes <= successes;
+            if is_done && !settles {
+                break;
+            }
+            let (before, first_letter) = (game.world().events(), game.episode.letters.len());
+            if round.is_empty() {
+                round = self.take_round(game);
+                round.reverse();
+            }
+            if let Some(place) = round.pop() {
+                self.deliver(game, place);
+                game.episode.fresh.retain(|fresh| *fresh != place);
+            } else if let Some(due) = game.pending_sync() {
+                game.play(Choice::Await(due));
+            } else if is_done {
+                break;
+            } else {
+                if 0 < work.successes && (next_ask <= before || game.world().are_clients_idle()) {
+                    next_ask = before + ASK_EVERY;
+                    self.ask_others(game, work.absent, administers);
+                }
+                if before == game.world().events() && !game.play_next() {
+                    break;
+                }
+            }
+            let sent = first_letter..game.episode.letters.len();
+            let remarkable =
+                sent.filter(|place| 0 < work.interrupts && is_remarkable(game, *place));
+            if let Some(place) =
+                self.dice.any(remarkable).filter(|_| self.dice.percent(work.interrupts))
+            {
+                return Some(place);
+            }
+        }
+        None
+    }
+
+    /// Asks a node that is not with `absent`. `administers` is the share of administrative requests, in percent.
+    fn ask_others(&mut self, game: &mut Game<'_>, absent: Option<NodeId>, administers: u32) {
+        let reach = &self.habits.reach;
+        let is_away = |id: NodeId| {
+            game.world().node(id).is_none()
+                || absent.is_some_and(|absent| reach.is_apart() && reach.joins(id, absent))
+        };
+        let to = self.dice.any(game.arena.entries.iter().copied().filter(|id| !is_away(*id)));
+        let operation = self.dice.any(&game.arena.operations.administrative);
+        let operation = operation.filter(|_| self.dice.percent(administers)).cloned();
+        self.invoke(game, operation, to);
+    }
+}
+
+/// Whether a letter of the last event has a rare kind, or comes with a milestone.
+fn is_remarkable(game: &Game<'_>, place: usize) -> bool {
+    !game.world().last().notes.is_empty()
+        || game.episode.letters[place].ordinal as usize * RARE_SHARE <= place
+}
