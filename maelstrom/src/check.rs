@@ -62,6 +62,7 @@ impl Test {
             availability::evidence(self, history, healed_at),
             rules,
             availability::share(self, history),
+            availability::of_echoes(self, history, healed_at),
         ])
     }
 

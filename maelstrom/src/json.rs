@@ -38,7 +38,7 @@ pub(crate) fn canonical(value: &Json) -> String {
 
 /// Returns the beginning of a value, for a message.
 pub(crate) fn brief(value: &dyn fmt::Display) -> String {
-    let text = value.to_string();
+    let text = crate::numbers::write(value.to_string());
     match text.char_indices().nth(QUOTED) {
         Some((end, _)) => format!("{}..", &text[..end]),
         None => text,

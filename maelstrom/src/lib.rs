@@ -17,6 +17,7 @@ mod generate;
 mod history;
 mod isolation;
 mod json;
+pub mod numbers;
 mod schema;
 mod services;
 mod settings;
@@ -34,3 +35,6 @@ pub use workload::Workload;
 
 /// A JSON value.
 pub type Json = serde_json::Value;
+
+/// The rule that an echo which is refused or not answered violates.
+pub const EVERY_ECHO: &str = "every echo returns";

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock};
 
+use orrery_maelstrom::numbers;
 use serde::ser::SerializeStructVariant;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::{Map, Value as Json};
@@ -35,14 +36,14 @@ pub(crate) struct Raw(pub Arc<str>);
 impl Raw {
     /// The value. One that is nested too deeply remains text.
     pub(crate) fn parse(&self) -> Json {
-        serde_json::from_str(&self.0).unwrap_or_else(|_| Json::from(&*self.0))
+        numbers::parse(&self.0).unwrap_or_else(|_| Json::from(&*self.0))
     }
 }
 
 impl Serialize for Raw {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
-            self.parse().serialize(serializer)
+            Shown(&self.parse()).serialize(serializer)
         } else {
             serializer.serialize_str(&self.0)
         }
@@ -52,6 +53,25 @@ impl Serialize for Raw {
 impl<'de> Deserialize<'de> for Raw {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         Ok(Self(<&serde_json::value::RawValue>::deserialize(deserializer)?.get().into()))
+    }
+}
+
+/// A parsed value for people and predicates. They see an integer above 127 bits as text.
+pub(crate) struct Shown<'a>(pub &'a Json);
+
+impl Serialize for Shown<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match (self.0, numbers::digits(self.0)) {
+            (_, Some(digits)) => match digits.parse() {
+                Ok(number) => serializer.serialize_i128(number),
+                Err(_) => serializer.serialize_str(digits),
+            },
+            (Json::Array(items), _) => serializer.collect_seq(items.iter().map(Shown)),
+            (Json::Object(fields), _) => {
+                serializer.collect_map(fields.iter().map(|(key, value)| (key, Shown(value))))
+            }
+            (other, _) => other.serialize(serializer),
+        }
     }
 }
 
@@ -75,7 +95,11 @@ impl Body {
         if let Some(fields) = json.as_object_mut() {
             fields.shift_insert(0, String::from("type"), kind.into());
         }
-        Self { kind, raw: Raw(json.to_string().into()), parsed: Arc::new(json).into() }
+        Self {
+            kind,
+            raw: Raw(numbers::write(json.to_string()).into()),
+            parsed: Arc::new(json).into(),
+        }
     }
 
     pub(crate) fn text(&self) -> &str {
@@ -117,7 +141,7 @@ impl Body {
             variant.serialize_field(key, value)?;
         }
         for (key, value) in &fields {
-            variant.serialize_field(intern(key), value)?;
+            variant.serialize_field(intern(key), &Shown(value))?;
         }
         variant.end()
     }
@@ -175,7 +199,7 @@ impl Serialize for Reply {
         let fields = self.0.json().as_object().filter(|fields| fields.len() == 2);
         match fields.and_then(|fields| fields.get("value")) {
             Some(value) if serializer.is_human_readable() => {
-                serializer.serialize_newtype_variant("", 0, self.0.kind, value)
+                serializer.serialize_newtype_variant("", 0, self.0.kind, &Shown(value))
             }
             _ => self.0.serialize(serializer),
         }

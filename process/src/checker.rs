@@ -7,6 +7,7 @@ use orrery_harness::Case;
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Observed;
 use orrery_harness::report::{Failure, HISTORY};
+use orrery_maelstrom::numbers;
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::step::{Arrival, Event};
@@ -18,7 +19,7 @@ use crate::body::Body;
 use crate::breach::{Breach, shortened};
 use crate::member::{Lines, Member};
 use crate::parameters::Parameters;
-use crate::program::{Command, Mode, Program, deadline};
+use crate::program::{Command, Mode, Program};
 use crate::traces;
 
 /// A checker, set up for one run.
@@ -73,7 +74,7 @@ impl Checker {
         let mut add = |kind: &str, node: Option<NodeId>, mut fact: Json| {
             (fact["event"], fact["time"]) = (step.number.into(), step.time.as_nanos().into());
             (fact["kind"], fact["node"]) = (kind.into(), node.map(|id| id.to_string()).into());
-            facts.push(fact.to_string().into());
+            facts.push(numbers::write(fact.to_string()).into());
         };
         match &step.event {
             // The hold is the fault, and a hunt delivers every message in this way.
@@ -165,7 +166,7 @@ impl Checker {
             self.program.process(None).map_err(|own| format!("{} ({})", own.what, own.facts[0]))?;
         let limit = self.program.command.start_limit();
         process.send(question);
-        let answer = process.receive(deadline(limit));
+        let answer = process.receive(self.program.command.deadline(limit));
         let printed = process.take_stderr();
         let line = answer.map_err(|silence| {
             let breach = Breach::of_silence(&process, silence, "a verdict", limit);

@@ -7,7 +7,7 @@ use orrery_harness::check::kv;
 use orrery_harness::history::Judgement;
 use orrery_harness::property::model::{self, Judge};
 use orrery_harness::report::{Failure, HISTORY};
-use orrery_maelstrom::{Extent, Finding, Moment, Operation, Outcome, Test};
+use orrery_maelstrom::{Extent, Finding, Moment, Operation, Outcome, Test, numbers};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::{Completion, Generator, HistoryKind};
 use orrery_sim::random::Draw;
@@ -161,8 +161,8 @@ pub(crate) fn judge_store(history: History<'_>) -> Option<Result<Judgement, Stri
 fn text(body: &Body, key: &str) -> Option<String> {
     match &body.json()[key] {
         Json::Null => None,
-        Json::String(text) => Some(text.clone()),
-        other => Some(other.to_string()),
+        Json::String(text) if numbers::digits(&body.json()[key]).is_none() => Some(text.clone()),
+        other => Some(numbers::write(other.to_string())),
     }
 }
 

@@ -195,7 +195,7 @@ impl Conversation {
 
     /// Takes a turn that has no effects, and after which the process is in the state `at`.
     fn ask(&mut self, at: Position, body: &str) -> Result<TurnEnd, Breach> {
-        let input = wire::input(ORRERY, &self.name, Some(self.turns[at.0].stamp), body);
+        let input = wire::input(ORRERY, &self.name, Some(self.turns[at.0].stamp), 0, body);
         let Output { lines, stderr, breach } = self.exchange(&input, false, at);
         if let Some(breach) = breach {
             let printed = stderr.lines().next_back().unwrap_or_default();

@@ -45,6 +45,8 @@ struct InReplyTo {
 
 #[derive(Deserialize)]
 struct Error {
+    /// Maelstrom's Go library leaves out the code 0, which is a timeout.
+    #[serde(default)]
     code: i64,
 }
 

@@ -1,14 +1,14 @@
 //! What happens before and after a run of programs.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use orrery_harness::definition::erased;
 use orrery_harness::history::Judgement;
 use orrery_harness::host::{Host, Hosting, Observed, Tape};
 use orrery_harness::report::{Failure, PURITY};
 use orrery_harness::{Case, Definition, Report};
-use orrery_maelstrom::Extent;
+use orrery_maelstrom::{EVERY_ECHO, Extent};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::step::Event;
@@ -35,6 +35,9 @@ pub(crate) struct Shared {
     /// The last run in real time, with the text of its case. A command that makes a run again, to describe it or to
     /// write its history, must see the same run.
     tape: Mutex<Option<(String, Tape)>>,
+    /// The moment after which no program is waited for.
+    #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
+    pub end: OnceLock<std::time::Instant>,
 }
 
 impl Processes {
@@ -54,6 +57,7 @@ impl Processes {
         let conversation = |id| Mutex::new(Conversation::new(Arc::clone(&program), names.of(id)));
         let conversations = NodeId::all(case.nodes).map(conversation).collect();
         let checker = parameters.checker()?.map(|command| {
+            let command = self.limited(command);
             let mut programs = lock(&self.shared.programs);
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
@@ -61,12 +65,16 @@ impl Processes {
         Ok(Run { program, names, test, checker, config, conversations })
     }
 
+    fn limited(&self, command: Command) -> Command {
+        Command { end: self.shared.end.get().copied(), ..command }
+    }
+
     fn checker(&self) -> Option<&Checker> {
         self.run.as_ref()?.checker.as_ref()
     }
 
     fn program(&self, names: &Names, config: &Json) -> Result<Arc<Program>, String> {
-        let command = self.parameters.command()?;
+        let command = self.limited(self.parameters.command()?);
         if self.parameters.real_time == Some(true) {
             return Ok(Arc::new(Program::new(command, Mode::RealTime)));
         }
@@ -210,7 +218,9 @@ impl Host for Processes {
             (first @ Judgement::Violated(_), _) | (first, Judgement::Holds) => first,
             (_, second) => second,
         };
-        let may_hang = is_healed && !matches!(judgement, Judgement::Violated(_));
+        // That a node hangs says more than that its echo is missing.
+        let may_hang =
+            is_healed && !matches!(&judgement, Judgement::Violated(own) if own.rule != EVERY_ECHO);
         silence::of_a_node(world, observed)
             .filter(|_| may_hang)
             .map_or(judgement, Judgement::Unknown)

@@ -35,6 +35,7 @@ mod probe;
 mod program;
 mod real_time;
 mod silence;
+mod slips;
 pub mod starter;
 pub mod traces;
 mod wire;

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, MutexGuard};
 
+use orrery_maelstrom::numbers;
 use orrery_sim::{Digest, Duration, DurationRange, Law, NodeId, OperationId, Start};
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value as Json, json};
 
-use crate::body::{Body, Raw, intern};
+use crate::body::{Body, Raw, Shown, intern};
 use crate::breach::Breach;
 use crate::conversation::{Conversation, Position};
 use crate::lock;
@@ -145,7 +146,7 @@ impl ProcessNode {
         let changed = self.run.test.as_ref().and_then(|test| test.on_the_wire(operation.json()));
         let mut body = changed.unwrap_or_else(|| Json::clone(operation.json()));
         body["msg_id"] = id.number.into();
-        self.deliver(&id.client.to_string(), &body.to_string(), ctx);
+        self.deliver(&id.client.to_string(), &numbers::write(body.to_string()), ctx);
     }
 
     fn count_request(&mut self, id: OperationId, body: &Body) -> &mut Request {
@@ -179,11 +180,12 @@ impl ProcessNode {
         if self.breach.is_some() {
             return;
         }
+        self.turns.1 += 1;
         if self.run.program.is_real_time() {
             return self.post(src, body);
         }
         let stamp = self.stamp(ctx);
-        self.input = wire::input(src, &self.name, Some(stamp), body);
+        self.input = wire::input(src, &self.name, Some(stamp), self.line_id(), body);
         let (position, output) = self.conversation().call(self.position, &self.input, stamp);
         // After a breach the process is gone, and the node shows the state before the turn.
         if output.breach.is_none() {
@@ -194,7 +196,7 @@ impl ProcessNode {
 
     /// Leaves a line for the process. As in Maelstrom, only services reach a node while it starts.
     fn post(&mut self, src: &str, body: &str) {
-        let line = wire::input(src, &self.name, None, body);
+        let line = wire::input(src, &self.name, None, self.line_id(), body);
         let is_for_start =
             matches!(self.run.names.find(src), Some(Address::Setup | Address::Service(_)));
         if self.stage == Stage::Ready || is_for_start {
@@ -205,12 +207,16 @@ impl ProcessNode {
         }
     }
 
-    fn stamp(&mut self, ctx: &mut Ctx<'_>) -> Stamp {
+    /// A number that no other line of the run has. A run has at most 100 nodes.
+    fn line_id(&self) -> u64 {
+        (u64::from(self.turns.0) * 1_000_000_000 + self.turns.1) * 1_000 + u64::from(self.id.0)
+    }
+
+    fn stamp(&self, ctx: &mut Ctx<'_>) -> Stamp {
         // The explorer would try every value of `Context::below`. It takes a drawn duration to be 0 instead, so the
         // node and the turn are mixed in.
         let all = DurationRange::new(Duration::ZERO, Duration::from_nanos(DRAWS));
         let drawn = ctx.draw(&Law::Uniform(all)).as_nanos();
-        self.turns.1 += 1;
         let mixed = Digest::of(&(drawn, self.id, self.turns)).unwrap_or_default().bits();
         Stamp { now: ctx.now().as_nanos(), draw: (mixed >> 64 ^ mixed) as u64 % DRAWS }
     }
@@ -243,7 +249,7 @@ impl Serialize for ProcessNode {
         let fields = self.fields();
         let mut shown = serializer.serialize_struct("Process", fields.len())?;
         for (name, value) in &fields {
-            shown.serialize_field(intern(name), value)?;
+            shown.serialize_field(intern(name), &Shown(value))?;
         }
         shown.end()
     }

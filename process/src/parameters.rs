@@ -209,6 +209,7 @@ impl Parameters {
             launch: Launch { command, environment, files: modules.to_vec(), limits, reads },
             turn_limit: self.turn_limit.unwrap_or(Duration::from_secs(5)),
             is_lenient: self.as_maelstrom == Some(true),
+            end: None,
         }
     }
 }

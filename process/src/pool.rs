@@ -4,17 +4,38 @@ use std::sync::Arc;
 
 use orrery_harness::definition::erased;
 use orrery_harness::{Case, CaseError, RunOptions, Runner, Subject};
-use orrery_sim::NodeId;
 use orrery_sim::context::Effect;
 use orrery_sim::step::{Event, Outcome};
+use orrery_sim::{Duration, NodeId};
 
 use crate::definition::Processes;
+use crate::slips;
 
 /// The processes of some runs. They end when the pool and its subjects are dropped.
 #[derive(Clone, Default)]
 pub struct Pool(Arc<Processes>);
 
 impl Pool {
+    /// A pool that waits for no program after `end`. A run that is not over by then reaches a limit.
+    #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
+    pub fn until(end: std::time::Instant) -> Self {
+        let pool = Self::default();
+        pool.0.shared.end.get_or_init(|| end);
+        pool
+    }
+
+    /// Describes the usual slips that a run shows: a timer that is longer than the whole run, and a missing role or
+    /// epoch if the run `needs_roles`.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    pub fn slips(&self, case: &Case, needs_roles: bool) -> Result<Vec<String>, CaseError> {
+        let definition = erased(Arc::<Processes>::clone(&self.0));
+        let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
+        runner.trace();
+        Ok(slips::of(&mut runner, Duration::from_nanos(case.stop_at.as_nanos()), needs_roles))
+    }
+
     /// The protocol `process`, with the processes of this pool.
     pub fn subject(&self) -> Arc<dyn Subject> {
         orrery_harness::defined(Arc::<Processes>::clone(&self.0))

@@ -90,7 +90,7 @@ fn initialize(
 ) -> (Output, bool) {
     let is_for_service = |line: &&Line| Services::NAMES.contains(&line.dest.as_str());
     let (name, stamp) = (names.of(NodeId(1)), offer.as_ref().map(|_| Stamp::default()));
-    process.send(&wire::input(SETUP, &name, stamp, &wire::init(&name, &names.all(), offer)));
+    process.send(&wire::input(SETUP, &name, stamp, 0, &wire::init(&name, &names.all(), offer)));
     let mut services = Services::default();
     for served in 0..REQUESTS {
         let output = command.read(process, "init_ok", command.start_limit(), |line| {
@@ -100,7 +100,7 @@ fn initialize(
             return (output, 0 < served);
         };
         let reply = serve(&mut services, &request.dest, NodeId(1), &request.body, &mut |_| 0);
-        process.send(&wire::input(&request.dest, &name, stamp, reply.text()));
+        process.send(&wire::input(&request.dest, &name, stamp, 0, reply.text()));
     }
     (Output::default(), true)
 }

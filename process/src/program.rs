@@ -27,6 +27,8 @@ pub(crate) struct Command {
     pub turn_limit: Duration,
     /// Whether lines that are not messages are ignored.
     pub is_lenient: bool,
+    /// The moment after which no answer is awaited.
+    pub end: Option<Instant>,
 }
 
 impl Command {
@@ -39,6 +41,12 @@ impl Command {
         self.turn_limit.saturating_add(self.turn_limit)
     }
 
+    /// The moment until which an answer may take `limit`.
+    pub(crate) fn deadline(&self, limit: Duration) -> Instant {
+        let own = deadline(limit);
+        self.end.map_or(own, |end| end.min(own))
+    }
+
     /// Reads lines up to the first one that `is_last`.
     pub(crate) fn read(
         &self,
@@ -47,7 +55,7 @@ impl Command {
         limit: Duration,
         is_last: fn(&Line) -> bool,
     ) -> Output {
-        let (mut output, mut bytes, end) = (Output::default(), 0, deadline(limit));
+        let (mut output, mut bytes, end) = (Output::default(), 0, self.deadline(limit));
         while output.breach.is_none() && !output.lines.last().is_some_and(is_last) {
             match process.receive(end) {
                 Ok(text) if TURN_BYTES < bytes => {

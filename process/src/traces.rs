@@ -1,20 +1,30 @@
 //! Quotes stack traces, without what differs between two processes.
 
-/// The most lines of standard error that a verdict quotes.
+/// The lines of standard error that a verdict quotes if they have no trace.
 const QUOTED: usize = 12;
+/// The most lines of a trace. A longer one loses its middle.
+const TRACE: usize = 80;
+const PYTHON: &str = "Traceback (most recent call last):";
 
-/// The lines of standard error that say why a program ended.
+/// The exception that ends the last trace of Python. Go, Java and Rust print theirs before the trace.
+pub fn exception(printed: &str) -> Option<&str> {
+    printed.rsplit_once(PYTHON)?.1.lines().find(|line| !line.is_empty() && !line.starts_with(' '))
+}
+
+/// The lines of standard error that say why a program ended: the exception, and then its trace.
 pub(crate) fn excerpt(printed: &str) -> impl Iterator<Item = String> {
-    // Go, Java and Rust print the message before the trace, and Python after it.
-    let is_message = |line: &str| {
-        ["panic: ", "fatal error: ", "Exception in thread \""]
+    let is_start = |line: &&str| {
+        [PYTHON, "panic: ", "fatal error: ", "Exception in thread \""]
             .iter()
             .any(|own| line.starts_with(own))
             || line.contains(" panicked at ")
     };
-    let last = printed.lines().count().saturating_sub(QUOTED);
-    let first = printed.lines().take(last).position(is_message).unwrap_or(last);
-    printed.lines().skip(first).take(QUOTED).map(stable)
+    let mut lines: Vec<&str> = printed.lines().collect();
+    lines.drain(..lines.iter().position(is_start).unwrap_or(lines.len().saturating_sub(QUOTED)));
+    if TRACE < lines.len() {
+        lines.splice(TRACE / 2..lines.len() - TRACE / 2, [".."]);
+    }
+    exception(printed).into_iter().chain(lines).map(stable)
 }
 
 /// The line without memory addresses, Java's identity hashes, Rust's thread ids, and the folder in which the sandbox

@@ -89,7 +89,8 @@ impl Line {
 
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&input(&self.src, &self.dest, None, self.body.text()))
+        let Self { src, dest, body } = self;
+        write!(f, r#"{{"src":"{src}","dest":"{dest}","body":{}}}"#, body.text())
     }
 }
 
@@ -105,16 +106,18 @@ pub(crate) struct Stamp {
 }
 
 /// The line for a node.
-pub(crate) fn input(src: &str, dest: &str, stamp: Option<Stamp>, body: &str) -> String {
+pub(crate) fn input(src: &str, dest: &str, stamp: Option<Stamp>, id: u64, body: &str) -> String {
     match stamp {
         Some(Stamp { now, draw }) => {
-            format!(r#"{{"src":"{src}","dest":"{dest}","now":{now},"draw":{draw},"body":{body}}}"#)
+            format!(
+                r#"{{"src":"{src}","dest":"{dest}","now":{now},"draw":{draw},"id":{id},"body":{body}}}"#
+            )
         }
-        None => format!(r#"{{"src":"{src}","dest":"{dest}","body":{body}}}"#),
+        None => format!(r#"{{"src":"{src}","dest":"{dest}","id":{id},"body":{body}}}"#),
     }
 }
 
-/// The parts of a line of [`input`] before and after its stamp.
+/// The parts of a line of [`input`] before and after its stamp and its `id`.
 pub(crate) fn without_stamp(input: &str) -> [&str; 2] {
     let body = input.find(r#""body":"#).unwrap_or(0);
     [&input[..input[..body].find(r#""now":"#).unwrap_or(body)], &input[body..]]

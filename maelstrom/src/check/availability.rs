@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::json::kind;
 use crate::settings::BILLION;
-use crate::{Finding, Operation, Test};
+use crate::{EVERY_ECHO, Finding, Operation, Test, Workload};
 
 use super::finals::is_update;
 use super::report::billionths;
@@ -26,6 +26,18 @@ pub(super) fn share(test: &Test, history: &[Operation]) -> Checked {
     let what =
         format!("{ok} of {all} operations succeeded, but {}% must", billionths(required * 100));
     Err(violated("availability", what, first, &[]))
+}
+
+/// Checks that each echo after the last fault came back, unless the test asks for another share.
+pub(super) fn of_echoes(test: &Test, history: &[Operation], healed_at: Option<u64>) -> Checked {
+    let applies = test.workload == Workload::Echo && test.availability_ppb.is_none();
+    let Some(healed_at) = healed_at.filter(|_| applies) else { return Ok(()) };
+    let is_missing = |own: &&Operation| {
+        !own.is_ok() && own.ended.is_some() && (healed_at == 0 || healed_at < own.invoked.time)
+    };
+    let Some(missing) = history.iter().find(is_missing) else { return Ok(()) };
+    let what = format!("n{} returned no echo, although there was no fault", missing.node);
+    Err(violated(EVERY_ECHO, what, missing, &[]))
 }
 
 /// Returns an unknown result for a history that is safe only because the nodes did nothing.

@@ -42,6 +42,38 @@ fn an_echo_is_exact() {
 }
 
 #[test]
+fn every_echo_returns() {
+    let request = || json!({"type": "echo", "echo": 1});
+    let echoed = |script: Script| script.ok(1, request(), json!({"echo": 1}));
+    let after = |outcome| echoed(Script::new(Workload::Echo)).push(1, request(), outcome);
+    assert_eq!(after(Outcome::Fail).verdict(WHOLE), "every echo returns");
+    assert_eq!(after(Outcome::Unknown).verdict(WHOLE), "every echo returns");
+    let during_a_fault = Extent::Whole { healed_at: None };
+    assert_eq!(after(Outcome::Fail).verdict(during_a_fault), "holds");
+}
+
+#[test]
+fn numbers_keep_their_value() {
+    use orrery_maelstrom::numbers::{parse, write};
+
+    let text = r#"[1208925819614629174706177,-9223372036854775809,{"a\"1.5":1798000000.5714285},1e400,"1e3",7]"#;
+    assert_eq!(write(parse(text).unwrap().to_string()), text);
+    for step in 1..2_000_u64 {
+        let double = f64::from_bits(step.wrapping_mul(0x9e37_79b9_7f4a_7c15) & !(1 << 62));
+        let parsed = parse(&format!("{double:e}")).unwrap();
+        assert_eq!(parsed.as_f64().map(f64::to_bits), Some(double.to_bits()));
+    }
+    let [first, second] =
+        ["1798000000000000000001", "1798000000000000000002"].map(|id| parse(id).unwrap());
+    let ids = || Script::new(Workload::UniqueIds).id(1, &first);
+    assert_eq!(ids().id(2, &second).verdict(WHOLE), "holds");
+    assert_eq!(
+        ids().id(2, &first).explanation()[0],
+        "the id 1798000000000000000001 was returned twice"
+    );
+}
+
+#[test]
 fn ids_differ_in_more_than_the_order_of_keys() {
     let first = || Script::new(Workload::UniqueIds).id(1, &json!({"a": 1, "b": 2}));
     assert_eq!(first().id(2, &json!({"b": 1, "a": 2})).whole(), ["holds"; 2]);

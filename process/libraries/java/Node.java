@@ -10,7 +10,7 @@ import java.util.stream.*;
 
 /** A node for Orrery and Maelstrom. Every start creates a new object. Static fields outlive a run, so avoid them. */
 public abstract class Node {
-    /** A message that has arrived. Its values are Map, List, String, Long, Double, Boolean or null. */
+    /** A message that has arrived. Its values are Map, List, String, Long, BigInteger, Double, Boolean or null. */
     public static final class Message {
         public final String src, type;
         public final Map<String, Object> body;
@@ -219,9 +219,9 @@ public abstract class Node {
             int start = at;
             while (at < text.length() && ",]} \t".indexOf(text.charAt(at)) < 0) at++;
             String word = text.substring(start, at);
-            if (word.equals("null")) return null;
-            if (word.equals("true") || word.equals("false")) return Boolean.valueOf(word);
-            try { return Long.valueOf(word); } catch (NumberFormatException notLong) { return Double.valueOf(word); }
+            if (Character.isLetter(word.charAt(0))) return word.equals("null") ? null : Boolean.valueOf(word);
+            try { return Long.valueOf(word); } catch (NumberFormatException notLong) { /* See below. */ }
+            return word.matches("-?\\d+") ? new java.math.BigInteger(word) : Double.valueOf(word);
         }
 
         private boolean take(char expected) {

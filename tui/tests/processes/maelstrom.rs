@@ -30,6 +30,36 @@ fn every_workload_passes_a_correct_node_and_fails_a_wrong_one() {
 }
 
 #[test]
+fn lines_have_ids_and_numbers_keep_their_value() {
+    let folder = Folder::python("numbers");
+    folder.write(
+        "wide.py",
+        r#"import json, sys
+def send(dest, **body): print(json.dumps({"src": "n0", "dest": dest, "body": body}), flush=True)
+def ask(**body): send("lin-kv", msg_id=1, key=1, **body); return json.loads(input())["body"]
+for message in map(json.loads, sys.stdin):
+    reply = {"in_reply_to": message["body"]["msg_id"]}
+    value = [2**80 + message["id"], 1798000000 + message["id"] / 7]
+    if message["body"]["type"] == "init":
+        send("c0", type="init_ok", **reply)
+    elif reply["in_reply_to"] == 2:
+        send(message["src"], type="error", **reply)
+    else:
+        ask(type="write", value=value)
+        assert ask(type="read")["value"] == value
+        send(message["src"], type="generate_ok", id=value[0], **reply)
+"#,
+    );
+    let options = "--turns --node-count 1 --time-limit 1 --rate 20 --record run.orrery";
+    folder.run(
+        &format!("orrery run maelstrom/unique-ids --bin 'python3 wide.py' {options}"),
+        0,
+        &[],
+    );
+    folder.run("orrery replay run.orrery", 0, &[]);
+}
+
+#[test]
 fn the_page_leads_from_a_solution_to_its_bug() {
     let folder = Folder::new("page", "process/unmodified");
     let (commands, story) =
