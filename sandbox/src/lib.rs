@@ -13,9 +13,9 @@ mod unsupported;
 use std::path::PathBuf;
 
 #[cfg(unix)]
-pub use unix::{Cleanup, Process, gaps, restricts_reads, wait_for_any};
+pub use unix::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
 #[cfg(not(unix))]
-pub use unsupported::{Cleanup, Process, gaps, restricts_reads, wait_for_any};
+pub use unsupported::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
 
 /// The command, environment and restrictions of a process to start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -18,3 +18,4 @@ mod spawn;
 pub use enclosure::Cleanup;
 pub use gaps::{gaps, restricts_reads};
 pub use process::{Process, wait_for_any};
+pub use spawn::share;

@@ -102,3 +102,6 @@ pub fn restricts_reads() -> bool {
 pub fn gaps() -> Vec<String> {
     vec!["everything (processes run only on Linux and macOS)".to_owned()]
 }
+
+/// Does nothing, because no process starts.
+pub fn share(_folder: &Path) {}

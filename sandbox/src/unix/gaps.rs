@@ -25,7 +25,7 @@ pub fn gaps() -> Vec<String> {
 pub fn restricts_reads() -> bool {
     Enclosure::new(&[("probe", "text")]).is_ok_and(|enclosure| {
         let is_refused = || fs::read(enclosure.files().join("probe")).is_err();
-        spawn::confined(&enclosure, Some(&[]), is_refused).unwrap_or(false)
+        spawn::confined(&enclosure, Some(&[]), &[], is_refused).unwrap_or(false)
     })
 }
 
@@ -33,7 +33,7 @@ fn measure() -> io::Result<Vec<String>> {
     let enclosure = Enclosure::new(&[("probe", "text")])?;
     let file = enclosure.files().join("probe");
     let outsider = enclosure.watchdog();
-    let trials = spawn::confined(&enclosure, None, || {
+    let trials = spawn::confined(&enclosure, None, &[], || {
         let writes = fs::write(&file, "text").is_ok();
         let truncates = open(&file, OFlags::TRUNC | OFlags::CLOEXEC, Mode::empty()).is_ok();
         // Without the filter this fails with EACCES, because the child runs its program already.

@@ -35,7 +35,11 @@ pub(super) fn gated(
     let owner = getuid();
     let blocks = launch.limits.file_size.min(1 << 60).div_ceil(512);
     let readable = launch.reads.as_ref().map(|reads| readable::of(reads, environment, enclosure));
-    confined(enclosure, readable.as_deref(), || {
+    #[cfg(target_os = "linux")]
+    let needs = super::confine::user::needs(launch, environment);
+    #[cfg(not(target_os = "linux"))]
+    let needs = Vec::new();
+    confined(enclosure, readable.as_deref(), &needs, || {
         // The meter enforces the limit itself. This ceiling stops a group that grows too fast for
         // the meter's polling.
         let others = if getuid() == owner { threads_on_system() + OTHER_THREADS } else { 0 };
@@ -55,22 +59,29 @@ pub(super) fn gated(
     })?
 }
 
-/// Runs `task` on a new thread that has the restrictions of a process in `enclosure`.
+/// Runs `task` on a new thread that has the restrictions of a process in `enclosure` that `needs` these paths.
 #[cfg_attr(not(target_os = "linux"), expect(unused_variables, reason = "only Linux confines"))]
 pub(super) fn confined<T: Send>(
     enclosure: &Enclosure,
     readable: Option<&[PathBuf]>,
+    needs: &[PathBuf],
     task: impl FnOnce() -> T + Send,
 ) -> io::Result<T> {
     thread::scope(|scope| {
         let thread = thread::Builder::new().spawn_scoped(scope, || {
             #[cfg(target_os = "linux")]
-            super::confine::this_thread(&enclosure.work(), readable, enclosure.group())
-                .map_err(io::Error::other)?;
+            super::confine::this_thread(enclosure, readable, needs).map_err(io::Error::other)?;
             Ok(task())
         })?;
         thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     })
+}
+
+/// Lets processes read what is now in `folder`, although the processes of root have other users.
+#[cfg_attr(not(target_os = "linux"), expect(unused_variables, reason = "only Linux changes users"))]
+pub fn share(folder: &Path) {
+    #[cfg(target_os = "linux")]
+    super::confine::user::share(folder);
 }
 
 /// Raises this program's limit of open files. A process takes five, and macOS starts with 256.

@@ -110,6 +110,28 @@ fn its_own_folder_children_and_streams_are_usable() {
     assert!(process.take_stderr().contains("log\n"));
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn file_modes_hold_under_root() {
+    use std::os::unix::fs::PermissionsExt;
+
+    if !rustix::process::getuid().is_root() || is_gap("bursts") {
+        return;
+    }
+    let scratch = Scratch::new();
+    let private = scratch.file("private", "text");
+    fs::set_permissions(&private, fs::Permissions::from_mode(0o600)).unwrap();
+    let script = r#"awk '/^CapPrm/ { print $2; exit }' /proc/self/status; read -r path; cat "$path" || echo refused"#;
+    let mut plain = start(&shell(script));
+    plain.send(&private);
+    assert_eq!([line(&mut plain), line(&mut plain)], ["0000000000000000", "refused"]);
+
+    let mut naming = shell(script);
+    naming.command.push(private);
+    let capabilities = u64::from_str_radix(&line(&mut start(&naming)), 16).unwrap();
+    assert_eq!(capabilities & !rustix::thread::CapabilitySet::DAC_READ_SEARCH.bits(), 0);
+}
+
 /// The kernel treats root differently, so root runs the tests again as an ordinary user.
 #[cfg(target_os = "linux")]
 #[test]

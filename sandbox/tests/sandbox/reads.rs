@@ -5,7 +5,10 @@ use crate::support::{Scratch, is_gap, line, shell, start};
 fn reader(reads: Option<Reads>) -> Process {
     let script =
         r#"echo text >own; while read -r path; do head -c 1 "$path" >/dev/null; echo $?; done"#;
-    start(&Launch { reads, ..shell(script) })
+    let mut launch = Launch { reads, ..shell(script) };
+    // Under root, a process can rely on reading only the files that its command names.
+    launch.command.push(std::env::current_exe().unwrap().display().to_string());
+    start(&launch)
 }
 
 fn can_read(process: &mut Process, path: &str) -> bool {
