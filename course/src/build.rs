@@ -28,7 +28,7 @@ pub struct Built {
 impl Built {
     /// Writes the files to a new temporary folder.
     pub(crate) fn temporary(command: String, files: Files) -> Result<Self, Error> {
-        let scratch = Scratch::with(&files)?;
+        let scratch = Scratch::for_processes(&files)?;
         Ok(Self { command, files, folder: scratch.path().into(), _scratch: Some(scratch) })
     }
 
@@ -53,6 +53,7 @@ impl Submission {
         let built = Built::temporary(self.command(assignment)?, self.files.clone())?;
         if let Some(compiler) = self.compiler(assignment) {
             compile(&compiler, built.folder())?;
+            orrery_sandbox::share(built.folder());
         }
         Ok(built)
     }

@@ -36,7 +36,17 @@ pub(crate) fn below(files: &Files, prefix: &str) -> Files {
 
 /// Whether a file or folder with this name is hidden, or was left by a tool.
 pub(crate) fn is_litter(name: &str) -> bool {
-    name.starts_with('.') || ["__pycache__", "__MACOSX", "target", "venv"].contains(&name)
+    is_of_system(name) || ["__pycache__", "target", "venv"].contains(&name)
+}
+
+/// Whether a file or folder with this name is hidden, or was left by an operating system or an office program.
+pub(crate) fn is_of_system(name: &str) -> bool {
+    const NAMES: [&str; 5] =
+        ["__MACOSX", "Thumbs.db", "ehthumbs.db", "desktop.ini", "$RECYCLE.BIN"];
+    name.starts_with('.')
+        || name.starts_with("~$")
+        || name.ends_with("Zone.Identifier")
+        || NAMES.iter().any(|own| own.eq_ignore_ascii_case(name))
 }
 
 pub(crate) fn too_large() -> String {
@@ -135,6 +145,11 @@ impl Scratch {
         let cleanup = Cleanup::of(&path).map_err(|error| Error::io("use", &path, &error))?;
         write(&path, files)?;
         Ok(Self { path, _cleanup: cleanup })
+    }
+
+    /// Creates a folder that isolated processes can read.
+    pub(crate) fn for_processes(files: &Files) -> Result<Self, Error> {
+        Self::with(files).inspect(|scratch| orrery_sandbox::share(scratch.path()))
     }
 
     /// The absolute path of the folder.

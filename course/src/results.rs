@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::Requirement;
 
+/// The beginning of a fact that names a usual slip.
+pub(crate) const SLIP: &str = "a usual slip: ";
+
 /// The results of one submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Results {
@@ -183,6 +186,13 @@ pub struct Failure {
 }
 
 impl Failure {
+    /// Whether the program crashed, reached a limit or made a usual slip. The requirement's hints are not about these.
+    pub fn is_slip(&self) -> bool {
+        self.mishap.is_some()
+            || self.rule.as_deref() == Some(orrery_process::NODE_PROTOCOL)
+            || self.facts.iter().any(|fact| fact.starts_with(SLIP))
+    }
+
     /// A failure with the first line of `text` as its sentence, and the others as its facts.
     pub(crate) fn saying(text: &str) -> Self {
         let mut lines = text.lines().map(String::from);

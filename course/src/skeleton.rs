@@ -10,6 +10,7 @@ use crate::{Assignment, Error, Language, Marker, Requirement};
 
 /// The width of the text in comments.
 const WIDTH: usize = 100;
+const CHECKER_LIBRARY: &str = "orrery_checker.py";
 
 /// How a skeleton is written in one language. In `case` and `handler`, `$TYPE` is the type of a request, and `$snake`
 /// and `$Camel` are its forms in names.
@@ -128,6 +129,15 @@ impl Assignment {
         Ok(files)
     }
 
+    /// The library that a solution in this language needs.
+    pub(crate) fn library(&self, language: Option<Language>) -> Files {
+        files::of_texts(match (self.answer, language) {
+            (Answer::Node, Some(language)) => dialect(language).libraries,
+            (Answer::Checker, _) => &[(CHECKER_LIBRARY, libraries::PYTHON_CHECKER)],
+            _ => &[],
+        })
+    }
+
     /// The file or folder that a student edits.
     pub const fn answer_path(&self, language: Language) -> &'static str {
         match self.answer {
@@ -138,13 +148,17 @@ impl Assignment {
     }
 }
 
-fn node(assignment: &Assignment, language: Language) -> Files {
-    let dialect = match language {
+const fn dialect(language: Language) -> Dialect {
+    match language {
         Language::Python => PYTHON,
         Language::Java => JAVA,
         Language::Go => GO,
         Language::Rust => RUST,
-    };
+    }
+}
+
+fn node(assignment: &Assignment, language: Language) -> Files {
+    let dialect = dialect(language);
     let (mut cases, mut handlers) = (Vec::new(), Vec::new());
     for request in &assignment.requests {
         let kind = &request.example["type"];
@@ -173,13 +187,12 @@ fn node(assignment: &Assignment, language: Language) -> Files {
 }
 
 fn checker(assignment: &Assignment) -> Files {
-    const LIBRARY: &str = "orrery_checker.py";
-    let mut head = vec![introduction(assignment, LIBRARY)];
+    let mut head = vec![introduction(assignment, CHECKER_LIBRARY)];
     head.extend(assignment.requests.iter().map(about_request));
     head.extend(assignment.notes.iter().map(about_note));
     let text = include_str!("../templates/skeleton/checker.txt")
         .replace("$HEAD", &comment("#", &head.join("\n\n")));
-    files::of_texts(&[(CHECKER_FILE, &text), (LIBRARY, libraries::PYTHON_CHECKER)])
+    files::of_texts(&[(CHECKER_FILE, &text), (CHECKER_LIBRARY, libraries::PYTHON_CHECKER)])
 }
 
 fn empty_plan(requirement: &Requirement) -> (String, Vec<u8>) {

@@ -1,6 +1,7 @@
 //! The work of a student, read from a folder or a zip file.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
@@ -17,6 +18,8 @@ pub(crate) const ANSWERS: &str = "answers/";
 pub(crate) const FAILURES: &str = "failures/";
 /// The folder for compiler output.
 pub(crate) const BUILD: &str = "build/";
+/// The most bytes of a zip file. It may also hold files that are not unpacked.
+pub(crate) const MOST_ARCHIVE: usize = 8 * MOST_BYTES;
 /// The extensions of the files that belong to a submission.
 const SOURCES: [&str; 9] = ["py", "java", "go", "mod", "rs", "toml", "token", "md", "txt"];
 
@@ -71,25 +74,53 @@ impl Submission {
     /// # Errors
     /// Returns [`Error::Submission`] if the submission is unreadable, damaged or too large.
     pub fn open(path: &Path) -> Result<Self, Error> {
-        let files = if path.is_dir() {
-            files::read(path, Links::Ignore, is_source).map_err(|error| error.to_string())
-        } else if path.is_file() {
-            // An archive may also hold files that are not unpacked.
-            let archive =
-                files::read_limited(path, 8 * MOST_BYTES).map_err(|error| error.to_string());
-            archive.and_then(|archive| zip::unpack(&archive, is_source))
-        } else {
-            Err(String::from("it is neither a folder nor a file"))
-        };
-        let unreadable = |why| Error::Submission(format!("the submission cannot be read: {why}"));
-        Ok(Self::from_files(&files.map_err(unreadable)?))
+        Ok(Self::from_files(&read(path)?))
     }
 
     /// Finds the submission among these files.
     pub fn from_files(files: &Files) -> Self {
         let roots = files.keys().filter_map(|path| root_of(path));
         let root = roots.min_by_key(|root| root.matches('/').count());
-        let mut files = files::below(files, root.unwrap_or_default());
+        Self::at(files, root.unwrap_or_default())
+    }
+
+    /// The solutions that are nearest to the top among these files, each with its place. Those that were started for
+    /// the `assignment` rule out the others.
+    pub(crate) fn all_in(files: &Files, assignment: &str) -> Vec<(String, Self)> {
+        let roots: BTreeSet<&str> = files.keys().filter_map(|path| root_of(path)).collect();
+        let depth = |root: &str| root.matches('/').count();
+        let least = roots.iter().map(|root| depth(root)).min();
+        let mut all = Vec::new();
+        for root in roots.into_iter().filter(|root| Some(depth(root)) == least) {
+            let found = Self::at(files, root);
+            let is_marked = found.marker.as_ref().is_some_and(|own| own.language == found.language);
+            let others = Language::ALL.into_iter().filter(|own| {
+                !is_marked
+                    && Some(*own) != found.language
+                    && found.files.contains_key(own.main_file())
+            });
+            let with = |own: Language| Self { language: Some(own), ..found.clone() };
+            let others: Vec<_> =
+                others.map(|own| (format!("{root}{}", own.main_file()), with(own))).collect();
+            all.push((format!("{root}{}", found.language.map_or("", Language::main_file)), found));
+            all.extend(others);
+        }
+        let is_for = |own: &Self| own.marker.as_ref().map(|own| own.assignment == assignment);
+        if all.iter().any(|(_, own)| is_for(own) == Some(true)) {
+            all.retain(|(_, own)| is_for(own) != Some(false));
+        }
+        all
+    }
+
+    /// Whether both have the same code.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        let is_code = |(path, _): &(&String, &Vec<u8>)| *path != Marker::FILE;
+        self.language == other.language
+            && self.files.iter().filter(is_code).eq(other.files.iter().filter(is_code))
+    }
+
+    fn at(files: &Files, root: &str) -> Self {
+        let mut files = files::below(files, root);
         files.retain(|path, _| is_source(path));
         let marker = files::text(&files, Marker::FILE).and_then(|text| Marker::parse(&text).ok());
         let marked = marker.as_ref().and_then(|marker| marker.language);
@@ -99,7 +130,23 @@ impl Submission {
     }
 }
 
-fn is_source(path: &str) -> bool {
+/// The source files in a folder or a zip file.
+pub(crate) fn read(path: &Path) -> Result<Files, Error> {
+    if path.is_dir() {
+        files::read(path, Links::Ignore, is_source).map_err(unreadable)
+    } else if path.is_file() {
+        let archive = files::read_limited(path, MOST_ARCHIVE).map_err(unreadable)?;
+        zip::unpack(&archive, is_source).map_err(unreadable)
+    } else {
+        Err(unreadable("it is neither a folder nor a file"))
+    }
+}
+
+pub(crate) fn unreadable(why: impl Display) -> Error {
+    Error::Submission(format!("the submission cannot be read: {why}"))
+}
+
+pub(crate) fn is_source(path: &str) -> bool {
     let is_given = is_public(path) || path.starts_with(BUILD) || path.starts_with(FAILURES);
     !is_given && path.rsplit_once('.').is_some_and(|(_, extension)| SOURCES.contains(&extension))
 }

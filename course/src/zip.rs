@@ -1,6 +1,9 @@
-//! Zip files, as far as submissions need them: no encryption and no 64-bit extensions.
+//! Zip files of submissions.
+
+use std::io::Read;
 
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use rawzip::{CompressionMethod, ZipArchive, crc32};
 
 use crate::files::{self, Files, MOST_BYTES, MOST_FILES};
 
@@ -11,7 +14,6 @@ const VERSION: u16 = 20;
 const MADE_ON_UNIX: u16 = 3 << 8;
 const NAMES_IN_UTF_8: u16 = 1 << 11;
 const STORED: u16 = 0;
-const DEFLATED: u16 = 8;
 /// 1 January 1980, the earliest date of the format.
 const DATE: u16 = 0x21;
 const DAMAGED: &str = "it is not a zip file, or it is damaged or encrypted";
@@ -45,79 +47,75 @@ pub fn pack(files: &Files) -> Vec<u8> {
 /// Returns an error if the archive is damaged or too large.
 pub fn unpack(archive: &[u8], is_wanted: fn(&str) -> bool) -> Result<Files, String> {
     let (mut files, mut room) = (Files::new(), MOST_BYTES);
-    let entries = entries(archive).ok_or(DAMAGED)?;
-    for entry in entries.iter().filter(|entry| entry.is_ordinary() && is_wanted(&entry.path)) {
-        let cost = entry.size.max(entry.packed_size);
+    for entry in entries(archive)?.iter().filter(|entry| is_wanted(&entry.path)) {
+        let cost = entry.size.max(entry.packed.len());
         if room < cost || files.len() == MOST_FILES {
             return Err(files::too_large());
         }
         room -= cost;
-        files.insert(entry.path.clone(), entry.content(archive).ok_or(DAMAGED)?);
+        files.insert(entry.path.clone(), entry.content()?);
     }
     let is_in_file =
         |path: &String| path.match_indices('/').any(|(end, _)| files.contains_key(&path[..end]));
     if files.keys().any(is_in_file) { Err(DAMAGED.into()) } else { Ok(files) }
 }
 
-/// An entry of the central directory.
-struct Entry {
-    path: String,
-    method: u16,
+/// A regular file in an archive.
+pub(crate) struct Entry<'a> {
+    pub path: String,
+    pub size: usize,
+    method: CompressionMethod,
     checksum: u32,
-    packed_size: usize,
-    size: usize,
-    mode: usize,
-    offset: usize,
+    packed: &'a [u8],
 }
 
-impl Entry {
-    fn is_ordinary(&self) -> bool {
-        let is_link = self.mode & 0o170_000 == 0o120_000;
-        let is_plain =
-            |name: &str| !name.is_empty() && !files::is_litter(name) && !name.contains([':', '\0']);
-        !is_link && self.path.len() < 256 && self.path.split('/').all(is_plain)
-    }
-
-    fn content(&self, archive: &[u8]) -> Option<Vec<u8>> {
-        let local = archive.get(self.offset..).filter(|own| own.starts_with(LOCAL_HEADER))?;
-        let start = 30 + short(local, 26)? + short(local, 28)?;
-        let packed = local.get(start..)?.get(..self.packed_size)?;
+impl Entry<'_> {
+    /// Unpacks at most one byte more than the size that the archive states.
+    pub(crate) fn content(&self) -> Result<Vec<u8>, String> {
         let content = match self.method {
-            STORED => packed.to_vec(),
-            DEFLATED => decompress_to_vec_with_limit(packed, self.size + 1).ok()?,
-            _ => return None,
+            CompressionMethod::STORE => Some(self.packed.to_vec()),
+            CompressionMethod::DEFLATE => {
+                decompress_to_vec_with_limit(self.packed, self.size + 1).ok()
+            }
+            CompressionMethod::BZIP2 => {
+                let (mut content, reader) =
+                    (Vec::new(), bzip2::bufread::BzDecoder::new(self.packed));
+                reader.take(self.size as u64 + 1).read_to_end(&mut content).ok().map(|_| content)
+            }
+            other => {
+                return Err(format!(
+                    "it is packed with the method {other}: use Deflate, or `orrery hand-in`"
+                ));
+            }
         };
-        (content.len() == self.size && crc32(&content) == self.checksum).then_some(content)
+        let is_whole = |own: &Vec<u8>| own.len() == self.size && crc32(own) == self.checksum;
+        content.filter(is_whole).ok_or_else(|| DAMAGED.into())
     }
 }
 
-fn entries(archive: &[u8]) -> Option<Vec<Entry>> {
-    let end = &archive[archive.windows(END.len()).rposition(|bytes| bytes == END)?..];
-    let (mut rest, mut entries) = (archive.get(long(end, 16)?..)?, Vec::new());
-    for _ in 0..short(end, 10)? {
-        rest.strip_prefix(CENTRAL_HEADER)?;
-        let name_end = 46 + short(rest, 28)?;
-        let path = String::from_utf8_lossy(rest.get(46..name_end)?).replace('\\', "/");
-        entries.push(Entry {
-            path: path.trim_start_matches("./").into(),
-            method: short(rest, 10)? as u16,
-            checksum: long(rest, 16)? as u32,
-            packed_size: long(rest, 20)?,
-            size: long(rest, 24)?,
-            mode: short(rest, 40)?,
-            offset: long(rest, 42)?,
-        });
-        rest = rest.get(name_end + short(rest, 30)? + short(rest, 32)?..)?;
+/// The regular files, without hidden ones and paths that leave the folder.
+pub(crate) fn entries(bytes: &[u8]) -> Result<Vec<Entry<'_>>, String> {
+    let (archive, mut entries) = (ZipArchive::from_slice(bytes).map_err(|_| DAMAGED)?, Vec::new());
+    let is_plain = |name: &str| {
+        (1..256).contains(&name.len()) && !files::is_litter(name) && !name.contains([':', '\0'])
+    };
+    for record in archive.entries() {
+        let record = record.map_err(|_| DAMAGED)?;
+        let path = String::from_utf8_lossy(record.file_path().as_bytes()).replace('\\', "/");
+        let path = path.trim_start_matches("./");
+        if !record.mode().is_symlink() && path.len() < 768 && path.split('/').all(is_plain) {
+            let local = archive.get_entry(record.wayfinder()).map_err(|_| DAMAGED)?;
+            let (start, end) = local.compressed_data_range();
+            entries.push(Entry {
+                path: path.into(),
+                size: usize::try_from(record.uncompressed_size_hint()).unwrap_or(usize::MAX),
+                method: record.compression_method(),
+                checksum: record.crc32(),
+                packed: bytes.get(start as usize..end as usize).ok_or(DAMAGED)?,
+            });
+        }
     }
-    Some(entries)
-}
-
-fn short(bytes: &[u8], at: usize) -> Option<usize> {
-    Some(u16::from_le_bytes(*bytes.get(at..)?.first_chunk()?).into())
-}
-
-fn long(bytes: &[u8], at: usize) -> Option<usize> {
-    Some(u32::from_le_bytes(*bytes.get(at..)?.first_chunk()?) as usize)
+    Ok(entries)
 }
 
 fn shorts(numbers: &[u16]) -> Vec<u8> {
@@ -126,16 +124,4 @@ fn shorts(numbers: &[u16]) -> Vec<u8> {
 
 fn longs(numbers: &[u32]) -> Vec<u8> {
     numbers.iter().flat_map(|number| number.to_le_bytes()).collect()
-}
-
-fn crc32(bytes: &[u8]) -> u32 {
-    const POLYNOMIAL: u32 = 0xedb8_8320;
-    let mut crc = u32::MAX;
-    for byte in bytes {
-        crc ^= u32::from(*byte);
-        for _ in 0..8 {
-            crc = (crc >> 1) ^ ((crc & 1) * POLYNOMIAL);
-        }
-    }
-    !crc
 }

@@ -7,7 +7,7 @@ mod validate;
 use std::path::Path;
 
 use orrery_process::libraries;
-use orrery_scenarios::{Catalogue, Scenario, did_you_mean};
+use orrery_scenarios::{Catalogue, Scenario, did_you_mean, read_text};
 use serde::Deserialize;
 use serde_json::{Map, Value as Json};
 
@@ -124,9 +124,16 @@ impl Assignment {
         let files = files::read(folder, Links::Follow, |path| {
             is_public(path) || path.starts_with("solutions/")
         });
+        let mut files = files.map_err(failed)?;
+        for (path, content) in &mut files {
+            let path = folder.join(path);
+            if path.extension().is_some_and(|own| own == "md" || own == "toml") {
+                *content = read_text(&path).map_err(|own| Error::io("read", &path, &own))?.into();
+            }
+        }
         let absolute = folder.canonicalize().map_err(failed)?;
         let name = absolute.file_name().unwrap_or_default().to_string_lossy();
-        Self::parse(&name, folder, files.map_err(failed)?)
+        Self::parse(&name, folder, files)
     }
 
     fn parse(name: &str, folder: &Path, files: Files) -> Result<Self, Error> {

@@ -22,6 +22,8 @@ pub(super) struct Bench<'a> {
     /// The folder with the public files of the assignment.
     pub tests: &'a Path,
     pub options: Options<'a>,
+    /// The end of the time limit, if there is one.
+    pub end: Option<std::time::Instant>,
 }
 
 /// The description of a run, with the same information as its token.
@@ -46,7 +48,7 @@ impl Recipe<'_> {
 impl Bench<'_> {
     /// A bench that shares no process with this one. A process that is reused keeps its code and its global variables.
     pub(super) fn with_new_processes(&self) -> Self {
-        let pool = Pool::default();
+        let pool = self.end.map_or_else(Pool::default, Pool::until);
         Self { registry: self.registry.clone().with(pool.subject()), pool, ..*self }
     }
 

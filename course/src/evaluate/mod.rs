@@ -1,4 +1,5 @@
 //! Runs the tests of an assignment on a submission, and awards the points.
+#![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
 
 mod bench;
 mod budget;
@@ -10,6 +11,7 @@ mod task;
 mod trials;
 
 use std::num::NonZero;
+use std::time::Instant;
 
 use orrery_harness::Registry;
 use orrery_process::Pool;
@@ -17,9 +19,15 @@ use orrery_scenarios::Override;
 
 use crate::assignment::Answer;
 use crate::files::Scratch;
-use crate::{Assignment, Built, Error, Outcome, Requirement, Results, Verdict};
+use crate::{
+    Assignment, Built, Counts, Error, Failure, Mishap, Outcome, Requirement, Results, Verdict,
+};
 
 use bench::Bench;
+
+/// Why a requirement earns nothing if the time limit ends before its test does.
+pub(crate) const OUT_OF_TIME: &str =
+    "the time limit of the whole submission ended before this test did";
 
 /// The options of an evaluation.
 #[derive(Clone, Copy)]
@@ -71,10 +79,21 @@ pub fn evaluate(
     built: &Built,
     options: &Options<'_>,
 ) -> Result<Results, Error> {
+    evaluate_until(registry, assignment, built, options, None)
+}
+
+/// Like [`evaluate()`]. The requirements that are not decided before the `end` earn nothing.
+pub(crate) fn evaluate_until(
+    registry: &Registry,
+    assignment: &Assignment,
+    built: &Built,
+    options: &Options<'_>,
+    end: Option<Instant>,
+) -> Result<Results, Error> {
     for name in options.only {
         assignment.requirement(name)?;
     }
-    let tests = Scratch::with(&assignment.public_files())?;
+    let tests = Scratch::for_processes(&assignment.public_files())?;
     let bench = Bench {
         registry: registry.clone(),
         pool: Pool::default(),
@@ -82,6 +101,7 @@ pub fn evaluate(
         built,
         tests: tests.path(),
         options: *options,
+        end,
     };
     let mut bench = bench.with_new_processes();
     let is_selected =
@@ -97,11 +117,14 @@ pub fn evaluate(
             continue;
         }
         (options.progress)(requirement);
-        let mut outcome = match assignment.answer {
+        let is_in_time = || end.is_none_or(|end| Instant::now() < end);
+        let outcome = is_in_time().then(|| match assignment.answer {
             Answer::Node => node::judge(&bench, requirement),
             Answer::Run => task::judge(&bench, requirement),
             Answer::Checker => detection::judge(&bench, requirement),
-        }?;
+        });
+        let mut outcome =
+            outcome.filter(|_| is_in_time()).unwrap_or_else(|| Ok(out_of_time(requirement)))?;
         if let Some(failure) = &mut outcome.failure {
             bench.make_relative(failure);
             bench.options.stories = bench.options.stories.saturating_sub(1);
@@ -109,6 +132,14 @@ pub fn evaluate(
         outcomes.push(outcome);
     }
     Ok(Results { assignment: assignment.name.clone(), requirements: outcomes })
+}
+
+fn out_of_time(requirement: &Requirement) -> Outcome {
+    let failure = Failure { mishap: Some(Mishap::Limit), ..Failure::saying(OUT_OF_TIME) };
+    let next = String::from(
+        "Look for handlers that sleep or compute for long, and for floods of messages.",
+    );
+    Outcome::lost(requirement, Counts::default(), 0, failure, next)
 }
 
 /// The share of the points for `part` of `whole`, rounded down.

@@ -5,6 +5,7 @@ use std::io::Write;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::sim::Duration;
 use orrery_scenarios::{ScenarioErrors, read_text};
 use serde::Deserialize;
 use toml::Spanned;
@@ -24,6 +25,10 @@ pub struct Course {
     pub(super) hidden_factor: u64,
     pub(super) hint_costs: [u64; Hints::LEVELS as usize],
     pub(super) late_cost: u64,
+    pub(super) late_days: u64,
+    pub(super) roster: Option<PathBuf>,
+    /// The time limit of a submission, if the file has one.
+    pub(super) time_limit: Option<Duration>,
 }
 
 /// An assignment as a part of a course.
@@ -46,6 +51,10 @@ struct WrittenCourse {
     hint_costs: [UpTo100; Hints::LEVELS as usize],
     #[serde(default)]
     late_cost: UpTo100,
+    #[serde(default)]
+    late_days: UpTo100,
+    roster: Option<PathBuf>,
+    time_limit: Option<Spanned<Duration>>,
     assignments: Vec<WrittenUnit>,
 }
 
@@ -142,7 +151,16 @@ impl Course {
             hidden_factor: written.hidden_factor.get_ref().0,
             hint_costs: written.hint_costs.map(|cost| cost.0),
             late_cost: written.late_cost.0,
+            late_days: written.late_days.0,
+            roster: (written.roster.map(|own| path.with_file_name(own)))
+                .or_else(|| Some(path.with_file_name("roster.csv")).filter(|own| own.exists())),
+            time_limit: written.time_limit.as_ref().map(|own| *own.get_ref()),
         };
+        if let Some(limit) =
+            written.time_limit.filter(|own| *own.get_ref() < Duration::from_secs(1))
+        {
+            return Err(at(limit.span(), "this is too short: write a time such as \"30min\""));
+        }
         if 0 < course.hidden_factor && course.secret.len() < secret::LENGTH {
             let why = format!(
                 "hidden seeds need a `secret` of at least {} random characters",
@@ -196,6 +214,23 @@ impl Course {
                 names.join(", ")
             ))
         })
+    }
+
+    /// Takes the class from this CSV file, whatever the course file says.
+    pub fn set_roster(&mut self, path: &Path) {
+        self.roster = Some(path.into());
+    }
+
+    pub(super) fn is_roster(&self, path: &Path) -> bool {
+        let own = self.roster.as_ref().and_then(|own| own.canonicalize().ok());
+        own.is_some() && own == path.canonicalize().ok()
+    }
+
+    /// The real time in which one submission is built and tested.
+    pub(super) fn time_limit(&self) -> std::time::Duration {
+        std::time::Duration::from_nanos(
+            self.time_limit.unwrap_or(Duration::from_secs(1_800)).as_nanos(),
+        )
     }
 
     /// Whether submissions to this assignment get a second test, with hidden seeds.

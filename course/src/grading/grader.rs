@@ -1,20 +1,25 @@
 //! Tests submissions, and saves each result under a fingerprint of all its inputs.
+#![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::time::Instant;
 
 use orrery_harness::Registry;
 use orrery_scenarios::Token;
 use serde::{Deserialize, Serialize};
 
-use super::isolation::{Isolation, gaps};
+use super::copies::{self, Resemblance};
+use super::isolation::{Isolation, TOO_SLOW, gaps};
 use super::{Course, Entry, secret};
 use crate::assignment::Answer;
+use crate::evaluate::{OUT_OF_TIME, evaluate_until};
+use crate::files::Files;
 use crate::{
     Assignment, Counts, Error, Failure, Language, Marker, Mishap, Options, Outcome, Requirement,
-    Results, Submission, evaluate,
+    Results, Submission,
 };
 
 /// The folder of saved results, inside the folder of the marks.
@@ -30,6 +35,9 @@ pub(super) struct Record {
     pub hidden: Vec<Outcome>,
     /// The isolation gaps of the machine that ran the tests.
     pub gaps: Vec<String>,
+    /// The time limit in milliseconds, if the submission reached it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reached_limit: Option<u64>,
 }
 
 impl Record {
@@ -37,7 +45,13 @@ impl Record {
         let requirements =
             assignment.requirements.iter().map(|own| Outcome::skipped(own, None)).collect();
         let public = Results { assignment: assignment.name.clone(), requirements };
-        Self { refusal: Some(why), public, hidden: Vec::new(), gaps: gaps() }
+        Self { refusal: Some(why), public, hidden: Vec::new(), gaps: gaps(), reached_limit: None }
+    }
+
+    fn is_out_of_time(&self) -> bool {
+        let outcomes = self.public.requirements.iter().chain(&self.hidden);
+        outcomes.filter_map(|own| own.failure.as_ref()).any(|own| own.sentence == OUT_OF_TIME)
+            || self.refusal.as_ref().is_some_and(|why| why.ends_with(TOO_SLOW))
     }
 }
 
@@ -51,8 +65,11 @@ pub struct Graded<'c> {
     pub(super) is_skeleton: bool,
     /// Empty if the submission cannot be read.
     pub(super) fingerprint: String,
-    /// An error is the fault of the machine or of the assignment, so it gives no mark.
+    /// An error gives no mark. Only [`Error::Submission`] is worded for the student.
     pub(super) record: Result<Record, Error>,
+    /// The files, until they are compared.
+    pub(super) sources: Files,
+    pub(super) resemblances: Vec<Resemblance>,
 }
 
 impl Graded<'_> {
@@ -98,7 +115,9 @@ impl<'c> Grader<'c> {
             )));
         }
         fs::create_dir_all(&saved).map_err(|error| Error::io("create", &saved, &error))?;
-        let private = [&course.paths[..], &[submissions.into(), out.into()]].concat();
+        let private =
+            [&course.paths[..], &[submissions.into(), out.into()], course.roster.as_slice()]
+                .concat();
         Ok(Self { registry, course, isolation: Isolation { private }, saved })
     }
 
@@ -123,34 +142,60 @@ impl<'c> Grader<'c> {
             }
             work();
         });
-        slots.into_iter().filter_map(|(_, slot)| slot.into_inner()).collect()
+        let mut graded: Vec<_> =
+            slots.into_iter().filter_map(|(_, slot)| slot.into_inner()).collect();
+        for unit in &self.course.units {
+            let mut own: Vec<_> =
+                graded.iter_mut().filter(|own| std::ptr::eq(own.entry.unit, unit)).collect();
+            if !own.is_empty() {
+                copies::compare(&unit.assignment, &mut own);
+            }
+        }
+        graded
     }
 
     fn grade_one(&self, entry: &Entry<'c>) -> Graded<'c> {
-        let (assignment, entry) = (&entry.unit.assignment, entry.clone());
-        let mut submission = match entry.open() {
-            Ok(submission) => submission,
-            Err(error) => {
-                let record = Ok(Record::refused(assignment, error.to_string()));
-                return Graded {
-                    is_resumed: false,
-                    entry,
-                    marker: None,
-                    is_skeleton: false,
-                    fingerprint: String::new(),
-                    record,
-                };
-            }
+        let assignment = &entry.unit.assignment;
+        let untested = |record| Graded {
+            is_resumed: false,
+            entry: entry.clone(),
+            marker: None,
+            is_skeleton: false,
+            fingerprint: String::new(),
+            record,
+            sources: Files::new(),
+            resemblances: Vec::new(),
         };
+        if let Some(doubt) = &entry.doubt {
+            return untested(Err(Error::Other(doubt.clone())));
+        }
+        let mut solutions = entry.solutions();
+        if 1 < solutions.len() {
+            let places: Vec<_> = solutions.iter().map(|(place, _)| place.as_str()).collect();
+            let why =
+                format!("there are several solutions; only one may stay: {}", places.join(", "));
+            return untested(Err(Error::Submission(why)));
+        }
+        let mut submission = match solutions.remove(0).1 {
+            Ok(submission) => submission,
+            Err(error) => return untested(Ok(Record::refused(assignment, error.to_string()))),
+        };
+        if submission.command(assignment).is_ok() {
+            for (path, content) in assignment.library(submission.language) {
+                submission.files.entry(path).or_insert(content);
+            }
+        }
         // The number of hints used does not affect any test.
         submission.files.remove(Marker::FILE);
         let fingerprint = self.fingerprint(assignment, &submission);
         let path = self.saved.join(format!("{fingerprint}.json"));
-        let saved = load(&path);
+        let limit = self.course.time_limit().as_millis() as u64;
+        let saved = load(&path).filter(|own| own.reached_limit.is_none_or(|own| own == limit));
         let is_resumed = saved.is_some();
         let record = saved.map_or_else(|| save(self.record(assignment, &submission)?, &path), Ok);
         let is_skeleton = is_skeleton(assignment, &submission);
-        Graded { is_resumed, entry, marker: submission.marker, is_skeleton, fingerprint, record }
+        let Submission { marker, files: sources, .. } = submission;
+        Graded { is_resumed, marker, is_skeleton, fingerprint, sources, ..untested(record) }
     }
 
     fn fingerprint(&self, assignment: &Assignment, submission: &Submission) -> String {
@@ -176,10 +221,12 @@ impl<'c> Grader<'c> {
     }
 
     fn record(&self, assignment: &Assignment, submission: &Submission) -> Result<Record, Error> {
-        let record = match self.test(assignment, submission) {
+        let mut record = match self.test(assignment, submission) {
             Err(Error::Submission(why)) => Record::refused(assignment, why),
             other => other?,
         };
+        let limit = self.course.time_limit().as_millis() as u64;
+        record.reached_limit = record.is_out_of_time().then_some(limit);
         let language = match assignment.answer {
             Answer::Node => submission.language,
             Answer::Checker => Some(Language::Python),
@@ -194,25 +241,32 @@ impl<'c> Grader<'c> {
 
     /// The two tests share no process, so a node cannot carry a hidden run into the public results.
     fn test(&self, assignment: &Assignment, submission: &Submission) -> Result<Record, Error> {
-        let built = self.isolation.build(submission, assignment)?;
+        let end = Instant::now() + self.course.time_limit();
+        let built = self.isolation.build(submission, assignment, end)?;
+        // The public test leaves time for the hidden one. Without that, its points would not count.
+        let has_hidden_test = self.course.has_hidden_test(assignment);
+        let parts = if has_hidden_test { 1 + self.course.hidden_factor as u32 } else { 1 };
+        let public_end = Instant::now() + end.saturating_duration_since(Instant::now()) / parts;
         let overrides = self.isolation.overrides(assignment, &built);
         // With one job, even a node with global variables always sees its runs in the same order.
         let options = Options { overrides: &overrides, jobs: 1, ..Options::default() };
-        let mut public = evaluate(self.registry, assignment, &built, &options)?;
+        let mut public =
+            evaluate_until(self.registry, assignment, &built, &options, Some(public_end))?;
         let earning = public.requirements.iter().filter(|own| 0 < own.points);
         let only: Vec<_> = earning.map(|own| own.name.clone()).collect();
         let mut hidden = Vec::new();
-        if self.course.has_hidden_test(assignment) && !only.is_empty() {
+        if has_hidden_test && !only.is_empty() {
             let mut assignment = assignment.clone();
             for requirement in &mut assignment.requirements {
                 requirement.explore = None;
             }
             let seeds = |own: &Requirement| self.course.hidden_seeds(&assignment, own);
             let options = Options { seeds: &seeds, only: &only, ..options };
-            hidden = evaluate(self.registry, &assignment, &built, &options)?.requirements;
+            hidden = evaluate_until(self.registry, &assignment, &built, &options, Some(end))?
+                .requirements;
         }
         public.requirements.iter_mut().chain(&mut hidden).for_each(make_repeatable);
-        Ok(Record { refusal: None, public, hidden, gaps: gaps() })
+        Ok(Record { refusal: None, public, hidden, gaps: gaps(), reached_limit: None })
     }
 }
 

@@ -1,7 +1,7 @@
 //! Keeps submissions and their compilers from reading anything but their own files.
 #![expect(clippy::disallowed_types, reason = "only the wall clock can tell that a compiler hangs")]
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use orrery_sandbox::{Launch, Limits, Process, Reads, Silence};
@@ -9,15 +9,16 @@ use orrery_scenarios::Override;
 
 use crate::assignment::Answer;
 use crate::build::{ENVIRONMENT, QUOTED, relative};
-use crate::files::{self, Files, Links};
+use crate::files::{self, Files, Links, Scratch};
 use crate::submission::BUILD;
 use crate::{Assignment, Built, Error, Language, Submission};
 
 /// The wall-clock timeout of a build. A busy compiler reaches its limit of CPU time first.
 const PATIENCE: Duration = Duration::from_mins(10);
-/// Waits for the sources, and then replaces itself with the tool. A shared cache would let one submission
-/// affect the next.
-const SCRIPT: &str = r#"read -r _ && mkdir -p source/build && cd source &&
+/// How a build ends at its timeout.
+pub(super) const TOO_SLOW: &str = "did not finish within the time limit";
+/// Copies the sources, and then replaces itself with the tool. A shared cache would let one submission affect the next.
+const SCRIPT: &str = r#"cp -R "$1" source && shift && mkdir -p source/build && cd source &&
 GOCACHE="$TMPDIR/cache" GOPATH="$TMPDIR/go" GOENV=off GOFLAGS=-trimpath XDG_CONFIG_HOME="$TMPDIR" exec "$@" 2>&1 </dev/null"#;
 
 /// Returns the isolation gaps of this system during grading.
@@ -51,11 +52,12 @@ impl Isolation {
         &self,
         submission: &Submission,
         assignment: &Assignment,
+        end: Instant,
     ) -> Result<Built, Error> {
         let built = Built::temporary(submission.command(assignment)?, submission.files.clone())?;
         if let Some(compiler) = submission.compiler(assignment) {
             let failed = |why| Error::Submission(format!("the program does not compile:\n{why}"));
-            let products = self.run(&compiler, &submission.files)?.map_err(failed)?;
+            let products = self.run(&compiler, built.folder(), end)?.map_err(failed)?;
             let folder = built.folder().join(BUILD);
             files::write(&folder, &products)?;
             #[cfg(unix)]
@@ -66,6 +68,7 @@ impl Isolation {
                 )
                 .map_err(|error| Error::io("write", &path, &error))?;
             }
+            orrery_sandbox::share(&folder);
         }
         Ok(built)
     }
@@ -78,36 +81,40 @@ impl Isolation {
             Language::Go => &[&["go", "list", "fmt"]],
             Language::Rust => &[&["rustc", "--version"], &["cc", "--version"]],
         };
+        let empty = Scratch::for_processes(&Files::new())?;
         for command in commands {
-            self.run(command, &Files::new())?.map_err(|why| {
-                Error::Other(format!("`{}` does not run in isolation: install it, and put its own folder on PATH\n{why}", command[0]))
+            self.run(command, empty.path(), Instant::now() + PATIENCE)?.map_err(|why| {
+                Error::Other(format!("`{}` does not run in isolation: install it for all users, and put its own folder on PATH\n{why}", command[0]))
             })?;
         }
         Ok(())
     }
 
-    /// Runs a tool in a folder with `sources`. Returns the built files, or the tool's output if it failed.
-    fn run(&self, tool: &[&str], sources: &Files) -> Result<Result<Files, String>, Error> {
+    /// Runs a tool in a copy of `sources`. Returns the built files, or the tool's output if it failed.
+    fn run(
+        &self,
+        tool: &[&str],
+        sources: &Path,
+        end: Instant,
+    ) -> Result<Result<Files, String>, Error> {
         let launch = Launch {
-            command: ["sh", "-c", SCRIPT, "sh"]
+            command: ["sh", "-c", SCRIPT, "sh", &sources.to_string_lossy()]
                 .iter()
                 .chain(tool)
                 .map(ToString::to_string)
                 .collect(),
             environment: ENVIRONMENT.map(|(name, value)| (name.into(), value.into())).into(),
             limits: Limits { memory: 2 << 30, line: 4096, ..Limits::default() },
-            reads: Some(Reads { only: Vec::new(), never: self.private.clone() }),
+            reads: Some(Reads { only: vec![sources.into()], never: self.private.clone() }),
             ..Launch::default()
         };
         let mut process = Process::start(&launch).map_err(Error::Other)?;
         let folder = process.folder().join("source");
-        files::write(&folder, sources)?;
-        process.send("");
-        let (deadline, mut printed) = (Instant::now() + PATIENCE, Vec::new());
+        let (deadline, mut printed) = (end.min(Instant::now() + PATIENCE), Vec::new());
         let how = loop {
             match process.receive(deadline) {
                 Err(Silence::Ended { how, .. }) => break how,
-                Err(Silence::Timeout { .. }) => break format!("took {PATIENCE:?} of real time"),
+                Err(Silence::Timeout { .. }) => break String::from(TOO_SLOW),
                 Ok(line) if printed.len() < QUOTED && !line.starts_with("Picked up JAVA") => {
                     printed.push(line);
                 }

@@ -1,9 +1,10 @@
-//! The files that make Gradescope and GitHub Classroom grade an assignment.
+//! The files that make Gradescope grade an assignment, and GitHub Actions test it.
 
+use orrery_harness::sim::Duration;
 use orrery_harness::text::shell_word;
 
 use super::Course;
-use crate::files::{self, Files};
+use crate::files::Files;
 use crate::{Assignment, Error, Language, zip};
 
 /// How a grading service installs Orrery.
@@ -29,8 +30,9 @@ impl Kit<'_> {
     pub fn gradescope(&self) -> Vec<u8> {
         let Course { secret, hidden_factor, hint_costs, .. } = self.course;
         let secret = toml::Value::from(secret.as_str());
+        let limit = self.time_limit();
         let mut files = self.common(&format!(
-            "secret = {secret}\nhidden_factor = {hidden_factor}\nhint_costs = {hint_costs:?}"
+            "secret = {secret}\nhidden_factor = {hidden_factor}\nhint_costs = {hint_costs:?}\ntime_limit = \"{limit}\""
         ));
         files.insert("setup.sh".into(), include_str!("templates/setup.sh").into());
         files.insert(
@@ -40,7 +42,31 @@ impl Kit<'_> {
         zip::pack(&files)
     }
 
-    /// A template repository for GitHub Classroom: a working folder with a workflow, and without the secret.
+    /// The minutes that Gradescope's timeout must have. They are its default of 10, unless the course has a time limit.
+    pub fn gradescope_minutes(&self) -> u64 {
+        self.time_limit().as_nanos().div_ceil(60_000_000_000) + 2
+    }
+
+    fn time_limit(&self) -> Duration {
+        self.course.time_limit.unwrap_or(Duration::from_secs(480))
+    }
+
+    /// A template repository: a working folder with a workflow for GitHub Actions that runs the public tests.
+    ///
+    /// # Errors
+    /// Returns an error if the assignment has no skeleton in this language.
+    pub fn github(&self, language: Language) -> Result<Files, Error> {
+        let mut files = self.assignment.working_files(language)?;
+        let installation = self.installation().into_iter();
+        files.extend(installation.map(|(path, own)| (format!(".github/orrery/{path}"), own)));
+        files.insert(
+            ".github/workflows/tests.yml".into(),
+            include_str!("templates/actions.yml").into(),
+        );
+        Ok(files)
+    }
+
+    /// A template repository for GitHub Classroom, which GitHub retired on 28 August 2026. See [`github`](Self::github).
     ///
     /// # Errors
     /// Returns an error if the assignment has no skeleton in this language.
@@ -69,7 +95,7 @@ impl Kit<'_> {
 
     /// A course with these settings and this assignment, without solutions, and a script that installs Orrery.
     fn common(&self, settings: &str) -> Files {
-        let (mut files, mut name) = (Files::new(), self.assignment.name.clone());
+        let (mut files, mut name) = (self.installation(), self.assignment.name.clone());
         if !self.assignment.is_builtin {
             name = format!("assignments/{name}");
             files.extend(
@@ -79,6 +105,14 @@ impl Kit<'_> {
                     .map(|(path, own)| (format!("{name}/{path}"), own)),
             );
         }
+        let name = toml::Value::from(name);
+        let course = format!("format = 1\n{settings}\n\n[[assignments]]\nname = {name}\n");
+        files.insert(Course::FILE.into(), course.into());
+        files
+    }
+
+    fn installation(&self) -> Files {
+        let mut files = Files::new();
         let install = match &self.installation {
             Installation::Git(address) => {
                 format!("cargo install --locked --root \"$1\" --git {} orrery", shell_word(address))
@@ -88,16 +122,8 @@ impl Kit<'_> {
                 String::from(r#"install -D "$(dirname "$0")/orrery" "$1/bin/orrery""#)
             }
         };
-        files.extend(files::of_texts(&[
-            (
-                Course::FILE,
-                &format!(
-                    "format = 1\n{settings}\n\n[[assignments]]\nname = {}\n",
-                    toml::Value::from(name)
-                ),
-            ),
-            ("install.sh", &format!("#!/bin/sh\n# Installs Orrery as $1/bin/orrery.\n{install}\n")),
-        ]));
+        let script = format!("#!/bin/sh\n# Installs Orrery as $1/bin/orrery.\n{install}\n");
+        files.insert("install.sh".into(), script.into());
         files
     }
 

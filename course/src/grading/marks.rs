@@ -1,10 +1,12 @@
 //! Turns results into marks: hidden seeds, deductions and weights.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::sim::Millionths;
 
 use super::grader::Record;
+use super::lateness::Lateness;
+use super::roster::{Roster, Student};
 use super::{Course, Graded, Unit};
 use crate::Outcome;
 
@@ -68,14 +70,26 @@ impl<'a> Marks<'a> {
         self.course.units.iter().filter(has_submissions).collect()
     }
 
+    pub(super) fn roster(&self) -> Option<&'a Roster> {
+        self.graded.first().map(|own| &*own.entry.roster)
+    }
+
+    /// The students in the order of the roster.
+    pub(super) fn class(&self) -> Vec<&'a Student> {
+        let Some(roster) = self.roster() else { return Vec::new() };
+        let senders: BTreeSet<_> = self.graded.iter().map(|own| &own.entry.student).collect();
+        let is_listed = |own: &&Student| roster.sheet.is_some() || senders.contains(&own.name);
+        roster.students.iter().filter(is_listed).collect()
+    }
+
     /// For each student, the submission to each of the [`units`](Self::units).
     pub(super) fn students(&self) -> BTreeMap<&'a str, Vec<Option<&'a Graded<'a>>>> {
-        let (units, mut students) = (self.units(), BTreeMap::new());
-        for (column, unit) in units.iter().enumerate() {
-            for graded in self.graded.iter().filter(|own| std::ptr::eq(own.entry.unit, *unit)) {
-                let row = students
-                    .entry(&*graded.entry.student)
-                    .or_insert_with(|| vec![None; units.len()]);
+        let units = self.units();
+        let empty = |student: &'a Student| (&*student.name, vec![None; units.len()]);
+        let mut students: BTreeMap<_, _> = self.class().into_iter().map(empty).collect();
+        for graded in self.graded.iter().filter(|own| !own.entry.is_stray) {
+            let column = units.iter().position(|unit| std::ptr::eq(graded.entry.unit, *unit));
+            if let Some((row, column)) = students.get_mut(&*graded.entry.student).zip(column) {
                 row[column] = Some(graded);
             }
         }
@@ -110,11 +124,14 @@ impl<'a> Marks<'a> {
             hundredths += u64::from(item.counted().points) * (100 - cost);
             items.push(item);
         }
-        let days =
-            graded.entry.handed_in.zip(unit.due).map_or(0, |(time, due)| time.days_after(due));
-        let cost = (days * self.course.late_cost).min(100);
+        let Lateness { has_time, days, free, left } = graded.entry.lateness;
+        let cost = ((days - free) * self.course.late_cost).min(100);
         if 0 < days {
-            remarks.push(format!("the submission arrived on day {days} after the due date, which costs {cost} % of its points"));
+            let least = if has_time { "" } else { " or later" };
+            remarks.push(format!("the submission arrived on day {days}{least} after the due date, which costs {cost} % of its points"));
+        }
+        if 0 < free {
+            remarks.push(format!("late days: {free} used here, {left} left"));
         }
         Some(Mark {
             unit,

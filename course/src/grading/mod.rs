@@ -3,19 +3,24 @@
 //! [`find`] lists the submissions to a [`Course`]. A [`Grader`] tests them in isolation and saves each result. [`Marks`]
 //! applies weights and deductions, so a change to those needs no new tests.
 
+mod copies;
 mod course;
+mod entries;
 mod formats;
 mod grader;
 mod isolation;
 mod kit;
+mod lateness;
 mod marks;
 mod roster;
 mod secret;
+mod sheet;
 mod time;
+mod uploads;
 
 pub use course::{Course, Unit};
+pub use entries::{Entry, find};
 pub use grader::{Graded, Grader};
 pub use isolation::gaps;
 pub use kit::{Installation, Kit};
 pub use marks::Marks;
-pub use roster::{Entry, find};

@@ -1,152 +1,227 @@
-//! Finds the submissions in a folder. Their names are untrusted, like their contents.
+//! The students of a class, and the rules by which a name or an ID belongs to one of them.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use orrery_harness::text::is_hidden;
-use orrery_scenarios::read_text;
+use unicode_normalization::UnicodeNormalization;
 
-use super::time::Moment;
-use super::{Course, Unit, secret};
-use crate::{Error, Marker, Submission};
+use super::secret;
+use super::sheet::{Row, Sheet, key};
+use crate::Error;
 
-/// The file with the submission times, beside the submissions to an assignment.
-pub(super) const TIMES: &str = "times.csv";
-/// The file that Gradescope adds to an export.
-const METADATA: &str = "submission_metadata.yml";
+const NAME: &[&str] = &["student", "fullname", "studentname", "name"];
+const FIRST: &[&str] = &["firstname", "givenname", "forename", "first", "vorname"];
+const LAST: &[&str] = &["lastname", "surname", "familyname", "last", "nachname"];
+const EMAIL: &[&str] = &["email", "emailaddress", "mail", "emailadresse"];
+const LOGIN: &[&str] = &["sisloginid", "username", "login", "loginid", "netid"];
+const NUMBER: &[&str] =
+    &["sisuserid", "sid", "idnumber", "studentid", "studentnumber", "matrikelnummer", "id"];
+/// The column of Moodle's grading worksheet with `Participant 123`.
+pub(super) const PARTICIPANT: &[&str] = &["identifier"];
+const STAFF: [&str; 5] = ["instructor", "teacher", "ta", "reader", "observer"];
+const POINTS_POSSIBLE: &str = "Points Possible";
 
-/// The submission of one student for one assignment.
-#[derive(Clone, Debug)]
-pub struct Entry<'c> {
-    /// The name, without control characters.
-    pub(super) student: String,
-    pub(super) unit: &'c Unit,
-    pub(super) handed_in: Option<Moment>,
-    path: PathBuf,
+/// Whether a column with this key says who a row is about.
+pub(super) fn is_personal(key: &str) -> bool {
+    [NAME, FIRST, LAST, EMAIL, LOGIN, NUMBER, PARTICIPANT].concat().contains(&key)
 }
 
-impl Entry<'_> {
-    pub(super) fn open(&self) -> Result<Submission, Error> {
-        if self.path.is_symlink() {
-            return Err(Error::Submission(
-                "the submission is a symbolic link: hand in the files themselves".into(),
-            ));
+/// What a row or the name of an upload tells about a student. What it does not tell is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Student {
+    pub name: String,
+    /// The number that the university has given.
+    pub number: String,
+    pub login: String,
+    pub email: String,
+    /// Another name, which the lecturer adds for uploads that match nobody.
+    pub alias: String,
+    pub section: String,
+    pub canvas_id: String,
+    /// Moodle's number for this student in one assignment.
+    pub participant: String,
+}
+
+impl Student {
+    pub(super) fn named(name: &str) -> Self {
+        Self { name: printable(name.as_bytes()), ..Self::default() }
+    }
+
+    pub(super) fn of_row(sheet: &Sheet, row: &Row) -> Self {
+        let cell = |keys| printable(sheet.cell(row, keys).as_bytes());
+        let is_canvas = sheet.column(&["sisloginid", "sisuserid"]).is_some()
+            || sheet.rows.iter().take(2).any(|row| row.cells[0] == POINTS_POSSIBLE);
+        let (first, last) = (cell(FIRST), cell(LAST));
+        let name = if last.is_empty() { cell(NAME) } else { last };
+        // Beside a column of first names, `name` is the whole name or the family name.
+        let name =
+            if name.contains(&format!("{first} ")) { name } else { format!("{first} {name}") };
+        let identifier = cell(PARTICIPANT);
+        Self {
+            name: name.trim().into(),
+            number: cell(if is_canvas { &NUMBER[..1] } else { NUMBER }),
+            login: cell(LOGIN),
+            email: cell(EMAIL),
+            alias: cell(&["alias"]),
+            section: cell(&["section", "sections"]),
+            canvas_id: if is_canvas { cell(&["id"]) } else { String::new() },
+            participant: identifier.chars().filter(char::is_ascii_digit).collect(),
         }
-        let submission = Submission::open(&self.path)?;
-        if self.path.is_file() || submission.marker.is_some() || submission.language.is_some() {
-            return Ok(submission);
-        }
-        // Learning platforms put each upload into a folder with the student's name.
-        let mut archives = children(&self.path)?;
-        archives.retain(|path| is_archive(path));
-        if let [archive] = &archives[..] { Submission::open(archive) } else { Ok(submission) }
+    }
+
+    /// The ID that a lecturer knows best.
+    pub(super) fn id(&self) -> &str {
+        let ids = [&self.number, &self.login, &self.email, &self.canvas_id, &self.participant];
+        ids.into_iter().find(|id| !id.is_empty()).map_or("", String::as_str)
+    }
+
+    /// The IDs, in a form that is the same in all files. Spreadsheets drop leading zeros.
+    fn ids(&self) -> BTreeSet<String> {
+        let of = |platform, id: &String| (!id.is_empty()).then(|| format!("{platform}/{id}"));
+        let general = [&self.number, &self.login, &self.email, &self.alias].map(|id| same(id));
+        let special = [of("canvas", &self.canvas_id), of("moodle", &self.participant)];
+        general
+            .into_iter()
+            .filter(|id| !id.is_empty())
+            .chain(special.into_iter().flatten())
+            .collect()
     }
 }
 
-/// Lists `folder/ASSIGNMENT/STUDENT`, or `folder/STUDENT` if an assignment is named.
-///
-/// # Errors
-/// Returns an error if there are no submissions, or if the folder has another layout.
-pub fn find<'c>(
-    course: &'c Course,
-    folder: &Path,
-    assignment: Option<&str>,
-) -> Result<Vec<Entry<'c>>, Error> {
-    let shown = folder.components().as_path().display();
-    let advice = format!(
-        "Submissions belong in {shown}/ASSIGNMENT/STUDENT, or with `--assignment NAME` in {shown}/STUDENT"
-    );
-    if folder.join(Marker::FILE).is_file() {
-        return Err(Error::Other(format!("{shown} is one submission: name the folder above it")));
-    }
-    let mut entries = Vec::new();
-    if let Some(name) = assignment {
-        let own = Some(folder.join(name)).filter(|_| has_only_assignments(course, folder));
-        entries = of_unit(course.unit(name)?, own.as_deref().unwrap_or(folder))?;
-    } else {
-        for path in children(folder)? {
-            let unit = course
-                .unit(&name_of(&path))
-                .map_err(|error| Error::Other(format!("{error}. {advice}")))?;
-            entries.extend(of_unit(unit, &path)?);
-        }
-    }
-    if entries.is_empty() {
-        return Err(Error::Other(format!("{shown} has no submissions. {advice}")));
-    }
-    Ok(entries)
+/// The students of a class, each with a name of their own.
+#[derive(Debug, Default)]
+pub(super) struct Roster {
+    pub students: Vec<Student>,
+    /// The file that lists them. Without one, the class is whoever handed in.
+    pub sheet: Option<Sheet>,
+    by_id: BTreeMap<String, BTreeSet<usize>>,
+    by_name: BTreeMap<String, BTreeSet<usize>>,
 }
 
-fn has_only_assignments(course: &Course, folder: &Path) -> bool {
-    let is_assignment =
-        |path: &PathBuf| course.unit(&name_of(path)).is_ok() && !path.join(Marker::FILE).exists();
-    children(folder).is_ok_and(|paths| !paths.is_empty() && paths.iter().all(is_assignment))
-}
-
-fn of_unit<'c>(unit: &'c Unit, folder: &Path) -> Result<Vec<Entry<'c>>, Error> {
-    let mut entries: Vec<Entry<'_>> = Vec::new();
-    for path in children(folder)? {
-        if path.ends_with(TIMES) || path.ends_with(METADATA) {
-            continue;
+impl Roster {
+    pub(super) fn read(path: &Path) -> Result<Self, Error> {
+        let sheet = Sheet::read(path, is_personal)?;
+        let mut roster = Self { sheet: Some(Sheet::default()), ..Self::default() };
+        let mut lines = BTreeMap::new();
+        for row in &sheet.rows {
+            let mut student = Student::of_row(&sheet, row);
+            if student.name.is_empty() {
+                student.name = student.id().into();
+            }
+            let is_staff = STAFF.contains(&&*key(sheet.cell(row, &["role"])));
+            if is_staff || ["", POINTS_POSSIBLE].contains(&&*student.name) {
+                continue;
+            }
+            let ids = student.ids();
+            for id in if ids.is_empty() { [same(&student.name)].into() } else { ids } {
+                if let Some(line) = lines.insert(id, row.line) {
+                    let why = format!(
+                        "`{}` is also in line {line}: remove one row, or give them different IDs",
+                        student.name
+                    );
+                    return Err(sheet.invalid(row, &why));
+                }
+            }
+            roster.add(student);
         }
-        let student =
-            if is_archive(&path) { name_of(&path.with_extension("")) } else { name_of(&path) };
-        if let Some(other) = entries.iter().find(|other| other.student == student) {
-            let (first, second) = (other.path.display(), path.display());
+        if roster.students.is_empty() {
             return Err(Error::Other(format!(
-                "{first} and {second} are from one student: remove one"
+                "{} lists no students: it needs a header with `name`, `first name` and `last name`, `email`, `login` or `id`, and a row for each student",
+                path.display()
             )));
         }
-        entries.push(Entry { student, unit, handed_in: None, path });
+        Ok(Self { sheet: Some(sheet), ..roster }.with_distinct_names())
     }
-    if folder.join(TIMES).exists() {
-        read_times(&folder.join(TIMES), &mut entries)?;
-    }
-    Ok(entries)
-}
 
-fn read_times(path: &Path, entries: &mut [Entry<'_>]) -> Result<(), Error> {
-    let text = read_text(path).map_err(|error| Error::io("read", path, &error))?;
-    for (index, line) in text.trim_start_matches('\u{feff}').lines().enumerate() {
-        let invalid = |why: &str| Error::Other(format!("{}:{}: {why}", path.display(), index + 1));
-        if ["", "student,time"].contains(&line.trim()) {
-            continue;
+    /// The class that consists of these senders.
+    pub(super) fn of_senders<'s>(senders: impl Iterator<Item = &'s Student>) -> Self {
+        let mut roster = Self::default();
+        for sender in senders {
+            if roster.candidates(sender).is_empty() {
+                roster.add(sender.clone());
+            }
         }
-        let cells =
-            line.rsplit_once(',').ok_or_else(|| invalid("write a student, a comma and a time"))?;
-        let [student, time] = [cells.0, cells.1].map(|cell| cell.trim().trim_matches('"'));
-        let entry = entries.iter_mut().find(|entry| entry.student == student);
-        let entry = entry.ok_or_else(|| {
-            invalid(&format!("`{student}` has no submission: correct or remove the line"))
-        })?;
-        if entry.handed_in.replace(Moment::parse(time).map_err(invalid)?).is_some() {
-            return Err(invalid(&format!("`{student}` has two times: remove one")));
-        }
+        roster.with_distinct_names()
     }
-    Ok(())
+
+    fn add(&mut self, student: Student) {
+        let mut ids = student.ids();
+        let mut names = vec![self.name_key(&student.name)];
+        if self.sheet.is_some() {
+            let mailbox = |address: &String| Some(same(address.split_once('@')?.0));
+            ids.extend([&student.email, &student.login].into_iter().filter_map(mailbox));
+            // Platforms disagree on whether the family name comes first.
+            let mut words: Vec<&str> = student.name.split([' ', ',']).collect();
+            for _ in 0..words.len() {
+                words.rotate_left(1);
+                names.push(self.name_key(&words.concat()));
+            }
+        }
+        for (index, keys) in [(&mut self.by_id, Vec::from_iter(ids)), (&mut self.by_name, names)] {
+            for key in keys {
+                index.entry(key).or_default().insert(self.students.len());
+            }
+        }
+        self.students.push(student);
+    }
+
+    fn with_distinct_names(mut self) -> Self {
+        let names: Vec<String> = self.students.iter().map(|own| own.name.clone()).collect();
+        for student in &mut self.students {
+            let has_namesake = 1 < names.iter().filter(|name| **name == student.name).count();
+            if has_namesake && !student.id().is_empty() {
+                student.name = format!("{} ({})", student.name, student.id());
+            }
+        }
+        self
+    }
+
+    /// A name in the form that is compared. Accents and punctuation can be ignored only if the whole class is known.
+    fn name_key(&self, name: &str) -> String {
+        let letters = name.nfkd().filter(|own| !('\u{300}'..='\u{36f}').contains(own));
+        if self.sheet.is_some() { key(&letters.collect::<String>()) } else { same(name) }
+    }
+
+    /// The students whom `sender` may be: those with one of its IDs, or else those with its name and no other ID.
+    pub(super) fn candidates(&self, sender: &Student) -> Vec<&Student> {
+        let differ = |one: &str, other: &str| {
+            !one.is_empty() && !other.is_empty() && same(one) != same(other)
+        };
+        let find = |index: &BTreeMap<String, BTreeSet<usize>>, keys: BTreeSet<String>| {
+            let places: BTreeSet<_> =
+                keys.iter().filter_map(|key| index.get(key)).flatten().collect();
+            let students = places.into_iter().map(|at| &self.students[*at]);
+            students.filter(|own| !differ(&own.canvas_id, &sender.canvas_id)).collect::<Vec<_>>()
+        };
+        let by_id = find(&self.by_id, sender.ids());
+        if !by_id.is_empty() {
+            return by_id;
+        }
+        let mut by_name = find(&self.by_id, [same(&sender.name)].into());
+        if by_name.is_empty() {
+            by_name = find(&self.by_name, [self.name_key(&sender.name)].into());
+        }
+        by_name.retain(|own| {
+            !differ(&own.email, &sender.email) && !differ(&own.number, &sender.number)
+        });
+        by_name
+    }
 }
 
-/// The entries of a folder in order, without hidden ones.
-fn children(folder: &Path) -> Result<Vec<PathBuf>, Error> {
-    let paths = fs::read_dir(folder).and_then(|all| all.map(|entry| Ok(entry?.path())).collect());
-    let mut paths: Vec<_> = paths.map_err(|error| Error::io("read", folder, &error))?;
-    paths.retain(|path| !name_of(path).starts_with('.') && !path.ends_with("__MACOSX"));
-    paths.sort();
-    Ok(paths)
+/// A form that texts share if they differ only in letter case, Unicode composition or leading zeros.
+fn same(text: &str) -> String {
+    let lower = text.trim().nfc().collect::<String>().to_lowercase();
+    lower.parse::<u64>().map_or(lower, |number| number.to_string())
 }
 
-fn is_archive(path: &Path) -> bool {
-    path.is_file()
-        && !path.is_symlink()
-        && path.extension().is_some_and(|own| own.eq_ignore_ascii_case("zip"))
-}
-
-/// The last part of a path. It is escaped if it is not printable.
-fn name_of(path: &Path) -> String {
-    let name = path.file_name().unwrap_or_default();
-    match name.to_str() {
-        Some(text) if !text.contains(|own: char| own.is_control() || is_hidden(own)) => text.into(),
-        _ => name.as_encoded_bytes().escape_ascii().to_string(),
+/// A name from a file. It is escaped if it is not printable.
+pub(super) fn printable(name: &[u8]) -> String {
+    match str::from_utf8(name) {
+        Ok(text) if !text.contains(|own: char| own.is_control() || is_hidden(own)) => {
+            text.nfc().collect()
+        }
+        _ => name.escape_ascii().to_string(),
     }
 }
 

@@ -2,8 +2,9 @@
 
 use orrery_harness::text::{shell_word, shown};
 
+use crate::grading::Graded;
 use crate::grading::marks::{Item, Mark};
-use crate::{Outcome, Verdict};
+use crate::{Error, Outcome, Verdict};
 
 /// The longest story that is quoted in full.
 const STORY: usize = 30;
@@ -26,6 +27,14 @@ pub(super) fn of_item(mark: &Mark<'_>, item: &Item<'_>, is_revealed: bool) -> St
         ),
         (None, Some(hidden)) if is_revealed => format!("{}\nhidden: {}", public(), hidden.counts),
         (None, _) => public(),
+    }
+}
+
+/// Why a submission is not graded. Other errors may name other students, or files of the lecturer.
+pub(super) fn of_no_mark(graded: &Graded<'_>) -> String {
+    match graded.error() {
+        Some(Error::Submission(why)) => shown(why).into(),
+        _ => String::from("the submission could not be tested. Ask your lecturer."),
     }
 }
 

@@ -4,6 +4,7 @@ use serde_json::{Number, Value as Json, json};
 
 use super::feedback;
 use crate::Outcome;
+use crate::grading::Graded;
 use crate::grading::marks::Mark;
 
 pub(super) fn results(mark: &Mark<'_>, has_hidden_test: bool) -> String {
@@ -45,6 +46,12 @@ pub(super) fn results(mark: &Mark<'_>, has_hidden_test: bool) -> String {
         "stdout_visibility": "hidden",
         "tests": tests,
     });
+    format!("{results:#}\n")
+}
+
+pub(super) fn without_mark(graded: &Graded<'_>) -> String {
+    let output = format!("This is no mark yet: {}", feedback::of_no_mark(graded));
+    let results = json!({ "score": 0, "output": output, "output_format": "text", "stdout_visibility": "hidden" });
     format!("{results:#}\n")
 }
 

@@ -69,7 +69,7 @@ fn suite(name: &str, cases: &[Case<'_>]) -> String {
     lines.join("\n") + "\n  </testsuite>\n"
 }
 
-fn escaped(text: &str) -> String {
+pub(super) fn escaped(text: &str) -> String {
     let text = shown(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

@@ -2,6 +2,7 @@
 
 mod classroom;
 mod feedback;
+mod gradebooks;
 mod gradescope;
 mod json;
 mod junit;
@@ -29,20 +30,31 @@ impl Marks<'_> {
                     .map_err(|error| Error::io("replace", &folder, &error))?;
             }
         }
+        // It is written only for some classes.
+        let _ = fs::remove_file(out.join("moodle.csv"));
         files::write(out, &self.files())
     }
 
     fn files(&self) -> Files {
         let mut files = files::of_texts(&[
-            ("marks.csv", &table::csv(self)),
+            ("marks.csv", &table::csv(&self.rows())),
+            ("canvas.csv", &gradebooks::canvas(self)),
+            ("copies.txt", &self.copies()),
             ("requirements.csv", &table::requirements_csv(self)),
             ("junit.xml", &junit::report(self)),
             ("notes.txt", &self.notes(true)),
         ]);
+        files.insert("marks.xlsx".into(), gradebooks::workbook(self));
+        files.extend(gradebooks::moodle(self).map(|text| ("moodle.csv".into(), text.into())));
         for (student, row) in self.students() {
             let own = file_name(student);
             files
                 .insert(format!("students/{own}/marks.md"), page::page(self, student, &row).into());
+            for graded in row.iter().flatten().filter(|graded| graded.error().is_some()) {
+                let path =
+                    format!("gradescope/{}/{own}/results.json", graded.entry.unit.assignment.name);
+                files.insert(path, gradescope::without_mark(graded).into());
+            }
             for mark in row.iter().flatten().filter_map(|graded| self.mark(graded)) {
                 let name = &mark.unit.assignment.name;
                 let results =

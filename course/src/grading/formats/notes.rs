@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use orrery_harness::text::{one_line, shell_word};
 
 use crate::grading::grader::SAVED;
+use crate::grading::lateness::TIMES;
 use crate::grading::marks::{Item, Mark};
-use crate::grading::roster::TIMES;
-use crate::grading::{Graded, Marks};
+use crate::grading::{Entry, Graded, Marks};
 use crate::{Marker, Mishap, Outcome};
 
 /// The maximum number of characters that a note quotes.
-const QUOTED: usize = 200;
+const QUOTED: usize = 300;
 
 impl Marks<'_> {
     /// Returns the notes, one per line. Only the private form has tokens, and text from runs with
@@ -29,17 +29,37 @@ impl Marks<'_> {
                 notes.extend(self.irregularities(graded, &mark));
                 notes.extend(losses(&mark, is_private));
             }
+            notes.extend(
+                graded.resemblances.first().map(|own| format!("{}; see copies.txt", own.sentence)),
+            );
             let (assignment, student) = (&graded.entry.unit.assignment.name, &graded.entry.student);
             lines.extend(notes.iter().map(|note| format!("{assignment}/{student}: {note}\n")));
         }
         lines.concat()
     }
 
+    /// Each resemblance with its lines: `<` marks those of the submission, and `>` the others.
+    pub(super) fn copies(&self) -> String {
+        let mut text = String::new();
+        for Graded { entry, resemblances, .. } in self.graded {
+            for own in resemblances {
+                let name = &entry.unit.assignment.name;
+                text.extend([name, "/", &entry.student, " ", &own.sentence, "\n\n", &own.passages]);
+            }
+        }
+        text
+    }
+
     fn irregularities(&self, graded: &Graded<'_>, mark: &Mark<'_>) -> Vec<String> {
         let mut notes = Vec::new();
         let mut failures =
             mark.items.iter().flat_map(Item::outcomes).filter_map(|own| own.failure.as_ref());
-        if failures.any(|own| matches!(own.mishap, Some(Mishap::Limit | Mishap::NotDeterministic)))
+        if mark.record.reached_limit.is_some() {
+            notes.push(String::from(
+                "it reached the time limit; if the machine was slow, raise `time_limit` and grade again",
+            ));
+        } else if failures
+            .any(|own| matches!(own.mishap, Some(Mishap::Limit | Mishap::NotDeterministic)))
         {
             notes.push(format!(
                 "a program reached a limit or did not repeat its answers; if the machine was overloaded, remove {SAVED}/{}.json and grade again",
@@ -50,11 +70,18 @@ impl Marks<'_> {
             return notes;
         }
         let first = self.graded.iter().find(|other| other.fingerprint == graded.fingerprint);
-        if let Some(other) = first.filter(|other| other.entry.student != graded.entry.student) {
+        if let Some(other) = first.filter(|other| !other.entry.shares_upload(&graded.entry)) {
             notes.push(format!("the files are the same as those of {}", other.entry.student));
         }
-        if mark.unit.due.is_some() && graded.entry.handed_in.is_none() {
-            notes.push(format!("{TIMES} has no time for it, so it counts as punctual"));
+        let Entry { lateness, uploads, .. } = &graded.entry;
+        let is_from_canvas =
+            uploads.iter().flat_map(|own| &own.senders).any(|own| !own.canvas_id.is_empty());
+        if !lateness.has_time && 0 < lateness.days {
+            notes.push(format!("Canvas marks it as late but has no time for it, so it counts one day: write the time into {TIMES}"));
+        } else if !lateness.has_time && mark.unit.due.is_some() && !is_from_canvas {
+            notes.push(format!(
+                "neither a platform nor {TIMES} has a time for it, so it counts as punctual"
+            ));
         }
         if graded.marker.is_none() && self.course.hint_costs.iter().any(|cost| 0 < *cost) {
             notes.push(format!("it has no valid {}, so its hints are not known", Marker::FILE));

@@ -16,10 +16,13 @@ pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Option<&'a Grade
     blocks.push(ADVICE.into());
     for (unit, graded) in marks.units().iter().zip(row) {
         let (name, possible) = (&unit.assignment.name, unit.assignment.points());
-        match graded.map(|graded| marks.mark(graded)) {
+        match graded.map(|graded| marks.mark(graded).ok_or(graded)) {
             None => blocks.push(format!("## {name}: nothing handed in")),
-            Some(None) => blocks.push(format!("## {name}: not graded yet")),
-            Some(Some(mark)) => {
+            Some(Err(graded)) => {
+                blocks.push(format!("## {name}: not graded yet"));
+                blocks.push(verbatim(&feedback::of_no_mark(graded)));
+            }
+            Some(Ok(mark)) => {
                 blocks.push(format!("## {name}: {} of {possible} points", mark.points));
                 blocks.extend(mark.remarks.iter().map(|remark| verbatim(remark)));
                 if mark.record.refusal.is_none() {

@@ -1,14 +1,20 @@
 //! The marks as rows, and as CSV (RFC 4180).
 
+use std::collections::BTreeMap;
+
 use crate::grading::Marks;
 
 const NO_MARK: &str = "not graded";
 
 impl Marks<'_> {
-    /// A header, and a row for each student. The cell of a missing submission is empty.
+    /// A header, and a row for each student, with an ID if a roster has one. The cell of a missing submission is empty.
     pub fn rows(&self) -> Vec<Vec<String>> {
         let assignments = self.units().into_iter().map(|unit| &unit.assignment);
         let mut header = vec![String::from("student")];
+        let is_listed = self.roster().is_some_and(|own| own.sheet.is_some());
+        let ids: BTreeMap<_, _> = self.class().iter().map(|own| (&*own.name, own.id())).collect();
+        let has_ids = is_listed && ids.iter().any(|(name, id)| !id.is_empty() && name != id);
+        header.extend(has_ids.then(|| "id".into()));
         header.extend(assignments.map(|own| format!("{} ({})", own.name, own.points())));
         header.push("total (%)".into());
         let mut rows = vec![header];
@@ -16,6 +22,7 @@ impl Marks<'_> {
             let points =
                 |graded| self.mark(graded).map_or(NO_MARK.into(), |mark| mark.points.to_string());
             let mut cells = vec![String::from(student)];
+            cells.extend(has_ids.then(|| ids[student].into()));
             cells.extend(row.iter().map(|graded| graded.map(points).unwrap_or_default()));
             cells.push(self.total(&row).map_or(NO_MARK.into(), |total| total.to_string()));
             rows.push(cells);
@@ -24,13 +31,15 @@ impl Marks<'_> {
     }
 }
 
-pub(super) fn csv(marks: &Marks<'_>) -> String {
-    marks.rows().iter().map(|row| line(row)).collect()
+/// The byte-order mark makes Excel read UTF-8.
+pub(super) fn csv(rows: &[Vec<String>]) -> String {
+    rows.iter().fold(String::from('\u{feff}'), |text, row| text + &line(row))
 }
 
 pub(super) fn requirements_csv(marks: &Marks<'_>) -> String {
-    let mut text =
-        String::from("student,assignment,requirement,verdict,points,public points,possible\r\n");
+    let mut text = String::from(
+        "\u{feff}student,assignment,requirement,verdict,points,public points,possible\r\n",
+    );
     for graded in marks.graded {
         for item in marks.mark(graded).into_iter().flat_map(|mark| mark.items) {
             let own = item.counted();

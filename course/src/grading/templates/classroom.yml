@@ -10,11 +10,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - id: cache
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: ${{ runner.temp }}/orrery
           key: orrery-${{ hashFiles('.github/orrery/**') }}
@@ -23,7 +23,7 @@ jobs:
         run: sh .github/orrery/install.sh "$RUNNER_TEMP/orrery"
       # The cache is saved here, because the job fails as long as points are missing.
       - if: steps.cache.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: ${{ runner.temp }}/orrery
           key: ${{ steps.cache.outputs.cache-primary-key }}

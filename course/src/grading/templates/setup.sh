@@ -2,13 +2,15 @@
 # Gradescope runs this once, as root, to build its image. It needs Ubuntu 22.04 or 24.04.
 set -euo pipefail
 root=${AUTOGRADER:-/autograder}
-export DEBIAN_FRONTEND=noninteractive PATH=$PATH:~/.cargo/bin
+export DEBIAN_FRONTEND=noninteractive PATH=$PATH:/opt/rust/bin
 
 apt-get update
 apt-get install --yes --no-install-recommends \
   build-essential ca-certificates curl default-jdk-headless git golang-1.22-go python3
 if ! command -v rustc >/dev/null; then
-  curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal
+  # Compilers run as other users, who cannot enter /root.
+  export RUSTUP_HOME=/opt/rust CARGO_HOME=/opt/rust
+  curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal --no-modify-path
 fi
 
 sh "$root/source/install.sh" "$root"

@@ -24,7 +24,7 @@ pub(in crate::cli) enum CourseCommand {
     New(NewCourse),
     /// Check that references earn all points on many seeds, and that wrong solutions fail
     Calibrate(Calibrate),
-    /// Write an autograder for Gradescope and a template repository for GitHub Classroom
+    /// Write an autograder for Gradescope and a template repository for GitHub Actions
     Export(ExportCourse),
 }
 
@@ -58,13 +58,13 @@ pub(in crate::cli) struct Calibrate {
 pub(in crate::cli) struct ExportCourse {
     /// An assignment of the course
     pub assignment: String,
-    /// The language of the template repository: python, java, go or rust
+    /// The language of the template repositories: python, java, go or rust. The one in `classroom` is for GitHub Classroom, which is retired
     #[arg(long = "in", value_name = "LANGUAGE", default_value = "python")]
     pub language: Language,
     /// The services build Orrery from this repository
     #[arg(long, value_name = "ADDRESS", required_unless_present = "program")]
     pub git: Option<String>,
-    /// The services get this build of Orrery instead. It must run on their Ubuntu
+    /// The services get this build of Orrery instead. It must run on their Ubuntu, on x86-64
     #[arg(long, value_name = "FILE", conflicts_with = "git")]
     pub program: Option<PathBuf>,
     /// The course file
@@ -77,14 +77,20 @@ pub(in crate::cli) struct ExportCourse {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Grade {
-    /// A folder with ASSIGNMENT/STUDENT or ASSIGNMENT/STUDENT.zip
+    /// A folder with ASSIGNMENT/DOWNLOAD.zip, ASSIGNMENT/STUDENT.zip or ASSIGNMENT/STUDENT
     pub submissions: PathBuf,
     /// The folder for the marks. The same command resumes from what is saved there
     #[arg(long, value_name = "FOLDER", default_value = "marks")]
     pub out: PathBuf,
-    /// Grade one assignment. The folder may then hold its submissions directly
+    /// Grade one assignment. The folder may then hold its submissions directly, or be a download
     #[arg(long, value_name = "NAME")]
     pub assignment: Option<String>,
+    /// The class, as a CSV file of Canvas, Moodle, Gradescope or a spreadsheet [default: as the course file says, or roster.csv beside it]
+    #[arg(long, value_name = "FILE")]
+    pub roster: Option<PathBuf>,
+    /// Grade even if this system cannot isolate the submissions
+    #[arg(long)]
+    pub allow_unisolated: bool,
     /// The course file
     #[arg(long, value_name = "FILE", default_value = Course::FILE)]
     pub course: PathBuf,

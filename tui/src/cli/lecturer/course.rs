@@ -27,7 +27,8 @@ pub(super) fn new(arguments: &NewCourse, output: &mut Output) -> Result<Exit, Cl
         "check it:  cd {} && {command} course calibrate --seeds 20",
         shell_path(folder)
     ))?;
-    output.line("collect:   submissions/ASSIGNMENT/STUDENT.zip")?;
+    output.line("collect:   a platform's download, or STUDENT.zip, in submissions/ASSIGNMENT")?;
+    output.line("the class: a platform's list of it, as roster.csv or with `--roster`")?;
     output.line(format!("grade:     {command} grade submissions"))?;
     Ok(Exit::AsExpected)
 }
@@ -41,20 +42,44 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         return Err(exists(&out));
     }
     let installation = match &arguments.program {
-        Some(path) => std::fs::read(path)
-            .map(Installation::Program)
-            .map_err(|error| CliError::Input(format!("cannot read {}: {error}", path.display())))?,
+        Some(path) => Installation::Program(linux_program(path)?),
         None => Installation::Git(git_address(arguments.git.as_deref())),
     };
-    let (kit, template) =
-        (Kit { course: &course, assignment, installation }, out.join("classroom"));
-    files::write(&template, &kit.classroom(arguments.language)?)?;
+    let kit = Kit { course: &course, assignment, installation };
+    let [github, classroom] = ["github", "classroom"].map(|name| out.join(name));
+    files::write(&github, &kit.github(arguments.language)?)?;
+    files::write(&classroom, &kit.classroom(arguments.language)?)?;
     files::write(&out, &[(ARCHIVE.into(), kit.gradescope())].into())?;
     let (archive, points) = (out.join(ARCHIVE), assignment.points());
     output.line(format!(
         "wrote {}: the autograder for {points} points; it contains the secret",
         archive.display()
     ))?;
-    output.line(format!("wrote {}: the template repository", template.display()))?;
+    let minutes = kit.gradescope_minutes();
+    if 10 < minutes {
+        output.line(format!("  set its timeout on Gradescope to at least {minutes} minutes"))?;
+    }
+    output.line(format!("wrote {}: a template repository for GitHub Actions", github.display()))?;
+    output.line(format!(
+        "wrote {}: the same for GitHub Classroom, which GitHub retired on 28 August 2026",
+        classroom.display()
+    ))?;
     Ok(Exit::AsExpected)
+}
+
+/// Reads an executable for the machines of the services, or a script that starts one.
+fn linux_program(path: &Path) -> Result<Vec<u8>, CliError> {
+    /// The field `e_machine` of an ELF file for x86-64.
+    const X86_64: &[u8] = &[62, 0];
+    let shown = path.display();
+    let bytes = std::fs::read(path)
+        .map_err(|error| CliError::Input(format!("cannot read {shown}: {error}")))?;
+    if bytes.starts_with(b"#!")
+        || (bytes.starts_with(b"\x7fELF") && bytes.get(18..20) == Some(X86_64))
+    {
+        return Ok(bytes);
+    }
+    Err(CliError::Input(format!(
+        "{shown} is not a program for Linux on x86-64: build Orrery on such a machine, or use `--git`"
+    )))
 }

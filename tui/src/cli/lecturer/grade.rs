@@ -10,14 +10,16 @@ use crate::cli::{Cli, CliError, Exit, sweep};
 
 pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result<Exit, CliError> {
     let Grade { submissions, out, .. } = arguments;
-    let (course, shard) = (Course::load(&arguments.course)?, sweep::shard(arguments.shard, false)?);
+    let (mut course, shard) =
+        (Course::load(&arguments.course)?, sweep::shard(arguments.shard, false)?);
+    if let Some(roster) = &arguments.roster {
+        course.set_roster(roster);
+    }
     let all = grading::find(&course, submissions, arguments.assignment.as_deref())?.into_iter();
     let entries: Vec<_> =
         all.skip(shard.number() as usize - 1).step_by(shard.count() as usize).collect();
+    check_isolation(arguments.allow_unisolated)?;
     let grader = Grader::new(&cli.registry, &course, submissions, out)?;
-    for gap in grading::gaps() {
-        Output::aside(&format!("warning: this system does not isolate {gap}"));
-    }
 
     let bar =
         bar(entries.len() as u64, "{bar:30} {pos}/{len} submissions  {eta} left", arguments.json);
@@ -46,9 +48,13 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     } else if shard.is_whole() {
         table(&marks.rows(), output)?;
         output.line(format!("\n{}", marks.notes(false)))?;
-        let [csv, notes, pages] =
-            ["marks.csv", "notes.txt", "students"].map(|name| out.join(name).display().to_string());
-        output.line(format!("wrote {csv}, {notes}, and the pages in {pages}"))?;
+        let books = ["marks.csv", "marks.xlsx", "canvas.csv", "moodle.csv"];
+        let books: Vec<_> = books.into_iter().filter(|name| out.join(name).exists()).collect();
+        output.line(format!(
+            "wrote into {}: {}, notes.txt, copies.txt, and the pages in students",
+            out.display(),
+            books.join(", ")
+        ))?;
     } else {
         output.line(format!(
             "shard {shard} is saved in {}: after all shards, run the command without `--shard`",
@@ -56,6 +62,20 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         ))?;
     }
     Ok(if marks.are_certain() { Exit::AsExpected } else { Exit::Unknown })
+}
+
+fn check_isolation(is_waived: bool) -> Result<(), CliError> {
+    let gaps = grading::gaps();
+    if !gaps.is_empty() && !is_waived {
+        return Err(CliError::Input(format!(
+            "this system does not isolate\n  {}\nGrade on another system. In a container or virtual machine that holds nothing else, add `--allow-unisolated`",
+            gaps.join("\n  ")
+        )));
+    }
+    for gap in gaps {
+        Output::aside(&format!("warning: this system does not isolate {gap}"));
+    }
+    Ok(())
 }
 
 /// Aligns the first column to the left, and the others to the right.

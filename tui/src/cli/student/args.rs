@@ -82,6 +82,9 @@ pub(in crate::cli) struct HandIn {
 pub(in crate::cli) struct NewAssignment {
     /// The name of its folder; with --check, also a built-in assignment
     pub name: String,
+    /// Start from a copy of this assignment, with its tests and solutions
+    #[arg(long, value_name = "ASSIGNMENT", conflicts_with = "check")]
+    pub from: Option<String>,
     /// Write nothing: check that the reference earns all points, the skeleton none, and that each wrong solution fails
     #[arg(long)]
     pub check: bool,

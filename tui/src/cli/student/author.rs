@@ -20,7 +20,9 @@ pub(in crate::cli) fn new_assignment(
         return output
             .text_or_json(arguments.json, "assignments", |output| check(cli, arguments, output));
     }
-    let (folder, files) = (Path::new(&arguments.name), Assignment::template());
+    let original = arguments.from.as_deref().map(Assignment::load).transpose()?;
+    let (folder, files) =
+        (Path::new(&arguments.name), original.map_or_else(Assignment::template, |own| own.files));
     if folder.exists() {
         return Err(new::exists(folder));
     }

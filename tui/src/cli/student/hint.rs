@@ -1,10 +1,10 @@
 //! `orrery hint`: gives the hints of a requirement one by one, and records their use.
 
 use orrery_course::assignment::Hints;
-use orrery_course::{Options, WorkingFolder, evaluate};
+use orrery_course::{Options, Outcome, WorkingFolder, evaluate};
 
 use super::args::Hint;
-use super::with_progress;
+use super::{report, with_progress};
 use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, environment};
 
@@ -14,13 +14,22 @@ pub(super) fn hint(
     arguments: &Hint,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    let name = match &arguments.requirement {
-        Some(name) => Some(name.clone()),
-        None => first_failing(cli, &folder)?,
-    };
-    let Some(name) = name else {
-        output.line("Every requirement passes, so you need no hint.")?;
-        return Ok(Exit::AsExpected);
+    let name = if let Some(name) = arguments.requirement.clone().filter(|_| arguments.again) {
+        name
+    } else {
+        let Some(outcome) = first_failing(cli, &folder, arguments.requirement.as_slice())? else {
+            let what = arguments.requirement.as_ref().map(|name| format!("`{name}`"));
+            let what = what.unwrap_or_else(|| "Every requirement".into());
+            output.line(format!("{what} passes, so you need no hint."))?;
+            return Ok(Exit::AsExpected);
+        };
+        report::failure(&outcome, output)?;
+        if !arguments.again && outcome.failure.is_some_and(|own| own.is_slip()) {
+            output
+                .line("Mend this first. The hints are about other mistakes, so none was used.")?;
+            return Ok(Exit::AsExpected);
+        }
+        outcome.name
     };
     let requirement = folder.assignment.requirement(&name)?.clone();
     if !arguments.again {
@@ -28,6 +37,7 @@ pub(super) fn hint(
     }
     let used = folder.hints_used(&requirement);
     output.line(output.paint(Tone::Strong, &format!("{name}: {}", requirement.title)))?;
+    output.line("The hints describe the most common mistake here, which may not be yours.")?;
     for (number, (level, text)) in (1..=used).zip(requirement.hints.levels()) {
         output.line(format!("  {number}. {level:<8} {}", text.trim()))?;
     }
@@ -41,15 +51,19 @@ pub(super) fn hint(
     Ok(Exit::AsExpected)
 }
 
-fn first_failing(cli: &Cli, folder: &WorkingFolder) -> Result<Option<String>, CliError> {
+fn first_failing(
+    cli: &Cli,
+    folder: &WorkingFolder,
+    only: &[String],
+) -> Result<Option<Outcome>, CliError> {
     let built = folder.build()?;
     let results = with_progress(None, |usual| {
         evaluate(
             &cli.registry,
             &folder.assignment,
             &built,
-            &Options { stop_at_first: true, stories: 0, ..usual },
+            &Options { only, stop_at_first: true, stories: 0, ..usual },
         )
     })?;
-    Ok(results.first_failing().map(|outcome| outcome.name.clone()))
+    Ok(results.first_failing().cloned())
 }

@@ -85,6 +85,53 @@ fn submissions_reach_only_their_own_files() {
     assert!(server.accept().is_err());
 }
 
+/// Runs a command as on a kernel without Landlock: a seccomp filter answers its three system calls with `ENOSYS`.
+#[cfg(target_os = "linux")]
+const WITHOUT_LANDLOCK: &str = r"python3 -c 'import ctypes, os, struct, sys
+steps = [(0x20, 0, 0, 0), (0x35, 0, 2, 444), (0x25, 1, 0, 446), (6, 0, 0, 0x50026), (6, 0, 0, 0x7FFF0000)]
+code = ctypes.create_string_buffer(bytes().join(struct.pack(sys.argv[1], *step) for step in steps))
+prctl, word = ctypes.CDLL(None).prctl, ctypes.c_ulong
+prctl(38, word(1), word(0), word(0), word(0))
+prctl(22, word(2), (word * 2)(len(steps), ctypes.addressof(code)))
+os.execvp(sys.argv[2], sys.argv[2:])' HBBI";
+
+#[cfg(target_os = "linux")]
+#[test]
+fn grading_without_isolation_needs_consent() {
+    let class = Class::new("hidden_factor = 0");
+    class.submit("ada", "pass");
+    let grade = format!("{WITHOUT_LANDLOCK} orrery grade in");
+    assert_has(&class.exits(2, &grade), "--allow-unisolated");
+    class.shell("test ! -e marks");
+    assert_has(&class.shell(&format!("{grade} --allow-unisolated")), "not isolated: writes");
+    assert_has(&class.read("marks/marks.csv"), "ada,10,100");
+}
+
+#[test]
+fn a_slow_submission_ends_at_the_time_limit() {
+    let class = Class::new("hidden_factor = 0\ntime_limit = \"1s\"");
+    class.submit("ada", "import time; time.sleep(1.5)");
+    assert_has(&class.grade(), "raise `time_limit`");
+    class.assert_nothing_for("ada", "time limit of the whole submission");
+    assert_has(&class.grade(), "with saved results: 1");
+    class.shell("sed -i.old 's/\"1s\"/\"5min\"/' course.toml; orrery grade in");
+    assert_has(&class.read("marks/marks.csv"), "ada,10,100");
+}
+
+#[test]
+fn valid_archives_of_other_kinds_are_read() {
+    let class = Class::new("hidden_factor = 0");
+    class.write("node.py", super::class::node("pass"));
+    class.shell(
+        r#"mkdir -p in/mini; python3 -c 'import zipfile
+zipfile.ZIP64_LIMIT = 0
+for name, method in ("wide", zipfile.ZIP_DEFLATED), ("bzip", zipfile.ZIP_BZIP2):
+    with zipfile.ZipFile(f"in/mini/{name}.zip", "w", method) as archive: archive.write("node.py")'"#,
+    );
+    class.grade();
+    assert_has(&class.read("marks/marks.csv"), "bzip,10,100\r\nwide,10,100");
+}
+
 #[test]
 fn names_are_only_text() {
     let class = Class::new("hidden_factor = 0");
@@ -115,7 +162,6 @@ fn mistakes_of_the_lecturer_are_explained() {
         ("orrery course new . echo", "exists"),
         ("orrery course new other ecko", "`echo`"),
         ("echo ada,2027-03-01 >in/mini/times.csv; orrery grade in", "times.csv:1: write a date"),
-        ("touch in/mini/ada.zip; orrery grade in", "from one student"),
         ("echo 'due = 2027-03-01' >>course.toml; orrery grade in", "an offset"),
     ] {
         assert_has(&class.exits(2, command), advice);

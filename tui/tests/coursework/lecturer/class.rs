@@ -50,6 +50,16 @@ class Mine(Node):
 run(Mine)
 "#;
 
+/// Allows grading, so that the tests also run on a system with gaps.
+const WITH_GAPS: &str = r#"orrery() {
+    if [ "$1" = grade ]; then set -- "$@" --allow-unisolated; fi; command orrery "$@"
+}"#;
+
+/// A node that executes `statement` before its correct reply.
+pub(super) fn node(statement: &str) -> String {
+    NODE.replace("STATEMENT", statement)
+}
+
 pub(super) struct Class(Scratch);
 
 impl Class {
@@ -69,13 +79,12 @@ impl Class {
         class.write("mini/assignment.toml", ASSIGNMENT);
         class.write("mini/handout.md", "Reply.");
         class.write("mini/tests/echo.toml", SCENARIO);
-        class.write("mini/solutions/reference.py", NODE.replace("STATEMENT", "pass"));
+        class.write("mini/solutions/reference.py", node("pass"));
         class
     }
 
-    /// Hands in a node that executes `statement` before its correct reply.
     pub(super) fn submit(&self, student: &str, statement: &str) {
-        self.write(&format!("in/mini/{student}/node.py"), NODE.replace("STATEMENT", statement));
+        self.write(&format!("in/mini/{student}/node.py"), node(statement));
         self.write(&format!("in/mini/{student}/orrery.py"), orrery_process::libraries::PYTHON);
     }
 
@@ -98,8 +107,9 @@ impl Class {
     /// Runs a script that must succeed, and returns both of its streams.
     #[track_caller]
     pub(super) fn shell(&self, script: &str) -> String {
+        let start = if orrery_course::grading::gaps().is_empty() { "" } else { WITH_GAPS };
         let output = Command::new("sh")
-            .args(["-ec", &format!("exec 2>&1\n{script}")])
+            .args(["-ec", &format!("exec 2>&1\n{start}\n{script}")])
             .env("PATH", &*crate::python::PATH)
             .env_remove("CARGO_MANIFEST_DIR")
             .current_dir(self.0.path())

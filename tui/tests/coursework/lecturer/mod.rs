@@ -3,6 +3,7 @@
 mod bad_input;
 mod class;
 mod marks;
+mod platforms;
 mod services;
 
 use class::Class;

@@ -27,6 +27,28 @@ fn the_autograder_gives_the_same_results_as_grade() {
     let results = class.read("autograder/results/results.json");
     assert_eq!(results, class.read("marks/gradescope/mini/ada/results.json"));
     assert_eq!(results.parse::<Json>().unwrap()["score"], 10);
+
+    class.write("autograder/bin/orrery", "#!/bin/sh\nkill -9 $$\n");
+    class.exits(1, "AUTOGRADER=$PWD/autograder bash autograder/source/run_autograder");
+    let results: Json = class.read("autograder/results/results.json").parse().unwrap();
+    assert_has(results["output"].as_str().unwrap(), "did not finish");
+}
+
+#[test]
+fn the_plain_workflow_runs_the_public_tests() {
+    let class = Class::new("hidden_factor = 1");
+    class.submit("ada", "pass");
+    assert_has(&class.exits(2, "orrery course export mini --program course.toml"), "for Linux");
+    export(&class);
+    class.exits(1, &format!("grep -ri -e {SECRET} -e classroom export/mini/github"));
+    let workflow = class.read("export/mini/github/.github/workflows/tests.yml");
+    let steps: Vec<_> =
+        workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ")).collect();
+    let printed = class.shell(&format!(
+        "export RUNNER_TEMP=$PWD/runner; cp in/mini/ada/node.py export/mini/github; cd export/mini/github; {}",
+        steps.join("\n")
+    ));
+    assert_has(&printed, "10 of 10 points");
 }
 
 #[test]

@@ -53,6 +53,31 @@ fn results_depend_neither_on_jobs_nor_on_folders() {
 }
 
 #[test]
+fn usual_slips_are_named_and_cost_no_hint() {
+    let desk = Desk::new().start("raft");
+    let start = "    def on_start(self, journal: list) -> None:";
+    desk.edit("node.py", start, &format!("{start}\n        self.set_timer('election', 150)"));
+    let printed = desk.run("hint", 0);
+    for part in ["`election` to fire after 150s", "ever reported a `role`", "none was used"] {
+        assert!(printed.contains(part), "{printed}");
+    }
+    desk.edit("node.py", "150)", "0.15); self.role = 'follower'");
+    let printed = desk.run("hint", 0);
+    assert!(printed.contains("1 of 4") && !printed.contains("slip"), "{printed}");
+}
+
+#[test]
+fn a_traceback_is_whole_and_begins_with_its_exception() {
+    let desk = Desk::new().start("echo");
+    desk.edit("node.py", ECHO, "(lambda: (lambda: (lambda: request['absent'])())())()");
+    let failure = &desk.failing("echo")["failure"];
+    assert_eq!(failure["facts"][2], "stderr: KeyError: 'absent'");
+    assert_eq!(failure["facts"][3], "stderr: Traceback (most recent call last):");
+    let screen = format!("export screen {} --to violation", failure["token"].as_str().unwrap());
+    desk.says(&screen, 0, "raised  KeyError: 'absent'");
+}
+
+#[test]
 fn changed_tests_do_not_count_and_deleted_ones_come_back() {
     let desk = Desk::new().start("echo");
     desk.write("tests/echo.toml", "");

@@ -1,0 +1,221 @@
+//! Gives each upload to its student, with its time. Names are untrusted, like contents.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::lateness::{self, Lateness};
+use super::roster::Roster;
+use super::uploads::{Listing, Upload, children, is_archive, name_of};
+use super::{Course, Unit};
+use crate::files::{self, Files, MOST_BYTES};
+use crate::submission::{self, is_source};
+use crate::{Error, Marker, Submission};
+
+/// The submission of one student for one assignment.
+#[derive(Clone, Debug)]
+pub struct Entry<'c> {
+    /// The name, without control characters. It is that of the upload if the entry `is_stray`.
+    pub(super) student: String,
+    pub(super) unit: &'c Unit,
+    pub(super) lateness: Lateness,
+    /// Whether the upload matches nobody.
+    pub(super) is_stray: bool,
+    /// Why it is not known whose work this is.
+    pub(super) doubt: Option<String>,
+    pub(super) roster: Arc<Roster>,
+    pub(super) uploads: Vec<Upload>,
+}
+
+impl Entry<'_> {
+    /// The different solutions among the uploads, each with its place. There is at least one.
+    pub(super) fn solutions(&self) -> Vec<(String, Result<Submission, Error>)> {
+        let (mut sources, mut loose) = (Vec::new(), vec![Files::new()]);
+        for Upload { path, file_name, .. } in &self.uploads {
+            if path.is_symlink() {
+                let why = "the submission is a symbolic link: hand in the files themselves";
+                sources.push((name_of(path), Err(Error::Submission(why.into()))));
+            } else if path.is_dir() || is_archive(path) || !is_source(file_name) {
+                sources.extend(read(path));
+            } else {
+                match files::read_limited(path, MOST_BYTES) {
+                    Ok(content) => add_loose(&mut loose, file_name, content),
+                    Err(error) => sources.push((name_of(path), Err(submission::unreadable(error)))),
+                }
+            }
+        }
+        let named = |files: Files| (files.keys().cloned().collect::<Vec<_>>().join(" "), Ok(files));
+        sources.extend(loose.into_iter().filter(|own| !own.is_empty()).map(named));
+        if sources.is_empty() {
+            // This reads a zip file with another ending, or says that the file is none.
+            sources.push((String::new(), submission::read(&self.uploads[0].path)));
+        }
+        let mut solutions: Vec<(String, Result<Submission, Error>)> = Vec::new();
+        for (name, files) in &sources {
+            let files = match files {
+                Ok(files) => files,
+                Err(error) => {
+                    solutions.push((name.clone(), Err(error.clone())));
+                    continue;
+                }
+            };
+            for (place, found) in Submission::all_in(files, &self.unit.assignment.name) {
+                if !solutions
+                    .iter()
+                    .any(|(_, own)| own.as_ref().is_ok_and(|own| own.is_like(&found)))
+                {
+                    solutions.push((format!("{name}/{place}"), Ok(found)));
+                }
+            }
+        }
+        if solutions.is_empty() {
+            let all: Files = sources.into_iter().flat_map(|(_, files)| files).flatten().collect();
+            solutions.push((String::new(), Ok(Submission::from_files(&all))));
+        }
+        solutions
+    }
+
+    /// Whether both are the work of one group.
+    pub(super) fn shares_upload(&self, other: &Self) -> bool {
+        self.uploads.iter().any(|own| other.uploads.iter().any(|its| its.path == own.path))
+    }
+}
+
+/// The sources of a zip file, or of a folder and the zip files in it. Other files have none.
+fn read(path: &Path) -> Vec<(String, Result<Files, Error>)> {
+    if !path.is_dir() {
+        return Vec::from_iter(is_archive(path).then(|| (name_of(path), submission::read(path))));
+    }
+    let mut sources = vec![(name_of(path), submission::read(path))];
+    // A working folder holds the zip file of an earlier hand-in.
+    if !path.join(Marker::FILE).exists() {
+        let archives = children(path).unwrap_or_default().into_iter().filter(|own| is_archive(own));
+        let name = |archive: &PathBuf| format!("{}/{}", name_of(path), name_of(archive));
+        sources.extend(archives.map(|archive| (name(&archive), submission::read(&archive))));
+    }
+    sources
+}
+
+/// Adds a file that was uploaded by itself. Another version of it starts another solution.
+fn add_loose(solutions: &mut Vec<Files>, name: &str, content: Vec<u8>) {
+    if solutions[0].get(name).is_some_and(|own| *own != content) {
+        solutions.push(solutions[0].clone());
+    }
+    solutions[0].insert(name.into(), content);
+}
+
+/// Lists `folder/ASSIGNMENT/UPLOAD`. If an assignment is named, `folder` may also hold its uploads, or be a download.
+///
+/// # Errors
+/// Returns an error if there are no submissions, if the folder has another layout, or if the roster or a time is invalid.
+pub fn find<'c>(
+    course: &'c Course,
+    folder: &Path,
+    assignment: Option<&str>,
+) -> Result<Vec<Entry<'c>>, Error> {
+    let shown = folder.components().as_path().display();
+    let advice = format!(
+        "Submissions belong in {shown}/ASSIGNMENT/STUDENT, or with `--assignment NAME` in {shown}/STUDENT"
+    );
+    if folder.join(Marker::FILE).is_file() {
+        return Err(Error::Other(format!("{shown} is one submission: name the folder above it")));
+    }
+    let mut roster = course.roster.as_deref().map(Roster::read).transpose()?.unwrap_or_default();
+    let chosen = assignment.map(|name| course.unit(name)).transpose()?;
+    let mut listings = Vec::new();
+    for (unit, path) in places(course, folder, chosen, &advice)? {
+        let mut listing = Listing::of(&path, &roster)?;
+        listing.sheets.retain(|path| !course.is_roster(path));
+        let sheets = lateness::sheets(&mut listing, &roster)?;
+        listings.push((unit, listing.uploads, sheets));
+    }
+    if roster.sheet.is_none() {
+        let uploads = listings.iter().flat_map(|(_, uploads, _)| uploads);
+        roster = Roster::of_senders(uploads.flat_map(|upload| &upload.senders));
+    }
+    let (roster, mut entries) = (Arc::new(roster), Vec::new());
+    for (unit, uploads, sheets) in listings {
+        let mut own = of_unit(unit, uploads, &roster);
+        lateness::measure(&mut own, &sheets)?;
+        entries.extend(own);
+    }
+    lateness::spend_late_days(&mut entries, course.late_days);
+    entries.retain(|entry| chosen.is_none_or(|unit| std::ptr::eq(unit, entry.unit)));
+    if entries.is_empty() {
+        let advice = if folder.is_dir() { format!(". {advice}") } else { String::new() };
+        return Err(Error::Other(format!("{shown} has no submissions{advice}")));
+    }
+    Ok(entries)
+}
+
+/// The folder or download of each assignment that matters for the `chosen` one.
+fn places<'c>(
+    course: &'c Course,
+    folder: &Path,
+    chosen: Option<&'c Unit>,
+    advice: &str,
+) -> Result<Vec<(&'c Unit, PathBuf)>, Error> {
+    let place = |path: PathBuf| match course.unit(&name_of(&path)) {
+        Ok(unit) if !path.join(Marker::FILE).exists() => Ok((unit, path)),
+        Ok(_) => Err(Error::Other(format!("{} is one submission. {advice}", path.display()))),
+        Err(error) => Err(Error::Other(format!("{error}. {advice}"))),
+    };
+    let all = if folder.is_file() {
+        Err(Error::Other(format!("{} is a download: add `--assignment NAME`", folder.display())))
+    } else {
+        children(folder)?.into_iter().filter(|path| !course.is_roster(path)).map(place).collect()
+    };
+    let Some(chosen) = chosen else { return all };
+    // Late days are spent on earlier assignments first.
+    let is_earlier = |unit: &Unit| {
+        0 < course.late_days
+            && unit.due.is_some()
+            && unit.due <= chosen.due
+            && !std::ptr::eq(unit, chosen)
+    };
+    match all {
+        Ok(mut all) if !all.is_empty() => {
+            all.retain(|(unit, _)| std::ptr::eq(*unit, chosen) || is_earlier(unit));
+            Ok(all)
+        }
+        _ if course.units.iter().any(is_earlier) => Err(Error::Other(String::from(
+            "late days depend on the earlier assignments: put each download into submissions/ASSIGNMENT, and grade `submissions`",
+        ))),
+        _ => Ok(vec![(chosen, folder.into())]),
+    }
+}
+
+fn of_unit<'c>(unit: &'c Unit, uploads: Vec<Upload>, roster: &Arc<Roster>) -> Vec<Entry<'c>> {
+    let mut entries = BTreeMap::new();
+    for upload in uploads {
+        let file = name_of(&upload.path);
+        for sender in &upload.senders {
+            let mut names: Vec<&str> =
+                roster.candidates(sender).iter().map(|own| &*own.name).collect();
+            let is_stray = names.is_empty();
+            let doubt = match &names[..] {
+                [_] => None,
+                [] => Some(format!(
+                    "`{}` matches nobody in the roster: add a row, or write this name into a column `alias`",
+                    sender.name
+                )),
+                _ => Some(format!("{file} fits several students: {}", names.join("; "))),
+            };
+            names.extend(is_stray.then_some(&*file));
+            for name in names {
+                let entry = entries.entry((is_stray, name.to_owned())).or_insert_with(|| Entry {
+                    student: name.into(),
+                    unit,
+                    lateness: Lateness::default(),
+                    is_stray,
+                    doubt: None,
+                    roster: Arc::clone(roster),
+                    uploads: Vec::new(),
+                });
+                entry.doubt = entry.doubt.take().or_else(|| doubt.clone());
+                entry.uploads.push(upload.clone());
+            }
+        }
+    }
+    entries.into_values().collect()
+}

@@ -1,0 +1,194 @@
+//! From the downloads of Canvas, Moodle and Gradescope to their gradebooks.
+
+use orrery_course::files::Files;
+use orrery_course::zip;
+
+use super::class::{Class, assert_has, node};
+
+const DUE: &str = "due = 2027-03-01T23:59:00+01:00";
+
+fn pack(files: &[(&str, &[u8])]) -> Vec<u8> {
+    zip::pack(&files.iter().map(|(path, own)| ((*path).into(), own.to_vec())).collect::<Files>())
+}
+
+/// A right and a wrong node, and the right one as a zip file.
+fn work() -> [Vec<u8>; 3] {
+    let [right, wrong] = ["pass", "return"].map(|statement| node(statement).into_bytes());
+    let archive = pack(&[("mini/node.py", &right)]);
+    [right, wrong, archive]
+}
+
+#[test]
+fn a_download_of_canvas_becomes_its_gradebook() {
+    let (class, [right, wrong, archive]) =
+        (Class::new("hidden_factor = 0\nlate_cost = 10"), work());
+    class.append("course.toml", DUE);
+    class.write(
+        "2027-03-09T1015_Grades-DS.csv",
+        "\u{feff}Student,ID,SIS User ID,SIS Login ID,Section,Mini (77),Current Score\n\
+         ,,,,,Manual Posting,\n    Points Possible,,,,,10.00,(read only)\n\
+         \"Ash, Zoë\",11,007,zash,A,,\n\"Li, Wei\",12,008,wli,A,,\n\"Li, Wei\",13,009,wli2,B,,\n\"Roe, Kim\",14,010,kroe,B,,\n",
+    );
+    class.write(
+        "in/mini/submissions.zip",
+        pack(&[
+            ("ashzoë_11_501_my_work.zip", &archive),
+            ("ashzoë_11_502_report.pdf", b"%PDF"),
+            ("liwei_LATE_12_503_node-1.py", &right),
+            ("liwei_13_504_node.py", &wrong),
+            ("roekim_99_505_mini.zip", &archive),
+        ]),
+    );
+    let printed = class.exits(3, "orrery grade in --roster 2027*.csv");
+    assert_has(&printed, "roekim_99_505_mini.zip: not graded: `roekim` matches nobody");
+    assert_has(&printed, "Li, Wei (008): Canvas marks it as late");
+    assert_eq!(
+        class.read("marks/canvas.csv"),
+        "\u{feff}Student,ID,SIS User ID,SIS Login ID,Section,Mini (77)\r\nPoints Possible,,,,,10\r\n\
+         \"Ash, Zoë\",11,007,zash,A,10\r\n\"Li, Wei (008)\",12,008,wli,A,9\r\n\
+         \"Li, Wei (009)\",13,009,wli2,B,0\r\n\"Roe, Kim\",14,010,kroe,B,0\r\n"
+    );
+    let book = std::fs::read(class.path("marks/marks.xlsx")).unwrap();
+    let sheet = &zip::unpack(&book, |_| true).unwrap()["xl/worksheets/sheet1.xml"];
+    let sheet = roxmltree::Document::parse(str::from_utf8(sheet).unwrap()).unwrap();
+    let cells = |tag| sheet.descendants().filter(move |own| own.has_tag_name(tag));
+    assert!(cells("t").any(|own| own.text() == Some("007")));
+    assert_eq!(cells("v").next().unwrap().text(), Some("10"));
+}
+
+#[test]
+fn a_download_of_moodle_has_the_times_of_its_worksheet() {
+    let (class, [right, _, archive]) = (Class::new("hidden_factor = 0\nlate_cost = 10"), work());
+    class.append("course.toml", DUE);
+    class.write(
+        "in/mini/Grades-DS-Mini-42.csv",
+        "Identifier,\"Full name\",\"Email address\",Status,Grade,\"Last modified (submission)\"\n\
+         \"Participant 71\",\"Wei Li\",a@example.org,Submitted,,\"Monday, 1 March 2027, 11:59 PM\"\n\
+         \"Participant 72\",\"Wei Li\",b@example.org,Submitted,,\"Wednesday, 3 March 2027, 12:05 AM\"\n\
+         \"Participant 73\",\"Zoë Ash\",z@example.org,\"No submission\",,-\n",
+    );
+    class.write(
+        "in/mini/DS-Mini-42.zip",
+        pack(&[
+            ("Wei Li_71_assignsubmission_file/mini.zip", &archive),
+            ("Wei Li_71_assignsubmission_onlinetext/onlinetext.html", b"<p>"),
+            ("Wei Li_72_assignsubmission_file_node.py", &right),
+        ]),
+    );
+    // Excel saves this in Windows-1252, and in some languages with semicolons.
+    class.write(
+        "roster.csv",
+        &b"Class of 2027;;\r\n\r\nFirst name;Surname;E-Mail\r\nWei;Li;A@example.org\r\nWei;Li;b@example.org\r\nZo\xeb;Ash;z@example.org\r\n;;\r\n"[..],
+    );
+    class.grade();
+    let marks = "A@example.org,,,Wei Li (A@example.org),10\r\nb@example.org,,,Wei Li (b@example.org),8\r\n\
+         z@example.org,,,Zoë Ash,0\r\n";
+    assert_has(&class.read("marks/moodle.csv"), marks);
+
+    class.shell("rm in/mini/*.csv");
+    assert_has(&class.exits(3, "orrery grade in"), "fits several students");
+    assert_has(&class.read("marks/moodle.csv"), "(b@example.org),\r\n");
+}
+
+#[test]
+fn an_export_of_gradescope_gives_a_group_one_mark() {
+    let (class, [right, ..]) = (Class::new("hidden_factor = 0\nlate_cost = 10"), work());
+    class.append("course.toml", DUE);
+    let metadata = "---\nsubmission_5:\n  :submitters:\n  - :name: 'Kim O''Roe'\n    :sid: '010'\n    :email: k@example.org\n  \
+        - :name: Wei Li\n    :sid: \n    :email: w@example.org\n  :created_at: 2027-03-01 23:00:00.861687000 Z\n  :results:\n    \
+        output: |-\n      :created_at: 2020-01-01 00:00:00 Z\n  :history:\n  - :id: 4\n    :created_at: 2027-02-01 00:00:00 Z\n    \
+        :submitters:\n    - :name: Somebody Else\n";
+    class.write(
+        "export.zip",
+        pack(&[
+            ("assignment_1_export/submission_metadata.yml", metadata.as_bytes()),
+            ("assignment_1_export/submission_5/node.py", &right),
+        ]),
+    );
+    let marks = "\nKim O'Roe,9,90\r\nWei Li,9,90\r\n";
+    assert!(!class.shell("orrery grade export.zip --assignment mini").contains("the same as"));
+    assert!(class.read("marks/marks.csv").ends_with(marks));
+    class.shell("python3 -m zipfile -e export.zip in/mini; orrery grade in");
+    assert!(class.read("marks/marks.csv").ends_with(marks));
+    assert_has(&class.read("marks/canvas.csv"), "\nKim O'Roe,,010,k@example.org,,9\r\n");
+}
+
+#[test]
+fn late_days_are_spent_in_the_order_of_due_dates() {
+    let class = Class::new("hidden_factor = 0\nlate_cost = 10\nlate_days = 3");
+    class.append(
+        "course.toml",
+        &format!("{DUE}\n[[assignments]]\nname = \"first\"\ndue = 2027-02-01T12:00:00Z"),
+    );
+    class.submit("Zoë", "pass");
+    class.shell("cp -R mini first; mkdir in/first; cp -R in/mini/Zoë in/first/zoe\u{308}");
+    class.write("in/first/times.csv", "\"Student\" ; \"Time\"\r\nZOË;3.2.2027 11:00\r\n");
+    class.write("in/mini/times.csv", "zoë,2027-03-04 08:00");
+    class.grade();
+    assert!(class.read("marks/marks.csv").ends_with("(%)\r\nzoë,8,10,90\r\n"));
+    assert_has(&class.shell("orrery grade in --assignment mini"), "late days: 1 used here, 0 left");
+    assert_has(&class.exits(2, "orrery grade in/mini --assignment mini"), "earlier assignments");
+}
+
+#[test]
+fn two_solutions_of_one_student_are_not_graded() {
+    let (class, [right, wrong, archive]) = (Class::new("hidden_factor = 0"), work());
+    class.write("in/mini/ada.zip", pack(&[("a/node.py", &right), ("a - Copy/node.py", &wrong)]));
+    class.write("in/mini/ben.zip", archive.clone());
+    class.write("in/mini/Ben/node.py", wrong);
+    class.write("in/mini/cleo/a.zip", archive);
+    class.write("in/mini/cleo/node.py", right);
+    class.write("in/mini/Thumbs.db", "");
+    assert_has(&class.exits(3, "orrery grade in"), "ada.zip/a - Copy/node.py, ada.zip/a/node.py");
+    let marks = "(%)\r\nBen,not graded,not graded\r\nada,not graded,not graded\r\ncleo,10,100\r\n";
+    assert!(class.read("marks/marks.csv").ends_with(marks));
+    assert_has(&class.read("marks/gradescope/mini/ada/results.json"), "several solutions");
+}
+
+#[test]
+fn a_roster_that_cannot_be_used_is_explained() {
+    let class = Class::new("hidden_factor = 0");
+    class.submit("ada", "pass");
+    for (roster, advice) in [
+        ("ada\nben", "it needs a header"),
+        ("PK\u{3}\u{4}", "save it as CSV"),
+        ("name,id\n\nAda,07\nBen,7", "roster.csv:4: `Ben` is also in line 3"),
+    ] {
+        class.write("roster.csv", roster);
+        assert_has(&class.exits(2, "orrery grade in"), advice);
+    }
+}
+
+#[test]
+fn a_disguised_copy_is_reported_with_its_lines() {
+    let class = Class::new("hidden_factor = 0");
+    let solution = |name| {
+        let files = orrery_course::Assignment::load(name).unwrap().files;
+        String::from_utf8(files["solutions/reference.py"].clone()).unwrap()
+    };
+    let disguised = |text: String| {
+        let mut methods: Vec<&str> = text.split("\n    def ").collect();
+        methods[1..].reverse();
+        methods.join("\n    # Mine.\n    def ").replace("ballot", "n").replace("self", "me")
+    };
+    class.write("mini/solutions/reference.py", solution("paxos"));
+    class.write("in/mini/ada/node.py", disguised(solution("paxos")));
+    class.write("in/mini/ben/node.py", solution("register"));
+    class.write("in/mini/cleo/node.py", disguised(solution("register")));
+    class.write("in/mini/dan/node.py", solution("commit"));
+    class.shell("for own in eve fay; do orrery assignment start ./mini --out in/mini/$own; done");
+    class.shell("orrery grade in || [ $? = 3 ]");
+    let copies = class.read("marks/copies.txt");
+    let found =
+        copies.lines().filter_map(|line| Some(line.strip_prefix("mini/")?.split_once(':')?.0));
+    assert_eq!(
+        found.collect::<Vec<_>>(),
+        [
+            "ada resembles the reference solutions/reference.py",
+            "ben resembles cleo",
+            "cleo resembles ben"
+        ]
+    );
+    assert_has(&copies, "  < node.py:");
+    assert_has(&copies, "  > solutions/reference.py:");
+}
