@@ -1,5 +1,6 @@
 //! The hunt finds a failing run, which is plain data and the same each time.
 
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use crate::support::{Registered, case, swarm};
@@ -9,6 +10,7 @@ use orrery_harness::sweep::Shard;
 use orrery_harness::{Case, RunOptions, Verdict, registered};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
+use orrery_sim::{Duration, Order};
 
 fn hunted(case: &Case, strategy: Strategy) -> Hunt {
     let options = HuntOptions { seed: 7, events: 20_000, strategy, progress: &|_, _| {} };
@@ -62,7 +64,7 @@ fn a_budget_of_events_gives_the_same_result_on_any_number_of_threads_and_after_a
     let whole = search(&right, |search| search.events(100_000).jobs(1)).0;
     assert!(0 < whole.steps() && 100_000 <= whole.events());
     assert_eq!(search(&right, |search| search.events(100_000).jobs(3)).0, whole);
-    let first = search(&right, |search| search.events(25_000)).0;
+    let first = search(&right, |search| search.events(50_000)).0;
     assert_eq!(search(&right, |search| search.events(100_000).after(first.clone())).0, whole);
 }
 
@@ -95,4 +97,29 @@ fn an_episode_shrinks_to_a_few_lines_and_has_only_the_faults_of_its_scenario() {
         }
     }
     assert!(0 < episodes);
+}
+
+#[test]
+fn the_adversary_keeps_the_order_of_connections_and_reorder_windows() {
+    let subject = registered::<Registered>();
+    for order in
+        [Order::Connection(Duration::from_secs(1)), Order::Window(Duration::from_millis(1))]
+    {
+        let mut stale = stale();
+        stale.links.default.order = order;
+        let findings =
+            (0..4).map(|seed| search(&stale, |search| search.seed(seed).events(200_000)).1);
+        let findings = findings.map(|found| found.unwrap().shrink(&*subject).unwrap());
+        let episodes: Vec<_> = findings.filter(|finding| finding.is_episode).collect();
+        assert!(!episodes.is_empty());
+        for finding in episodes {
+            let mut latest = BTreeMap::new();
+            for item in &finding.case.plan.items {
+                assert!(!matches!(item.action, Action::Duplicate(_)));
+                if let Action::Deliver(own) = item.action {
+                    assert!(latest.insert((own.from, own.to), own.number) < Some(own.number));
+                }
+            }
+        }
+    }
 }

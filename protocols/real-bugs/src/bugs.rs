@@ -18,9 +18,10 @@ const LIBRARY: &str = "protocols/src/lib.rs";
 const SWITCH: &str = r#"
 /// Whether this real bug is switched on. `cargo real-bugs` added this function.
 pub fn real_bug(name: &str) -> bool {
-    static ON: std::sync::LazyLock<Option<String>> =
-        std::sync::LazyLock::new(|| std::env::var("ORRERY_REAL_BUG").ok());
-    ON.as_deref() == Some(name)
+    static ON: std::sync::LazyLock<Vec<String>> = std::sync::LazyLock::new(|| {
+        std::env::var("ORRERY_REAL_BUG").unwrap_or_default().split(',').map(String::from).collect()
+    });
+    ON.iter().any(|own| own == name)
 }
 "#;
 
@@ -32,8 +33,26 @@ pub(crate) struct Bug {
     pub(crate) protocol: String,
     /// What goes wrong.
     pub(crate) wrong: String,
+    #[serde(default)]
     pub(crate) scripts: Vec<String>,
+    /// The assignment in whose reference solution a student's mistake is made.
+    pub(crate) assignment: Option<String>,
     edits: Vec<Edit>,
+}
+
+impl Bug {
+    /// The reference solution of its assignment, without and with the mistake.
+    pub(crate) fn solutions(&self, root: &Path) -> Result<[String; 2]> {
+        let [Edit { file, find, replace }] = &self.edits[..] else {
+            return Err(format!("{}: a mistake in a solution has one edit", self.name).into());
+        };
+        let right = read(root, file)?;
+        if right.matches(find).count() != 1 {
+            return Err(format!("{}: `{find}` must occur once in {file}", self.name).into());
+        }
+        let wrong = right.replace(find, replace);
+        Ok([right, wrong])
+    }
 }
 
 #[derive(Deserialize)]
@@ -62,7 +81,7 @@ pub(crate) fn edited(root: &Path, bugs: &[Bug]) -> Result<BTreeMap<String, Strin
     }
     let mut files = BTreeMap::from([(LIBRARY.to_owned(), library + SWITCH)]);
     let mut problems = vec![];
-    for bug in bugs {
+    for bug in bugs.iter().filter(|bug| bug.assignment.is_none()) {
         for Edit { file, find, replace } in &bug.edits {
             let original = read(root, file)?;
             let count = original.matches(find).count();
@@ -113,6 +132,10 @@ mod tests {
         let mut names = BTreeSet::new();
         for bug in load(root()).unwrap() {
             assert!(names.insert(bug.name.clone()), "two bugs are named {}", bug.name);
+            if bug.assignment.is_some() {
+                bug.solutions(root()).unwrap();
+                continue;
+            }
             assert!(!bug.scripts.is_empty(), "{} has no script", bug.name);
             for script in &bug.scripts {
                 let text = read(&root().join(SCRIPTS), script).unwrap();

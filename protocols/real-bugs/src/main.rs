@@ -32,9 +32,9 @@ struct Options {
     /// The seed of the hunts
     #[arg(long)]
     seed: Option<u64>,
-    /// Also sweep the protocol's chaos scenarios for the same time
-    #[arg(long)]
-    sweep: bool,
+    /// Also sweep the protocol's chaos scenarios for this time
+    #[arg(long, value_name = "LIMIT")]
+    sweep: Option<String>,
     /// Cargo's profile for the build
     #[arg(long, default_value = "release")]
     profile: String,
@@ -67,7 +67,10 @@ fn run(options: &Options) -> Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
-    let limit = duration(&options.time).ok_or("--time needs a value such as 30s or 5min")?;
+    duration(&options.time).ok_or("--time needs a value such as 30s or 5min")?;
+    let limit = options.sweep.as_deref().map(duration);
+    let limit =
+        limit.map(|own| own.ok_or("--sweep needs a value such as 30s or 5min")).transpose()?;
     let is_chosen =
         |bug: &&Bug| bug.name.contains(&options.only) || bug.protocol.contains(&options.only);
     let chosen: Vec<&Bug> = bugs.iter().filter(is_chosen).collect();
@@ -85,7 +88,12 @@ fn run(options: &Options) -> Result<ExitCode> {
 }
 
 /// Prints a row when its bug is measured. A bug that cannot be measured makes the command fail, after the other rows.
-fn table(program: &Path, bugs: &[&Bug], options: &Options, limit: Duration) -> Result<ExitCode> {
+fn table(
+    program: &Path,
+    bugs: &[&Bug],
+    options: &Options,
+    limit: Option<Duration>,
+) -> Result<ExitCode> {
     let mut out = stdout();
     writeln!(out, "| bug | what goes wrong | time to find | rule | lines of the story | sweep |")?;
     writeln!(out, "|---|---|---|---|---|---|")?;
@@ -97,7 +105,7 @@ fn table(program: &Path, bugs: &[&Bug], options: &Options, limit: Duration) -> R
                     stories.push(find.lines);
                 }
                 swept += usize::from(sweep.is_some());
-                let missed = if options.sweep { "not found" } else { "" };
+                let missed = if limit.is_some() { "not found" } else { "" };
                 format!("{} | {}", hunt_cells(&hunt), sweep.map_or(missed.into(), seconds))
             }
             Err(error) => {
@@ -110,8 +118,8 @@ fn table(program: &Path, bugs: &[&Bug], options: &Options, limit: Duration) -> R
     }
     let (found, all, time) = (stories.len(), bugs.len(), &options.time);
     writeln!(out, "\nHunts found {found} of {all} bugs, with {time} for each.")?;
-    if options.sweep {
-        writeln!(out, "Sweeps found {swept}.")?;
+    if let Some(time) = &options.sweep {
+        writeln!(out, "Sweeps found {swept}, with {time} for each.")?;
     }
     stories.sort_unstable();
     // Of two middle values, this is the larger one.
@@ -126,7 +134,7 @@ fn measure(
     program: &Path,
     bug: &Bug,
     options: &Options,
-    limit: Duration,
+    limit: Option<Duration>,
 ) -> Result<(Outcome, Option<Duration>)> {
     // The folder is empty, so the hunt cannot resume an earlier one.
     let folder = root().join("target/real-bugs-found").join(&bug.name);
@@ -135,9 +143,10 @@ fn measure(
     }
     fs::create_dir_all(&folder)?;
     let trial = Trial { program, bug, folder: &folder };
+    trial.copy_assignment()?;
     trial.check_scripts(root())?;
     let hunt = trial.hunt(&options.time, options.seed)?;
-    Ok((hunt, if options.sweep { trial.sweep(limit)? } else { None }))
+    Ok((hunt, limit.map_or(Ok(None), |limit| trial.sweep(limit))?))
 }
 
 fn hunt_cells(outcome: &Outcome) -> String {

@@ -1,5 +1,6 @@
 //! Runs the program with one bug: its scripts, a hunt, and sweeps.
 
+use std::fs;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
@@ -7,11 +8,19 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::Result;
 use crate::bugs::{Bug, SCRIPTS, VARIABLE};
+use crate::{Result, root};
 
 /// The seeds of one turn of a scenario in a sweep.
 const TURN: u64 = 25;
+/// The scenario of an assignment that is searched, and the option that names the solution.
+const ASSIGNMENT: [&str; 3] = ["chaos.toml", "--bin", "python3 node.py"];
+/// The settings that the handout of Raft names.
+const RAFT_WORLDS: [&str; 3] = [
+    "--vary=nodes=3,5",
+    "--vary=parameters.config.max_entries=1,8",
+    "--vary=parameters.config.snapshot_after=0,2",
+];
 
 #[derive(Clone, Copy)]
 enum Switch {
@@ -26,6 +35,14 @@ enum Verdict {
     Fail,
     Unknown,
     Error,
+}
+
+#[derive(Deserialize)]
+struct Run {
+    verdict: Verdict,
+    digest: String,
+    #[serde(default)]
+    goals: Vec<serde_json::Value>,
 }
 
 /// How a hunt ended.
@@ -51,15 +68,33 @@ pub(crate) struct Trial<'a> {
 }
 
 impl Trial<'_> {
+    /// Copies what the solution of an assignment needs to run.
+    pub(crate) fn copy_assignment(&self) -> Result<()> {
+        let Some(name) = &self.bug.assignment else { return Ok(()) };
+        let tests = root().join("course/assignments").join(name).join("tests");
+        let library = root().join("process/libraries/python");
+        for (folder, file) in
+            [(&tests, "chaos.toml"), (&tests, "check.py"), (&library, "orrery.py")]
+        {
+            fs::copy(folder.join(file), self.folder.join(file))?;
+        }
+        Ok(())
+    }
+
+    /// The arguments that name what is searched: the assignment, or else `other`.
+    fn ground<'a>(&self, other: &'a str) -> Vec<&'a str> {
+        if self.bug.assignment.is_some() { ASSIGNMENT.to_vec() } else { vec![other] }
+    }
+
     /// Checks that the edits restore the bug: each script fails with the switch on, and passes with it off.
     pub(crate) fn check_scripts(&self, root: &Path) -> Result<()> {
         for script in &self.bug.scripts {
             let path = root.join(SCRIPTS).join(script);
             let path = path.to_string_lossy();
-            if self.verdict(Switch::On, &["run", &path])? != Verdict::Fail {
+            if self.run(Switch::On, &["run", &path])?.verdict != Verdict::Fail {
                 return Err(format!("{script} does not fail with the bug").into());
             }
-            if self.verdict(Switch::Off, &["run", &path])? != Verdict::Pass {
+            if self.run(Switch::Off, &["run", &path])?.verdict != Verdict::Pass {
                 return Err(format!("{script} does not pass without the bug").into());
             }
         }
@@ -76,8 +111,11 @@ impl Trial<'_> {
             story: Option<Vec<String>>,
         }
         let seed = seed.map(|seed| seed.to_string());
-        let mut arguments = vec!["hunt", &self.bug.protocol, "--time", limit, "--jobs", "1"];
-        arguments.extend(["--out", "found.toml"]);
+        let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
+        arguments.extend(["--time", limit, "--jobs", "1", "--out", "found.toml"]);
+        if self.bug.assignment.as_deref() == Some("raft") {
+            arguments.extend(RAFT_WORLDS);
+        }
         arguments.extend(seed.iter().flat_map(|seed| ["--seed", seed]));
         let hunt: Hunt = self.json(Switch::On, &arguments)?;
         if hunt.found_by.is_null() {
@@ -112,14 +150,17 @@ impl Trial<'_> {
         }
         let mut listed: Vec<Listed> = self.json(Switch::Off, &["list"])?;
         listed.retain(|it| it.protocol == self.bug.protocol && it.scenario.contains("chaos"));
+        if self.bug.assignment.is_some() {
+            listed = vec![Listed { scenario: ASSIGNMENT[0].into(), protocol: String::new() }];
+        }
         let mut turns: Vec<_> = listed.iter().map(|it| (Duration::ZERO, 0, &it.scenario)).collect();
         let mut total = Duration::ZERO;
         loop {
             let (spent, next, scenario) =
                 turns.iter_mut().min().ok_or("the protocol has no chaos scenario")?;
             let seeds = format!("{next}..{}", *next + TURN);
-            let arguments =
-                ["sweep", scenario, "--seeds", &seeds, "--jobs", "1", "--stop-at-failure"];
+            let mut arguments = [vec!["sweep"], self.ground(scenario)].concat();
+            arguments.extend(["--seeds", &seeds, "--jobs", "1", "--stop-at-failure"]);
             let sweep: Sweep = self.json(Switch::On, &arguments)?;
             *next = sweep.seeds.1;
             *spent += Duration::from_nanos(sweep.wall_ns);
@@ -135,27 +176,34 @@ impl Trial<'_> {
         }
     }
 
-    /// Whether a failing run fails only with the bug. Without it, the verdict may be unknown: a trigger may never fire.
+    /// Whether a failing run fails only with the bug. Without it, the verdict may be unknown: a trigger may never fire. The
+    /// plan of an episode names events by their numbers, so a run that takes another course can also miss its goal.
     fn needs_bug(&self, token: &str) -> Result<bool> {
-        if self.verdict(Switch::On, &["replay", token])? != Verdict::Fail {
+        let [with, without] =
+            [Switch::On, Switch::Off].map(|switch| self.run(switch, &["replay", token]));
+        let (with, without) = (with?, without?);
+        if with.verdict != Verdict::Fail {
             return Err(format!("{token} does not fail again").into());
         }
-        Ok(self.verdict(Switch::Off, &["replay", token])? != Verdict::Fail)
+        let misses_goal = without.goals.iter().any(|goal| goal["reached_at_event"].is_null());
+        Ok(without.verdict != Verdict::Fail || misses_goal && without.digest != with.digest)
     }
 
-    fn verdict(&self, switch: Switch, arguments: &[&str]) -> Result<Verdict> {
-        #[derive(Deserialize)]
-        struct Run {
-            verdict: Verdict,
+    fn run(&self, switch: Switch, arguments: &[&str]) -> Result<Run> {
+        let run: Run = self.json(switch, arguments)?;
+        if run.verdict == Verdict::Error {
+            return Err(format!("`orrery {}` made no run", arguments.join(" ")).into());
         }
-        match self.json::<Run>(switch, arguments)?.verdict {
-            Verdict::Error => Err(format!("`orrery {}` made no run", arguments.join(" ")).into()),
-            verdict => Ok(verdict),
-        }
+        Ok(run)
     }
 
     /// Runs a command with `--json`, and reads its output.
     fn json<T: DeserializeOwned>(&self, switch: Switch, arguments: &[&str]) -> Result<T> {
+        if self.bug.assignment.is_some() {
+            let [right, wrong] = self.bug.solutions(root())?;
+            let solution = if matches!(switch, Switch::On) { wrong } else { right };
+            fs::write(self.folder.join("node.py"), solution)?;
+        }
         let mut command = Command::new(self.program);
         command.current_dir(self.folder).args(arguments).arg("--json");
         match switch {

@@ -1,8 +1,10 @@
 //! Goals that must stay true or recur.
 
 use orrery_harness::hunt::{HuntOptions, Strategy};
+use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Report, RunOptions, Verdict};
 use orrery_scenarios::{Scenario, registry, write_case};
+use orrery_sim::SimTime;
 
 const ONE_LEADER: &str = r#"when = 'count(role = "leader") = 1', within = "1s""#;
 const SERVICE: &str = r#"when = "complete", within = "1s""#;
@@ -76,4 +78,22 @@ fn a_wrong_goal_is_told_what_would_be_right() {
     assert!(problem(r#"when = "complete", recurs = true"#).contains("within = "));
     assert!(problem(&format!("{SERVICE}, stays = true")).contains("recurs = true"));
     assert!(problem(&format!("{ONE_LEADER}, stays = true, recurs = true")).contains("one of them"));
+}
+
+#[test]
+fn a_stall_shrinks_to_a_stall_and_not_to_clients_that_stop() {
+    let stalled = case(STALL, &format!("{SERVICE}, recurs = true")).unwrap();
+    let shrunk =
+        shrink(&**registry().get("raft").unwrap(), &stalled, &ShrinkOptions::default()).unwrap();
+    assert!(shrunk.case.clients.workload.is_some());
+    assert!(0 < shrunk.after.items, "{:#?}", shrunk.case.plan);
+}
+
+#[test]
+fn a_condition_that_holds_at_its_item_is_reached_although_no_event_follows() {
+    let plan = r#"plan = [{ at = "2s", crash = "n1" }, { at = "2s", crash = "n2" }, { name = "last", at = "2s", crash = "n3" }]"#;
+    let mut silent = case(plan, r#"when = "time > 1s", after = "last""#).unwrap();
+    (silent.clients.count, silent.stop_at) = (0, SimTime::from_nanos(2_000_001_000));
+    let report = run(&silent);
+    assert_eq!(report.goals[0].reached_at_ns, Some(2_000_000_000));
 }

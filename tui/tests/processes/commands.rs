@@ -115,3 +115,25 @@ fn a_checker_program_passes_fails_or_leaves_the_verdict_unknown() {
     folder.write("check.py", "1 / 0");
     folder.run("orrery run own.toml", 3, &["the checker exited", "ZeroDivisionError"]);
 }
+
+#[test]
+fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
+    let folder = Folder::python("hunt");
+    let paxos = "\"$ROOT\"/course/assignments/paxos";
+    folder.run(
+        &format!(
+            "cp {paxos}/tests/chaos.toml {paxos}/tests/check.py {paxos}/solutions/reference.py ."
+        ),
+        0,
+        &[],
+    );
+    let hunt = |node, events| {
+        format!("orrery hunt chaos.toml --bin 'python3 {node}' --events {events} --out found.toml")
+    };
+    folder.run(&hunt("reference.py", 8_000), 3, &["nothing found"]);
+    let any_ballot = r#"s/answer\["ballot"\] != question\["ballot"\]/False/"#;
+    folder.run(&format!("sed '{any_ballot}' reference.py > wrong.py"), 0, &[]);
+    let story = ["Agreement", "Only these messages arrive", "[late: sent at"];
+    folder.run(&hunt("wrong.py", 200_000), 1, &story);
+    folder.run("orrery run found.toml -q", 1, &["fail"]);
+}

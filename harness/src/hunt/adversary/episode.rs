@@ -188,7 +188,11 @@ impl<'a> Game<'a> {
             }
             Choice::Await(due) => {
                 for _ in 0..if self.is_pending(*due) { WAIT_AT_MOST } else { 0 } {
-                    if !self.step() || self.last_due() == Some(*due) {
+                    // Clients are only as patient as the scenario's faults need.
+                    if self.world().next_time().is_some_and(|next| self.arena.horizon < next) {
+                        break;
+                    }
+                    if !self.step() || self.last_due() == Some(*due) || self.is_over() {
                         break;
                     }
                 }
@@ -221,7 +225,7 @@ impl<'a> Game<'a> {
         let clients = (1..=self.arena.case.clients.count).map(|id| Due::Client(ClientId(id)));
         let is_any = self.nodes().map(Due::Sync).chain(clients).any(|due| self.is_pending(due))
             || self.nodes().any(|node| self.timers(node).next().is_some());
-        if !is_any || self.is_over() {
+        if !is_any || self.world().next_time().is_none_or(|next| self.arena.horizon <= next) {
             return false;
         }
         while self.step() {

@@ -97,7 +97,7 @@ struct Shrinker<'a> {
 impl Shrinker<'_> {
     /// Keeps the decisions of `candidate` that have an effect, if it fails in the same way.
     fn attempt(&mut self, candidate: &[Choice]) -> bool {
-        let limit = SHRINK_EVENTS / if self.script.arena.runs_programs { 20 } else { 1 };
+        let limit = SHRINK_EVENTS / if self.script.arena.runs_programs { 10 } else { 1 };
         if limit <= self.events || candidate == self.best {
             return false;
         }

@@ -56,6 +56,8 @@ pub(in crate::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<
             };
             *later = message.number.max(*later);
             lines.push(line(row, &remark));
+        } else if is_refusal(row) && row.number != last && !cited.contains(&row.number) {
+            // It only changes the numbers of later operations, and the draws of its node.
         } else if matters(row) || is_decision(row) || is_told_timer(row) {
             lines.push(line(row, ""));
         }
@@ -117,6 +119,14 @@ fn is_decision(row: &Row) -> bool {
     use ActionKind::{Crash, Disk, Pause, Restart, Resume};
     matches!(action(row), Some(Crash | Restart | Pause | Resume | Disk))
         || matches!(row.kind, RowKind::Ask { attempt: 1, .. } | RowKind::GiveUp { .. })
+}
+
+/// Whether a node answered that an operation has failed, and did nothing else.
+fn is_refusal(row: &Row) -> bool {
+    let is_failure = |effect: &String| effect.starts_with("answer ") && effect.ends_with(" fail");
+    matches!(row.kind, RowKind::Ask { attempt: 1, .. })
+        && row.sent.is_empty()
+        && row.effects.iter().any(is_failure)
 }
 
 /// Whether the event gave a client a result, or gave its node a new role.

@@ -35,6 +35,7 @@ impl Player {
     pub(super) fn work(&mut self, game: &mut Game<'_>, work: Work) -> Option<usize> {
         let (start, first_entry) = (game.world().events(), game.world().history().len());
         let (mut next_ask, administers) = (start, self.dice.pick(&[0, 30, 60]));
+        let mut was_refused = false;
         // Mostly the messages that follow the last answer still arrive.
         let (settles, mut round) = (self.dice.percent(70), vec![]);
         while game.world().events() < start + work.events && !game.has_ended() && !game.is_over() {
@@ -55,12 +56,19 @@ impl Player {
                 game.episode.fresh.retain(|fresh| *fresh != place);
             } else if let Some(due) = game.pending_sync() {
                 game.play(Choice::Await(due));
+                // The disk answers after the time of the moves.
+                if before == game.world().events() {
+                    break;
+                }
             } else if is_done {
                 break;
             } else {
-                if 0 < work.successes && (next_ask <= before || game.world().are_clients_idle()) {
+                // After a refusal, time must pass.
+                let is_idle = !std::mem::take(&mut was_refused) && game.world().are_clients_idle();
+                if 0 < work.successes && (next_ask <= before || is_idle) {
                     next_ask = before + ASK_EVERY;
                     self.ask_others(game, work.absent, administers);
+                    was_refused = game.world().are_clients_idle();
                 }
                 if before == game.world().events() && !game.play_next() {
                     break;
