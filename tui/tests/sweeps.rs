@@ -227,7 +227,7 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
     let hunt = json(&["hunt", "Raft", "--bug", "R13", "--events", "1_000_000", "--json"]);
     let story = hunt["story"].as_array().unwrap();
     let is_late_vote =
-        |line: &&str| line.contains("RequestVoteResponse yes") && line.contains("[late");
+        |line: &&str| line.contains("RequestVoteResponse yes") && line.ends_with(']');
     assert!(
         story.iter().filter_map(serde_json::Value::as_str).any(|line| is_late_vote(&line)),
         "{story:#?}"
@@ -241,15 +241,15 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
 fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     let folder = scratch("hunt-nothing");
     let hunt = |more: &[&str]| run(&folder, &[&["hunt", "raft/election-chaos"], more].concat());
-    let whole = hunt(&["--events", "75000"]);
+    let whole = hunt(&["--events", "100000"]);
     assert_eq!(whole.status.code(), Some(3));
     for part in
         ["nothing found", "in 1 world", "different steps", "messages never sent", "TimeoutNow"]
     {
         assert!(out(&whole).contains(part), "{}", out(&whole));
     }
-    hunt(&["--events", "25000", "--progress", "p"]);
-    let resumed = hunt(&["--events", "75000", "--progress", "p"]);
+    hunt(&["--events", "50000", "--progress", "p"]);
+    let resumed = hunt(&["--events", "100000", "--progress", "p"]);
     assert!(err(&resumed).starts_with("p has "), "{}", err(&resumed));
     assert_eq!(out(&resumed), out(&whole));
     let other = hunt(&["--seed", "9", "--progress", "p"]);

@@ -81,8 +81,9 @@ fn standard(text: &str) -> Option<String> {
     };
     let named = MONTHS.iter().position(is_named).map(|at| at + 1);
     let (year, month, day, hour) = match (&numbers.collect::<Vec<usize>>()[..], named) {
-        (&[day, year, hour], Some(month)) => (year, month, day, hour),
-        (&[year @ 1000..=9999, month, day, hour], None) => (year, month, day, hour),
+        (&[day, year, hour], Some(month)) | (&[year @ 1000..=9999, month, day, hour], None) => {
+            (year, month, day, hour)
+        }
         (&[day, month, year @ 1000..=9999, hour], None) if before.contains('.') => {
             (year, month, day, hour)
         }

@@ -95,7 +95,9 @@ pub fn story(
         let earlier = events.drain(..events.len().saturating_sub(LATE_LINES)).collect::<Vec<_>>();
         ranks.entry(Rank::Milestone).or_default().extend(earlier);
     }
-    ranks.values_mut().for_each(|events| events.sort_unstable());
+    for events in ranks.values_mut() {
+        events.sort_unstable();
+    }
     if LINES < ranks.values().map(Vec::len).sum() {
         ranks.remove(&Rank::Message);
     }

@@ -30,8 +30,8 @@ fn steady() -> Case {
 
 #[test]
 fn a_late_retry_is_found_in_a_scenario_without_faults() {
-    let (_, report) = hunted(&case(7), Strategy::Guided).found.expect("a write takes effect twice");
-    assert!(report.violation.unwrap().is_of_history());
+    let found = search(&case(7), |search| search.events(400_000)).1;
+    assert!(found.expect("a write takes effect twice").failure().unwrap().is_of_history());
 }
 
 fn stale() -> Case {

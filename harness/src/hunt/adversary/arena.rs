@@ -135,11 +135,11 @@ impl Arena {
     }
 }
 
-/// The definition and the case of one run. `None` for programs that run in real time.
-fn prepared(
-    definition: &dyn Definition,
-    case: &Case,
-) -> Result<Option<(Arc<dyn Definition>, Case)>, CaseError> {
+/// The definition and the case of one run.
+type Prepared = (Arc<dyn Definition>, Case);
+
+/// `None` for programs that run in real time.
+fn prepared(definition: &dyn Definition, case: &Case) -> Result<Option<Prepared>, CaseError> {
     let definition = definition.with(&case.parameters).map_err(CaseError)?;
     let mut case = Case { nodes: crate::swarm::node_count(case), ..case.clone() };
     if case.swarm.is_some() {

@@ -19,6 +19,7 @@ mod work;
 
 use super::campaign::{Campaign, Find};
 use super::dice::Dice;
+use crate::report::Failure;
 use crate::subject::CaseError;
 
 use archive::Archive;
@@ -36,7 +37,16 @@ const LONG: u64 = 150;
 
 /// Plays episodes until the campaign is over or one fails.
 pub(super) fn play(arena: Arena, campaign: &mut Campaign<'_>) -> Result<Option<Find>, CaseError> {
-    let start = Game::start(&arena, Some(&mut campaign.novelty), false)?.episode;
+    let failed = failing_episode(&arena, campaign)?;
+    Ok(failed.map(|(choices, failure)| Find::Script(Box::new(Script { arena, choices, failure }))))
+}
+
+/// The decisions and the failure of the first episode that fails.
+fn failing_episode(
+    arena: &Arena,
+    campaign: &mut Campaign<'_>,
+) -> Result<Option<(Vec<Choice>, Failure)>, CaseError> {
+    let start = Game::start(arena, Some(&mut campaign.novelty), false)?.episode;
     // A program returns to a state by repeating its turns, so its states are early ones, and its episodes longer.
     let (depth, length) = if arena.runs_programs { (200, 2) } else { (1_000, 1) };
     let mut archive = Archive::new(depth);
@@ -54,7 +64,7 @@ pub(super) fn play(arena: Arena, campaign: &mut Campaign<'_>) -> Result<Option<F
         };
         let (episode, habits) = kept.unzip();
         let episode = episode.unwrap_or_else(|| start.clone());
-        let mut game = Game::resume(&arena, episode, Some(&mut campaign.novelty));
+        let mut game = Game::resume(arena, episode, Some(&mut campaign.novelty));
         let (before, history) = (game.world().events(), game.world().history().len());
         game.play(Choice::Reseed(dice.0.word().into()));
         let habits = Habits::after(habits, &game, &mut dice);
@@ -81,8 +91,7 @@ pub(super) fn play(arena: Arena, campaign: &mut Campaign<'_>) -> Result<Option<F
         }
         campaign.events += (game.world().events() - before).max(1);
         if let Some(failure) = game.episode.runner.failure().cloned() {
-            let choices = game.episode.choices.into_vec();
-            return Ok(Some(Find::Script(Box::new(Script { arena, choices, failure }))));
+            return Ok(Some((game.episode.choices.into_vec(), failure)));
         }
     }
     Ok(None)

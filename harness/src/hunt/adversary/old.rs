@@ -86,7 +86,9 @@ impl Player {
         old.truncate(BURST);
         old.sort_unstable();
         let first_answer = letters.len();
-        old.into_iter().for_each(|place| self.deliver(game, place));
+        for place in old {
+            self.deliver(game, place);
+        }
         self.follow(game, first_answer);
     }
 

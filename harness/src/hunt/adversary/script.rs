@@ -6,13 +6,22 @@ use orrery_sim::{Duration, NodeId};
 
 use super::arena::Arena;
 use super::episode::{Choice, Due, Game};
+use super::failing_episode;
 use crate::case::Case;
+use crate::hunt::campaign::Campaign;
 use crate::report::{Failure, Report, Verdict};
 use crate::runner::Runner;
 use crate::subject::{CaseError, RunOptions};
 
 /// Shrinking stops after this many events.
 const SHRINK_EVENTS: u64 = 6_000_000;
+/// A script with at most so many decisions is short enough.
+const SHORT: usize = 24;
+/// The most other failing episodes that are tried, and the events of the search for all of them.
+const OTHERS: u64 = 8;
+const OTHERS_EVENTS: u64 = 600_000;
+/// An episode with so many times the decisions of the script is not worth reducing.
+const DETOUR: usize = 8;
 
 pub(in crate::hunt) struct Script {
     pub arena: Arena,
@@ -59,10 +68,38 @@ impl Script {
         (&other.found_by, &other.rule) == (&self.failure.found_by, &self.failure.rule)
     }
 
-    /// Removes decisions until each of the rest is needed.
+    /// Makes the script short. Each decision of a detour can be needed, so a long script is compared with other episodes
+    /// that break the same rule.
     pub(in crate::hunt) fn shrink(&mut self) -> Result<(), CaseError> {
+        self.choices = self.reduced(self.choices.clone())?;
+        // Absences make long episodes.
+        self.arena.absences = 0;
+        let mut left = if self.arena.runs_programs { OTHERS_EVENTS / 30 } else { OTHERS_EVENTS };
+        for round in 1..=OTHERS {
+            if self.choices.len() <= SHORT {
+                break;
+            }
+            let mut campaign = Campaign::new(left, &|| false);
+            // The number of an episode is the address of its draws.
+            campaign.episodes = round << 32;
+            let Some((choices, failure)) = failing_episode(&self.arena, &mut campaign)? else {
+                break;
+            };
+            left = left.saturating_sub(campaign.events);
+            if self.is_same(&failure) && choices.len() < DETOUR * self.choices.len() {
+                let choices = self.reduced(choices)?;
+                if choices.len() < self.choices.len() {
+                    self.choices = choices;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes decisions until each of the rest is needed.
+    fn reduced(&self, choices: Vec<Choice>) -> Result<Vec<Choice>, CaseError> {
         let start = Game::start(&self.arena, None, false)?.episode;
-        let mut shrinker = Shrinker { best: self.choices.clone(), script: self, start, events: 0 };
+        let mut shrinker = Shrinker { best: choices, script: self, start, events: 0 };
         loop {
             let before = shrinker.best.clone();
             shrinker.fewer_kinds();
@@ -75,8 +112,7 @@ impl Script {
                 break;
             }
         }
-        self.choices = shrinker.best;
-        Ok(())
+        Ok(shrinker.best)
     }
 }
 
