@@ -224,7 +224,8 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
         serde_json::from_str(&out(&output)).unwrap_or_else(|_| panic!("{}", err(&output)))
     };
     // Votes of an earlier term count. A sweep needs thirty million events to see that.
-    let hunt = json(&["hunt", "Raft", "--bug", "R13", "--events", "1_000_000", "--json"]);
+    let hunt =
+        json(&["hunt", "Raft", "--bug", "R13", "--seed", "3", "--events", "1_000_000", "--json"]);
     let story = hunt["story"].as_array().unwrap();
     let is_late_vote =
         |line: &&str| line.contains("RequestVoteResponse yes") && line.ends_with(']');

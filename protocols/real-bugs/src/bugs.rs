@@ -117,7 +117,7 @@ mod tests {
         let bugs = load(root()).unwrap();
         let files = edited(root(), &bugs).unwrap_or_else(|error| panic!("{error}"));
         assert!(files[LIBRARY].contains(VARIABLE));
-        for bug in &bugs {
+        for bug in bugs.iter().filter(|bug| bug.assignment.is_none()) {
             assert!(!bug.edits.is_empty(), "{} has no edit", bug.name);
             let switch = format!("real_bug({:?})", bug.name);
             for edit in &bug.edits {

@@ -122,7 +122,10 @@ fn file_modes_hold_under_root() {
     let private = scratch.file("private", "text");
     fs::set_permissions(&private, fs::Permissions::from_mode(0o600)).unwrap();
     let script = r#"awk '/^CapPrm/ { print $2; exit }' /proc/self/status; read -r path; cat "$path" || echo refused"#;
-    let mut plain = start(&shell(script));
+    let mut plain = shell(script);
+    // Cargo names libraries below `/root` there, and a process keeps the right to read what it needs.
+    plain.environment.push((String::from("LD_LIBRARY_PATH"), String::new()));
+    let mut plain = start(&plain);
     plain.send(&private);
     assert_eq!([line(&mut plain), line(&mut plain)], ["0000000000000000", "refused"]);
 
