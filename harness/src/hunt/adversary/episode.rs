@@ -88,8 +88,8 @@ pub(super) struct Episode {
     pub stalled: Vec<NodeId>,
     /// For each client, whether it has an open operation, and how many it has drawn.
     pub clients: Vec<(bool, u64)>,
-    /// The places of the plan's requests that were invoked, if each may be invoked only once.
-    pub requested: Vec<usize>,
+    /// The place of the plan's next request, if the requests keep their order.
+    pub next_request: usize,
     pub trail: Trail,
     pub knowledge: Knowledge,
     /// How the message of the next event is late.
@@ -129,7 +129,7 @@ impl<'a> Game<'a> {
             syncs: vec![0; nodes as usize],
             stalled: vec![],
             clients: vec![(false, 0); case.clients.count as usize],
-            requested: vec![],
+            next_request: 0,
             trail: Trail::new(nodes),
             knowledge: Knowledge::new(nodes),
             lateness: 0,

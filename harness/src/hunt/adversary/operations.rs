@@ -92,15 +92,13 @@ impl Game<'_> {
         if let Some(generator) = generator {
             return Some((generator(client, *number, &mut dice.0)?, None));
         }
-        let requested = &mut self.episode.requested;
-        let place = dice.any((0..scripted.len()).filter(|place| !requested.contains(place)))?;
-        let (operation, to) = scripted[place].clone();
         if !self.arena.runs_programs {
-            return Some((operation, None));
+            return Some((dice.any(scripted)?.0.clone(), None));
         }
-        // A checker program may rely on the plan: that each request comes once, and at its node.
-        requested.push(place);
-        Some((operation, to))
+        // A program may rely on the plan: that requests come in its order, at most once, and at their nodes.
+        let place = self.episode.next_request + dice.pick(&[0, 0, 0, 0, 0, 1]);
+        self.episode.next_request = place + 1;
+        scripted.get(place).cloned()
     }
 }
 

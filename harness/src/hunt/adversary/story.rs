@@ -108,10 +108,11 @@ fn arrival(row: &Row) -> Option<(MessageAddress, u64)> {
     }
 }
 
-/// Whether a timer fired or a node crashed while a message was on its way.
+/// Whether a timer fired or a node crashed or restarted while a message was on its way.
 fn is_overdue(sent: &Row, arrived: &Row, rows: &[Row]) -> bool {
     let between = &rows[sent.number as usize..arrived.number as usize];
-    between.iter().any(|row| row.kind == RowKind::Timer || action(row) == Some(ActionKind::Crash))
+    let is_fault = |row| matches!(action(row), Some(ActionKind::Crash | ActionKind::Restart));
+    between.iter().any(|row| row.kind == RowKind::Timer || is_fault(row))
 }
 
 /// Whether the event is a fault of a node, or the invocation of an operation.
