@@ -26,7 +26,7 @@
 //! that *n* replicas cost *n* messages whichever process asks. **Left out:** bounded labels (ABD, section 5), changing
 //! quorums (LS, section 4), and the optimization that skips the second phase of a read if a majority agreed at once.
 //!
-#![doc = include_str!("abd.md")]
+#![doc = include_str!("details.md")]
 
 mod figure;
 mod invariants;
