@@ -83,47 +83,29 @@
 //! [`Node`](orrery_sim::Node).
 
 #![forbid(unsafe_code)]
-// The lint does not accept an `expect` at a narrower place. `panics.rs` and `property/watchdog.rs` say why they need
+// The lint does not accept an `expect` at a narrower place. `run/panics.rs` and `property/watchdog.rs` say why they need
 // thread-local state.
 #![expect(
     clippy::disallowed_macros,
     reason = "a panic hook has no other way to speak to its thread"
 )]
 
-mod at_once;
-pub mod case;
-pub mod definition;
-pub mod describe;
-pub mod determinism;
+// ARCHITECTURE.md has the order of these modules, and `tests/all/layers.rs` checks it.
 pub mod explore;
-pub mod figure;
-pub mod history;
-pub mod host;
-pub mod hunt;
-pub mod inevitable;
-pub mod live;
-pub mod lookout;
-pub mod marks;
-pub mod motif;
-mod panics;
+mod find;
 pub mod property;
-pub mod recording;
 mod registered;
-pub mod report;
-pub mod runner;
-pub mod search;
-pub mod service;
-pub mod session;
-pub mod shrink;
-pub mod statistics;
-mod stuck;
+mod run;
 pub mod subject;
-pub mod swarm;
-pub mod sweep;
-pub mod text;
-mod whole;
-pub mod why;
+mod support;
+mod view;
+#[doc(hidden)]
 pub mod workloads;
+
+pub use find::{determinism, hunt, inevitable, search, shrink, sweep};
+pub use run::{case, definition, history, host, report, runner, service, statistics, swarm};
+pub use support::text;
+pub use view::{describe, figure, live, lookout, marks, motif, recording, session, why};
 
 pub use case::Case;
 pub use definition::{Definition, Testable};
@@ -134,7 +116,7 @@ pub use report::{Report, Verdict};
 pub use runner::Runner;
 pub use session::{Session, WorldView};
 pub use subject::{CaseError, Registry, RunOptions, Subject};
-pub use whole::write_whole;
+pub use support::atomic_file::{write_atomically, write_atomically as write_whole};
 
 pub use orrery_check as check;
 pub use orrery_sim as sim;

@@ -9,22 +9,23 @@ use orrery_sim::buggify::Site;
 use orrery_sim::registration::{Statistic, Workload};
 use orrery_sim::{Bug, NodeId, Vocabulary};
 
-use crate::case::Case;
-use crate::definition::Definition;
-use crate::determinism::Trace;
 use crate::explore::{Exploration, ExploreOptions};
-use crate::figure::{Curve, Figure};
-use crate::host::Hosting;
-use crate::hunt::{Hunt, HuntOptions};
+use crate::find::determinism::Trace;
+use crate::find::hunt::{Hunt, HuntOptions};
+use crate::run::case::Case;
+use crate::run::definition::Definition;
+use crate::run::host::Hosting;
+use crate::view::figure::{Curve, Figure};
 use orrery_check::record::Record;
 
-use crate::marks::Mark;
-use crate::recording::{Line, Source};
-use crate::report::Report;
-use crate::session::{Header, Row, Session};
-use crate::shrink::Witness;
+use crate::find::shrink::Witness;
+use crate::run::report::Report;
+use crate::view::marks::Mark;
+use crate::view::recording::{Line, Source};
+use crate::view::session::{Header, Row, Session};
 
 pub use crate::registered::registered;
+pub use crate::run::case::{CaseError, RunOptions};
 
 /// A protocol of any type.
 pub trait Subject: Send + Sync {
@@ -216,18 +217,6 @@ pub struct Illustration {
     pub figure: Figure,
     /// The counts over time.
     pub curves: Vec<Curve>,
-}
-
-/// Why a case cannot be run.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0}")]
-pub struct CaseError(pub String);
-
-/// Options for a run that do not change what happens in it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct RunOptions {
-    /// Call every handler twice on copies, and fail with the name of a handler that gives different results.
-    pub check_purity: bool,
 }
 
 /// All known protocols.

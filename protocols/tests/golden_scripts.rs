@@ -13,7 +13,7 @@ const PAGES: &[(&str, &str)] = &[
     ("fast_paxos/details.md", "fast_paxos"),
     ("viewstamped/details.md", "vr"),
     ("chain/details.md", "chain"),
-    ("abd.md", "replication"),
+    ("abd/details.md", "replication"),
     ("primary_backup/details.md", "replication"),
 ];
 /// The largest number of lines in a script.

@@ -14,13 +14,12 @@ use orrery_sim::{ClientId, NodeId, Predicate, Sequence};
 use super::judge::Judge;
 use super::retrace::{act, retrace};
 use super::{ExploreError, Faults, Nodes, Possible};
-use crate::case::{Case, Goal};
-use crate::definition::Definition;
-use crate::history::{self, Judgement};
-use crate::host::Host;
-use crate::report::{LINEARIZABILITY, Report, Verdict};
-use crate::runner::Runner;
-use crate::subject::{CaseError, RunOptions};
+use crate::run::case::{Case, CaseError, Goal, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::history::{self, Judgement};
+use crate::run::host::Host;
+use crate::run::report::{LINEARIZABILITY, Report, Verdict};
+use crate::run::runner::Runner;
 
 /// What to explore, and how.
 #[derive(Clone, Copy)]

@@ -22,8 +22,8 @@ use super::cache::Cache;
 use super::memory::{History, Judged, Memory};
 use super::state::Placed;
 use super::told::Told;
-use crate::history::Judgement;
-use crate::report::LINEARIZABILITY;
+use crate::run::history::Judgement;
+use crate::run::report::LINEARIZABILITY;
 
 /// The name of the rule that nodes must not panic.
 pub(super) const PANIC: &str = "panic";

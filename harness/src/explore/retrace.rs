@@ -10,8 +10,8 @@ use orrery_sim::{Kind, NodeId};
 
 use super::action::{Action, Event};
 use super::{Nodes, NodesState};
-use crate::runner::Runner;
-use crate::subject::CaseError;
+use crate::run::case::CaseError;
+use crate::run::runner::Runner;
 
 /// The number of seeds to try if a step of the path depends on a random draw.
 const SEEDS: u64 = 1_000;

@@ -23,12 +23,12 @@ use orrery_sim::{
 };
 
 use super::faults::{self, Faults};
-use super::model::Judge;
 use super::seen::Seen;
 use super::watchdog::{self, Watchdog};
-use crate::case::Case;
-use crate::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
-use crate::history::Judgement;
+use crate::run::case::Case;
+use crate::run::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
+use crate::run::history::Judgement;
+use crate::run::model::Judge;
 
 /// Draws a part of a case.
 pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;
@@ -204,7 +204,7 @@ struct Sight<N: Testable> {
 
 impl<N: Testable> Watch<N> for Sight<N> {
     fn begin(&mut self, case: &Case) {
-        self.outside = crate::swarm::outside(case);
+        self.outside = crate::run::swarm::outside(case);
     }
 
     fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool {

@@ -5,10 +5,10 @@ use std::fmt;
 use orrery_sim::NodeId;
 
 use super::watchdog;
-use crate::case::Case;
-use crate::report::{Failure, Report, Verdict};
-use crate::shrink::{self, ShrinkOptions, Size};
-use crate::subject::{CaseError, Subject};
+use crate::find::shrink::{self, ShrinkOptions, Size};
+use crate::run::case::{Case, CaseError};
+use crate::run::report::{Failure, Report, Verdict};
+use crate::subject::Subject;
 
 /// The number of hexadecimal digits of a run's digest in a token.
 const TOKEN_DIGITS: usize = 8;
@@ -90,7 +90,7 @@ impl fmt::Display for Failing {
         writeln!(f, "{}", self.summary())?;
         if let Some(failure) = &self.report.violation {
             failure.facts.iter().skip(1).try_for_each(|fact| writeln!(f, "  {fact}"))?;
-            let outside = crate::swarm::outside(&self.case);
+            let outside = crate::run::swarm::outside(&self.case);
             if failure.is_goal() && !outside.is_empty() {
                 let names: Vec<String> = outside.iter().map(NodeId::to_string).collect();
                 writeln!(

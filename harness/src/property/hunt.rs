@@ -7,9 +7,9 @@ use super::failing::summary;
 use super::progress::{Progress, tell};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events};
-use crate::case::Case;
-use crate::hunt::{Coverage, Search};
-use crate::subject::{CaseError, Subject};
+use crate::find::hunt::{Coverage, Search};
+use crate::run::case::{Case, CaseError};
+use crate::subject::Subject;
 
 /// Searches the world of `case`. Returns a message if a claim fails.
 pub(super) fn hunt(
@@ -34,7 +34,7 @@ pub(super) fn hunt(
         });
     let (coverage, found) = searched.map_err(told)?;
     let Some(found) = found else { return Ok(coverage) };
-    let broken = found.failure().map(crate::report::Failure::headline).unwrap_or_default();
+    let broken = found.failure().map(crate::run::report::Failure::headline).unwrap_or_default();
     tell(&format!(
         "{name}: the hunt fails: {broken}\n  looking for the smallest run that fails this way"
     ));
@@ -49,7 +49,7 @@ pub(super) fn hunt(
         finding.setting()
     ));
     parts.extend(finding.story);
-    parts.extend(crate::shrink::last_figure(subject, &finding.case).map_err(told)?);
+    parts.extend(crate::find::shrink::last_figure(subject, &finding.case).map_err(told)?);
     let again = format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {command}");
     Err(test.with_next_steps(parts, &finding.case, &again))
 }

@@ -14,7 +14,6 @@
 //! Failing runs are shrunk by [`shrink`](crate::shrink) instead, which knows the structure of a run.
 
 pub mod faults;
-pub mod model;
 pub mod strategies;
 
 mod claims;
@@ -37,18 +36,19 @@ use orrery_sim::client::Completion;
 use orrery_sim::ledger::Family;
 use orrery_sim::{Bug, Clock, Disk, Duration, Links, Monitor, NodeId, Order, SimTime};
 
-use crate::case::{Case, Checks, Clients, Goal, Lasting, Liveness, Swarm};
-use crate::definition::{ConfigOf, OperationOf, Testable};
-use crate::hunt::Coverage;
+use crate::find::hunt::Coverage;
+use crate::find::sweep::SweepReport;
 use crate::registered::defined;
-use crate::report::Verdict;
-use crate::session::Session;
+use crate::run::case::{Case, Checks, Clients, Goal, Lasting, Liveness, Swarm};
+use crate::run::definition::{ConfigOf, OperationOf, Testable};
+use crate::run::report::Verdict;
 use crate::subject::Subject;
-use crate::sweep::SweepReport;
+use crate::view::session::Session;
 
+pub use crate::run::model;
+use crate::run::model::Judge;
 use claims::{Always, Claims, Drawn, drawn};
 use faults::Faults;
-use model::Judge;
 use watchdog::Watchdog;
 
 pub use failing::Failing;
@@ -267,7 +267,7 @@ impl<N: Testable> PropertyTest<N> {
     /// Panics if the text is not such a predicate.
     #[track_caller]
     pub fn aim_at(mut self, moment: &str) -> Self {
-        match crate::swarm::moment(moment) {
+        match crate::run::swarm::moment(moment) {
             Ok(moment) => self.case.plan.items.push(Swarm::aim_at(moment)),
             Err(error) => panic!("{error}"),
         }
@@ -478,9 +478,9 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// # Errors
     /// If the test cannot be run, or if a handler [does not return](Self::hangs_after).
-    pub fn find(self, seeds: Range<u64>) -> Result<Option<Failing>, crate::CaseError> {
+    pub fn find(self, seeds: Range<u64>) -> Result<Option<Failing>, crate::run::case::CaseError> {
         let found = self.watched(None, move |subject, case| run::find(subject, case, seeds));
-        found.map_err(crate::CaseError)?
+        found.map_err(crate::run::case::CaseError)?
     }
 
     /// Does `work` with the [built](Self::built) test. Returns a message if its settings are wrong, or if a call does
@@ -549,7 +549,7 @@ impl<N: Testable> PropertyTest<N> {
         }
         if 0 < aimed {
             // This comes after the test's own draws, which may have set another swarm.
-            claims.drawn.push(Arc::new(move |case, _| crate::swarm::set_aimed(case, aimed)));
+            claims.drawn.push(Arc::new(move |case, _| crate::run::swarm::set_aimed(case, aimed)));
         }
         if let Some(Range { start, end }) = outages {
             // So does this.

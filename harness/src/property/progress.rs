@@ -6,8 +6,8 @@ use std::io::Write as _;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::case::{Case, Checks};
-use crate::subject::{RunOptions, Subject};
+use crate::run::case::{Case, Checks, RunOptions};
+use crate::subject::Subject;
 
 /// A test that takes less time reports nothing.
 const PATIENCE: Duration = Duration::from_secs(4);

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 
 use orrery_sim::Duration;
 
-use crate::case::Case;
-use crate::determinism::{self, Finding};
-use crate::recording::{self, Source};
-use crate::report::{Report, Verdict};
-use crate::subject::{CaseError, RunOptions, Subject};
-use crate::sweep::{self, FailedSeed, SweepOptions, SweepReport};
-use crate::text::shell_path;
+use crate::find::determinism::{self, Finding};
+use crate::find::sweep::{self, FailedSeed, SweepOptions, SweepReport};
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::report::{Report, Verdict};
+use crate::subject::Subject;
+use crate::support::text::shell_path;
+use crate::view::recording::{self, Source};
 
 use super::failing::{summary, token};
 use super::progress::{Progress, name_slow_claim, tell};
@@ -191,7 +191,7 @@ impl Test<'_> {
             Failing::of(self.subject, &case, report, budget, &|made| progress.reached(made));
         let (failing, is_spent) = failing.map_err(told)?;
         let mut parts = vec![failing.to_string()];
-        parts.extend(crate::shrink::last_figure(self.subject, &failing.case).map_err(told)?);
+        parts.extend(crate::find::shrink::last_figure(self.subject, &failing.case).map_err(told)?);
         if is_spent {
             parts.push(format!(
                 "\nA smaller run may exist: the search ended after {} runs. ORRERY_SHRINK={} continues it.",

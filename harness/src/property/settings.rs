@@ -2,7 +2,7 @@
 
 use orrery_sim::Duration;
 
-use crate::shrink;
+use crate::find::shrink;
 
 /// What the person who runs the tests asked for. It decides which runs are made, not what happens in them.
 pub(super) struct Settings {

@@ -16,7 +16,7 @@ use orrery_sim::{
     SimTime, Topology,
 };
 
-use crate::case::Swarm;
+use crate::run::case::Swarm;
 
 /// An item of a plan, with the operations as text.
 pub type PlanItem = Item<Json>;

@@ -5,6 +5,7 @@ mod explore;
 mod explored_cases;
 mod fault_models;
 mod hunt;
+mod layers;
 mod messages;
 mod progress;
 mod properties;

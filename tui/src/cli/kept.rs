@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
-use orrery_harness::{Case, Registry, write_whole};
+use orrery_harness::{Case, Registry, write_atomically};
 use orrery_scenarios::{Catalogue, PlanFile, Token};
 use orrery_sim::plan::Item;
 use serde_json::Value as Json;
@@ -51,7 +51,7 @@ impl Keeper for Kept {
             None => Ok(()),
             // Concurrent readers see either the old or the new file, but never an incomplete one.
             Some(text) => std::fs::create_dir_all(&self.folder)
-                .and_then(|()| write_whole(&path, |file| file.write_all(text.as_bytes()))),
+                .and_then(|()| write_atomically(&path, |file| file.write_all(text.as_bytes()))),
         };
         written.map_err(|error| format!("cannot write {}: {error}", path.display()))
     }

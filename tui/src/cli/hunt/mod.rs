@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Finding, Found, Search};
-use orrery_harness::{CaseError, Subject, write_whole};
+use orrery_harness::{CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
 
 use super::args::Hunt;
@@ -178,7 +178,7 @@ fn shrink(
     about.extend(finding.story.iter().cloned());
     let text = write_case(case, &name, &title, &about, &cli.registry);
     let text = text.map_err(|error| CliError::Input(error.to_string()))?;
-    write_whole(&path, |file| std::io::Write::write_all(file, text.as_bytes()))
+    write_atomically(&path, |file| std::io::Write::write_all(file, text.as_bytes()))
         .map_err(|error| CliError::Input(format!("cannot write {name}: {error}")))?;
     let token = Token::of(&Scenario::from_text(&name, &text)?, case.seed, &[], &[]).to_string();
     Ok((finding, name, token))

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use orrery_harness::hunt::Coverage;
 use orrery_harness::sweep::Shard;
-use orrery_harness::write_whole;
+use orrery_harness::write_atomically;
 use orrery_scenarios::Token;
 use serde::{Deserialize, Serialize};
 
@@ -99,7 +99,9 @@ impl<'a> Progress<'a> {
 
     fn write(&self) -> Result<(), CliError> {
         let Some(path) = self.path else { return Ok(()) };
-        write_whole(path, |file| std::io::Write::write_all(file, &serde_json::to_vec(&self.file)?))
-            .map_err(|error| CliError::Input(format!("cannot write {}: {error}", path.display())))
+        write_atomically(path, |file| {
+            std::io::Write::write_all(file, &serde_json::to_vec(&self.file)?)
+        })
+        .map_err(|error| CliError::Input(format!("cannot write {}: {error}", path.display())))
     }
 }

@@ -1,0 +1,271 @@
+//! The world of a campaign, and what the adversary may do in it.
+
+use std::sync::Arc;
+
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::Plan;
+use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
+
+use super::operations::Operations;
+use crate::find::hunt::SLACK;
+use crate::find::hunt::dice::Dice;
+use crate::run::case::{Case, CaseError, Goal, Swarm};
+use crate::run::definition::Definition;
+
+/// With more nodes, a few moves change too little.
+const NODES_AT_MOST: u32 = 16;
+/// An episode with more events has a node that runs away.
+const EVENTS_AT_MOST: u64 = 200_000;
+
+/// A world without faults of its own, and the rules of its episodes.
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
+pub(in crate::find::hunt) struct Arena {
+    pub definition: Arc<dyn Definition>,
+    /// The case without plan, swarm and workload.
+    pub case: Case,
+    /// The faults that both the protocol and the scenario allow.
+    families: Vec<Family>,
+    pub down_at_most: usize,
+    /// Whether the messages of a link arrive in order.
+    pub is_fifo: bool,
+    /// Whether links are connections, which lose messages only when they break.
+    pub has_connections: bool,
+    pub runs_programs: bool,
+    /// The longest that a message may be on its way.
+    pub lifetime: Option<Duration>,
+    /// Whether the scenario demands progress of a core alone.
+    pub heals_core: bool,
+    /// Whether the goals ask for nothing of a certain node, so that they can be reached while some are down.
+    pub has_general_goals: bool,
+    pub has_lasting_goal: bool,
+    /// The weight of absences among the moves.
+    pub absences: usize,
+    /// Fair ends get one in so many events. There are none if clients know only one node.
+    pub end_share: Option<u64>,
+    /// The time at which the moves end at the latest.
+    pub horizon: SimTime,
+    /// How long the goals may take after the moves.
+    pub goal_time: Duration,
+    /// How long the scenario runs after its faults and operations.
+    pub rest: Duration,
+    pub(super) operations: Operations,
+    pub entries: Vec<NodeId>,
+}
+
+impl Arena {
+    /// `None` if the adversary cannot play in the world of `case`, because messages must arrive in time there.
+    pub(in crate::find::hunt) fn new(
+        definition: &dyn Definition,
+        case: &Case,
+        dice: &mut Dice,
+    ) -> Result<Option<Self>, CaseError> {
+        let Some((definition, case)) = &prepared(definition, case)? else { return Ok(None) };
+        let (nodes, runs_programs) = (case.nodes, definition.host().is_some());
+        let model = definition.fault_model(nodes);
+        if !model.families.contains(&Family::Delay) || NODES_AT_MOST < nodes {
+            return Ok(None);
+        }
+        let orders = || case.links.all().map(|link| link.order);
+        let mut families = families_of(case);
+        families.retain(|family| model.families.contains(family));
+        let lifetime = definition.message_lifetime();
+        if lifetime.is_some() {
+            // These would keep messages too, and an old one must be lost.
+            families.retain(|family| !matches!(family, Family::Pause | Family::DiskStall));
+            if lifetime == Some(Duration::ZERO) || !allows_loss(&families) {
+                return Ok(None);
+            }
+        }
+        let half = SimTime::from_nanos(case.stop_at.as_nanos() / 2);
+        let horizon = case.swarm.as_ref().map_or(half, |swarm| swarm.until);
+        let busy_until = Some(case.clients.until).filter(|until| *until < case.stop_at);
+        let mut base = bare(case);
+        if !(families.contains(&Family::TornWrite) && dice.percent(50)) {
+            base.disk.torn = case.disk.torn;
+        }
+        let operations = Operations::new(&**definition, case, nodes, dice)?;
+        let entries = base.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes));
+        let keeps_clients = runs_programs && operations.is_scripted();
+        let known = if runs_programs { &[] } else { &entries[..] };
+        let has_one_entry = !keeps_clients && draw_clients(&mut base, known, dice);
+        let goal_time = relax_goals(&mut base, case.stop_at, horizon);
+        let has_lasting_goal =
+            base.checks.goals.iter().any(|goal| case.checks.lasting(&goal.name).is_some());
+        // The claims of a property test find the core in the plan of a swarm.
+        let heals_core =
+            case.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
+        Ok(Some(Self {
+            operations,
+            // Links between single nodes can make some of them too slow for a core.
+            has_general_goals: base.links.overrides.is_empty()
+                && base.checks.goals.iter().all(is_general),
+            entries,
+            end_share: (!has_one_entry)
+                .then(|| dice.pick(if runs_programs { &[6, 16] } else { &[2, 4, 8, 16] })),
+            definition: Arc::clone(definition),
+            case: base,
+            families,
+            down_at_most: model.down_at_most as usize,
+            // A reorder window allows the order of sending.
+            is_fifo: orders().any(|order| order != Order::Free),
+            has_connections: orders().any(|order| matches!(order, Order::Connection(_))),
+            runs_programs,
+            lifetime,
+            heals_core,
+            has_lasting_goal,
+            absences: dice.pick(&[0, 1, 4, 4]),
+            horizon,
+            goal_time,
+            rest: case.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),
+        }))
+    }
+
+    pub(super) fn allows(&self, family: Family) -> bool {
+        self.families.contains(&family)
+    }
+
+    /// Whether a message may never arrive.
+    pub(super) fn allows_loss(&self) -> bool {
+        !self.has_connections && allows_loss(&self.families)
+    }
+
+    pub(super) fn allows_disconnects(&self) -> bool {
+        self.has_connections && (self.allows(Family::Disconnect) || self.allows(Family::Partition))
+    }
+}
+
+/// The definition and the case of one run.
+type Prepared = (Arc<dyn Definition>, Case);
+
+/// `None` for programs that run in real time.
+fn prepared(definition: &dyn Definition, case: &Case) -> Result<Option<Prepared>, CaseError> {
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
+    let mut case = Case { nodes: crate::run::swarm::node_count(case), ..case.clone() };
+    if case.swarm.is_some() {
+        definition.draw(&mut case);
+    }
+    let Some(host) = definition.host() else { return Ok(Some((definition, case))) };
+    if host.hosting(&case).map_err(CaseError)?.is_real_time {
+        return Ok(None);
+    }
+    Ok(Some((host.prepare(&mut case).map_err(CaseError)?, case)))
+}
+
+/// Draws the number of clients and their habits. Returns whether they know only one of `entries`.
+fn draw_clients(case: &mut Case, entries: &[NodeId], dice: &mut Dice) -> bool {
+    let clients = &mut case.clients;
+    if clients.count == 0 {
+        return false;
+    }
+    clients.count = dice.pick(&[3, 5, 8]);
+    // A client that asks again soon gives each leader the same operation, which hides their conflict.
+    if dice.percent(50) && clients.timeout < Duration::from_secs(1) {
+        let longer = |time: Duration| Duration::from_nanos(time.as_nanos().saturating_mul(6));
+        (clients.timeout, clients.patience) = (longer(clients.timeout), longer(clients.patience));
+    }
+    // A client that knows only one node repeats an operation there. It need not make progress.
+    let has_one_entry = clients.entries.is_none() && 1 < entries.len() && dice.percent(15);
+    if has_one_entry {
+        clients.entries = Some(vec![dice.pick(entries)]);
+        case.checks.goals.clear();
+    }
+    has_one_entry
+}
+
+/// Gives the goals of `bare` that follow the faults the [time of the goals](goal_time), and returns it.
+fn relax_goals(bare: &mut Case, end: SimTime, quiet: SimTime) -> Duration {
+    let (time, checks) = (goal_time(bare, end, quiet), bare.checks.clone());
+    for goal in bare.checks.goals.iter_mut().filter(|goal| goal.after.is_some()) {
+        if checks.lasting(&goal.name).is_none() {
+            goal.within = Some(time);
+        }
+    }
+    time
+}
+
+fn is_general(goal: &Goal) -> bool {
+    let when = goal.when.as_ref().filter(|when| when.condition.is_none());
+    let event = when.and_then(|when| when.event.as_ref());
+    event.is_some_and(|event| [&event.from, &event.to, &event.on].iter().all(|who| who.is_none()))
+}
+
+fn allows_loss(families: &[Family]) -> bool {
+    families.contains(&Family::Loss) || families.contains(&Family::Partition)
+}
+
+/// The families of faults that the swarm, the plan or the links of `case` have.
+fn families_of(case: &Case) -> Vec<Family> {
+    let items = case.plan.items.iter().chain(&case.interventions);
+    let mut families: Vec<Family> = items.filter_map(|item| item.action.family()).collect();
+    let link = &case.links.default;
+    let of_link = [(Family::Loss, link.loss), (Family::Duplication, link.duplicate)];
+    let shares = case.swarm.iter().flat_map(|swarm| swarm.shares.clone()).chain(of_link);
+    families.extend(shares.filter(|(_, share)| !share.is_never()).map(|(family, _)| family));
+    let counts = case.swarm.iter().flat_map(|swarm| &swarm.counts);
+    for (family, _) in counts.filter(|(_, count)| 0 < **count) {
+        match family {
+            Family::Crash => families.extend([Family::Crash, Family::Restart]),
+            // The families of aimed faults.
+            Family::Moment => families.extend([
+                Family::Crash,
+                Family::Restart,
+                Family::Pause,
+                Family::Partition,
+                Family::Duplication,
+            ]),
+            _ => families.push(*family),
+        }
+    }
+    families
+}
+
+/// The case in which nothing happens unless the adversary decides it.
+fn bare(case: &Case) -> Case {
+    let mut bare = Case {
+        plan: Plan::default(),
+        swarm: None,
+        interventions: vec![],
+        only_interventions: false,
+        liveness: None,
+        stop_at: SimTime::MAX,
+        event_budget: EVENTS_AT_MOST,
+        narration: vec![],
+        token: String::new(),
+        ..case.clone()
+    };
+    let torn = case.swarm.as_ref().and_then(|swarm| swarm.shares.get(&Family::TornWrite));
+    bare.disk.torn = torn.copied().unwrap_or(Probability::NEVER);
+    bare.clients.workload = None;
+    bare.clients.until = SimTime::MAX;
+    // A client that is sent from node to node would spend most events of an episode.
+    let quarter = Duration::from_nanos(case.clients.timeout.as_nanos() / 4);
+    bare.clients.retry = case.clients.retry.max(quarter);
+    if let Some(entries) = &mut bare.clients.entries {
+        entries.retain(|entry| entry.0 <= case.nodes);
+    }
+    bare.checks.sometimes.clear();
+    bare.checks.goals.retain(|goal| is_fair(goal, case));
+    bare
+}
+
+/// Whether a goal must be reached after any faults. Others depend on the scenario's plan or on its clients.
+fn is_fair(goal: &Goal, case: &Case) -> bool {
+    if let Some(item) = &goal.after {
+        return item == Swarm::QUIET;
+    }
+    let runs_alone = case.clients.count == 0 && case.plan.items.is_empty();
+    case.swarm.is_some() && runs_alone && goal.within.is_none()
+}
+
+/// How long the goals of `bare` may take after the moves. The scenario's faults end at `quiet`, and its run at `end`.
+fn goal_time(bare: &Case, end: SimTime, quiet: SimTime) -> Duration {
+    let of_goal = |goal: &Goal| match goal.after {
+        Some(_) => goal.within.unwrap_or(end.since(quiet)),
+        None => end.since(SimTime::ZERO),
+    };
+    let longest = bare.checks.goals.iter().map(of_goal).max().unwrap_or(end.since(quiet));
+    // An open operation may have to try every node first.
+    let round = bare.clients.timeout.as_nanos().saturating_mul(bare.nodes.into());
+    let open = if bare.clients.count == 0 { 0 } else { round };
+    Duration::from_nanos(longest.as_nanos().saturating_add(open).saturating_mul(SLACK))
+}

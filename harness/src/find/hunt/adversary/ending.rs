@@ -1,0 +1,249 @@
+//! The fair end of an episode. Faults end, the network works by itself, and clients invoke operations until the goals are
+//! reached. This turns hidden damage into a verdict.
+
+use orrery_sim::client::HistoryKind;
+use orrery_sim::erased::AnyProtocol;
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::{Action, Cut, Target};
+use orrery_sim::step::Event;
+use orrery_sim::{ClientId, Duration, NodeId, Protocol, SimTime};
+
+use super::episode::{Choice, Due, Game};
+use super::faults::Fault;
+use crate::find::hunt::dice::Dice;
+use crate::run::case::Swarm;
+
+/// One client invokes the operations, so that none conflicts with another. They come in batches, which are spread over the
+/// time of the goals, because goals on the state of nodes may need the pauses.
+const BATCHES: u64 = 12;
+const BATCH: u64 = 12;
+
+/// How an episode ends.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Ending {
+    /// The nodes that stay down.
+    pub outside: Vec<NodeId>,
+    /// Whether the run rests after the goals, so that monitors can judge its end.
+    pub rests: bool,
+    /// Whether the run ends without a verdict on the goals when these operations have succeeded. Most stalls show at once.
+    pub is_brief: bool,
+    /// Clients invoke at least this many operations. They see what the moves have left, but can also repair it.
+    pub operations: u64,
+    /// The seed of the operations.
+    seed: u64,
+}
+
+impl Game<'_> {
+    pub(super) fn draw_ending(&self, dice: &mut Dice) -> Ending {
+        let arena = self.arena;
+        let must_rest = arena.case.checks.goals.is_empty() && !arena.runs_programs;
+        let is_brief = !must_rest && !arena.has_lasting_goal && dice.percent(85);
+        Ending {
+            operations: if is_brief { dice.pick(&[1, 3]) } else { dice.pick(&[0, 4, 4]) },
+            outside: if dice.percent(70) { self.draw_outside(dice) } else { vec![] },
+            rests: !is_brief && (arena.case.checks.goals.is_empty() || dice.percent(40)),
+            is_brief,
+            seed: dice.0.bits(),
+        }
+    }
+
+    /// Draws nodes without which the others must make progress.
+    fn draw_outside(&self, dice: &mut Dice) -> Vec<NodeId> {
+        let arena = self.arena;
+        let knows_core = self.has_core().is_some();
+        let may_stay_down = if knows_core {
+            arena.heals_core || arena.has_general_goals
+        } else {
+            arena.heals_core && !self.is_administered()
+        };
+        if !(may_stay_down && arena.allows(Family::Restart)) {
+            return vec![];
+        }
+        let mut order: Vec<NodeId> = self.nodes().collect();
+        dice.shuffle(&mut order);
+        // Nodes that have missed something stay up, because they are the likely obstacles.
+        if dice.percent(50) {
+            order.sort_by_key(|id| self.episode.knowledge.is_stale(*id));
+        }
+        // Nodes that are down or paused come first, because the moves have prepared their absence.
+        if dice.percent(70) {
+            order
+                .sort_by_key(|id| self.world().node(*id).is_some() && !self.world().is_paused(*id));
+        }
+        let some = 1 + dice.below(order.len());
+        order.truncate(dice.pick(&[1, some, order.len()]));
+        if knows_core {
+            return self.dispensable(order);
+        }
+        let mut core: Vec<NodeId> = self.nodes().collect();
+        order.retain(|node| {
+            let rest: Vec<NodeId> = core.iter().copied().filter(|other| other != node).collect();
+            arena.definition.is_core(arena.case.nodes, &rest) && {
+                core = rest;
+                true
+            }
+        });
+        order
+    }
+
+    /// Those of `nodes` that can crash one after the other, in a copy of the run, and leave a core.
+    fn dispensable(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        let mut runner = self.episode.runner.clone();
+        for node in self.nodes().filter(|id| self.world().node(*id).is_none()) {
+            runner.act(&Action::Restart(Target::Node(node)));
+        }
+        nodes.retain(|node| {
+            let node = Target::Node(*node);
+            runner.act(&Action::Crash { node: node.clone(), after_effects: None });
+            self.arena.definition.has_core(runner.world().into()) == Some(true) || {
+                runner.act(&Action::Restart(node));
+                false
+            }
+        });
+        nodes
+    }
+
+    fn has_core(&self) -> Option<bool> {
+        self.arena.definition.has_core(self.world().into())
+    }
+
+    /// Whether an administrator has asked for anything, such as other members.
+    fn is_administered(&self) -> bool {
+        let names = self.arena.definition.administrative();
+        self.episode.choices.iter().any(|choice| {
+            matches!(choice, Choice::Ask { operation, .. } if names.contains(&AnyProtocol::kind(operation).name))
+        })
+    }
+
+    pub(super) fn end(&mut self, ending: &Ending) {
+        if self.arena.allows_loss() {
+            self.lose_messages();
+        }
+        self.act(&Action::Calm);
+        self.episode.stalled.clear();
+        for node in self.nodes().filter(|node| !ending.outside.contains(node)) {
+            self.strike(Fault::Resume, node);
+            self.strike(Fault::Restart, node);
+        }
+        for node in &ending.outside {
+            if self.world().node(*node).is_some() {
+                self.act(&Action::Crash { node: Target::Node(*node), after_effects: None });
+            }
+        }
+        // Shrinking can change the members.
+        for node in ending.outside.iter().rev() {
+            if self.has_core() == Some(false) {
+                self.strike(Fault::Restart, *node);
+            }
+        }
+        if self.has_ended() {
+            return;
+        }
+        self.act(&Action::Heal(None));
+        if let Some(item) = self.episode.plan.as_mut().and_then(|plan| plan.last_mut()) {
+            item.name = Some(Swarm::QUIET.into());
+        }
+        self.episode.runner.start_goals(Swarm::QUIET);
+        let deadline = self.world().now().saturating_add(self.arena.goal_time);
+        self.episode.deadline = Some(deadline);
+        // A change of members can complete during the end.
+        if !self.serve(deadline, ending) || self.has_core() == Some(false) {
+            return;
+        }
+        let is_reached = self.episode.runner.are_goals_reached();
+        if is_reached && ending.rests {
+            let end = self.world().now().saturating_add(self.arena.rest);
+            while self.world().now() < end && self.step() {}
+        }
+        if (ending.rests || !is_reached) && !self.episode.runner.is_cut_short() {
+            self.episode.runner.check_end();
+        }
+    }
+
+    /// Releases the messages that were kept back into a network in which all links are cut.
+    fn lose_messages(&mut self) {
+        let mut left = self.episode.letters.iter().filter(|letter| letter.is_kept).count();
+        if left == 0 || self.arena.case.nodes < 2 {
+            return;
+        }
+        let alone = self.nodes().map(|node| vec![Target::Node(node)]);
+        self.act(&Action::Cut(Cut::Groups(alone.collect())));
+        self.act(&Action::Release(None));
+        while 0 < left && self.step() {
+            left -= usize::from(matches!(self.world().last().event, Event::Arrive { .. }));
+        }
+    }
+
+    /// Runs until the goals are reached or the time is up. Returns whether the checks of the end are fair.
+    fn serve(&mut self, deadline: SimTime, ending: &Ending) -> bool {
+        let (arena, mut dice) = (self.arena, Dice::new(ending.seed, 0));
+        let lasts = arena.has_lasting_goal;
+        let pause = Duration::from_nanos(arena.goal_time.as_nanos() / (BATCHES + 1));
+        let has_workload = 0 < arena.case.clients.count && arena.operations.has_workload();
+        let (mut batches, mut next_batch) = (if has_workload { BATCHES } else { 0 }, SimTime::ZERO);
+        // An operation that is open blocks those behind it, so a stalled one stalls all.
+        let clients = (1..=arena.case.clients.count).map(ClientId);
+        let client =
+            dice.any(clients.filter(|id| self.is_pending(Due::Client(*id)))).unwrap_or(ClientId(1));
+        let first_entry = self.world().history().len();
+        // Each operation has two entries in the history.
+        let mut seen_enough = first_entry + 2 * ending.operations as usize;
+        let is_open = has_workload && self.is_pending(Due::Client(client));
+        let (mut missing, mut counted) = (ending.operations + u64::from(is_open), first_entry);
+        let has_goals = !arena.case.checks.goals.is_empty();
+        while !self.has_ended() && self.world().now() <= deadline {
+            let (world, is_first) = (self.world(), batches == BATCHES);
+            let (is_idle, entries) = (world.are_clients_idle(), world.history().len());
+            let new = world.history().range(std::mem::replace(&mut counted, entries)..entries);
+            let own = new.filter(|entry| entry.operation.client == client);
+            let successes = own.filter(|entry| matches!(entry.what, HistoryKind::Ok(_))).count();
+            missing = missing.saturating_sub(successes as u64);
+            let has_lost_core =
+                || world.events().is_multiple_of(64) && self.has_core() == Some(false);
+            if ending.is_brief && has_workload && missing == 0 || has_lost_core() {
+                return false;
+            }
+            let has_seen_enough =
+                !has_workload || seen_enough <= entries && (is_idle || !ending.rests);
+            if has_seen_enough && !lasts && self.episode.runner.are_goals_reached() {
+                break;
+            }
+            if lasts && has_workload && batches == 0 && is_idle {
+                // A goal that recurs needs more operations.
+                return false;
+            }
+            if batches == 0 || !(is_first || is_idle) {
+                self.step();
+            } else if !lasts && world.next_time().is_some_and(|next| next < next_batch) {
+                // The entry in the queue may be stale, so that the pause lasts too long.
+                if !self.step() || deadline < self.world().now() {
+                    return false;
+                }
+            } else {
+                let is_small = ending.is_brief && is_first || !has_goals;
+                if !self.request(
+                    client,
+                    if is_small { ending.operations } else { BATCH },
+                    &mut dice,
+                ) {
+                    // Goals can count operations, so a workload that runs out may leave them open.
+                    if has_goals {
+                        return false;
+                    }
+                    seen_enough = 0;
+                }
+                (batches, next_batch) = (batches - 1, self.world().now().saturating_add(pause));
+            }
+        }
+        !(lasts && self.episode.runner.are_goals_reached())
+    }
+
+    /// Gives a client so many operations. Returns false if the workload runs out.
+    fn request(&mut self, client: ClientId, count: u64, dice: &mut Dice) -> bool {
+        (0..count).all(|_| {
+            let Some((operation, to)) = self.draw_operation(client, dice) else { return false };
+            self.act(&Action::Request { client, operation, to: to.map(Target::Node) });
+            true
+        })
+    }
+}

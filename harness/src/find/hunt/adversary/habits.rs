@@ -1,0 +1,118 @@
+//! What an adversary tends to do.
+
+use super::absence::Absence;
+use super::episode::Game;
+use super::reach::Reach;
+use crate::find::hunt::dice::Dice;
+
+/// How a move begins.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Opening {
+    Timer,
+    Ask,
+    Administer,
+    /// Old messages arrive.
+    Old,
+    /// Many old messages arrive in order, as after a congestion.
+    Burst,
+    /// Old messages of one kind arrive at several nodes.
+    Echo,
+    /// Something is cut off while the other nodes move on.
+    Absence,
+    /// A client asks again.
+    Retry,
+    /// Old messages of all kinds arrive at one node.
+    Replay,
+    Disconnect,
+    Crash,
+    Pause,
+    Stall,
+    /// A fault ends.
+    Repair,
+    /// Time passes and the group works as usual.
+    Work,
+}
+
+/// The habits of an adversary. They are drawn, so that some episodes lack what would hide a bug (Groce et al., "Swarm
+/// Testing", ISSTA 2012). Shares are in percent.
+#[derive(Clone)]
+pub(super) struct Habits {
+    pub openings: [(Opening, usize); 15],
+    /// The share of the messages that an exchange skips.
+    pub loss: u32,
+    /// The same for the first few messages of each kind. They often matter more than the routine ones.
+    pub rare_loss: u32,
+    /// The share of the rounds after which old messages arrive.
+    pub late: u32,
+    /// The share of the rounds after which the group changes.
+    pub switch: u32,
+    /// The share of the delivered messages that can arrive again.
+    pub copies: u32,
+    /// The share of the notes and new roles at which a move stops.
+    pub interrupts: u32,
+    /// The share of the moves that keep the group of the one before.
+    pub loyalty: u32,
+    /// The share of the timers, operations and restarts that old messages follow at once.
+    pub replays: u32,
+    /// The share of the exchanges after which a client asks the actor, and the exchange continues.
+    pub sequels: u32,
+    /// A kind of message of which old ones keep arriving.
+    pub echo: Option<&'static str>,
+    pub reach: Reach,
+    /// The absences that have not ended.
+    pub absences: Vec<Absence>,
+}
+
+impl Habits {
+    /// The habits of an episode that continues one with the habits `before`. Those have led to a rare state, so some
+    /// episodes keep them.
+    pub(super) fn after(before: Option<Self>, game: &Game<'_>, dice: &mut Dice) -> Self {
+        match before {
+            Some(before) if dice.percent(30) => before,
+            Some(Self { reach, absences, .. }) => {
+                Self { absences, ..Self::draw(game, reach, dice) }
+            }
+            None => Self::draw(game, Reach::everything(game.arena.case.nodes), dice),
+        }
+    }
+
+    fn draw(game: &Game<'_>, reach: Reach, dice: &mut Dice) -> Self {
+        let mut some =
+            |least, doublings| if dice.percent(25) { 0 } else { dice.scaled(least, doublings) };
+        let is_administered = !game.arena.operations.administrative.is_empty();
+        let mut openings = [
+            (Opening::Timer, 0),
+            (Opening::Ask, some(10, 3)),
+            (Opening::Administer, some(5, 3) * usize::from(is_administered)),
+            (Opening::Old, some(4, 4)),
+            (Opening::Burst, some(1, 3)),
+            (Opening::Echo, some(2, 4)),
+            (Opening::Replay, some(4, 3)),
+            (Opening::Retry, some(2, 3)),
+            (Opening::Absence, some(10, 3) * game.arena.absences),
+            (Opening::Disconnect, some(3, 4) * usize::from(game.arena.allows_disconnects())),
+            (Opening::Crash, some(3, 4)),
+            (Opening::Pause, some(1, 2)),
+            (Opening::Stall, some(1, 3)),
+            (Opening::Repair, 8),
+            (Opening::Work, some(4, 3)),
+        ];
+        openings[0].1 = dice.scaled(20, 2);
+        let sent = game.episode.kinds.iter().map(|(kind, _)| *kind);
+        Self {
+            openings,
+            loss: dice.pick(&[0, 0, 3, 15]),
+            rare_loss: dice.pick(&[0, 10, 30]),
+            late: dice.pick(&[0, 0, 5, 30]),
+            switch: dice.pick(&[0, 5, 20, 40]),
+            copies: dice.pick(&[0, 30, 100]),
+            interrupts: dice.pick(&[0, 5, 25]),
+            loyalty: dice.pick(&[0, 40, 80]),
+            replays: dice.pick(&[0, 15, 50]),
+            sequels: dice.pick(&[0, 40, 70]),
+            echo: dice.any(sent).filter(|_| dice.percent(35)),
+            reach,
+            absences: vec![],
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! An adversary plays short episodes in one world. Later episodes continue from the rare states of earlier ones.
+
+mod absence;
+mod archive;
+mod arena;
+mod ending;
+mod episode;
+mod faults;
+mod habits;
+mod knowledge;
+mod moves;
+mod old;
+mod operations;
+mod rarity;
+mod reach;
+mod script;
+mod story;
+mod work;
+
+use super::campaign::{Campaign, Find};
+use super::dice::Dice;
+use crate::run::case::CaseError;
+use crate::run::report::Failure;
+
+use archive::Archive;
+pub(super) use arena::Arena;
+use episode::{Choice, Game};
+use habits::Habits;
+use moves::Player;
+pub(super) use script::Script;
+pub(super) use story::story;
+
+/// The share of the episodes that continue from a kept state, in percent.
+const CONTINUED: u32 = 90;
+/// An episode whose moves have made so many events may leave out its other moves.
+const LONG: u64 = 150;
+
+/// Plays episodes until the campaign is over or one fails.
+pub(super) fn play(arena: Arena, campaign: &mut Campaign<'_>) -> Result<Option<Find>, CaseError> {
+    let failed = failing_episode(&arena, campaign)?;
+    Ok(failed.map(|(choices, failure)| Find::Script(Box::new(Script { arena, choices, failure }))))
+}
+
+/// The decisions and the failure of the first episode that fails.
+fn failing_episode(
+    arena: &Arena,
+    campaign: &mut Campaign<'_>,
+) -> Result<Option<(Vec<Choice>, Failure)>, CaseError> {
+    let start = Game::start(arena, Some(&mut campaign.novelty), false)?.episode;
+    // A program returns to a state by repeating its turns, so its states are early ones, and its episodes longer.
+    let (depth, length) = if arena.runs_programs { (200, 2) } else { (1_000, 1) };
+    let mut archive = Archive::new(depth);
+    let mut end_events = 0;
+    while campaign.goes_on() {
+        campaign.episodes += 1;
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
+        let kept = if dice.percent(CONTINUED) { archive.take(&mut dice) } else { None };
+        let is_new = kept.is_none();
+        let ends = arena.end_share.is_some_and(|share| end_events * share <= campaign.events);
+        let moves = match (is_new, ends && dice.percent(50)) {
+            (true, _) => dice.scaled(4, 3),
+            (false, true) => 0,
+            (false, false) => dice.scaled(2 * length, 3),
+        };
+        let (episode, habits) = kept.unzip();
+        let episode = episode.unwrap_or_else(|| start.clone());
+        let mut game = Game::resume(arena, episode, Some(&mut campaign.novelty));
+        let (before, history) = (game.world().events(), game.world().history().len());
+        game.play(Choice::Reseed(dice.0.word().into()));
+        let habits = Habits::after(habits, &game, &mut dice);
+        let mut player = Player::new(&game, habits, dice);
+        if is_new && player.dice.percent(70) {
+            player.warm_up(&mut game);
+        }
+        for _ in 0..moves {
+            player.play(&mut game);
+            archive.consider(&game, &player.habits, &mut player.dice);
+            let is_long = before + LONG * length as u64 <= game.world().events();
+            if is_long && player.habits.absences.is_empty() && player.dice.percent(50) {
+                break;
+            }
+        }
+        if ends {
+            let played = game.world().events();
+            let ending = game.draw_ending(&mut player.dice);
+            game.play(Choice::End(ending));
+            end_events += game.world().events() - played;
+        }
+        if arena.runs_programs || history < game.world().history().len() {
+            game.episode.runner.check_history();
+        }
+        campaign.events += (game.world().events() - before).max(1);
+        if let Some(failure) = game.episode.runner.failure().cloned() {
+            return Ok(Some((game.episode.choices.into_vec(), failure)));
+        }
+    }
+    Ok(None)
+}

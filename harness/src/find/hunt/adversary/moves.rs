@@ -1,0 +1,307 @@
+//! The moves of the adversary, which are those of somebody who writes a script. Something happens at one node. That node
+//! exchanges a few rounds of messages with a group, and the exchange stops after any of them.
+
+use orrery_sim::erased::AnyData;
+use orrery_sim::step::Event;
+use orrery_sim::{ClientId, Node, NodeId};
+
+use super::episode::{Choice, Due, Game};
+use super::faults::Fault;
+use super::habits::{Habits, Opening};
+use super::work::Work;
+use crate::find::hunt::dice::Dice;
+
+/// The most letters that wait for the current exchange. Earlier ones become old.
+const FRESH_AT_MOST: usize = 48;
+/// So many messages of each kind count as rare.
+const FIRST_FEW: u32 = 4;
+/// So many messages of each kind can always arrive again.
+const COPIED: u32 = 12;
+
+/// The adversary of one episode.
+pub(super) struct Player {
+    pub dice: Dice,
+    pub habits: Habits,
+    pub actor: NodeId,
+    /// Whether the last move stopped at an event of the actor.
+    has_stopped: bool,
+}
+
+impl Player {
+    pub(super) fn new(game: &Game<'_>, habits: Habits, mut dice: Dice) -> Self {
+        let actor = NodeId::from_index(dice.below(game.arena.case.nodes as usize));
+        Self { dice, habits, actor, has_stopped: false }
+    }
+
+    /// Lets all nodes work without faults for a while.
+    pub(super) fn warm_up(&mut self, game: &mut Game<'_>) {
+        let work =
+            Work { successes: self.dice.pick(&[1, 1, 2]), ..Work::of(self.dice.scaled(30, 3)) };
+        self.work(game, work);
+    }
+
+    /// Makes one move.
+    pub(super) fn play(&mut self, game: &mut Game<'_>) {
+        let share = if std::mem::take(&mut self.has_stopped) { 25 } else { 65 };
+        if game.arena.case.nodes < self.actor.0 || self.dice.percent(share) {
+            self.actor = self.choose_node(game);
+        }
+        game.rarest = None;
+        let absences = &mut self.habits.absences;
+        if !absences.is_empty() && self.dice.percent(70) {
+            let absence = absences.remove(self.dice.below(absences.len()));
+            return self.end_absence(game, absence);
+        }
+        let opening = self.dice.weighted(&self.habits.openings);
+        let rounds = self.open(game, opening);
+        if opening == Opening::Absence {
+            return;
+        }
+        let is_news = matches!(
+            opening,
+            Opening::Timer | Opening::Ask | Opening::Retry | Opening::Crash | Opening::Repair
+        );
+        if is_news && self.dice.percent(self.habits.replays) {
+            self.replay(game);
+        }
+        if self.habits.echo.is_some() && self.dice.percent(40) {
+            self.echo(game, self.habits.echo);
+        }
+        if !self.dice.percent(self.habits.loyalty) {
+            self.habits.reach.redraw(game, self.actor, &mut self.dice);
+        }
+        let actor = self.actor;
+        self.exchange(game, rounds, opening == Opening::Work);
+        while 4 <= rounds && !self.has_stopped && self.dice.percent(self.habits.sequels) {
+            self.actor = actor;
+            let opening = self.dice.pick(&[Opening::Ask, Opening::Ask, Opening::Administer]);
+            let rounds = self.open(game, opening);
+            self.exchange(game, rounds, false);
+            if rounds < 2 || game.has_ended() {
+                break;
+            }
+        }
+        if self.dice.percent(70) {
+            game.episode.fresh.clear();
+        }
+    }
+
+    /// A node. Each role is equally likely, so a single leader is chosen as often as all followers together. A
+    /// node that has missed an operation has a role of its own.
+    fn choose_node(&mut self, game: &Game<'_>) -> NodeId {
+        let is_stale = |id| game.episode.knowledge.is_stale(id);
+        let role = |id| (game.world().node(id).map_or("", Node::role), is_stale(id));
+        let mut roles: Vec<(&str, bool)> = game.nodes().map(role).collect();
+        roles.sort_unstable();
+        roles.dedup();
+        let chosen = self.dice.pick(&roles);
+        self.dice.any(game.nodes().filter(|id| role(*id) == chosen)).unwrap_or(self.actor)
+    }
+
+    /// Begins a move. Returns the number of rounds that follow.
+    pub(super) fn open(&mut self, game: &mut Game<'_>, opening: Opening) -> usize {
+        let actor = self.actor;
+        match opening {
+            Opening::Timer => self.await_timer(game),
+            Opening::Ask => self.ask(game, None, Some(actor)),
+            Opening::Administer => {
+                let operation = self.dice.any(&game.arena.operations.administrative).cloned();
+                let to = game
+                    .nodes()
+                    .find(|id| game.world().node(*id).is_some_and(|node| node.role() == "leader"));
+                let to = to.filter(|_| self.dice.percent(70)).unwrap_or(actor);
+                self.ask(game, operation, Some(to));
+            }
+            Opening::Old => self.deliver_old(game),
+            Opening::Burst => self.deliver_burst(game),
+            Opening::Echo => self.echo(game, None),
+            Opening::Replay => self.replay(game),
+            Opening::Retry => self.await_retry(game),
+            Opening::Absence => {
+                self.begin_absence(game);
+                return 0;
+            }
+            Opening::Disconnect => {
+                let peer = self.choose_node(game);
+                game.play(Choice::Fault(Fault::Disconnect(peer), actor));
+            }
+            Opening::Crash => {
+                game.play(Choice::Fault(Fault::Crash, actor));
+                if self.dice.percent(70) {
+                    game.play(Choice::Fault(Fault::Restart, actor));
+                }
+            }
+            Opening::Pause => game.play(Choice::Fault(Fault::Pause, actor)),
+            Opening::Stall => game.play(Choice::Fault(Fault::Stall, actor)),
+            Opening::Repair => {
+                let world = game.world();
+                let has_fault = |id: &NodeId| {
+                    world.node(*id).is_none()
+                        || world.is_paused(*id)
+                        || game.episode.stalled.contains(id)
+                };
+                self.actor = self.dice.any(game.nodes().filter(has_fault)).unwrap_or(actor);
+                for fault in [Fault::Mend, Fault::Resume, Fault::Restart] {
+                    game.play(Choice::Fault(fault, self.actor));
+                }
+            }
+            Opening::Work => return self.dice.scaled(6, 5),
+        }
+        self.dice.pick(&[0, 1, 1, 2, 2, 3, 4, 4, 6, 8, 12])
+    }
+
+    /// Lets a client with an open operation ask again.
+    fn await_retry(&mut self, game: &mut Game<'_>) {
+        let clients = (1..=game.arena.case.clients.count).map(|id| Due::Client(ClientId(id)));
+        if let Some(due) = self.dice.any(clients.filter(|due| game.is_pending(*due))) {
+            game.play(Choice::Await(due));
+            self.actor = game.world().last().event.node().unwrap_or(self.actor);
+        }
+    }
+
+    /// Waits for a timer of the actor, or for the first one of that kind on any node.
+    fn await_timer(&mut self, game: &mut Game<'_>) {
+        let Some((_, kind)) = self.dice.any(game.timers(self.actor)) else {
+            game.play_next();
+            return;
+        };
+        if self.dice.percent(50) {
+            let due =
+                |id| game.timers(id).filter(|(_, own)| *own == kind).min().map(|due| (due, id));
+            self.actor = game.nodes().filter_map(due).min().map_or(self.actor, |(_, id)| id);
+        }
+        game.play(Choice::Await(Due::Timer(self.actor, kind)));
+    }
+
+    /// Lets an idle client invoke `operation`, or one of its workload. If all are busy, one may ask again.
+    pub(super) fn ask(
+        &mut self,
+        game: &mut Game<'_>,
+        operation: Option<AnyData>,
+        to: Option<NodeId>,
+    ) {
+        if !self.invoke(game, operation, to) && to.is_some() && self.dice.percent(50) {
+            self.await_retry(game);
+        }
+    }
+
+    /// Returns whether a client was idle.
+    pub(super) fn invoke(
+        &mut self,
+        game: &mut Game<'_>,
+        operation: Option<AnyData>,
+        to: Option<NodeId>,
+    ) -> bool {
+        let clients = (1..=game.arena.case.clients.count).map(ClientId);
+        let Some(client) = self.dice.any(clients.filter(|id| !game.is_pending(Due::Client(*id))))
+        else {
+            return false;
+        };
+        let given = operation.map(|operation| (operation, None));
+        if let Some((operation, entry)) =
+            given.or_else(|| game.draw_operation(client, &mut self.dice))
+        {
+            let to = entry.or(to.filter(|to| game.arena.entries.contains(to)));
+            game.play(Choice::Ask { client, operation, to });
+            self.actor = game.world().last().event.node().unwrap_or(self.actor);
+        }
+        true
+    }
+
+    /// Delivers the letter at `place`, unless its node is down.
+    pub(super) fn deliver(&mut self, game: &mut Game<'_>, place: usize) {
+        let letter = &game.episode.letters[place];
+        if game.world().node(letter.address.to).is_some() {
+            let keeps_copy = letter.ordinal < COPIED || self.dice.percent(self.habits.copies);
+            game.play_letter(place, keeps_copy);
+            game.episode.fresh.retain(|fresh| *fresh != place);
+        }
+    }
+
+    /// Delivers `rounds` rounds of messages. If no message is left, time passes if `waits`; otherwise the exchange ends.
+    fn exchange(&mut self, game: &mut Game<'_>, rounds: usize, waits: bool) {
+        let asks = self.dice.pick(&[0, 10, 30]);
+        for _ in 0..rounds {
+            if self.await_syncs(game) {
+                return;
+            }
+            let round = self.take_round(game);
+            if round.is_empty() {
+                if waits && self.dice.percent(asks) {
+                    self.ask(game, None, None);
+                } else if !(waits && game.play_next()) || self.stops(game) {
+                    return;
+                }
+            }
+            for place in &round {
+                let is_rare = game.episode.letters[*place].ordinal < FIRST_FEW;
+                if self.dice.percent(if is_rare {
+                    self.habits.loss.max(self.habits.rare_loss)
+                } else {
+                    self.habits.loss
+                }) {
+                    continue;
+                }
+                self.deliver(game, *place);
+                if self.stops(game) {
+                    return;
+                }
+            }
+            game.episode.fresh.retain(|fresh| !round.contains(fresh));
+            // A long time of work would hardly ever pass undisturbed.
+            let rarity = if waits { 8 } else { 1 };
+            if self.dice.percent(self.habits.late / rarity) {
+                self.deliver_old(game);
+            }
+            if self.habits.echo.is_some() && self.dice.percent(20 / rarity) {
+                self.echo(game, self.habits.echo);
+            }
+            if self.dice.percent(self.habits.switch / rarity) {
+                self.habits.reach.redraw(game, self.actor, &mut self.dice);
+            }
+        }
+        if self.dice.percent(50) {
+            self.await_syncs(game);
+        }
+    }
+
+    /// The fresh letters within reach.
+    pub(super) fn take_round(&mut self, game: &mut Game<'_>) -> Vec<usize> {
+        let fresh = &mut game.episode.fresh;
+        fresh.drain(..fresh.len().saturating_sub(FRESH_AT_MOST));
+        let arrives = |place: &usize| {
+            let letter = &game.episode.letters[*place];
+            self.habits.reach.has(letter) && game.world().node(letter.address.to).is_some()
+        };
+        let mut round: Vec<usize> = game.episode.fresh.iter().copied().filter(arrives).collect();
+        if !game.arena.is_fifo && self.dice.percent(50) {
+            self.dice.shuffle(&mut round);
+        }
+        round
+    }
+
+    /// Waits for the disks. Returns whether the move stops.
+    pub(super) fn await_syncs(&mut self, game: &mut Game<'_>) -> bool {
+        game.nodes().any(|node| {
+            game.is_pending(Due::Sync(node)) && {
+                game.play(Choice::Await(Due::Sync(node)));
+                self.stops(game)
+            }
+        })
+    }
+
+    /// Whether the move stops after the last event: at something new, and now and then at a milestone. Its node becomes
+    /// the actor.
+    fn stops(&mut self, game: &Game<'_>) -> bool {
+        let step = game.world().last();
+        let is_new =
+            game.novelty.as_ref().zip(game.rarest).is_some_and(|(all, own)| all.count(own) <= 1);
+        let is_milestone = !step.notes.is_empty() || matches!(step.event, Event::GiveUp { .. });
+        let stops = is_new && self.dice.percent(30)
+            || is_milestone && self.dice.percent(self.habits.interrupts);
+        if stops {
+            (self.actor, self.has_stopped) = (step.event.node().unwrap_or(self.actor), true);
+        }
+        stops || game.has_ended()
+    }
+}

@@ -1,0 +1,124 @@
+//! The operations that the adversary lets clients invoke: those of the workload, and those that the scenario's plan requests.
+
+use serde_json::Value as Json;
+
+use orrery_sim::client::Generator;
+use orrery_sim::erased::AnyData;
+use orrery_sim::plan::{Action, Target};
+use orrery_sim::registration::Workload;
+use orrery_sim::{ClientId, NodeId};
+
+use super::episode::Game;
+use crate::find::hunt::dice::Dice;
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+
+/// How many variants of the plan's administrative requests a campaign has.
+const VARIANTS: usize = 24;
+
+pub(super) struct Operations {
+    generator: Option<Generator<AnyData>>,
+    /// Changes of membership and the like.
+    pub administrative: Vec<AnyData>,
+    /// The other requests of the plan, if the clients have no workload.
+    scripted: Vec<(AnyData, Option<NodeId>)>,
+}
+
+impl Operations {
+    pub(super) fn new(
+        definition: &dyn Definition,
+        case: &Case,
+        nodes: u32,
+        dice: &mut Dice,
+    ) -> Result<Self, CaseError> {
+        let mut workload = case.clients.workload.clone();
+        // Operations on different keys show nothing about each other.
+        if let Some(workload) = workload.as_mut().filter(|_| dice.percent(90)) {
+            let few = workload.keys.min(dice.pick(&[1, 1, 1, 2]));
+            let with = |keys| Workload { keys, ..workload.clone() };
+            let mut fewer = (few..workload.keys.min(few + 2)).map(with);
+            if let Some(fewer) = fewer.find(|own| definition.generator(own).is_ok()) {
+                *workload = fewer;
+            }
+        }
+        let generator = workload.map(|workload| definition.generator(&workload));
+        let items = case.plan.items.iter().chain(&case.interventions);
+        let requests = items.filter_map(|item| match &item.action {
+            Action::Request { operation, to: Some(Target::Node(to)), .. } => {
+                Some((operation, Some(*to)))
+            }
+            Action::Request { operation, .. } => Some((operation, None)),
+            _ => None,
+        });
+        let is_administrative = |(request, _): &(&Json, _)| {
+            let name = request.as_object().and_then(|table| table.keys().next());
+            let name = name.map(String::as_str).or(request.as_str());
+            name.is_some_and(|name| definition.administrative().contains(&name))
+        };
+        let (administrative, scripted): (Vec<_>, Vec<_>) = requests.partition(is_administrative);
+        let variants = administrative.iter().cycle().take(VARIANTS);
+        let variants = variants.map(|(request, _)| with_other_nodes(request, nodes, dice));
+        Ok(Self {
+            generator: generator.transpose().map_err(CaseError)?,
+            administrative: variants.flat_map(|request| definition.operation(&request)).collect(),
+            scripted: scripted
+                .into_iter()
+                .filter_map(|(own, to)| Some((definition.operation(own).ok()?, to)))
+                .collect(),
+        })
+    }
+
+    pub(super) const fn has_workload(&self) -> bool {
+        self.generator.is_some() || !self.scripted.is_empty()
+    }
+
+    /// Whether the plan has all operations.
+    pub(super) const fn is_scripted(&self) -> bool {
+        self.generator.is_none() && !self.scripted.is_empty()
+    }
+}
+
+impl Game<'_> {
+    /// The next operation of a client, with the node that it must ask, if any. `None` if there are no more.
+    pub(super) fn draw_operation(
+        &mut self,
+        client: ClientId,
+        dice: &mut Dice,
+    ) -> Option<(AnyData, Option<NodeId>)> {
+        let Operations { generator, scripted, .. } = &self.arena.operations;
+        let number = &mut self.episode.clients[client.index()].1;
+        *number += 1;
+        if let Some(generator) = generator {
+            return Some((generator(client, *number, &mut dice.0)?, None));
+        }
+        if !self.arena.runs_programs {
+            return Some((dice.any(scripted)?.0.clone(), None));
+        }
+        // A program may rely on the plan: that requests come in its order, at most once, and at their nodes.
+        let place = self.episode.next_request + dice.pick(&[0, 0, 0, 0, 0, 1]);
+        self.episode.next_request = place + 1;
+        scripted.get(place).cloned()
+    }
+}
+
+/// The request with drawn nodes in place of each node and each list of nodes.
+fn with_other_nodes(request: &Json, nodes: u32, dice: &mut Dice) -> Json {
+    let is_node = |json: &Json| json.as_str().is_some_and(|text| text.parse::<NodeId>().is_ok());
+    let name = |id: NodeId| Json::String(id.to_string());
+    match request {
+        node if is_node(node) => name(NodeId::from_index(dice.below(nodes as usize))),
+        Json::Array(list) if list.iter().any(is_node) => {
+            let mut some: Vec<NodeId> = NodeId::all(nodes).collect();
+            dice.shuffle(&mut some);
+            some.truncate(1 + dice.below(nodes as usize));
+            some.sort_unstable();
+            some.into_iter().map(name).collect()
+        }
+        Json::Object(table) => {
+            let field =
+                |(key, value): (&String, _)| (key.clone(), with_other_nodes(value, nodes, dice));
+            Json::Object(table.iter().map(field).collect())
+        }
+        _ => request.clone(),
+    }
+}

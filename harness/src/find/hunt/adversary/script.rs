@@ -1,0 +1,239 @@
+//! A failing episode as the list of its decisions. It is shrunk by removing decisions, and then written as a plan.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::{Duration, NodeId};
+
+use super::arena::Arena;
+use super::episode::{Choice, Due, Game};
+use super::failing_episode;
+use crate::find::hunt::campaign::Campaign;
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::report::{Failure, Report, Verdict};
+use crate::run::runner::Runner;
+
+/// Shrinking stops after this many events.
+const SHRINK_EVENTS: u64 = 6_000_000;
+/// A script with at most so many decisions is short enough.
+const SHORT: usize = 24;
+/// The most other failing episodes that are tried, and the events of the search for all of them.
+const OTHERS: u64 = 8;
+const OTHERS_EVENTS: u64 = 600_000;
+/// An episode with so many times the decisions of the script is not worth reducing.
+const DETOUR: usize = 8;
+
+pub(in crate::find::hunt) struct Script {
+    pub arena: Arena,
+    pub(super) choices: Vec<Choice>,
+    pub failure: Failure,
+}
+
+impl Script {
+    /// The ordinary case whose plan has the decisions, and the report of its failing run.
+    pub(in crate::find::hunt) fn written(&self) -> Result<(Case, Report), CaseError> {
+        let mut game = Game::start(&self.arena, None, true)?;
+        play(&mut game, &self.choices);
+        let mut case = self.arena.case.clone();
+        case.plan.items = game.episode.plan.take().unwrap_or_default();
+        case.stop_at = game.world().now().saturating_add(Duration::from_nanos(1));
+        case.checks.goals.retain(|goal| self.failure.is_goal() && goal.name == self.failure.rule);
+        if let Some(deadline) = game.episode.deadline.filter(|_| self.failure.is_goal()) {
+            case.stop_at = case.stop_at.max(deadline);
+        }
+        let run = |case: &Case| {
+            Runner::new(&*self.arena.definition, case, &RunOptions::default()).map(Runner::finish)
+        };
+        let is_same = |report: &Report| {
+            report.verdict == Verdict::Fail
+                && report.violation.as_ref().is_some_and(|own| self.is_same(own))
+        };
+        let mut report = run(&case)?;
+        // Monitors that judge the end of a run expect a fair one.
+        if !is_same(&report) && self.failure.is_of_history() {
+            case.checks.always = Some(vec![]);
+            report = run(&case)?;
+        }
+        if !is_same(&report) {
+            return Err(CaseError(format!(
+                "an episode broke `{}`, but its plan does not. Check that the nodes are deterministic, and that their operations \
+                 read back as they were written",
+                self.failure.rule
+            )));
+        }
+        Ok((case, report))
+    }
+
+    fn is_same(&self, other: &Failure) -> bool {
+        (&other.found_by, &other.rule) == (&self.failure.found_by, &self.failure.rule)
+    }
+
+    /// Makes the script short. Each decision of a detour can be needed, so a long script is compared with other episodes
+    /// that break the same rule.
+    pub(in crate::find::hunt) fn shrink(&mut self) -> Result<(), CaseError> {
+        self.choices = self.reduced(self.choices.clone())?;
+        // Absences make long episodes.
+        self.arena.absences = 0;
+        let mut left = if self.arena.runs_programs { OTHERS_EVENTS / 30 } else { OTHERS_EVENTS };
+        for round in 1..=OTHERS {
+            if self.choices.len() <= SHORT {
+                break;
+            }
+            let mut campaign = Campaign::new(left, &|| false);
+            // The number of an episode is the address of its draws.
+            campaign.episodes = round << 32;
+            let Some((choices, failure)) = failing_episode(&self.arena, &mut campaign)? else {
+                break;
+            };
+            left = left.saturating_sub(campaign.events);
+            if self.is_same(&failure) && choices.len() < DETOUR * self.choices.len() {
+                let choices = self.reduced(choices)?;
+                if choices.len() < self.choices.len() {
+                    self.choices = choices;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes decisions until each of the rest is needed.
+    fn reduced(&self, choices: Vec<Choice>) -> Result<Vec<Choice>, CaseError> {
+        let start = Game::start(&self.arena, None, false)?.episode;
+        let mut shrinker = Shrinker { best: choices, script: self, start, events: 0 };
+        loop {
+            let before = shrinker.best.clone();
+            shrinker.fewer_kinds();
+            shrinker.fewer_choices();
+            shrinker.plainer_choices();
+            if shrinker.best == before {
+                shrinker.fewer_pairs();
+            }
+            if shrinker.best == before {
+                break;
+            }
+        }
+        Ok(shrinker.best)
+    }
+}
+
+fn play(game: &mut Game<'_>, choices: &[Choice]) {
+    for choice in choices {
+        game.play(choice.clone());
+    }
+    game.episode.runner.check_history();
+}
+
+struct Shrinker<'a> {
+    script: &'a Script,
+    start: super::episode::Episode,
+    best: Vec<Choice>,
+    events: u64,
+}
+
+impl Shrinker<'_> {
+    /// Keeps the decisions of `candidate` that have an effect, if it fails in the same way.
+    fn attempt(&mut self, candidate: &[Choice]) -> bool {
+        let limit = SHRINK_EVENTS / if self.script.arena.runs_programs { 10 } else { 1 };
+        if limit <= self.events || candidate == self.best {
+            return false;
+        }
+        let mut game = Game::resume(&self.script.arena, self.start.clone(), None);
+        play(&mut game, candidate);
+        self.events += game.world().events();
+        let fails =
+            game.episode.runner.failure().is_some_and(|failure| self.script.is_same(failure));
+        if fails {
+            self.best = game.episode.choices.into_vec();
+        }
+        fails
+    }
+
+    fn without(&mut self, is_removed: impl Fn(usize, &Choice) -> bool) -> bool {
+        let kept =
+            self.best.iter().enumerate().filter(|(place, choice)| !is_removed(*place, choice));
+        let candidate: Vec<Choice> = kept.map(|(_, choice)| choice.clone()).collect();
+        self.attempt(&candidate)
+    }
+
+    /// Removes all that concerns one node, one link or one kind of message.
+    fn fewer_kinds(&mut self) {
+        let of = |choice: &Choice| match choice {
+            Choice::Deliver { from, to, kind, .. } => (Some(*from), Some(*to), *kind),
+            Choice::Await(Due::Timer(node, kind)) => (None, Some(*node), *kind),
+            Choice::Await(Due::Sync(node)) | Choice::Fault(_, node) => (None, Some(*node), ""),
+            _ => (None, None, ""),
+        };
+        for node in NodeId::all(self.script.arena.case.nodes).map(Some) {
+            self.without(|_, choice| of(choice).0 == node || of(choice).1 == node);
+        }
+        let all: BTreeSet<_> = self.best.iter().map(of).filter(|(_, to, _)| to.is_some()).collect();
+        for kind in all.iter().map(|(_, _, kind)| *kind).collect::<BTreeSet<_>>() {
+            self.without(|_, choice| of(choice).1.is_some() && of(choice).2 == kind);
+        }
+        for kind in all {
+            self.without(|_, choice| of(choice) == kind);
+        }
+    }
+
+    /// Delta debugging: removes chunks of decisions, and then smaller ones.
+    fn fewer_choices(&mut self) {
+        let mut chunk = self.best.len().div_ceil(2);
+        while 0 < chunk {
+            let mut end = self.best.len();
+            while 0 < end {
+                let start = end.saturating_sub(chunk);
+                self.without(|place, _| (start..end).contains(&place));
+                end = start.min(self.best.len());
+            }
+            chunk = if chunk <= 4 { chunk - 1 } else { chunk.div_ceil(2) };
+        }
+    }
+
+    /// Removes two decisions that need each other, such as a fault and its repair.
+    fn fewer_pairs(&mut self) {
+        const APART: usize = 12;
+        for first in (0..self.best.len()).rev() {
+            for second in first + 2..self.best.len().min(first + APART) {
+                self.without(|place, _| place == first || place == second);
+            }
+        }
+    }
+
+    /// Tries to deliver each message only once, and to end more plainly.
+    fn plainer_choices(&mut self) {
+        let changes: [fn(&mut Choice); 4] = [
+            |choice| {
+                if let Choice::Deliver { keeps_copy, .. } = choice {
+                    *keeps_copy = false;
+                }
+            },
+            |choice| {
+                if let Choice::Deliver { age, .. } = choice {
+                    *age = 0;
+                }
+            },
+            |choice| {
+                if let Choice::End(ending) = choice {
+                    ending.outside.pop();
+                }
+            },
+            |choice| {
+                if let Choice::End(ending) = choice {
+                    ending.operations =
+                        ending.operations.saturating_sub(1).max(ending.is_brief.into());
+                }
+            },
+        ];
+        for change in changes {
+            let mut candidate = self.best.clone();
+            candidate.iter_mut().for_each(change);
+            if self.attempt(&candidate) {
+                continue;
+            }
+            for place in (0..self.best.len()).rev() {
+                let mut candidate = self.best.clone();
+                candidate.get_mut(place).map(change);
+                self.attempt(&candidate);
+            }
+        }
+    }
+}

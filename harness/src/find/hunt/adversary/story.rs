@@ -1,0 +1,148 @@
+//! Tells a shrunk episode. Each of its deliveries is needed, so the story has them all.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::step::Arrival;
+
+use crate::find::shrink::event_line;
+use crate::run::report::{Failure, Report};
+use crate::view::session::{Row, RowKind, Session};
+use crate::view::why;
+
+/// The most lines about the time after the moves.
+const END_LINES: usize = 8;
+/// The largest number of characters in a line.
+const WIDTH: usize = 160;
+
+/// The lines of the story of `session`, whose plan is an episode.
+pub(in crate::find::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<String> {
+    session.use_labels(true);
+    let failed = report.violation.as_ref().map_or(0, |failure| failure.event);
+    let last = if failed == 0 { session.events() } else { failed };
+    let rows: Vec<Row> =
+        (1..=last).filter_map(|event| session.row(event)).map(|row| Row::clone(&row)).collect();
+    let cited: BTreeSet<u64> = why::grounds(session, last).into_keys().collect();
+    let is_end = |row: &Row| matches!(action(row), Some(ActionKind::Cut | ActionKind::Calm));
+    let (moves, end) = rows.split_at(rows.iter().position(is_end).unwrap_or(rows.len()));
+
+    // A message that waits for a sync leaves in the event of the disk.
+    let origin = |sent: u64| {
+        Some(&rows[sent as usize - 1])
+            .filter(|row| row.kind == RowKind::Synced)
+            .and_then(|row| row.cause)
+            .unwrap_or(sent)
+    };
+    let senders: BTreeSet<u64> =
+        moves.iter().filter_map(|row| Some(origin(arrival(row)?.1))).collect();
+    let is_told_timer = |row: &Row| {
+        row.kind == RowKind::Timer && (senders.contains(&row.number) || !row.notes.is_empty())
+    };
+    let matters =
+        |row: &Row| row.number == last || cited.contains(&row.number) || is_milestone(row);
+    let mut lines = vec![];
+    let mut latest: BTreeMap<_, u64> = BTreeMap::new();
+    let mut arrived = BTreeSet::new();
+    for row in moves {
+        if let Some((message, sent)) = arrival(row) {
+            let later = latest.entry((message.from, message.to)).or_default();
+            let sent = &rows[sent as usize - 1];
+            let remark = if !arrived.insert(message) {
+                String::from(" [again]")
+            } else if message.number < *later || is_overdue(sent, row, moves) {
+                format!(" [late: sent at {}]", sent.time)
+            } else {
+                String::new()
+            };
+            *later = message.number.max(*later);
+            lines.push(line(row, &remark));
+        } else if is_refusal(row) && row.number != last && !cited.contains(&row.number) {
+            // It only changes the numbers of later operations, and the draws of its node.
+        } else if matters(row) || is_decision(row) || is_told_timer(row) {
+            lines.push(line(row, ""));
+        }
+    }
+    let is_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
+    // The last steps towards a violation. A missed goal has none.
+    let chain = if is_goal { vec![] } else { why::cone(session, last).chain };
+    let mut causes: BTreeSet<u64> = chain.into_iter().rev().take(END_LINES).collect();
+    // The order of the last messages at the failing node can be the cause too.
+    let node = rows.last().and_then(|row| row.node).filter(|_| !is_goal);
+    let inputs =
+        end.iter().rev().filter(|row| arrival(row).is_some_and(|(own, _)| Some(own.to) == node));
+    causes.extend(inputs.take(END_LINES / 2).map(|row| row.number));
+    let is_needed = |row: &Row| {
+        cited.contains(&row.number)
+            || causes.contains(&row.number) && (row.number == last || arrival(row).is_some())
+    };
+    lines.extend(fair_end(end, is_needed));
+    lines
+}
+
+/// The lines about the time after the moves: the events that are needed, and the first milestones.
+fn fair_end(rows: &[Row], is_needed: impl Fn(&Row) -> bool) -> Vec<String> {
+    let Some(first) = rows.first() else { return vec![] };
+    let fate = if action(first) == Some(ActionKind::Cut) { "are lost" } else { "arrive" };
+    let text = format!("faults end: all other messages {fate}, and the network works");
+    let heading = format!("{:>12}  #{:<5} {text}", first.time.to_string(), first.number);
+    let routine = rows.iter().filter(|row| is_milestone(row) || is_decision(row)).take(END_LINES);
+    let routine: BTreeSet<u64> = routine.map(|row| row.number).collect();
+    let shown = rows.iter().filter(|row| is_needed(row) || routine.contains(&row.number));
+    std::iter::once(heading).chain(shown.map(|row| line(row, ""))).collect()
+}
+
+fn action(row: &Row) -> Option<ActionKind> {
+    match row.kind {
+        RowKind::Fault { word, .. } => ActionKind::of_word(word),
+        _ => None,
+    }
+}
+
+/// The message that a node handled in this event, and the event that sent it.
+fn arrival(row: &Row) -> Option<(MessageAddress, u64)> {
+    match row.kind {
+        RowKind::Arrive { message, sent_at, fate: Arrival::Handled, .. } => {
+            Some((message, sent_at))
+        }
+        _ => None,
+    }
+}
+
+/// Whether a timer fired or a node crashed or restarted while a message was on its way.
+fn is_overdue(sent: &Row, arrived: &Row, rows: &[Row]) -> bool {
+    let between = &rows[sent.number as usize..arrived.number as usize];
+    let is_fault = |row| matches!(action(row), Some(ActionKind::Crash | ActionKind::Restart));
+    between.iter().any(|row| row.kind == RowKind::Timer || is_fault(row))
+}
+
+/// Whether the event is a fault of a node, or the invocation of an operation.
+fn is_decision(row: &Row) -> bool {
+    use ActionKind::{Crash, Disk, Pause, Restart, Resume};
+    matches!(action(row), Some(Crash | Restart | Pause | Resume | Disk))
+        || matches!(row.kind, RowKind::Ask { attempt: 1, .. } | RowKind::GiveUp { .. })
+}
+
+/// Whether a node answered that an operation has failed, and did nothing else.
+fn is_refusal(row: &Row) -> bool {
+    let is_failure = |effect: &String| effect.starts_with("answer ") && effect.ends_with(" fail");
+    matches!(row.kind, RowKind::Ask { attempt: 1, .. })
+        && row.sent.is_empty()
+        && row.effects.iter().any(is_failure)
+}
+
+/// Whether the event gave a client a result, or gave its node a new role.
+fn is_milestone(row: &Row) -> bool {
+    let is_result = |effect: &String| {
+        effect.starts_with("answer ") && !matches!(row.kind, RowKind::Ask { attempt: 2.., .. })
+    };
+    row.kind != RowKind::Start && (row.new_role.is_some() || row.effects.iter().any(is_result))
+}
+
+fn line(row: &Row, remark: &str) -> String {
+    let text = event_line(row);
+    let text = match text.char_indices().nth(WIDTH) {
+        Some((end, _)) => format!("{} ..", &text[..end]),
+        None => text,
+    };
+    format!("{:>12}  #{:<5} {text}{remark}", row.time.to_string(), row.number)
+}

@@ -1,0 +1,106 @@
+//! What a search has covered.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use orrery_sim::predicate::EventKind;
+use orrery_sim::{Digest, Vocabulary};
+
+use super::campaign::Campaign;
+use super::novelty::named;
+use crate::run::case::Case;
+
+/// What a search has covered. A later search can [continue](super::Search::after) from it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Coverage {
+    /// For each campaign, the numbers of events and of steps in it and all before.
+    growth: Vec<(u64, usize)>,
+    episodes: u64,
+    worlds: BTreeSet<u32>,
+    steps: BTreeSet<u32>,
+    reached: BTreeSet<String>,
+}
+
+/// The names that a protocol declares and a search has never reached.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Unreached {
+    /// The kinds of messages that no node sent.
+    pub messages: Vec<&'static str>,
+    /// The roles that no node had.
+    pub roles: Vec<&'static str>,
+    /// The probes that no node passed.
+    pub probes: Vec<&'static str>,
+}
+
+impl Coverage {
+    /// The coverage of one campaign in the world of `case`.
+    pub(super) fn of(case: &Case, campaign: Campaign<'_>) -> Self {
+        let world = Digest::of(&(case.nodes, case.parameters.to_string()));
+        Self {
+            growth: vec![(campaign.events, campaign.novelty.steps.len())],
+            episodes: campaign.episodes,
+            worlds: world.map(|digest| digest.bits() as u32).into_iter().collect(),
+            steps: campaign.novelty.steps,
+            reached: campaign.novelty.reached,
+        }
+    }
+
+    /// Adds the next campaign.
+    pub(super) fn add(&mut self, campaign: Self) {
+        let events = self.events() + campaign.events();
+        self.episodes += campaign.episodes;
+        self.worlds.extend(campaign.worlds);
+        self.steps.extend(campaign.steps);
+        self.reached.extend(campaign.reached);
+        self.growth.push((events, self.steps.len()));
+    }
+
+    pub(super) fn campaigns(&self) -> u64 {
+        self.growth.len() as u64
+    }
+
+    /// The number of events.
+    pub fn events(&self) -> u64 {
+        self.growth.last().map_or(0, |(events, _)| *events)
+    }
+
+    /// The number of episodes and whole runs.
+    pub const fn episodes(&self) -> u64 {
+        self.episodes
+    }
+
+    /// The number of different combinations of parameters and number of nodes.
+    pub fn worlds(&self) -> usize {
+        self.worlds.len()
+    }
+
+    /// The number of different steps. Steps differ by the node's roles, the kind and age of its input, and the kinds of its
+    /// effects.
+    pub fn steps(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// How many of the [steps](Self::steps) first appeared in the last quarter of the events.
+    pub fn new_steps(&self) -> usize {
+        let earlier = self.growth.iter().rfind(|(events, _)| *events <= self.events() / 4 * 3);
+        self.steps() - earlier.map_or(0, |(_, steps)| *steps)
+    }
+
+    /// The names in `vocabulary` that were never reached.
+    pub fn unreached(&self, vocabulary: &Vocabulary) -> Unreached {
+        let missing = |kind, names: &[&'static str]| {
+            names
+                .iter()
+                .copied()
+                .filter(|name| !self.reached.contains(&named(kind, name)))
+                .collect()
+        };
+        Unreached {
+            messages: missing(EventKind::Send, vocabulary.messages),
+            roles: missing(EventKind::Become, vocabulary.roles),
+            probes: missing(EventKind::Probe, vocabulary.probes),
+        }
+    }
+}

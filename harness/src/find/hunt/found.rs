@@ -1,0 +1,76 @@
+//! A failure that a search has found.
+
+use super::adversary;
+use super::campaign::Find;
+use crate::find::shrink::{self, ShrinkOptions};
+use crate::run::case::{Case, CaseError};
+use crate::run::report::{Failure, Report};
+use crate::subject::Subject;
+
+/// A failure that a search has found.
+pub struct Found(pub(super) Find);
+
+/// The smallest form of a failure.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Finding {
+    /// A case without a swarm, whose plan has all that happens.
+    pub case: Case,
+    /// The report of its run.
+    pub report: Report,
+    /// The events that lead to the failure, one in a line.
+    pub story: Vec<String>,
+    /// Whether the adversary made the run. Then only the messages in the story arrive.
+    pub is_episode: bool,
+}
+
+impl Finding {
+    /// The sentence before the story.
+    pub fn setting(&self) -> String {
+        let nodes = self.case.nodes;
+        let rest = if self.is_episode {
+            " Only these messages arrive; the others are lost or late."
+        } else {
+            ""
+        };
+        format!("The run has {nodes} node{}.{rest}", if nodes == 1 { "" } else { "s" })
+    }
+}
+
+impl Found {
+    /// What failed.
+    pub fn failure(&self) -> Option<&Failure> {
+        match &self.0 {
+            Find::Script(script) => Some(&script.failure),
+            Find::Run(run) => run.1.violation.as_ref(),
+        }
+    }
+
+    /// The failing run as it was found.
+    pub(super) fn run(self) -> Result<(Case, Report), CaseError> {
+        match self.0 {
+            Find::Script(script) => script.written(),
+            Find::Run(run) => Ok(*run),
+        }
+    }
+
+    /// Shrinks the failure and tells its story. `subject` is the protocol that was searched.
+    ///
+    /// # Errors
+    /// If the failure does not repeat, because the nodes are not deterministic.
+    pub fn shrink(self, subject: &dyn Subject) -> Result<Finding, CaseError> {
+        match self.0 {
+            Find::Script(mut script) => {
+                script.shrink()?;
+                let (case, report) = script.written()?;
+                let story = adversary::story(subject.open(&case)?.as_mut(), &report);
+                Ok(Finding { case, report, story, is_episode: true })
+            }
+            Find::Run(run) => {
+                let shrunk = shrink::shrink(subject, &run.0, &ShrinkOptions::default())?;
+                let story = shrink::story(subject, &shrunk.case, &shrunk.report)?;
+                Ok(Finding { case: shrunk.case, report: shrunk.report, story, is_episode: false })
+            }
+        }
+    }
+}

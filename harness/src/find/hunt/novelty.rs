@@ -1,0 +1,163 @@
+//! Tells rare steps from common ones, by what is visible of any node: roles, epochs, and the kinds of inputs and effects.
+//! After Gulcan et al., "Model-Guided Fuzzing of Distributed Systems", OOPSLA 2025.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::predicate::EventKind;
+use orrery_sim::world::facts;
+use orrery_sim::{Node, NodeId, World};
+
+use crate::run::report::Report;
+
+/// The number of counters. Features that share one look more common than they are.
+const COUNTERS: usize = 1 << 16;
+
+/// What a node showed after its last step.
+#[derive(Clone, Copy, Default)]
+struct Shown {
+    /// The number of that event.
+    event: u64,
+    role: u64,
+    epoch: u64,
+    /// The signature of its last step that had an effect.
+    step: u64,
+    /// The signature of its rarest step.
+    rarest: u64,
+}
+
+/// What the nodes of one run have shown.
+#[derive(Clone)]
+pub(super) struct Trail(Vec<Shown>);
+
+impl Trail {
+    pub(super) fn new(nodes: u32) -> Self {
+        Self(vec![Shown::default(); nodes as usize])
+    }
+
+    /// The number of the last event that the node handled.
+    pub(super) fn event(&self, id: NodeId) -> u64 {
+        self.0[id.index()].event
+    }
+
+    /// The hash of the role that the node had after it.
+    pub(super) fn role(&self, id: NodeId) -> u64 {
+        self.0[id.index()].role
+    }
+
+    pub(super) fn epoch(&self, id: NodeId) -> u64 {
+        self.0[id.index()].epoch
+    }
+
+    /// The signatures of the node's last step that had an effect, and of its rarest one.
+    pub(super) fn steps(&self, id: NodeId) -> [u64; 2] {
+        let Shown { step, rarest, .. } = self.0[id.index()];
+        [step, rarest]
+    }
+}
+
+/// A step, alone or with the one before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Feature(u32);
+
+/// How often the runs of one campaign have shown each feature.
+pub(super) struct Novelty {
+    counts: Vec<u16>,
+    /// The signatures of all steps.
+    pub steps: BTreeSet<u32>,
+    /// The messages, roles and probes that were reached, as predicates name them: `send Ping`.
+    pub reached: BTreeSet<String>,
+}
+
+impl Novelty {
+    pub(super) fn new() -> Self {
+        Self { counts: vec![0; COUNTERS], steps: BTreeSet::new(), reached: BTreeSet::new() }
+    }
+
+    pub(super) fn count(&self, feature: Feature) -> u16 {
+        self.counts[feature.0 as usize % COUNTERS]
+    }
+
+    /// Counts the last step of a world that traces, and returns its rarest feature. `lateness` describes how old the
+    /// step's message was.
+    pub(super) fn observe(
+        &mut self,
+        world: &World<AnyNode>,
+        trail: &mut Trail,
+        lateness: u64,
+    ) -> Option<Feature> {
+        let id = world.last().handled_by?;
+        let before = trail.0[id.index()];
+        let (role, epoch) = world.node(id).map_or((0, 0), |node| (hash(node.role()), node.epoch()));
+        // The same kind of fact counts once, so a message to two peers is like one to four.
+        let (mut kinds, mut fact_count) = ([0_u64; 2], 0);
+        facts(world, &mut |fact| {
+            let kind = mix(hash(fact.kind.word()), hash(fact.name));
+            kinds[0] |= 1 << (kind >> 58);
+            kinds[1] |= 1 << (kind >> 52 & 63);
+            fact_count += 1;
+        });
+        let waits = world.waiting_for_disk(id).next().is_some();
+        let flags = u64::from(epoch != before.epoch) | u64::from(waits) << 1 | lateness << 2;
+        let step = [role, kinds[0], kinds[1], flags].into_iter().fold(before.role, mix);
+        let has_effect = 1 < fact_count || role != before.role;
+        let features = [0, before.step].map(|context| feature(step, context));
+        let is_rarest = has_effect
+            && (before.rarest == 0
+                || self.count(features[0]) <= self.count(feature(before.rarest, 0)));
+        trail.0[id.index()] = Shown {
+            event: world.events(),
+            role,
+            epoch,
+            step: if has_effect { step } else { before.step },
+            rarest: if is_rarest { step } else { before.rarest },
+        };
+        for feature in features {
+            let count = &mut self.counts[feature.0 as usize % COUNTERS];
+            *count = count.saturating_add(1);
+        }
+        if self.count(features[0]) <= 2 && self.steps.insert(features[0].0) {
+            self.name(world, id);
+        }
+        features.into_iter().min_by_key(|feature| self.count(*feature))
+    }
+
+    /// Adds the messages and probes of a run that was not observed.
+    pub(super) fn note_report(&mut self, report: &Report) {
+        let probes = report.probes.iter().filter(|(_, count)| 0 < **count);
+        self.reached.extend(probes.map(|(name, _)| named(EventKind::Probe, name)));
+        let sent = report.message_kinds.iter().filter(|(_, count)| 0 < count.sent);
+        self.reached.extend(sent.map(|(name, _)| named(EventKind::Send, name)));
+    }
+
+    fn name(&mut self, world: &World<AnyNode>, id: NodeId) {
+        let mut add = |kind: EventKind, name: &str| {
+            self.reached.insert(named(kind, name));
+        };
+        facts(world, &mut |fact| {
+            if matches!(fact.kind, EventKind::Send | EventKind::Probe) {
+                add(fact.kind, fact.name);
+            }
+        });
+        if let Some(node) = world.node(id) {
+            add(EventKind::Become, node.role());
+        }
+    }
+}
+
+/// The name of a message, role or probe in [`Novelty::reached`].
+pub(super) fn named(kind: EventKind, name: &str) -> String {
+    format!("{} {name}", kind.word())
+}
+
+fn feature(step: u64, context: u64) -> Feature {
+    Feature((mix(step, context) >> 32) as u32)
+}
+
+pub(super) fn mix(hash: u64, word: u64) -> u64 {
+    (hash.rotate_left(23) ^ word).wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+}
+
+pub(super) fn hash(name: &str) -> u64 {
+    name.bytes().map(u64::from).fold(0, mix)
+}

@@ -1,0 +1,166 @@
+//! Runs campaigns on all cores. Their results are added in the order of their numbers, so the outcome does not depend on
+//! the threads.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::{Mutex, mpsc};
+use std::time::Duration;
+
+use super::campaign::{Campaign, Find};
+use super::coverage::Coverage;
+use super::dice::Dice;
+use super::found::Found;
+use crate::find::sweep::Shard;
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+
+/// The events of the shortest campaign.
+const SHORTEST: u64 = 50_000;
+/// The same for programs. They are slower, and all turns of a campaign stay in memory.
+const SHORTEST_OF_PROGRAMS: u64 = 8_000;
+/// The longest campaign has 2^`DOUBLINGS` times as many.
+const DOUBLINGS: u32 = 5;
+/// How often the watcher is called while no campaign ends.
+const TICK: Duration = Duration::from_millis(100);
+
+/// Draws the world of a campaign from a seed.
+pub type Worlds<'a> = dyn Fn(u64) -> Result<Case, CaseError> + Sync + 'a;
+
+/// A search for a failing run.
+pub struct Search<'a> {
+    definition: &'a dyn Definition,
+    worlds: &'a Worlds<'a>,
+    seed: u64,
+    events: u64,
+    jobs: usize,
+    shard: Shard,
+    coverage: Coverage,
+}
+
+type Outcome = Result<(Coverage, Option<Find>), CaseError>;
+
+impl<'a> Search<'a> {
+    /// A search without end, with seed 1, on all cores.
+    pub fn new(definition: &'a dyn Definition, worlds: &'a Worlds<'a>) -> Self {
+        let coverage = Coverage::default();
+        Self {
+            definition,
+            worlds,
+            seed: 1,
+            events: u64::MAX,
+            jobs: 0,
+            shard: Shard::WHOLE,
+            coverage,
+        }
+    }
+
+    /// The seed of all draws.
+    #[must_use]
+    pub fn seed(self, seed: u64) -> Self {
+        Self { seed, ..self }
+    }
+
+    /// Ends the search after about this many events, in all shards together.
+    #[must_use]
+    pub fn events(self, events: u64) -> Self {
+        Self { events, ..self }
+    }
+
+    /// The number of threads; 0 for one on each core.
+    #[must_use]
+    pub fn jobs(self, jobs: usize) -> Self {
+        Self { jobs, ..self }
+    }
+
+    /// Makes only this part of the search.
+    #[must_use]
+    pub fn shard(self, shard: Shard) -> Self {
+        Self { shard, ..self }
+    }
+
+    /// Continues after what the same search has covered.
+    #[must_use]
+    pub fn after(self, coverage: Coverage) -> Self {
+        Self { coverage, ..self }
+    }
+
+    /// Searches until a run fails, the events are spent, or `watch` breaks. `watch` is called several times a second with
+    /// the campaigns that are complete.
+    ///
+    /// # Errors
+    /// If a world cannot be run: what is wrong, and how to correct it.
+    pub fn run(
+        mut self,
+        watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
+    ) -> Result<(Coverage, Option<Found>), CaseError> {
+        let mut coverage = std::mem::take(&mut self.coverage);
+        let budgets = Mutex::new(self.budgets().skip(coverage.campaigns() as usize));
+        // Campaigns after the first one that fails do not matter.
+        let (last, is_stopped) = (AtomicU64::new(u64::MAX), AtomicBool::new(false));
+        let cores = || std::thread::available_parallelism().map_or(1, usize::from);
+        let (sender, results) = mpsc::channel::<(u64, Outcome)>();
+        let work = |sender: mpsc::Sender<_>| {
+            while let Some((number, budget)) = budgets.lock().ok().and_then(|mut all| all.next()) {
+                let is_cancelled = || is_stopped.load(Relaxed) || last.load(Relaxed) < number;
+                if is_cancelled() {
+                    break;
+                }
+                let outcome = self.campaign(number, Campaign::new(budget, &is_cancelled));
+                if !matches!(outcome, Ok((_, None))) {
+                    last.fetch_min(number, Relaxed);
+                }
+                let _ = sender.send((number, outcome));
+            }
+        };
+        std::thread::scope(|scope| {
+            for sender in
+                std::iter::repeat_n(sender, if self.jobs == 0 { cores() } else { self.jobs })
+            {
+                scope.spawn(|| work(sender));
+            }
+            let mut waiting = BTreeMap::new();
+            loop {
+                match results.recv_timeout(TICK) {
+                    Ok((number, outcome)) => drop(waiting.insert(number, outcome)),
+                    Err(mpsc::RecvTimeoutError::Timeout) => {}
+                    Err(mpsc::RecvTimeoutError::Disconnected) => break,
+                }
+                while let Some(outcome) = waiting.remove(&coverage.campaigns()) {
+                    let (covered, find) = outcome?;
+                    coverage.add(covered);
+                    if let Some(find) = find {
+                        return Ok((coverage, Some(Found(find))));
+                    }
+                }
+                if !is_stopped.load(Relaxed) && watch(&coverage).is_break() {
+                    is_stopped.store(true, Relaxed);
+                }
+            }
+            // A stopped search may have left out a campaign before one that failed.
+            let find = waiting.into_values().flatten().find_map(|(_, find)| find);
+            Ok((coverage, find.map(Found)))
+        })
+    }
+
+    /// The numbers of this shard's campaigns, with their events. Each length gets the same share of all events, because
+    /// some bugs need a rare world and others a long search in one (after Luby, Sinclair and Zuckerman 1993).
+    fn budgets(&self) -> impl Iterator<Item = (u64, u64)> + use<> {
+        let shortest =
+            if self.definition.host().is_some() { SHORTEST_OF_PROGRAMS } else { SHORTEST };
+        let mut left = self.events.div_ceil(self.shard.count());
+        (0_u64..).map_while(move |number| {
+            let budget = (shortest << (number + 1).trailing_zeros().min(DOUBLINGS)).min(left);
+            left -= budget;
+            (0 < budget).then_some((number, budget))
+        })
+    }
+
+    fn campaign(&self, number: u64, mut campaign: Campaign<'_>) -> Outcome {
+        let place = number * self.shard.count() + self.shard.number() - 1;
+        let seed = Dice::new(self.seed, place).0.word().into();
+        let case = Case { seed, ..(self.worlds)(seed)? };
+        let find = campaign.run(self.definition, &case)?;
+        Ok((Coverage::of(&case, campaign), find))
+    }
+}

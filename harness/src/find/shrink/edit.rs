@@ -1,0 +1,311 @@
+//! Creates smaller cases that can still be run.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::{
+    Action, ActionKind, Cut, Item, NodeChange, Part, PartMut, Plan, Target, Trigger,
+};
+use orrery_sim::{NodeId, SimTime};
+use serde_json::Value as Json;
+
+use super::explicit::{NANOSECOND, nodes_of, time_of};
+use crate::run::case::Case;
+
+/// Whether an item is an operation of a client.
+pub(super) const fn is_operation(item: &Item<Json>) -> bool {
+    matches!(item.action, Action::Request { .. })
+}
+
+/// Whether an item begins a fault.
+pub(super) fn is_fault(item: &Item<Json>) -> bool {
+    item.action.family().is_some_and(|family| family != Family::Restart)
+}
+
+/// Whether an item is a fault that the fault model allows on only some nodes at a time.
+pub(super) fn takes_node_away(item: &Item<Json>) -> bool {
+    item.action.family().is_some_and(|family| family.traits().takes_node_away)
+}
+
+/// The case without the items for which `is_out` is true, and without those that depend on them.
+pub(super) fn without(case: &Case, is_out: impl Fn(u32, &Item<Json>) -> bool) -> Case {
+    let mut smaller = case.clone();
+    let plan = &case.plan;
+    let mut kept: Vec<(u32, &Item<Json>)> = Vec::new();
+    for (place, item) in plan.items.iter().enumerate() {
+        let address = plan.address(place);
+        if !is_out(address, item) {
+            kept.push((address, item));
+        }
+    }
+    // Removing an item may leave others that refer to it.
+    loop {
+        let names: BTreeSet<&str> =
+            kept.iter().filter_map(|(_, item)| item.name.as_deref()).collect();
+        let before = kept.len();
+        kept.retain(|(_, item)| mentioned(item).iter().all(|name| names.contains(name)));
+        if kept.len() == before {
+            break;
+        }
+    }
+    let (places, items) = kept.into_iter().map(|(place, item)| (place, item.clone())).unzip();
+    smaller.plan = Plan { items, places, crash_limit: None };
+    forget_names(&mut smaller);
+    smaller
+}
+
+/// The names of the items to which an item refers.
+fn mentioned(item: &Item<Json>) -> Vec<&str> {
+    let mut names: Vec<&str> = item.action.ended_item().into_iter().collect();
+    if let Trigger::After { item, .. } = &item.trigger {
+        names.push(item);
+    }
+    for target in item.action.targets() {
+        if let Target::Item(name) = target {
+            names.push(name);
+        }
+    }
+    names
+}
+
+/// Removes item names to which nothing refers any more.
+fn forget_names(case: &mut Case) {
+    let mut spoken: BTreeSet<String> = BTreeSet::new();
+    for item in &case.plan.items {
+        spoken.extend(mentioned(item).into_iter().map(String::from));
+        if let Trigger::When(predicate) = &item.trigger {
+            // A predicate may refer to the node of an item.
+            spoken.extend(names_in(case, &predicate.to_string()));
+        }
+    }
+    for goal in &case.checks.goals {
+        spoken.extend(goal.after.clone());
+        if let Some(when) = &goal.when {
+            spoken.extend(names_in(case, &when.to_string()));
+        }
+    }
+    for item in &mut case.plan.items {
+        if item.name.as_ref().is_some_and(|name| !spoken.contains(name)) {
+            item.name = None;
+        }
+    }
+}
+
+fn names_in(case: &Case, text: &str) -> Vec<String> {
+    let names = case.plan.items.iter().filter_map(|item| item.name.clone());
+    names.filter(|name| text.contains(&format!("{name}.node"))).collect()
+}
+
+/// Groups the items that belong together: a fault and its end. Each operation is a group of its own.
+pub(super) fn groups(plan: &Plan<Json>) -> Vec<Vec<u32>> {
+    let mut groups = Vec::new();
+    let mut is_taken = vec![false; plan.items.len()];
+    for first in 0..plan.items.len() {
+        if is_taken[first] {
+            continue;
+        }
+        let mut group = vec![plan.address(first)];
+        let begin = &plan.items[first];
+        let mut later = first;
+        while later + 1 < plan.items.len() {
+            later += 1;
+            if is_taken[later] {
+                continue;
+            }
+            if begins_again(begin, &plan.items[later]) {
+                break;
+            }
+            if ends(begin, &plan.items[later]) {
+                is_taken[later] = true;
+                group.push(plan.address(later));
+            }
+        }
+        groups.push(group);
+    }
+    groups
+}
+
+/// Whether `later` is another fault of the same kind on the same node. Ends after it belong to that fault.
+fn begins_again(begin: &Item<Json>, later: &Item<Json>) -> bool {
+    begin.name.is_none()
+        && !is_operation(begin)
+        && begin.action.family().is_some()
+        && begin.action.word() == later.action.word()
+        && later.action.family().is_some()
+        && nodes_of(&begin.action) == nodes_of(&later.action)
+}
+
+fn ends(begin: &Item<Json>, later: &Item<Json>) -> bool {
+    if let (Some(name), Some(ended)) = (&begin.name, later.action.ended_item()) {
+        return name == ended;
+    }
+    let kind = later.action.kind();
+    let is_end = kind != begin.action.kind() || later.action.parts().into_iter().any(Part::is_end);
+    // A `heal` or `release` without a name ends everything, so it belongs to no single fault.
+    let is_of_one = !later.action.parts().into_iter().any(|part| matches!(part, Part::Ended(_)));
+    is_end
+        && is_of_one
+        && begin.action.kind().traits().ended_by == Some(kind)
+        && nodes_of(&begin.action) == nodes_of(&later.action)
+}
+
+/// The addresses of the faults that are not over at `time`.
+pub(super) fn lasting(plan: &Plan<Json>, time: SimTime) -> BTreeSet<u32> {
+    let is_over = |place: usize, begin: &Item<Json>| {
+        let Some(end) = begin.action.kind().traits().ended_by else {
+            return time_of(begin).is_none_or(|own| own < time);
+        };
+        let ends_all = |later: &Item<Json>| match &later.action {
+            Action::Heal(None) | Action::Release(None) => later.action.kind() == end,
+            Action::Calm => !matches!(end, ActionKind::Restart | ActionKind::Resume),
+            _ => false,
+        };
+        // Rounding moves items, so the order of the plan is not that of their times.
+        let is_between = |other: usize, later: &Item<Json>| match (time_of(begin), time_of(later)) {
+            (Some(first), Some(second)) => (first, place) < (second, other) && second <= time,
+            _ => place < other,
+        };
+        let mut items = plan.items.iter().enumerate();
+        items.any(|(other, later)| {
+            is_between(other, later) && (ends(begin, later) || ends_all(later))
+        })
+    };
+    let faults = plan.items.iter().enumerate().filter(|(_, item)| is_fault(item));
+    faults
+        .filter(|(place, item)| !is_over(*place, item))
+        .map(|(place, _)| plan.address(place))
+        .collect()
+}
+
+/// The case with its end at `stop_at`, without later items.
+pub(super) fn until(case: &Case, stop_at: SimTime) -> Case {
+    let is_late = |_: u32, item: &Item<Json>| time_of(item).is_some_and(|time| stop_at < time);
+    let mut shorter = without(case, is_late);
+    shorter.stop_at = stop_at;
+    for item in &mut shorter.plan.items {
+        for part in item.action.parts_mut() {
+            if let PartMut::Flapping(flapping) = part {
+                flapping.until = flapping.until.min(stop_at.saturating_add(NANOSECOND));
+            }
+        }
+    }
+    shorter
+}
+
+/// The case with the nodes up to `n{count}` only, without actions on the others.
+pub(super) fn with_nodes(case: &Case, count: u32) -> Case {
+    let is_there = |id: &NodeId| id.0 <= count;
+    let mut smaller = case.clone();
+    for item in &mut smaller.plan.items {
+        for part in item.action.parts_mut() {
+            match part {
+                PartMut::Cut(cut) => keep_nodes(cut, count),
+                PartMut::Flapping(flapping) => keep_nodes(&mut flapping.cut, count),
+                PartMut::Entry(to) => {
+                    if matches!(to, Some(Target::Node(id)) if !is_there(id)) {
+                        *to = None;
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+    let mut smaller = without(&smaller, |_, item| {
+        nodes_of(&item.action).iter().any(|id| !is_there(id)) || is_empty(&item.action)
+    });
+    smaller.nodes = count;
+    smaller.clocks.truncate(count as usize);
+    smaller.wall_clocks.truncate(count as usize);
+    if let Some(entries) = &mut smaller.clients.entries {
+        entries.retain(is_there);
+    }
+    smaller.links.overrides.retain(|(from, to), _| is_there(from) && is_there(to));
+    if let Some(geography) = &mut smaller.links.geography {
+        let mut own = geography.as_ref().clone();
+        own.of_node.truncate(count as usize);
+        *geography = own.into();
+    }
+    smaller
+}
+
+fn keep_nodes(cut: &mut Cut, count: u32) {
+    let is_there = |target: &Target| !matches!(target, Target::Node(id) if count < id.0);
+    match cut {
+        Cut::Groups(groups) => {
+            for group in groups.iter_mut() {
+                group.retain(is_there);
+            }
+            groups.retain(|group| !group.is_empty());
+        }
+        Cut::OneWay(one, other) | Cut::Between(one, other) => {
+            one.retain(is_there);
+            other.retain(is_there);
+        }
+        Cut::Isolate(_) | Cut::Halves | Cut::Minority | Cut::Bridge(_) | Cut::Ring => {}
+    }
+}
+
+/// Whether an action is a cut that closes no links any more.
+pub(super) fn is_empty(action: &Action<Json>) -> bool {
+    action.parts().into_iter().any(|part| match part {
+        Part::Cut(Cut::Groups(groups)) => groups.is_empty(),
+        Part::Cut(Cut::OneWay(one, other) | Cut::Between(one, other)) => {
+            one.is_empty() || other.is_empty()
+        }
+        _ => false,
+    })
+}
+
+/// Whether items end or use only what began before them.
+pub(super) fn is_in_order(plan: &Plan<Json>) -> bool {
+    let begin_of = |name: &str| {
+        let named = plan.items.iter().enumerate();
+        let mut named = named.filter(|(_, item)| item.name.as_deref() == Some(name));
+        named.next().map(|(place, item)| (time_of(item), place))
+    };
+    let mut items = plan.items.iter().enumerate();
+    items.all(|(place, item)| {
+        let is_after = |name: &str| match (begin_of(name), time_of(item)) {
+            (Some((Some(begin), first)), Some(time)) => (begin, first) < (time, place),
+            _ => true,
+        };
+        let is_flapping = item.action.parts().into_iter().all(|part| match (part, time_of(item)) {
+            (Part::Flapping(flapping), Some(time)) => time < flapping.until,
+            _ => true,
+        });
+        is_flapping && mentioned(item).into_iter().all(is_after)
+    })
+}
+
+/// The largest number of nodes that the plan keeps down at one time.
+pub(super) fn down_at_once(case: &Case) -> usize {
+    let mut timed: Vec<(SimTime, usize)> = case
+        .plan
+        .items
+        .iter()
+        .enumerate()
+        .filter_map(|(place, item)| Some((time_of(item)?, place)))
+        .collect();
+    timed.sort_unstable();
+    let mut down: BTreeSet<NodeId> = BTreeSet::new();
+    let mut most = 0;
+    for (_, place) in timed {
+        let action = &case.plan.items[place].action;
+        let nodes = nodes_of(action);
+        if action.kind().traits().node == NodeChange::Down {
+            down.extend(nodes);
+        } else if action.kind() == ActionKind::Restart {
+            down.retain(|id| !nodes.contains(id));
+        }
+        most = most.max(down.len());
+    }
+    most
+}
+
+/// The client of an operation; `None` for other items.
+pub(super) const fn client_of(item: &Item<Json>) -> Option<orrery_sim::ClientId> {
+    match &item.action {
+        Action::Request { client, .. } => Some(*client),
+        _ => None,
+    }
+}

@@ -1,0 +1,219 @@
+//! Shrinks a failing run to the smallest one that still fails in the same way, by delta debugging on all its inputs. A
+//! run is data before it starts, and every random draw has an address. So removing one thing changes nothing else, and
+//! the difference shows what it was needed for.
+//!
+//! First the run is made explicit ([`Witness`]) and ends where it fails. Then it loses items of its plan and operations
+//! of its clients, in ever smaller chunks, and nodes from the last one on. Then its distributions and numbers become
+//! simpler. These passes repeat until none finds anything. Each candidate is run, and kept only if it fails with the
+//! same [`Fingerprint`].
+
+mod edit;
+mod explicit;
+mod fingerprint;
+mod heal;
+mod search;
+mod story;
+mod values;
+mod witness;
+
+use orrery_sim::SimTime;
+use serde::Serialize;
+
+use crate::run::case::{Case, CaseError, Lasting, RunOptions};
+use crate::run::report::{PURITY, Report, Verdict};
+use crate::subject::Subject;
+
+use explicit::Extent;
+use search::Search;
+
+pub use explicit::draws;
+pub use fingerprint::Fingerprint;
+#[expect(deprecated, reason = "a name of release 0.1.0")]
+pub use story::last_events;
+pub use story::{event_line, last_figure, story};
+pub use witness::{Asked, Happened, Witness};
+
+/// The default limit on the number of runs.
+pub const RUNS: u64 = 2_000;
+
+/// How a failure is shrunk.
+#[derive(Clone, Copy)]
+pub struct ShrinkOptions<'a> {
+    /// The largest number of runs.
+    pub runs: u64,
+    /// Called after each run with the number of runs so far, and how many items and operations are left.
+    pub progress: &'a dyn Fn(u64, usize),
+}
+
+impl Default for ShrinkOptions<'_> {
+    fn default() -> Self {
+        Self { runs: RUNS, progress: &|_, _| {} }
+    }
+}
+
+/// The size of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Size {
+    /// How many items of its plan are not requests.
+    pub items: usize,
+    /// How many operations clients invoke.
+    pub operations: usize,
+    /// How many nodes it has.
+    pub nodes: u32,
+    /// How many events it has.
+    pub events: u64,
+    /// Its end, in nanoseconds.
+    pub stop_at_ns: u64,
+}
+
+impl Size {
+    /// The size of a case and its run.
+    pub(crate) fn of(case: &Case, report: &Report) -> Self {
+        let operations = case.plan.items.iter().filter(|item| edit::is_operation(item)).count();
+        Self {
+            items: case.plan.items.len() - operations,
+            operations,
+            nodes: case.nodes,
+            events: report.events,
+            stop_at_ns: case.stop_at.as_nanos(),
+        }
+    }
+
+    /// The number of items and operations.
+    pub const fn total(&self) -> usize {
+        self.items + self.operations
+    }
+
+    /// What is left of a run of the size `first`, as in "2 of 3 nodes, 2 of 37 faults, 3 of 31 operations and 24 of 102
+    /// events". A run with fewer faults can have more events, because its nodes are up for longer.
+    pub fn left_of(&self, first: &Self) -> String {
+        let events = if self.events <= first.events {
+            format!("{} of {} events", self.events, first.events)
+        } else {
+            format!("{} events, where the first run had {}", self.events, first.events)
+        };
+        format!(
+            "{} of {} nodes, {} of {} faults, {} of {} operations and {events}",
+            self.nodes, first.nodes, self.items, first.items, self.operations, first.operations
+        )
+    }
+}
+
+/// The result of shrinking a failure.
+#[derive(Clone, Debug)]
+pub struct Shrunk {
+    /// The smallest case that was found.
+    pub case: Case,
+    /// The report of its run.
+    pub report: Report,
+    /// What all smaller runs have in common with the first failure.
+    pub fingerprint: Fingerprint,
+    /// The original size, with the items of the plan and the operations before the end.
+    pub before: Size,
+    /// The size of the smallest case.
+    pub after: Size,
+    /// How many runs were made.
+    pub runs: u64,
+    /// Whether the limit on runs was reached, so that a smaller case may exist.
+    pub is_spent: bool,
+    /// Whether each smaller run was repeated without the planted bugs, and then did not fail in this way.
+    pub has_control: bool,
+    /// Whether every item has a fixed time and node. Otherwise the failure disappeared when they were made explicit.
+    pub is_explicit: bool,
+}
+
+/// Shrinks the failing run of `case` as far as possible.
+///
+/// # Errors
+/// If the case cannot be run, or does not fail.
+pub fn shrink(
+    subject: &dyn Subject,
+    case: &Case,
+    options: &ShrinkOptions<'_>,
+) -> Result<Shrunk, CaseError> {
+    let witness = subject.witness(case)?;
+    let failure = match (&witness.report.violation, witness.report.verdict) {
+        (Some(failure), _) if failure.found_by == PURITY => {
+            let facts = failure.facts.join("\n  ");
+            return Err(CaseError(format!("only a run that repeats can be shrunk:\n  {facts}")));
+        }
+        (Some(failure), Verdict::Fail) => failure.clone(),
+        (_, verdict) => {
+            return Err(CaseError(format!(
+                "the run of seed {} ends {verdict}: only a failing one can be shrunk",
+                case.seed
+            )));
+        }
+    };
+    let fingerprint = Fingerprint::of(&failure);
+    let is_goal = failure.is_goal();
+    let control = has_control(subject, case, &fingerprint)?;
+    let mut search = Search::new(subject, &witness, fingerprint, is_goal, control, options);
+    search.runs += 1 + u64::from(!case.bugs.is_empty());
+    let is_explicit = start(&mut search, &witness)?;
+    let before = size_before(&witness);
+    search.shrink(witness.case.plan.crash_limit.as_ref().map(|limit| limit.nodes));
+    let after = Size::of(&search.best, &search.report);
+    Ok(Shrunk {
+        before,
+        after,
+        runs: search.runs,
+        is_spent: search.is_spent(),
+        has_control: search.control,
+        is_explicit,
+        fingerprint: search.wanted,
+        case: search.best,
+        report: search.report,
+    })
+}
+
+/// The size of the original run, including the operations that clients invoked.
+fn size_before(witness: &Witness) -> Size {
+    let own = Size::of(&witness.case, &witness.report);
+    Size { operations: own.operations + witness.asked.len(), ..own }
+}
+
+/// Whether the planted bugs cause the failure: without them, the run does not fail in this way. Smaller runs must then
+/// pass the same test.
+fn has_control(
+    subject: &dyn Subject,
+    case: &Case,
+    fingerprint: &Fingerprint,
+) -> Result<bool, CaseError> {
+    if case.bugs.is_empty() {
+        return Ok(false);
+    }
+    let without = Case { bugs: vec![], ..case.clone() };
+    let report = subject.run(&without, &RunOptions::default())?;
+    Ok(report.violation.as_ref().map(Fingerprint::of).as_ref() != Some(fingerprint))
+}
+
+/// Finds the most explicit form of the run that still fails. Returns whether it is completely explicit.
+fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> {
+    const EXTENTS: [Extent; 5] = [
+        Extent { operations: true, moments: true, effective: true },
+        Extent { operations: true, moments: true, effective: false },
+        Extent { operations: false, moments: true, effective: false },
+        Extent { operations: true, moments: false, effective: false },
+        Extent { operations: false, moments: false, effective: false },
+    ];
+    // A goal that recurs needs clients that keep asking.
+    let checks = &witness.case.checks;
+    let recurs = checks.lasting(&search.wanted.rule) == Some(Lasting::Recurs);
+    for extent in EXTENTS.into_iter().filter(|extent| !(recurs && extent.operations)) {
+        let mut case = explicit::explicit(witness, extent, search.heal.as_ref());
+        search.judge_only_what_failed(&mut case);
+        if search.attempt(case) {
+            return Ok(extent.operations && extent.moments);
+        }
+    }
+    Err(CaseError(format!(
+        "the failure of seed {} is gone once its swarm is written down as a plan; please report this scenario",
+        witness.case.seed
+    )))
+}
+
+/// The end of a run that fails at `time`, late enough to include that moment.
+const fn end_after(time: u64) -> SimTime {
+    SimTime::from_nanos(time).saturating_add(explicit::NANOSECOND)
+}

@@ -1,0 +1,397 @@
+//! Searches for a smaller run: the candidates, and the passes that create them.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::plan::{CrashLimit, Item};
+use orrery_sim::{Digest, SimTime};
+use serde_json::Value as Json;
+
+use crate::run::case::{Case, RunOptions};
+use crate::run::report::{Report, Verdict};
+use crate::subject::Subject;
+use crate::view::why;
+
+use super::edit::{self, down_at_once, groups, is_in_order, lasting, until, with_nodes, without};
+use super::explicit::time_of;
+use super::heal::Heal;
+use super::{Fingerprint, ShrinkOptions, Witness, end_after};
+
+/// The smallest failing run so far, and the conditions for a smaller one.
+pub(super) struct Search<'a> {
+    subject: &'a dyn Subject,
+    options: &'a ShrinkOptions<'a>,
+    pub wanted: Fingerprint,
+    /// Whether the failure is a missed goal. A smaller run must then leave enough time and opportunity to reach it.
+    is_goal: bool,
+    /// Whether a candidate must not fail in the same way without its planted bugs.
+    pub control: bool,
+    /// The largest number of nodes that the plan of the first run kept down at one time. A run with more would be a
+    /// different failure. It is known once that run is explicit.
+    down_at_most: Option<usize>,
+    /// The limit that the fault model sets for nodes that are down, if the explicit run keeps to it.
+    crash_limit: Option<u32>,
+    /// The end of the faults, if a goal was missed after it.
+    pub heal: Option<Heal>,
+    pub best: Case,
+    pub report: Report,
+    pub runs: u64,
+    /// The digests of all candidates so far.
+    seen: BTreeSet<String>,
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(
+        subject: &'a dyn Subject,
+        witness: &Witness,
+        wanted: Fingerprint,
+        is_goal: bool,
+        control: bool,
+        options: &'a ShrinkOptions<'a>,
+    ) -> Self {
+        Self {
+            subject,
+            options,
+            heal: is_goal.then(|| Heal::before(&wanted.rule, witness)).flatten(),
+            wanted,
+            is_goal,
+            control,
+            down_at_most: None,
+            crash_limit: None,
+            best: witness.case.clone(),
+            report: witness.report.clone(),
+            runs: 0,
+            seen: BTreeSet::new(),
+        }
+    }
+
+    pub(super) const fn is_spent(&self) -> bool {
+        // The last two runs are for `fewer_repairs`.
+        let reserved = if self.heal.is_some() && self.down_at_most.is_some() { 2 } else { 0 };
+        self.options.runs <= self.runs + reserved
+    }
+
+    /// Removes the goals that were not missed, because a shorter run may not have the time to reach them.
+    pub(super) fn judge_only_what_failed(&self, case: &mut Case) {
+        let rule = &self.wanted.rule;
+        case.checks.goals.retain(|goal| self.is_goal && goal.name == *rule);
+    }
+
+    /// Whether the search must not remove operations or healing. A run in which the goal cannot be reached also misses
+    /// it, and only a control run would detect this.
+    const fn is_cautious(&self) -> bool {
+        self.is_goal && !self.control
+    }
+
+    /// Runs a candidate and keeps it if it fails in the same way as the first run.
+    pub(super) fn attempt(&mut self, candidate: Case) -> bool {
+        if self.is_spent() || !is_in_order(&candidate.plan) || self.is_harsher(&candidate) {
+            return false;
+        }
+        let text = format!("{candidate:?}");
+        let Ok(digest) = Digest::of(&text) else { return false };
+        if !self.seen.insert(digest.to_string()) {
+            return false;
+        }
+        self.runs += 1;
+        let left = self.best.plan.items.len();
+        (self.options.progress)(self.runs, left);
+        let Some(report) = self.fails(&candidate) else { return false };
+        if self.control {
+            self.runs += 1;
+            if self.fails(&Case { bugs: vec![], ..candidate.clone() }).is_some() {
+                return false;
+            }
+        }
+        if !self.keeps_to_crash_limit(&candidate, &report.digest) {
+            return false;
+        }
+        self.best = candidate;
+        self.report = report;
+        true
+    }
+
+    /// Whether the plan of a candidate has more nodes down than the first run, or a fault that has lost its end and can
+    /// prevent the goal.
+    fn is_harsher(&self, candidate: &Case) -> bool {
+        let Some(down_at_most) = self.down_at_most else { return false };
+        let (own, best) = (&candidate.plan, &self.best.plan);
+        down_at_most < down_at_once(candidate)
+            || (self.is_cautious()
+                && !lasting(own, SimTime::MAX).is_subset(&lasting(best, SimTime::MAX)))
+            || self
+                .heal
+                .as_ref()
+                .is_some_and(|heal| !heal.outliving(own).is_subset(&heal.outliving(best)))
+    }
+
+    /// Whether the run of `case`, which has this digest, stays the same under the crash limit of the swarm. A plan does
+    /// not show which nodes stop after a failed sync, or for how long they recover.
+    fn keeps_to_crash_limit(&mut self, case: &Case, digest: &str) -> bool {
+        let faults = case.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
+        let can_exceed = |nodes: &u32| *nodes < case.nodes && (*nodes as usize) < faults;
+        let Some(nodes) = self.crash_limit.filter(can_exceed) else { return true };
+        if self.is_spent() {
+            return false;
+        }
+        self.runs += 1;
+        let mut limited = case.clone();
+        limited.plan.crash_limit = Some(CrashLimit { items: 0..case.plan.items.len(), nodes });
+        self.subject.run(&limited, &RunOptions::default()).is_ok_and(|own| own.digest == digest)
+    }
+
+    /// Runs a case. Returns its report if it fails in the same way as the first run.
+    fn fails(&self, case: &Case) -> Option<Report> {
+        let report = self.subject.run(case, &RunOptions::default()).ok()?;
+        let failure = report.violation.as_ref().filter(|_| report.verdict == Verdict::Fail)?;
+        let mut found = Fingerprint::of(failure);
+        // An incorrect history stays incorrect, even if a shorter one contradicts itself in another way.
+        if failure.is_of_history() {
+            found.class.clone_from(&self.wanted.class);
+        }
+        (found == self.wanted).then_some(report)
+    }
+
+    /// Repeats all passes until none of them finds a smaller run. `crash_limit` is that of the first run.
+    pub(super) fn shrink(&mut self, crash_limit: Option<u32>) {
+        self.down_at_most = Some(down_at_once(&self.best));
+        self.crash_limit = crash_limit;
+        // The limit does not bind the scenario's own plan, which may exceed it.
+        if !self.keeps_to_crash_limit(&self.best.clone(), &self.report.digest.clone()) {
+            self.crash_limit = None;
+        }
+        self.shorten();
+        self.only_causes();
+        self.few_clients();
+        loop {
+            let before = format!("{:?}", self.best);
+            self.fewer_groups();
+            self.heal_all_nodes();
+            self.shorten();
+            self.fewer_nodes();
+            self.fewer_items();
+            self.plainer_world();
+            self.shorten();
+            let is_done = before == format!("{:?}", self.best) && !self.other_luck();
+            if is_done || self.is_spent() {
+                break;
+            }
+        }
+        self.rounder_values();
+        self.few_clients();
+        self.fewer_repairs();
+    }
+
+    /// Whether the item with this address must stay as it is.
+    pub(super) fn is_fixed(&self, address: u32) -> bool {
+        self.heal.as_ref().is_some_and(|heal| heal.has(address))
+    }
+
+    /// The units without the items that must stay.
+    fn removable(&self, mut units: Vec<Vec<u32>>) -> Vec<Vec<u32>> {
+        for unit in &mut units {
+            unit.retain(|address| !self.is_fixed(*address));
+        }
+        units.retain(|unit| !unit.is_empty());
+        units
+    }
+
+    /// Heals the nodes outside of the core too.
+    fn heal_all_nodes(&mut self) {
+        if let Some(candidate) = self.heal.as_ref().and_then(|heal| heal.of_all_nodes(&self.best)) {
+            self.attempt(candidate);
+        }
+    }
+
+    /// Removes the items of the heal that change nothing. It is the last pass, so no fault can come to need them.
+    fn fewer_repairs(&mut self) {
+        let Some(heal) = &self.heal else { return };
+        let Ok(witness) = self.subject.witness(&self.best) else { return };
+        let candidate = heal.without_idle_repairs(&self.best, &witness);
+        self.runs += 2;
+        if let Some(report) = self.fails(&candidate) {
+            (self.best, self.report) = (candidate, report);
+        }
+    }
+
+    /// Ends the run where it fails.
+    pub(super) fn shorten(&mut self) {
+        if self.is_goal {
+            if self.control {
+                self.halve_the_end(SimTime::ZERO);
+            }
+            return;
+        }
+        let Some(failure) = &self.report.violation else { return };
+        let failed = end_after(failure.time_ns);
+        if failed < self.best.stop_at && !self.attempt(until(&self.best, failed)) {
+            // A check of the whole history may need a longer run.
+            self.halve_the_end(failed);
+        }
+    }
+
+    /// Searches for the earliest end after `least` by bisection.
+    fn halve_the_end(&mut self, least: SimTime) {
+        const STEPS: usize = 8;
+        let mut low = least;
+        for _ in 0..STEPS {
+            let span = self.best.stop_at.since(low).as_nanos();
+            let middle = SimTime::from_nanos(low.as_nanos() + span / 2);
+            if !self.attempt(until(&self.best, middle)) {
+                low = middle;
+            }
+        }
+    }
+
+    /// Removes at once what cannot have influenced the failure: operations that no cause of it came from.
+    fn only_causes(&mut self) {
+        if self.is_goal {
+            return;
+        }
+        let Some(event) = self.report.violation.as_ref().map(|failure| failure.event) else {
+            return;
+        };
+        let Ok(session) = self.subject.open(&self.best) else { return };
+        let cone = why::cone(session.as_ref(), event);
+        let of_cause = |event: &u64| Some(session.marks().get(*event as usize - 1)?.time);
+        let times: BTreeSet<SimTime> = cone.events.iter().filter_map(of_cause).collect();
+        let is_late = |_, item: &Item<Json>| {
+            edit::is_operation(item) && time_of(item).is_some_and(|time| !times.contains(&time))
+        };
+        self.attempt(without(&self.best, is_late));
+    }
+
+    /// Removes operations, and faults together with their ends.
+    fn fewer_groups(&mut self) {
+        let mut units = self.removable(groups(&self.best.plan));
+        if self.is_cautious() {
+            units.retain(|unit| self.is_fault(unit));
+        }
+        self.take_out(units);
+    }
+
+    /// Removes single items: the end of a fault without its beginning, or a beginning, which also removes its end.
+    fn fewer_items(&mut self) {
+        if self.is_cautious() {
+            return;
+        }
+        let plan = &self.best.plan;
+        let units = (0..plan.items.len()).map(|place| vec![plan.address(place)]).collect();
+        self.take_out(self.removable(units));
+    }
+
+    /// Whether a group begins with a fault, not with an operation or a general heal.
+    fn is_fault(&self, unit: &[u32]) -> bool {
+        let plan = &self.best.plan;
+        let first = (0..plan.items.len()).find(|place| Some(&plan.address(*place)) == unit.first());
+        first.is_some_and(|place| edit::is_fault(&plan.items[place]))
+    }
+
+    /// Delta debugging: removes chunks of `units` while the run still fails without them. It starts with all units and
+    /// continues with smaller chunks.
+    fn take_out(&mut self, mut units: Vec<Vec<u32>>) {
+        let mut chunk = units.len();
+        while 0 < chunk && !self.is_spent() {
+            let mut any = false;
+            // Later ones come first, because little depends on them.
+            let mut end = units.len();
+            while 0 < end && !self.is_spent() {
+                let start = end.saturating_sub(chunk);
+                let out: BTreeSet<u32> = units[start..end].iter().flatten().copied().collect();
+                if self.attempt(without(&self.best, |place, _| out.contains(&place))) {
+                    units.drain(start..end);
+                    any = true;
+                }
+                end = start;
+            }
+            // Single units are tried again as long as one was removed. In the end, each remaining unit is necessary.
+            chunk = if 1 < chunk { chunk.div_ceil(2).min(chunk - 1) } else { usize::from(any) };
+        }
+    }
+
+    /// Removes parts of the plan under other seeds and with more time. A missing message changes the random draws of
+    /// later messages, so an item may seem necessary although it is not. Returns whether a smaller run was found.
+    fn other_luck(&mut self) -> bool {
+        const SEEDS: u64 = 12;
+        /// Up to this number of units, each is also removed alone.
+        const FEW: usize = 12;
+        if self.is_cautious() {
+            return false;
+        }
+        let units = self.removable(groups(&self.best.plan));
+        // A rare race needs more luck than a common one. Many units left are a sign of one.
+        let seeds = if FEW < units.len() { 4 * SEEDS } else { SEEDS };
+        let mut parts: Vec<Vec<Vec<u32>>> = vec![];
+        if 1 < units.len() {
+            let (first, second) = units.split_at(units.len() / 2);
+            parts.extend([first.to_vec(), second.to_vec()]);
+            parts.push(units.iter().step_by(2).cloned().collect());
+        }
+        if units.len() <= FEW {
+            parts.extend(units.iter().map(|unit| vec![unit.clone()]));
+        } else {
+            parts.extend(units.chunks(units.len().div_ceil(4)).map(<[_]>::to_vec));
+            parts.extend(units.chunks(units.len().div_ceil(8)).map(<[_]>::to_vec));
+        }
+        let end = SimTime::from_nanos(self.best.stop_at.as_nanos().saturating_mul(2));
+        for seed in 0..seeds {
+            for part in &parts {
+                let out: BTreeSet<u32> = part.iter().flatten().copied().collect();
+                let mut candidate = without(&self.best, |place, _| out.contains(&place));
+                candidate.seed = candidate.seed.wrapping_add(seed);
+                candidate.stop_at = if self.is_goal { candidate.stop_at } else { end };
+                if self.attempt(candidate) {
+                    self.shorten();
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Reduces the number of nodes. The remaining ones keep their names.
+    fn fewer_nodes(&mut self) {
+        if self.is_cautious() {
+            return;
+        }
+        for count in 1..self.best.nodes {
+            let mut candidate = with_nodes(&self.best, count);
+            let completed = self.subject.complete_parameters(&candidate.parameters, count);
+            let Ok(parameters) = completed else { continue };
+            candidate.parameters = parameters;
+            let idle = without(&candidate, |_, _| true);
+            let larger = (self.best.clone(), self.report.clone());
+            if !self.attempt(candidate) {
+                continue;
+            }
+            if self.control || larger.0.plan.items.is_empty() {
+                return;
+            }
+            // If fewer nodes fail although nothing happens to them, the rule assumes their number.
+            self.runs += 1;
+            if self.fails(&idle).is_none() {
+                return;
+            }
+            (self.best, self.report) = larger;
+        }
+    }
+
+    /// Removes clients that invoke nothing.
+    fn few_clients(&mut self) {
+        if self.best.clients.workload.is_some() {
+            return;
+        }
+        let asking = self.best.plan.items.iter().filter_map(edit::client_of).max();
+        let count = asking.map_or(0, |client| client.0);
+        let mut candidate = self.best.clone();
+        candidate.clients.count = count;
+        if count < self.best.clients.count {
+            self.attempt(candidate);
+        }
+    }
+
+    /// Tries `change` on the best case. `change` returns `None` if there is nothing to change.
+    pub(super) fn try_change(&mut self, change: impl FnOnce(&mut Case) -> Option<()>) -> bool {
+        let mut candidate = self.best.clone();
+        change(&mut candidate).is_some() && self.attempt(candidate)
+    }
+}

@@ -1,0 +1,241 @@
+//! Runs one scenario with many seeds, on all cores. The result depends only on the seeds. It does not depend on the
+//! threads, on interruptions, or on the number of parts into which the sweep is divided.
+
+mod agreement;
+mod follow;
+mod merge;
+mod outcome;
+mod progress;
+mod report;
+mod shard;
+mod summary;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::subject::Subject;
+
+use progress::Writer;
+use report::Totals;
+
+pub use agreement::{exp, two_sided};
+pub use follow::Follower;
+pub use merge::merge;
+pub use outcome::{Column, Outcome, SweepHeader, Unexpected};
+pub use progress::{ProgressError, is_progress};
+pub use report::{FailedSeed, FamilyOfRuns, Reached, SweepReport};
+pub use shard::Shard;
+pub use summary::Summary;
+
+/// The options of a sweep.
+pub struct SweepOptions<'a> {
+    /// The number of parallel runs; 0 for all cores.
+    pub jobs: usize,
+    /// Stop at the first seed whose run is not as expected.
+    pub stops_at_failure: bool,
+    /// How many failures are described.
+    pub failures_shown: usize,
+    /// Called after each run with the number of finished runs and of those that were not as expected.
+    pub progress: &'a (dyn Fn(u64, u64) + Sync),
+}
+
+/// Runs `case` with each of `seeds`. `token` returns the token that repeats the run of a seed.
+///
+/// # Errors
+/// If the case cannot be run.
+pub fn sweep(
+    subject: &dyn Subject,
+    case: &Case,
+    token: &(dyn Fn(u64) -> String + Sync),
+    seeds: Range<u64>,
+    options: &SweepOptions<'_>,
+) -> Result<SweepReport, CaseError> {
+    Sweep::new(subject, case, seeds, Shard::WHOLE, options).run(token)
+}
+
+/// A sweep that is to be started or continued.
+pub struct Sweep<'a> {
+    subject: &'a dyn Subject,
+    case: &'a Case,
+    options: &'a SweepOptions<'a>,
+    header: SweepHeader,
+    totals: Totals,
+    file: Option<Writer>,
+}
+
+impl<'a> Sweep<'a> {
+    /// The sweep of `case` over those of `seeds` that belong to `shard`.
+    pub fn new(
+        subject: &'a dyn Subject,
+        case: &'a Case,
+        seeds: Range<u64>,
+        shard: Shard,
+        options: &'a SweepOptions<'a>,
+    ) -> Self {
+        let header = SweepHeader::of(subject, case, &seeds, shard);
+        let totals = Totals::new(&header, options.failures_shown);
+        Self { subject, case, options, header, totals, file: None }
+    }
+
+    /// Keeps each run in a progress file, and continues after the runs that are already in it. `what` is the scenario
+    /// with its changes, as on a command line, and `text` identifies the scenario's text.
+    ///
+    /// # Errors
+    /// If the file belongs to another sweep, or cannot be used.
+    pub fn kept_in(
+        mut self,
+        path: &Path,
+        what: String,
+        text: String,
+    ) -> Result<Self, ProgressError> {
+        let own = self.subject.run(self.case, &RunOptions::default());
+        self.header.digest = own.map_err(|error| ProgressError(error.0))?.digest;
+        self.header.what = what;
+        self.header.text = text;
+        let (header, totals) = (&self.header, &mut self.totals);
+        let file = Writer::open(path, header, &mut |outcome| totals.add(header, outcome))?;
+        self.file = Some(file);
+        Ok(self)
+    }
+
+    /// The header of the sweep.
+    pub const fn header(&self) -> &SweepHeader {
+        &self.header
+    }
+
+    /// The number of runs that are already done.
+    pub const fn done(&self) -> u64 {
+        self.totals.runs()
+    }
+
+    /// Makes the remaining runs. `token` returns the token that repeats the run of a seed.
+    ///
+    /// # Errors
+    /// If the case cannot be run, or if the progress file cannot be written.
+    pub fn run(self, token: &(dyn Fn(u64) -> String + Sync)) -> Result<SweepReport, CaseError> {
+        self.run_counting(token, None).map(|(report, _)| report)
+    }
+
+    /// Like [`run`](Self::run). Also returns how many runs had each value of `statistic`.
+    ///
+    /// # Errors
+    /// If the case cannot be run, or if the progress file cannot be written.
+    pub fn run_counting(
+        self,
+        token: &(dyn Fn(u64) -> String + Sync),
+        statistic: Option<&str>,
+    ) -> Result<(SweepReport, BTreeMap<i64, u64>), CaseError> {
+        let Self { subject, case, options, header, totals, file } = self;
+        let pool = rayon::ThreadPoolBuilder::new()
+            .num_threads(options.jobs)
+            .build()
+            .map_err(|error| CaseError(format!("cannot start the sweep threads: {error}")))?;
+        let (seeds, first) = (header.range(), totals.runs());
+        let is_over = options.stops_at_failure && 0 < totals.so_far().failed;
+        let next = AtomicU64::new(first);
+        // No run from this index on matters any more.
+        let end = AtomicU64::new(if is_over { first } else { header.runs() });
+        let order = InOrder {
+            header: &header,
+            options,
+            totals,
+            file,
+            waiting: BTreeMap::new(),
+            is_over,
+            problem: None,
+        };
+        let order = Mutex::new(order);
+        let work = |_: rayon::BroadcastContext<'_>| {
+            loop {
+                let place = next.fetch_add(1, Ordering::Relaxed);
+                if end.load(Ordering::Relaxed) <= place {
+                    return;
+                }
+                let seed = header.shard.seed(&seeds, place);
+                let case = Case { seed, token: String::new(), ..case.clone() };
+                let report = subject.run(&case, &RunOptions::default());
+                let outcome = report.map(|report| Outcome::of(&header, report, token));
+                // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
+                let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);
+                if let Some(last) = order.take(place, outcome) {
+                    end.fetch_min(last, Ordering::Relaxed);
+                }
+            }
+        };
+        pool.broadcast(work);
+        let order = order.into_inner().unwrap_or_else(PoisonError::into_inner);
+        if let Some(problem) = order.problem {
+            return Err(problem);
+        }
+        let runs = order.totals.runs();
+        // The end of the whole range, unless the sweep stopped early.
+        let end =
+            if runs < header.runs() { header.shard.seed(&seeds, runs - 1) + 1 } else { seeds.end };
+        let column = header.statistics.iter().position(|own| Some(own.name.as_str()) == statistic);
+        let counts = column.map(|column| order.totals.values[column].counts()).unwrap_or_default();
+        Ok((order.totals.finish(&header, end), counts))
+    }
+}
+
+/// Adds up runs and writes them to the progress file in the order of their seeds, regardless of which finished first.
+/// Runs that finish early wait here for a slow one. This needs little memory, because they are small and the event
+/// budget limits how long a run takes.
+struct InOrder<'a> {
+    header: &'a SweepHeader,
+    options: &'a SweepOptions<'a>,
+    totals: Totals,
+    file: Option<Writer>,
+    waiting: BTreeMap<u64, Result<Outcome, CaseError>>,
+    /// Whether further runs are ignored.
+    is_over: bool,
+    /// Why there can be no report.
+    problem: Option<CaseError>,
+}
+
+impl InOrder<'_> {
+    /// Takes the outcome of the run with index `place`. If it ends the sweep early, returns the index at which the
+    /// sweep ends.
+    fn take(&mut self, place: u64, outcome: Result<Outcome, CaseError>) -> Option<u64> {
+        self.waiting.insert(place, outcome);
+        let mut lines = String::new();
+        while !self.is_over
+            && let Some(outcome) = self.waiting.remove(&self.totals.runs())
+        {
+            self.is_over = self.add(outcome, &mut lines).unwrap_or_else(|problem| {
+                self.problem = Some(problem);
+                true
+            });
+        }
+        if let Some(file) = &mut self.file
+            && !lines.is_empty()
+            && let Err(error) = file.append(&lines)
+        {
+            self.problem = Some(CaseError(error.0));
+            self.is_over = true;
+        }
+        self.is_over.then(|| self.totals.runs())
+    }
+
+    /// Adds the next run. Returns whether it is the last.
+    fn add(
+        &mut self,
+        outcome: Result<Outcome, CaseError>,
+        lines: &mut String,
+    ) -> Result<bool, CaseError> {
+        let outcome = outcome?;
+        if self.file.is_some() {
+            let line = progress::line(&outcome);
+            lines.push_str(
+                &line.map_err(|error| CaseError(format!("a run cannot be written: {error}")))?,
+            );
+        }
+        self.totals.add(self.header, outcome);
+        let failed = self.totals.so_far().failed;
+        (self.options.progress)(self.totals.runs(), failed);
+        Ok(self.options.stops_at_failure && 0 < failed)
+    }
+}

@@ -1,0 +1,441 @@
+//! The definition of a protocol as a value: everything that the harness needs to know about it. Both a [`Registration`]
+//! with its parameters and a property test provide one. Runs, sessions, recordings and shrinking know a protocol only
+//! by its definition.
+
+use std::sync::Arc;
+
+use serde::de::DeserializeOwned;
+use serde_json::Value as Json;
+
+use orrery_sim::borrowed::HistoryRef;
+use orrery_sim::buggify::Site;
+use orrery_sim::client::{Completion, Generator};
+use orrery_sim::erased::{self, AnyConfig, AnyData, AnyNode, AnyProtocol};
+use orrery_sim::registration::{FaultModel, NoteEntry, Registration, Statistic, Workload};
+use orrery_sim::{
+    Bug, Conformance, Duration, Monitors, Node, NodeId, Panel, Protocol, SimTime, Summarize,
+    Vocabulary, World, WorldRef,
+};
+
+use crate::run::case::Case;
+use crate::run::history::Judgement;
+use crate::run::host::Host;
+use crate::run::model::Judge;
+
+/// A node that can be run, copied and inspected. Implemented for every node with `Clone`, without interior mutability,
+/// and with deserializable operations.
+pub trait Testable:
+    Node<Protocol: Protocol<Operation: DeserializeOwned>> + Clone + Send + Sync + 'static
+{
+}
+
+impl<N> Testable for N where
+    N: Node<Protocol: Protocol<Operation: DeserializeOwned>> + Clone + Send + Sync + 'static
+{
+}
+
+/// The configuration of a node.
+pub type ConfigOf<N> = <<N as Node>::Protocol as Protocol>::Config;
+/// The operations of a node's clients.
+pub type OperationOf<N> = <<N as Node>::Protocol as Protocol>::Operation;
+
+/// A protocol with its parameters decided. Its methods are not called while a run executes, so they do not slow it
+/// down.
+pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
+    /// The same protocol with other parameters.
+    ///
+    /// # Errors
+    /// What is wrong with them.
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String>;
+    /// All parameters, including defaults.
+    ///
+    /// # Errors
+    /// If they cannot be serialized.
+    fn parameters(&self) -> Result<Json, String>;
+    /// Their JSON Schema.
+    fn parameters_schema(&self) -> Json;
+
+    /// As [`Registration::NAME`].
+    fn name(&self) -> &'static str;
+    /// As [`Registration::SUMMARY`].
+    fn summary(&self) -> &'static str;
+    /// As [`Registration::BUGS`].
+    fn bugs(&self) -> &[Bug];
+    /// As [`Registration::PROBES`].
+    fn probes(&self) -> &'static [&'static str];
+    /// As [`Registration::SITES`].
+    fn sites(&self) -> &'static [Site];
+    /// As [`Registration::MOMENTS`].
+    fn moments(&self) -> &'static [&'static str] {
+        &[]
+    }
+    /// As [`Registration::VOCABULARY`], completed by the names that other constants declare.
+    fn vocabulary(&self) -> Option<Vocabulary> {
+        None
+    }
+    /// As [`Registration::ADMINISTRATIVE`].
+    fn administrative(&self) -> &'static [&'static str];
+    /// As [`Registration::STATISTICS`].
+    fn statistics(&self) -> &'static [Statistic];
+
+    /// As [`Registration::set_up`].
+    ///
+    /// # Errors
+    /// If the parameters contradict each other.
+    fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String>;
+    /// As [`Registration::monitors`].
+    fn monitors(&self, nodes: u32) -> Box<dyn Panel<N>>;
+    /// As [`Registration::conformance`].
+    fn conformance(&self) -> Option<Box<dyn Conformance>> {
+        None
+    }
+    /// As [`Registration::SUMMARIZE`].
+    fn summarize(&self) -> Option<Summarize<N>> {
+        #[expect(deprecated, reason = "programs written for release 0.1.0 define it")]
+        self.glance()
+    }
+    /// The name of [`summarize`](Self::summarize) in release 0.1.0.
+    #[deprecated(note = "define `summarize`")]
+    fn glance(&self) -> Option<Summarize<N>> {
+        None
+    }
+    /// As [`Registration::statistics`].
+    fn measure(
+        &self,
+        world: WorldRef<'_, N>,
+        notes: &mut dyn Iterator<Item = NoteEntry<N::Protocol>>,
+    ) -> Vec<Option<i64>>;
+    /// As [`Registration::is_measured`].
+    fn is_measured(&self, _note: &<N::Protocol as Protocol>::Note) -> bool {
+        true
+    }
+    /// Parses an operation as scenarios write it.
+    ///
+    /// # Errors
+    /// If the protocol does not have such an operation: what is wrong with it.
+    fn operation(&self, written: &Json) -> Result<OperationOf<N>, String>;
+    /// As [`Registration::generator`].
+    ///
+    /// # Errors
+    /// If the workload names an operation that the protocol does not have.
+    fn generator(&self, workload: &Workload) -> Result<Generator<OperationOf<N>>, String>;
+    /// What completes operations by earlier answers, if they depend on them.
+    fn completion(&self) -> Option<Completion<N::Protocol>> {
+        None
+    }
+    /// As [`Registration::entries`].
+    fn entries(&self, nodes: u32) -> Vec<NodeId>;
+    /// As [`Registration::fault_model`].
+    fn fault_model(&self, nodes: u32) -> FaultModel;
+    /// As [`Registration::message_lifetime`].
+    fn message_lifetime(&self) -> Option<Duration> {
+        None
+    }
+    /// As [`Registration::is_core`].
+    fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool;
+    /// As [`Registration::has_core`].
+    fn has_core(&self, _world: WorldRef<'_, N>) -> Option<bool> {
+        None
+    }
+
+    /// Draws what else the seed of `case` decides about its world, in addition to the faults of its swarm.
+    fn draw(&self, _case: &mut Case) {}
+
+    /// Sets what no case can say in the world of `case`, before its first event.
+    #[doc(hidden)]
+    fn prepare(&self, _case: &Case, _world: &mut World<AnyNode>) {}
+
+    /// Checks whether the history is linearizable for a model that the definition itself provides; `None` if `model` is
+    /// one of [`MODELS`](crate::history::MODELS).
+    ///
+    /// # Errors
+    /// If the model does not know an operation or an output.
+    fn linearizable(
+        &self,
+        _model: &str,
+        _history: HistoryRef<'_, N::Protocol>,
+    ) -> Option<Result<Judgement, String>> {
+        None
+    }
+
+    /// The names of the models that the definition itself provides.
+    fn models(&self) -> Vec<String> {
+        vec![]
+    }
+
+    /// What runs the nodes, if they are programs outside of the simulator.
+    fn host(&self) -> Option<&dyn Host> {
+        None
+    }
+
+    /// Recognizes the goal or probe of this name, if a definition has one that no predicate of a scenario can express.
+    fn watch(&self, _name: &str) -> Option<Box<dyn Watch<N>>> {
+        None
+    }
+}
+
+/// Watches a run for something.
+pub trait Watch<N: Node = AnyNode>: Send {
+    /// Tells the watch of a goal its case, with the swarm drawn, before the first event.
+    fn begin(&mut self, _case: &Case) {}
+    /// Whether it is true after the last event. Only what happened from `since` on counts.
+    fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool;
+    /// A copy that continues independently.
+    fn copy(&self) -> Box<dyn Watch<N>>;
+}
+
+impl<N: Node> Clone for Box<dyn Watch<N>> {
+    fn clone(&self) -> Self {
+        (**self).copy()
+    }
+}
+
+/// Parses an operation.
+pub(crate) fn read<O: DeserializeOwned>(written: &Json) -> Result<O, String> {
+    serde_json::from_value(written.clone()).map_err(|error| error.to_string())
+}
+
+/// The models of a protocol's clients.
+pub(crate) type Judges<N> = Vec<Arc<dyn Judge<<N as Node>::Protocol>>>;
+
+/// A registered protocol with its parameters.
+struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>);
+
+/// The protocol registered by `R`, with its default parameters.
+pub fn definition<R: Registration>() -> Arc<dyn Definition<R::Node>> {
+    definition_with::<R>(vec![])
+}
+
+/// The protocol registered by `R`, with its default parameters and with models of its own.
+pub(crate) fn definition_with<R: Registration>(
+    models: Judges<R::Node>,
+) -> Arc<dyn Definition<R::Node>> {
+    Arc::new(DefinitionOf::<R>(R::Parameters::default(), models))
+}
+
+impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<R::Node>>, String> {
+        let read = serde_json::from_value(parameters.clone());
+        let own = |read| Ok(Arc::new(Self(read, self.1.clone())) as _);
+        read.map_or_else(|error: serde_json::Error| Err(error.to_string()), own)
+    }
+    fn parameters(&self) -> Result<Json, String> {
+        serde_json::to_value(&self.0).map_err(|error| error.to_string())
+    }
+    fn parameters_schema(&self) -> Json {
+        schemars::schema_for!(R::Parameters).to_value()
+    }
+    fn name(&self) -> &'static str {
+        R::NAME
+    }
+    fn summary(&self) -> &'static str {
+        R::SUMMARY
+    }
+    fn bugs(&self) -> &'static [Bug] {
+        R::BUGS
+    }
+    fn probes(&self) -> &'static [&'static str] {
+        R::PROBES
+    }
+    fn sites(&self) -> &'static [Site] {
+        R::SITES
+    }
+    fn moments(&self) -> &'static [&'static str] {
+        R::MOMENTS
+    }
+    fn vocabulary(&self) -> Option<Vocabulary> {
+        let (administrative, probes) = (R::ADMINISTRATIVE, R::PROBES);
+        R::VOCABULARY.map(|declared| Vocabulary { administrative, probes, ..declared })
+    }
+    fn administrative(&self) -> &'static [&'static str] {
+        R::ADMINISTRATIVE
+    }
+    fn statistics(&self) -> &'static [Statistic] {
+        R::STATISTICS
+    }
+    fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<R::Node>>, String> {
+        R::set_up(&self.0, nodes)
+    }
+    fn monitors(&self, nodes: u32) -> Box<dyn Panel<R::Node>> {
+        Box::new(R::monitors(&self.0, nodes).into_iter().collect::<Monitors<_>>())
+    }
+    fn conformance(&self) -> Option<Box<dyn Conformance>> {
+        R::conformance()
+    }
+    fn summarize(&self) -> Option<Summarize<R::Node>> {
+        R::SUMMARIZE
+    }
+    fn measure(
+        &self,
+        world: WorldRef<'_, R::Node>,
+        notes: &mut dyn Iterator<Item = NoteEntry<<R::Node as Node>::Protocol>>,
+    ) -> Vec<Option<i64>> {
+        if R::STATISTICS.is_empty() {
+            return vec![];
+        }
+        R::statistics(world, &notes.collect::<Vec<_>>())
+    }
+    fn is_measured(&self, note: &<<R::Node as Node>::Protocol as Protocol>::Note) -> bool {
+        R::is_measured(note)
+    }
+    fn operation(&self, written: &Json) -> Result<OperationOf<R::Node>, String> {
+        read(written)
+    }
+    fn generator(&self, workload: &Workload) -> Result<Generator<OperationOf<R::Node>>, String> {
+        R::generator(workload)
+    }
+    fn entries(&self, nodes: u32) -> Vec<NodeId> {
+        R::entries(&self.0, nodes)
+    }
+    fn fault_model(&self, nodes: u32) -> FaultModel {
+        R::fault_model(&self.0, nodes)
+    }
+    fn message_lifetime(&self) -> Option<Duration> {
+        R::message_lifetime(&self.0)
+    }
+    fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
+        R::is_core(&self.0, nodes, set)
+    }
+    fn has_core(&self, world: WorldRef<'_, R::Node>) -> Option<bool> {
+        R::has_core(world)
+    }
+    fn models(&self) -> Vec<String> {
+        self.1.iter().map(|model| model.name()).collect()
+    }
+    fn linearizable(
+        &self,
+        model: &str,
+        history: HistoryRef<'_, <R::Node as Node>::Protocol>,
+    ) -> Option<Result<Judgement, String>> {
+        self.1.iter().find(|own| own.name() == model)?.judge(history)
+    }
+}
+
+/// The definition without the type `N`, for all code that knows a protocol as a value. That code is compiled only once.
+pub fn erased<N: Testable>(definition: Arc<dyn Definition<N>>) -> Arc<dyn Definition> {
+    Arc::new(AnyDefinition(definition))
+}
+
+struct AnyDefinition<N: Node>(Arc<dyn Definition<N>>);
+
+impl<N: Testable> Definition for AnyDefinition<N> {
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition>, String> {
+        self.0.with(parameters).map(erased)
+    }
+    fn parameters(&self) -> Result<Json, String> {
+        self.0.parameters()
+    }
+    fn parameters_schema(&self) -> Json {
+        self.0.parameters_schema()
+    }
+    fn name(&self) -> &'static str {
+        self.0.name()
+    }
+    fn summary(&self) -> &'static str {
+        self.0.summary()
+    }
+    fn bugs(&self) -> &[Bug] {
+        self.0.bugs()
+    }
+    fn probes(&self) -> &'static [&'static str] {
+        self.0.probes()
+    }
+    fn sites(&self) -> &'static [Site] {
+        self.0.sites()
+    }
+    fn moments(&self) -> &'static [&'static str] {
+        self.0.moments()
+    }
+    fn vocabulary(&self) -> Option<Vocabulary> {
+        self.0.vocabulary()
+    }
+    fn administrative(&self) -> &'static [&'static str] {
+        self.0.administrative()
+    }
+    fn statistics(&self) -> &'static [Statistic] {
+        self.0.statistics()
+    }
+    fn set_up(&self, nodes: u32) -> Result<Vec<AnyConfig>, String> {
+        Ok(self.0.set_up(nodes)?.into_iter().map(AnyConfig::new::<N>).collect())
+    }
+    fn monitors(&self, nodes: u32) -> Box<dyn Panel> {
+        erased::panel(self.0.monitors(nodes), self.0.summarize())
+    }
+    fn conformance(&self) -> Option<Box<dyn Conformance>> {
+        self.0.conformance()
+    }
+    fn measure(
+        &self,
+        world: WorldRef<'_, AnyNode>,
+        notes: &mut dyn Iterator<Item = NoteEntry<AnyProtocol>>,
+    ) -> Vec<Option<i64>> {
+        self.0.measure(world.known(), &mut notes.map(|entry| erased::note(&entry)))
+    }
+    fn is_measured(&self, note: &AnyData) -> bool {
+        self.0.is_measured(note.get())
+    }
+    fn operation(&self, written: &Json) -> Result<AnyData, String> {
+        self.0.operation(written).map(AnyData::new)
+    }
+    fn generator(&self, workload: &Workload) -> Result<Generator<AnyData>, String> {
+        let generator = self.0.generator(workload)?;
+        Ok(Arc::new(move |client, number, draw| generator(client, number, draw).map(AnyData::new)))
+    }
+    fn completion(&self) -> Option<Completion<AnyProtocol>> {
+        let completion = self.0.completion()?;
+        Some(Completion::new(move |client, operation: AnyData, history| {
+            AnyData::new(completion.complete(client, operation.into(), history.known()))
+        }))
+    }
+    fn entries(&self, nodes: u32) -> Vec<NodeId> {
+        self.0.entries(nodes)
+    }
+    fn fault_model(&self, nodes: u32) -> FaultModel {
+        self.0.fault_model(nodes)
+    }
+    fn message_lifetime(&self) -> Option<Duration> {
+        self.0.message_lifetime()
+    }
+    fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
+        self.0.is_core(nodes, set)
+    }
+    fn has_core(&self, world: WorldRef<'_, AnyNode>) -> Option<bool> {
+        self.0.has_core(world.known())
+    }
+    fn draw(&self, case: &mut Case) {
+        self.0.draw(case);
+    }
+    fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
+        self.0.prepare(case, world);
+    }
+    fn linearizable(
+        &self,
+        model: &str,
+        history: HistoryRef<'_, AnyProtocol>,
+    ) -> Option<Result<Judgement, String>> {
+        self.0.linearizable(model, history.known())
+    }
+    fn models(&self) -> Vec<String> {
+        self.0.models()
+    }
+    fn host(&self) -> Option<&dyn Host> {
+        self.0.host()
+    }
+    fn watch(&self, name: &str) -> Option<Box<dyn Watch>> {
+        self.0.watch(name).map(|watch| Box::new(Watching(watch)) as _)
+    }
+}
+
+struct Watching<N: Node>(Box<dyn Watch<N>>);
+
+impl<N: Node> Watch for Watching<N> {
+    fn begin(&mut self, case: &Case) {
+        self.0.begin(case);
+    }
+    fn sees(&mut self, world: WorldRef<'_, AnyNode>, since: SimTime) -> bool {
+        self.0.sees(world.known(), since)
+    }
+    fn copy(&self) -> Box<dyn Watch> {
+        Box::new(Self(self.0.copy()))
+    }
+}

@@ -1,0 +1,417 @@
+//! Checks the clients' history.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use orrery_check::record::Record;
+use orrery_check::record::{self, Place, RecordKind};
+use orrery_check::subject::{Checker, Options, subject, subjects};
+use orrery_check::{
+    Budget, Clock, Entry, EntryKind, Finding, History, Model, ProcessId, Report, kv,
+    linearizability,
+};
+use orrery_sim::client::{HistoryEntry, HistoryKind};
+use orrery_sim::erased::AnyProtocol;
+use orrery_sim::{OperationId, Protocol, Sequence, Value};
+
+use crate::run::case::{Case, CaseError, HistoryCheck, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::report::{Failure, HISTORY, LINEARIZABILITY};
+use crate::run::runner::Runner;
+
+/// The models for which the linearizability of a history can be checked.
+pub const MODELS: [&str; 10] = [
+    "kv",
+    "register",
+    "cas-register",
+    "multi-register",
+    "set",
+    "counter",
+    "mutex",
+    "queue",
+    "bag",
+    "stack",
+];
+
+/// The result of a checker.
+pub enum Judgement {
+    /// The history is correct.
+    Holds,
+    /// The history is incorrect.
+    Violated(Box<Failure>),
+    /// The checker cannot decide, for this reason.
+    Unknown(String),
+}
+
+/// Checks whether `history` is linearizable for `model`, one of [`MODELS`]. Operations whose kinds are in
+/// `administrative` are ignored.
+///
+/// # Errors
+/// If there is no such model, or if it does not know an operation or output.
+pub fn linearizable<P: Protocol>(
+    model: &str,
+    history: &Sequence<HistoryEntry<P>>,
+    administrative: &[&str],
+) -> Result<Judgement, String> {
+    if model == "kv" {
+        let converted = convert(history, administrative)?;
+        return Ok(judged(&converted, &kv::Model));
+    }
+    let subject = subject(model)
+        .filter(|_| MODELS.contains(&model))
+        .ok_or_else(|| format!("there is no model `{model}`: there are {}", MODELS.join(", ")))?;
+    judged_as(subject, &Options::default(), history, administrative)
+}
+
+/// Checks whether `history` has the consistency that `check` requires. Operations whose kinds are in `administrative`
+/// are ignored.
+///
+/// # Errors
+/// If there is no such model or consistency, or if the model does not know an operation or output.
+pub fn kept<P: Protocol>(
+    check: &HistoryCheck,
+    history: &Sequence<HistoryEntry<P>>,
+    administrative: &[&str],
+) -> Result<Judgement, String> {
+    let HistoryCheck { model, consistency } = check;
+    let subject = subject(model).ok_or_else(|| format!("there is no model `{model}`"))?;
+    let options = Options { consistency: consistency.clone(), ..Options::default() };
+    judged_as(subject, &options, history, administrative)
+}
+
+/// The consistencies that can be checked for this model, the default first; `None` if there is no such model.
+pub fn consistencies(model: &str) -> Option<&'static [&'static str]> {
+    subject(model).map(|subject| subject.consistencies)
+}
+
+/// All models for which a history can be checked.
+pub fn all_models() -> impl Iterator<Item = &'static str> {
+    subjects().map(|subject| subject.name)
+}
+
+fn judged_as<P: Protocol>(
+    subject: &Checker,
+    options: &Options,
+    history: &Sequence<HistoryEntry<P>>,
+    administrative: &[&str],
+) -> Result<Judgement, String> {
+    let records = records(history, administrative);
+    if records.is_empty() {
+        return Ok(Judgement::Unknown(orrery_check::Unknown::NoOperations.to_string()));
+    }
+    let report = (subject.judge)(&mut records.into_iter().map(Ok), options);
+    report.map(judgement).map_err(|error| error.message)
+}
+
+/// Checks whether the history of a run is linearizable for `model`, which is either the protocol's own or one of
+/// [`MODELS`].
+pub(crate) fn of_run(
+    definition: &dyn Definition,
+    model: &str,
+    history: &Sequence<HistoryEntry<AnyProtocol>>,
+) -> Result<Judgement, String> {
+    let own = definition.linearizable(model, history.into());
+    own.unwrap_or_else(|| linearizable(model, history, definition.administrative()))
+}
+
+/// Whether a history is linearizable for `model`.
+pub(crate) fn judged<M: Model>(history: &History<M::Input, M::Output>, model: &M) -> Judgement {
+    judgement(linearizability::check(history, model, Budget::default()))
+}
+
+/// The number of an operation, unique within the run, as histories require it.
+pub(crate) const fn number(operation: OperationId) -> u64 {
+    (operation.client.0 as u64) << 40 | operation.number
+}
+
+/// Converts the report of a checker.
+fn judgement(report: Report) -> Judgement {
+    match report.finding {
+        Finding::Holds(_) => Judgement::Holds,
+        Finding::Unknown(unknown) => Judgement::Unknown(unknown.to_string()),
+        Finding::Violated(explanation) => {
+            let (stuck, other) = match &explanation.conflict {
+                Some((stuck, other)) => (Some(stuck), Some(other)),
+                None => (None, None),
+            };
+            let mut facts = vec![explanation.sentence.clone()];
+            facts.extend(stuck.into_iter().chain(other).map(ToString::to_string));
+            let is_linearizability = explanation.rule == LINEARIZABILITY;
+            // A violation that is a cycle has no single answer to blame. But the cycle was complete when its last
+            // answer came.
+            let last = explanation.window.iter().filter_map(|operation| operation.returned);
+            let last = last.max_by_key(|moment| moment.position).filter(|_| !is_linearizability);
+            let moment = stuck.and_then(|op| op.returned).or(last);
+            let (found_by, source) = if is_linearizability {
+                (LINEARIZABILITY, "Herlihy and Wing 1990, section 2")
+            } else {
+                (HISTORY, "docs/learn/consistency.md")
+            };
+            Judgement::Violated(Box::new(Failure {
+                found_by: String::from(found_by),
+                rule: String::from(explanation.rule),
+                source: String::from(source),
+                facts,
+                event: moment.and_then(|moment| moment.event).unwrap_or(0),
+                time_ns: moment.map_or(0, |moment| moment.time),
+                picture: Some(explanation.diagram()),
+            }))
+        }
+    }
+}
+
+/// The invocations and responses of the clients of `case`, as [`records`].
+pub(crate) fn of_case(definition: &dyn Definition, case: &Case) -> Result<Vec<Record>, CaseError> {
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+    while runner.step() {}
+    Ok(records(runner.world().history(), definition.administrative()))
+}
+
+/// The history in the file format that `orrery check` reads, without operations whose kinds are in `administrative`.
+///
+/// An operation such as `Put { key, value }` becomes the function `put` with that key and value. An operation with more
+/// fields has them in a map, except for a comparison, which has `[expected new]`. An answer such as `Value(v)` becomes
+/// `v`, and one without content becomes nothing.
+pub fn records<P: Protocol>(
+    history: &Sequence<HistoryEntry<P>>,
+    administrative: &[&str],
+) -> Vec<Record> {
+    let mut writer = RecordWriter::default();
+    history.iter().filter_map(|entry| writer.record(entry, administrative)).collect()
+}
+
+/// Converts entries to records one by one.
+#[derive(Default)]
+pub(crate) struct RecordWriter {
+    passed_over: BTreeSet<OperationId>,
+    /// The function and key of each open operation.
+    asked: BTreeMap<OperationId, (String, Option<record::Value>)>,
+    order: InOrder,
+    written: u32,
+}
+
+impl RecordWriter {
+    /// The entry as a record; `None` if it belongs to an administrative operation.
+    pub(crate) fn record<P: Protocol>(
+        &mut self,
+        entry: &HistoryEntry<P>,
+        administrative: &[&str],
+    ) -> Option<Record> {
+        if self.passed_over.contains(&entry.operation) {
+            return None;
+        }
+        let (kind, value) = match &entry.what {
+            HistoryKind::Invoke(operation) => {
+                let operation = Value::of(operation);
+                if operation.kind().is_some_and(|kind| administrative.contains(&kind)) {
+                    self.passed_over.insert(entry.operation);
+                    return None;
+                }
+                let (function, key, value) = asked(&operation);
+                self.asked.insert(entry.operation, (function, key));
+                (RecordKind::Invoke, value)
+            }
+            HistoryKind::Ok(output) => (RecordKind::Ok, answer(&Value::of(output))),
+            HistoryKind::Fail => (RecordKind::Fail, record::Value::Nil),
+            HistoryKind::Info => (RecordKind::Info, record::Value::Nil),
+        };
+        let (function, key) = self.asked.get(&entry.operation).cloned().unwrap_or_default();
+        self.written += 1;
+        Some(Record {
+            place: Place { line: self.written, column: 1 },
+            process: u64::from(entry.process.0),
+            kind,
+            function,
+            key,
+            value,
+            time: self.order.time(entry),
+            clock: Clock::Nanoseconds,
+            node: entry.node.map(|node| node.0),
+            event: Some(entry.event),
+            commit: None,
+            error: None,
+        })
+    }
+}
+
+/// The function, key and argument of an operation.
+fn asked(operation: &Value) -> (String, Option<record::Value>, record::Value) {
+    let function = lower(operation.kind().unwrap_or("operation"));
+    let inner = if let Value::Variant(_, inner) = operation { inner } else { operation };
+    let Value::Struct(_, fields) = inner else { return (function, None, plain(inner)) };
+    let key = fields.iter().find(|(name, _)| *name == "key").map(|(_, key)| plain(key));
+    let rest: Vec<_> = fields.iter().filter(|(name, _)| *name != "key").collect();
+    let value = match *rest {
+        [] => record::Value::Nil,
+        [(_, value)] => plain(value),
+        [("expected", expected), ("new", new)] => {
+            record::Value::List(vec![plain(expected), plain(new)])
+        }
+        _ => record::Value::Map(rest.into_iter().map(|(name, value)| named(name, value)).collect()),
+    };
+    (function, key, value)
+}
+
+/// The value that an output contains.
+fn answer(output: &Value) -> record::Value {
+    if let Value::Variant(_, inner) = output { plain(inner) } else { plain(output) }
+}
+
+fn named(name: &str, value: &Value) -> (record::Value, record::Value) {
+    (record::Value::Text(name.to_string()), plain(value))
+}
+
+/// A value without the names of its types.
+fn plain(value: &Value) -> record::Value {
+    match value {
+        Value::Null => record::Value::Nil,
+        Value::Bool(value) => record::Value::Bool(*value),
+        Value::Int(number) | Value::Id(_, number) => i64::try_from(*number)
+            .map_or_else(|_| record::Value::Text(number.to_string()), record::Value::Int),
+        Value::Text(text) => record::Value::Text(text.clone()),
+        Value::List(list) => record::Value::List(list.iter().map(plain).collect()),
+        Value::Map(entries) => {
+            let entry = |(key, value): &(Value, Value)| (plain(key), plain(value));
+            record::Value::Map(entries.iter().map(entry).collect())
+        }
+        Value::Struct(_, fields) => {
+            record::Value::Map(fields.iter().map(|(name, value)| named(name, value)).collect())
+        }
+        Value::Variant(name, inner) if **inner == Value::Null => {
+            record::Value::Text((*name).to_string())
+        }
+        Value::Variant(name, inner) => record::Value::Map(vec![named(name, inner)]),
+    }
+}
+
+/// The name as files write it: `MultiGet` becomes `multi-get`.
+fn lower(name: &str) -> String {
+    let mut lower = String::with_capacity(name.len() + 2);
+    for (index, sign) in name.char_indices() {
+        if index > 0 && sign.is_ascii_uppercase() {
+            lower.push('-');
+        }
+        lower.push(sign.to_ascii_lowercase());
+    }
+    lower
+}
+
+/// Converts the history to the checker's format.
+fn convert<P: Protocol>(
+    history: &Sequence<HistoryEntry<P>>,
+    administrative: &[&str],
+) -> Result<History<kv::Input, kv::Output>, String> {
+    let mut entries = Vec::with_capacity(history.len());
+    let (mut passed_over, mut order) = (BTreeSet::new(), InOrder::default());
+    for entry in history {
+        entries.extend(converted(entry, administrative, &mut passed_over, &mut order)?);
+    }
+    History::from_entries(entries).map_err(|error| error.to_string())
+}
+
+/// Assigns times to the entries of a history. An operation that was invoked after the answer to another one gets a
+/// later time, even if no time passed in between. Otherwise the checker would consider the two concurrent.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct InOrder {
+    /// The time of the last entry.
+    last: u64,
+    /// The time of the last answer.
+    answered: Option<u64>,
+}
+
+impl InOrder {
+    fn time<P: Protocol>(&mut self, entry: &HistoryEntry<P>) -> u64 {
+        let is_asked = matches!(entry.what, HistoryKind::Invoke(_));
+        let after = self.answered.filter(|_| is_asked).map_or(0, |answered| answered + 1);
+        self.last = self.last.max(after).max(entry.time.as_nanos());
+        if !is_asked {
+            self.answered = Some(self.last);
+        }
+        self.last
+    }
+}
+
+/// Converts an entry to the checker's format. Returns `None` if its operation is ignored, and records that in
+/// `passed_over`.
+fn converted<P: Protocol>(
+    entry: &HistoryEntry<P>,
+    administrative: &[&str],
+    passed_over: &mut BTreeSet<OperationId>,
+    order: &mut InOrder,
+) -> Result<Option<Entry<kv::Input, kv::Output>>, String> {
+    if passed_over.contains(&entry.operation) {
+        return Ok(None);
+    }
+    let kind = match &entry.what {
+        HistoryKind::Invoke(operation) => {
+            let operation = Value::of(operation);
+            if operation.kind().is_some_and(|kind| administrative.contains(&kind)) {
+                passed_over.insert(entry.operation);
+                return Ok(None);
+            }
+            EntryKind::Invoke(input(operation)?)
+        }
+        HistoryKind::Ok(output) => EntryKind::Ok(self::output(Value::of(output))?),
+        HistoryKind::Fail => EntryKind::Fail,
+        HistoryKind::Info => EntryKind::Info,
+    };
+    let process = ProcessId(u64::from(entry.process.0));
+    let operation = orrery_check::OperationId(number(entry.operation));
+    let time = order.time(entry);
+    let made = Entry::new(process, operation, time, kind).at_event(entry.event);
+    Ok(Some(match entry.node {
+        Some(node) => made.on_node(node.0),
+        None => made,
+    }))
+}
+
+fn text(operation: &mut Value, field: &str) -> Result<String, String> {
+    operation.take_field(field).map(Value::into_text).ok_or_else(|| {
+        let kind = operation.kind().unwrap_or("operation");
+        format!("`{kind}` has no `{field}`, as an operation of a key-value store has")
+    })
+}
+
+fn input(mut operation: Value) -> Result<kv::Input, String> {
+    let asked = &mut operation;
+    Ok(match asked.kind() {
+        Some("Get") => kv::Input::Get { key: text(asked, "key")? },
+        Some("Put") => kv::Input::Put { key: text(asked, "key")?, value: text(asked, "value")? },
+        Some("Append") => {
+            kv::Input::Append { key: text(asked, "key")?, value: text(asked, "value")? }
+        }
+        Some("Delete") => kv::Input::Delete { key: text(asked, "key")? },
+        Some("Cas") => {
+            let expected = asked.take_field("expected").filter(|value| *value != Value::Null);
+            let expected = expected.map(Value::into_text);
+            kv::Input::Cas { key: text(asked, "key")?, expected, new: text(asked, "new")? }
+        }
+        _ => {
+            return Err(format!(
+                "`{operation}` is not an operation of a key-value store: use Get, Put, Append, Cas or Delete"
+            ));
+        }
+    })
+}
+
+fn output(output: Value) -> Result<kv::Output, String> {
+    let (kind, inner) = match output {
+        Value::Variant(kind, inner) => (Some(kind), *inner),
+        other => (None, other),
+    };
+    Ok(match (kind, inner) {
+        (Some("Written"), _) => kv::Output::Written,
+        (Some("Value"), Value::Null) => kv::Output::Value(None),
+        (Some("Value"), value) => kv::Output::Value(Some(value.into_text())),
+        (Some("Swapped"), Value::Bool(truth)) => kv::Output::Swapped(truth),
+        (Some("Deleted"), Value::Bool(truth)) => kv::Output::Deleted(truth),
+        (kind, inner) => {
+            let output = match kind {
+                Some(kind) => Value::Variant(kind, Box::new(inner)),
+                None => inner,
+            };
+            return Err(format!(
+                "`{output}` is not an output of a key-value store: use Written, Value, Swapped or Deleted"
+            ));
+        }
+    })
+}

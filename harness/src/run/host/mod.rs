@@ -1,0 +1,119 @@
+//! Protocols whose nodes are programs outside of the simulator.
+
+mod real_time;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use orrery_sim::borrowed::HistoryRef;
+use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::{NodeId, OperationId, Sequence, SimTime, World};
+
+use crate::run::case::Case;
+use crate::run::definition::Definition;
+use crate::run::history::Judgement;
+use crate::run::report::{Failure, Report};
+
+pub use real_time::{Outside, Tape};
+
+/// What such a protocol adds to its [`Definition`].
+pub trait Host {
+    /// Starts the program once, to learn how `case` will run.
+    ///
+    /// # Errors
+    /// If the case names no program.
+    fn hosting(&self, case: &Case) -> Result<Hosting, String>;
+
+    /// Writes into `case` what its parameters stand for, and returns the definition for this one run. Preparing the
+    /// result again must not change it. The methods below are called on the returned definition.
+    ///
+    /// # Errors
+    /// If the case cannot be run: what is wrong, and how to correct it.
+    fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String>;
+
+    /// Adjusts the new world. If the programs run in real time, it also runs them and returns what they did.
+    fn begin(&self, case: &Case, world: &mut World<AnyNode>) -> Tape;
+
+    /// Repeats the calls of a run that has ended. Returns a failure if a program answers differently.
+    fn verify(&self, world: &World<AnyNode>) -> Option<Failure>;
+
+    /// The name of what the history is checked for; `None` if nothing is.
+    fn workload(&self) -> Option<&'static str>;
+
+    /// Checks a history that may still continue.
+    fn judge_prefix(&self, history: HistoryRef<'_, AnyProtocol>) -> Judgement;
+
+    /// Adds what [`judge`](Self::judge) must know about the last event.
+    fn observe(&self, world: &World<AnyNode>, observed: &mut Observed);
+
+    /// Checks a run that has ended.
+    fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement;
+
+    /// Adds to the report of a run what only the host knows.
+    fn amend(&self, world: &World<AnyNode>, observed: &Observed, report: &mut Report);
+}
+
+/// What a host remembers of a run. It is copied with the run.
+#[derive(Clone, Debug, Default)]
+pub struct Observed {
+    /// When a fault last began or ended.
+    pub last_fault: SimTime,
+    /// The last known role and epoch of each node that is up.
+    pub roles: BTreeMap<NodeId, (&'static str, u64)>,
+    /// For each node, the first request since its last output and since the last fault, with the time of its arrival.
+    pub unanswered: BTreeMap<NodeId, (OperationId, SimTime)>,
+    /// Whether a node has been a leader.
+    pub had_leader: bool,
+    /// The number of entries of the history that are observed.
+    pub entries: usize,
+    /// What happened, in a form that the host chooses.
+    pub facts: Sequence<Arc<str>>,
+}
+
+/// How the programs of a case run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Hosting {
+    /// Whether they run in real time. The seed then does not repeat the run.
+    pub is_real_time: bool,
+    /// The name of what the whole run is checked by, if anything.
+    pub workload: Option<&'static str>,
+    /// What people must know before the run, in sentences.
+    pub remarks: Vec<String>,
+}
+
+/// The parameter that is true in the recording of a run in real time.
+pub const REAL_TIME: &str = "real_time";
+
+/// What a run with a host keeps.
+#[derive(Clone)]
+pub(crate) struct Hosted {
+    tape: Tape,
+    pub observed: Observed,
+    /// The number of the last event that the host has seen.
+    event: Option<u64>,
+}
+
+impl Hosted {
+    pub(crate) fn new(tape: Tape) -> Self {
+        Self { tape, observed: Observed::default(), event: None }
+    }
+
+    /// Lets the host see the last event, unless it has.
+    pub(crate) fn observe(&mut self, definition: &dyn Definition, world: &World<AnyNode>) {
+        let is_new = self.event.replace(world.events()) != Some(world.events());
+        if let Some(host) = definition.host().filter(|_| is_new) {
+            host.observe(world, &mut self.observed);
+        }
+    }
+
+    /// Must be called between any two events, and after the last one.
+    #[cold]
+    pub(crate) fn between_events(
+        &mut self,
+        definition: &dyn Definition,
+        world: &mut World<AnyNode>,
+    ) -> Result<(), String> {
+        self.observe(definition, world);
+        self.tape.play(world)
+    }
+}

@@ -1,0 +1,16 @@
+//! Running: makes one run of a case, and judges it.
+
+mod at_once;
+pub mod case;
+pub mod definition;
+pub mod history;
+pub mod host;
+pub mod model;
+pub(crate) mod panics;
+pub mod report;
+pub mod runner;
+pub mod service;
+pub mod statistics;
+mod stuck;
+pub mod swarm;
+pub(crate) mod words;

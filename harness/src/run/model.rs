@@ -1,0 +1,110 @@
+//! The models for which a clients' history can be linearizable.
+
+use std::marker::PhantomData;
+
+use orrery_check::{Entry, EntryKind, History, Model, OperationId, ProcessId};
+use orrery_sim::Protocol;
+use orrery_sim::borrowed::HistoryRef;
+use orrery_sim::client::HistoryKind;
+
+use crate::run::history::{self, Judgement};
+
+/// Checks whether histories of a protocol are linearizable.
+pub trait Judge<P: Protocol>: Send + Sync {
+    /// The name of the model.
+    fn name(&self) -> String;
+
+    /// Whether this history is linearizable; `None` if the name is one of [`MODELS`](history::MODELS), which are
+    /// checked elsewhere.
+    ///
+    /// # Errors
+    /// If the model does not know an operation or an answer.
+    fn judge(&self, history: HistoryRef<'_, P>) -> Option<Result<Judgement, String>>;
+}
+
+/// A model that [`orrery_check`] provides. It recognizes operations and answers by their names, as `orrery check` does
+/// for files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Known(&'static str);
+
+macro_rules! known {
+    ($($function:ident $name:literal $about:literal)*) => {
+        $(#[doc = $about] pub const fn $function() -> Known { Known($name) })*
+    };
+}
+
+known! {
+    kv "kv" "Keys with values: `Get`, `Put`, `Append`, `Cas`, `Delete`."
+    register "register" "One value: `Read`, `Write`."
+    cas_register "cas-register" "One value: `Read`, `Write`, `Cas`."
+    set "set" "`Add`, `Remove`, `Contains`, `Read`."
+    counter "counter" "`Add`, `Read`."
+    mutex "mutex" "`Acquire` and `Release`, each by the client that holds it."
+    queue "queue" "`Enqueue`, `Dequeue`, first in, first out."
+    bag "bag" "`Enqueue`, `Dequeue`, in any order."
+    stack "stack" "`Push`, `Pop`."
+}
+
+impl<P: Protocol> Judge<P> for Known {
+    fn name(&self) -> String {
+        self.0.to_string()
+    }
+
+    fn judge(&self, _: HistoryRef<'_, P>) -> Option<Result<Judgement, String>> {
+        None
+    }
+}
+
+/// A model that a test defines.
+pub struct Own<P, M, I, O> {
+    name: &'static str,
+    model: M,
+    input: I,
+    output: O,
+    protocol: PhantomData<fn() -> P>,
+}
+
+/// A model that a test defines. `input` and `output` convert operations and answers for it.
+pub const fn own<P, M, I, O>(name: &'static str, model: M, input: I, output: O) -> Own<P, M, I, O>
+where
+    P: Protocol,
+    M: Model,
+    I: Fn(&P::Operation) -> M::Input,
+    O: Fn(&P::Output) -> M::Output,
+{
+    Own { name, model, input, output, protocol: PhantomData }
+}
+
+impl<P, M, I, O> Judge<P> for Own<P, M, I, O>
+where
+    P: Protocol,
+    M: Model + Send + Sync,
+    I: Fn(&P::Operation) -> M::Input + Send + Sync,
+    O: Fn(&P::Output) -> M::Output + Send + Sync,
+{
+    fn name(&self) -> String {
+        self.name.to_string()
+    }
+
+    fn judge(&self, history: HistoryRef<'_, P>) -> Option<Result<Judgement, String>> {
+        let entries = history.iter().map(|entry| {
+            let kind = match &entry.what {
+                HistoryKind::Invoke(operation) => EntryKind::Invoke((self.input)(operation)),
+                HistoryKind::Ok(output) => EntryKind::Ok((self.output)(output)),
+                HistoryKind::Fail => EntryKind::Fail,
+                HistoryKind::Info => EntryKind::Info,
+            };
+            let process = ProcessId(entry.process.0.into());
+            let operation = OperationId(history::number(entry.operation));
+            let made = Entry::new(process, operation, entry.time.as_nanos(), kind);
+            let made = made.at_event(entry.event);
+            match entry.node {
+                Some(node) => made.on_node(node.0),
+                None => made,
+            }
+        });
+        let converted = History::from_entries(entries.collect::<Vec<_>>());
+        let judged = converted.map(|history| history::judged(&history, &self.model));
+        Some(judged.map_err(|error| error.to_string()))
+    }
+}

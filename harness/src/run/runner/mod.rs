@@ -1,0 +1,632 @@
+//! Makes one run and checks it with monitors, goals and the clients' history.
+
+mod lasting;
+mod setup;
+mod steered;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use serde_json::Value as Json;
+
+use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
+use orrery_sim::plan::{Item, Trigger};
+use orrery_sim::predicate::{EventFacts, EventKind, Occurrences, Predicate};
+use orrery_sim::registration::NoteEntry;
+use orrery_sim::step::Event;
+use orrery_sim::world::{facts, may_match};
+use orrery_sim::{Conformance, Panel, Sequence, SimTime, World};
+
+use crate::run::at_once::AtOnce;
+use crate::run::case::{Case, CaseError, Goal, Lasting, RunOptions};
+use crate::run::definition::{Definition, Watch};
+use crate::run::history::{self, Judgement};
+use crate::run::host::Hosted;
+use crate::run::panics;
+use crate::run::report::{self, Failure, GoalReport, Report, Verdict};
+use crate::run::statistics;
+use crate::run::stuck;
+
+use setup::{conformance, drawn, monitors, set_up, typed_item};
+
+/// The name of the conformance rules among the invariants of a report.
+const CONFORMANCE: &str = "Conformance Rules";
+
+/// The progress of a goal.
+#[derive(Clone)]
+struct GoalState {
+    occurrences: Occurrences,
+    /// Recognizes the goal if no predicate does.
+    watch: Option<Box<dyn Watch>>,
+    /// When the goal starts to count: at the start of the run, or at the plan item that it waits for. `None` until
+    /// then.
+    since: Option<SimTime>,
+    reached: Option<(u64, SimTime)>,
+    lasting: Option<Lasting>,
+}
+
+/// Something that some run of a sweep must reach, and whether this run has.
+#[derive(Clone)]
+struct Sight {
+    name: String,
+    watch: Box<dyn Watch>,
+    is_seen: bool,
+}
+
+/// A run in progress, with its checks. Copies continue independently.
+#[derive(Clone)]
+pub struct Runner {
+    definition: Arc<dyn Definition>,
+    case: Arc<Case>,
+    world: World<AnyNode>,
+    monitors: Box<dyn Panel>,
+    /// The indexes of the monitors that found a violation.
+    broken: BTreeSet<usize>,
+    /// The checker of the conformance rules if the case asks for them, and whether they have held.
+    conformance: Option<(Box<dyn Conformance>, bool)>,
+    goals: Vec<GoalState>,
+    sights: Vec<Sight>,
+    at_once: AtOnce,
+    hosted: Option<Hosted>,
+    /// The notes that are [measured](Definition::is_measured).
+    notes: Sequence<NoteEntry<AnyProtocol>>,
+    /// The last note, measured or not.
+    last_note: Option<NoteEntry<AnyProtocol>>,
+    failure: Option<Failure>,
+    /// The reasons why the run cannot have a verdict.
+    doubts: Vec<String>,
+    has_ended: bool,
+    has_panicked: bool,
+}
+
+impl Runner {
+    /// Prepares the run of `case`, and draws its swarm.
+    ///
+    /// # Errors
+    /// If the case cannot be run: a message that says what is wrong and how to correct it.
+    pub fn new(
+        definition: &dyn Definition,
+        case: &Case,
+        options: &RunOptions,
+    ) -> Result<Self, CaseError> {
+        let definition = definition.with(&case.parameters).map_err(|error| {
+            CaseError(format!("the parameters of `{}`: {error}", definition.name()))
+        })?;
+        let (definition, case) = drawn(definition, case)?;
+        let setup = set_up(&*definition, &case)?;
+        let mut world = World::new(setup).map_err(|error| CaseError(error.to_string()))?;
+        definition.prepare(&case, &mut world);
+        if options.check_purity {
+            world.check_purity();
+        }
+        if let Some(completion) = definition.completion() {
+            world.complete_operations(completion);
+        }
+        let predicates = case.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
+        let conformance = conformance(&*definition, &case)?.map(|rules| (rules, true));
+        world.set_tracing(conformance.is_some() || predicates.into_iter().any(needs_tracing));
+        let goals = case.checks.goals.iter().map(|goal| goal_state(&*definition, &case, goal));
+        let goals = goals.collect::<Result<_, _>>()?;
+        let sights = case.checks.sometimes.iter().filter_map(|name| {
+            let watch = definition.watch(name)?;
+            Some(Sight { name: name.clone(), watch, is_seen: false })
+        });
+        Ok(Self {
+            goals,
+            sights: sights.collect(),
+            monitors: monitors(&*definition, &case)?,
+            broken: BTreeSet::new(),
+            conformance,
+            hosted: definition.host().map(|host| Hosted::new(host.begin(&case, &mut world))),
+            definition,
+            case: Arc::new(case),
+            world,
+            at_once: AtOnce::default(),
+            notes: Sequence::new(),
+            last_note: None,
+            failure: None,
+            doubts: vec![],
+            has_ended: false,
+            has_panicked: false,
+        })
+    }
+
+    /// The protocol, with the parameters of the case.
+    pub fn definition(&self) -> &dyn Definition {
+        &*self.definition
+    }
+
+    /// The same definition, to be kept.
+    pub(crate) fn shared_definition(&self) -> Arc<dyn Definition> {
+        Arc::clone(&self.definition)
+    }
+
+    /// The case, with its swarm drawn.
+    pub fn case(&self) -> &Case {
+        &self.case
+    }
+
+    /// The monitors with their current memory.
+    pub fn monitors(&self) -> Box<dyn Panel> {
+        self.monitors.clone()
+    }
+
+    /// The current state of the world.
+    pub const fn world(&self) -> &World<AnyNode> {
+        &self.world
+    }
+
+    /// Makes the world record payloads and outcomes, which describing events requires.
+    pub fn trace(&mut self) {
+        self.world.set_tracing(true);
+    }
+
+    /// Adds the interventions that the plan does not have yet: those after the first ones of `interventions`, which it
+    /// has already. They must happen after the last event or later.
+    ///
+    /// # Errors
+    /// If one of them refers to something that does not exist, or lies in the past.
+    pub fn intervene(&mut self, interventions: &[Item<Json>]) -> Result<(), CaseError> {
+        let known = self.case.interventions.len();
+        let Some(new) = interventions.get(known..).filter(|new| !new.is_empty()) else {
+            return Ok(());
+        };
+        for item in new {
+            let typed = typed_item(&*self.definition, item)?;
+            self.world.add_item(typed).map_err(|error| CaseError(error.to_string()))?;
+        }
+        let case = Arc::make_mut(&mut self.case);
+        case.plan.items.extend_from_slice(new);
+        case.interventions.extend_from_slice(new);
+        Ok(())
+    }
+
+    /// The interventions in its plan.
+    pub fn interventions(&self) -> &[Item<Json>] {
+        &self.case.interventions
+    }
+
+    /// The report of a run in progress. It has no verdict yet.
+    pub fn so_far(&self) -> Report {
+        let mut copy = self.clone();
+        let goals = copy.goal_reports();
+        copy.report(Verdict::Unknown, goals)
+    }
+
+    /// Whether the run has ended.
+    pub const fn has_ended(&self) -> bool {
+        self.has_ended
+    }
+
+    /// The statistics of the run so far.
+    pub(crate) fn measure(&self) -> BTreeMap<String, report::Measured> {
+        statistics::measure(&*self.definition, &self.world, &self.notes, self.case().clients.until)
+    }
+
+    /// The approximate size of a copy in bytes.
+    pub fn copy_bytes(&self) -> usize {
+        self.world.copy_bytes()
+    }
+
+    /// Why the run failed, if it has.
+    pub const fn failure(&self) -> Option<&Failure> {
+        self.failure.as_ref()
+    }
+
+    /// Whether the last event was a node's panic.
+    pub const fn has_panicked(&self) -> bool {
+        self.has_panicked
+    }
+
+    /// Makes one event and checks it. A violation or a panic ends the run. Returns false if no event is left.
+    pub fn step(&mut self) -> bool {
+        if self.has_ended {
+            return false;
+        }
+        if self.case.event_budget <= self.world.events() {
+            self.doubts.push(format!(
+                "the budget of {} events was spent at {}: a node may be running away; raise `event_budget` if not",
+                self.case.event_budget,
+                self.world.now()
+            ));
+            self.has_ended = true;
+            return false;
+        }
+        let until = self.case.stop_at;
+        let step = || {
+            if let Some(hosted) = &mut self.hosted {
+                hosted.between_events(&*self.definition, &mut self.world)?;
+            }
+            self.world.step(until).map(|step| step.is_some()).map_err(|error| error.to_string())
+        };
+        match panics::catch(step) {
+            Ok(Ok(true)) => self.judge(),
+            Ok(Ok(false)) => {
+                self.has_ended = true;
+                return false;
+            }
+            Ok(Err(reason)) => {
+                self.doubts.push(reason);
+                self.has_ended = true;
+                return false;
+            }
+            Err(panic) => self.panicked(&panic),
+        }
+        true
+    }
+
+    fn panicked(&mut self, panic: &str) {
+        let step = self.world.last();
+        let place = step.event.node().map_or_else(String::new, |node| format!("{node} "));
+        self.failure = Some(Failure {
+            found_by: String::from("panic"),
+            rule: String::from("a node never panics"),
+            source: String::from("the node's own code"),
+            facts: vec![format!("{place}panicked at {}: {panic}", step.time)],
+            event: step.number,
+            time_ns: step.time.as_nanos(),
+            picture: None,
+        });
+        self.has_panicked = true;
+        self.has_ended = true;
+    }
+
+    /// Runs all checks on the last event.
+    #[inline]
+    fn judge(&mut self) {
+        let step = self.world.last();
+        if !step.notes.is_empty()
+            && let Some(node) = step.handled_by
+        {
+            let entry = |note: &AnyData| NoteEntry {
+                time: step.time,
+                event: step.number,
+                node,
+                note: note.clone(),
+            };
+            let measured = step.notes.iter().filter(|note| self.definition.is_measured(note));
+            self.notes.extend(measured.map(entry));
+            self.last_note = step.notes.last().map(entry);
+        }
+        let broken = self.monitors.after(step, (&self.world).into());
+        if !broken.is_empty() {
+            let (event, time) = (step.number, step.time.as_nanos());
+            for (place, violation) in broken {
+                self.broken.insert(place);
+                self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
+            }
+            self.has_ended = true;
+        }
+        if self.conformance.is_some() {
+            self.judge_conformance();
+        }
+        if !self.goals.is_empty() {
+            self.look_for_goals();
+            if self.goals.iter().any(|goal| goal.lasting.is_some()) {
+                self.follow_lasting_goals();
+            }
+        }
+        for sight in self.sights.iter_mut().filter(|sight| !sight.is_seen) {
+            sight.is_seen = sight.watch.sees((&self.world).into(), SimTime::ZERO);
+        }
+        if self.case.checks.at_once
+            && let Some(model) = &self.case.checks.linearizable
+            && let Some(failure) = self.at_once.look(&*self.definition, model, self.world.history())
+        {
+            let step = self.world.last();
+            let (event, time_ns) = (step.number, step.time.as_nanos());
+            self.failure.get_or_insert(Failure { event, time_ns, ..*failure });
+            self.has_ended = true;
+        }
+        if let Some(impurity) = self.world.impurity() {
+            self.failure = Some(Failure {
+                found_by: String::from(report::PURITY),
+                rule: String::from("same inputs, same effects"),
+                source: String::from("a node is a deterministic state machine"),
+                facts: vec![
+                    format!("{} of {} gave two answers", impurity.handler, impurity.node),
+                    impurity.difference.clone(),
+                ],
+                event: impurity.event,
+                time_ns: self.world.now().as_nanos(),
+                picture: None,
+            });
+            self.has_ended = true;
+        }
+    }
+
+    #[inline(never)]
+    fn judge_conformance(&mut self) {
+        let Some((rules, have_held)) = &mut self.conformance else { return };
+        let Err(violation) = rules.after(&self.world) else { return };
+        let (event, time) = (self.world.events(), self.world.now().as_nanos());
+        self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
+        (*have_held, self.has_ended) = (false, true);
+    }
+
+    fn look_for_goals(&mut self) {
+        let (world, case) = (&self.world, &self.case);
+        let happened = done_item(world, case);
+        // During most of a run, most goals are either not started or already reached.
+        let is_sought = |state: &GoalState| state.since.is_some() && state.reached.is_none();
+        if happened.is_none() && !self.goals.iter().any(is_sought) {
+            return;
+        }
+        for (state, goal) in self.goals.iter_mut().zip(&case.checks.goals) {
+            if state.since.is_none() && happened.is_some() && goal.after.as_deref() == happened {
+                state.since = Some(world.now());
+                // A condition on the state can hold already, and no event may follow.
+                if goal.when.as_ref().is_none_or(|when| when.event.is_some()) {
+                    continue;
+                }
+            }
+            let (None, Some(since), None) = (state.reached, state.since, state.lasting) else {
+                continue;
+            };
+            if goal.within.is_some_and(|within| since.saturating_add(within) < world.now()) {
+                continue;
+            }
+            let mut is_reached =
+                state.watch.as_mut().is_some_and(|own| own.sees(world.into(), since));
+            match &goal.when {
+                Some(when) if when.event.is_none() => {
+                    is_reached = state.occurrences.after_event(when, world);
+                }
+                Some(when) if may_match(world, when) => {
+                    facts(world, &mut |fact: &EventFacts<'_>| {
+                        is_reached |= state.occurrences.after_fact(when, fact, world);
+                    });
+                }
+                Some(_) | None => {}
+            }
+            if is_reached {
+                state.reached = Some((world.events(), world.now()));
+            }
+        }
+    }
+
+    /// Runs to the end and returns the report.
+    pub fn finish(mut self) -> Report {
+        while self.step() {}
+        self.conclude()
+    }
+
+    /// The report of a run that has ended.
+    pub fn conclude(&mut self) -> Report {
+        self.has_ended = true;
+        // Any other failure of a program that is not deterministic could not be repeated.
+        if let Some(failure) = self.definition.host().and_then(|host| host.verify(&self.world)) {
+            self.failure = Some(failure);
+        }
+        // If a run was cut short, nothing is known about what its rest would have reached.
+        let is_cut_short = !self.doubts.is_empty();
+        if self.failure.is_none() && !is_cut_short {
+            self.finish_monitors();
+        }
+        if self.failure.is_none() {
+            self.judge_history();
+        }
+        if self.failure.is_none() && !is_cut_short {
+            self.finish_lasting_goals();
+        }
+        let goals = self.goal_reports();
+        if self.failure.is_none() && !is_cut_short {
+            self.judge_goals(&goals);
+        }
+        self.doubt_triggers();
+        let verdict = match (&self.failure, self.doubts.is_empty()) {
+            (Some(_), _) => Verdict::Fail,
+            (None, false) => Verdict::Unknown,
+            (None, true) => Verdict::Pass,
+        };
+        if let (None, Some(doubt)) = (&self.failure, self.doubts.first()) {
+            self.failure = Some(Failure {
+                found_by: String::from("undecided"),
+                rule: String::from("no verdict"),
+                source: String::from("unknown never counts as pass"),
+                facts: vec![doubt.clone()],
+                event: self.world.events(),
+                time_ns: self.world.now().as_nanos(),
+                picture: None,
+            });
+        }
+        self.report(verdict, goals)
+    }
+
+    fn finish_monitors(&mut self) {
+        for (place, violation) in self.monitors.finish((&self.world).into()) {
+            self.broken.insert(place);
+            let (event, time) = (self.world.events(), self.world.now().as_nanos());
+            self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
+        }
+    }
+
+    fn judge_history(&mut self) {
+        let (checks, seen) = (&self.case.checks, self.world.history());
+        let linearizable = checks
+            .linearizable
+            .as_deref()
+            .map(|model| ("linearizable", history::of_run(&*self.definition, model, seen)));
+        let kept = checks.history.as_ref().map(|check| {
+            (check.asked(), history::kept(check, seen, self.definition.administrative()))
+        });
+        let hosted = self
+            .definition
+            .host()
+            .zip(self.hosted.as_ref())
+            .map(|(host, hosted)| ("valid", Ok(host.judge(&self.world, &hosted.observed))));
+        for (asked, judgement) in linearizable.into_iter().chain(kept).chain(hosted) {
+            match judgement {
+                Ok(Judgement::Holds) => {}
+                Ok(Judgement::Violated(failure)) => {
+                    self.failure.get_or_insert(*failure);
+                }
+                Ok(Judgement::Unknown(reason)) => {
+                    self.doubts.push(format!("whether the history is {asked}: {reason}"));
+                }
+                Err(reason) => self.doubts.push(format!("the history cannot be judged: {reason}")),
+            }
+        }
+    }
+
+    pub(crate) fn goal_reports(&self) -> Vec<GoalReport> {
+        let goals = self.goals.iter().zip(&self.case.checks.goals);
+        let report = |(state, goal): (&GoalState, &Goal)| GoalReport {
+            name: goal.name.clone(),
+            reached_at_event: state.reached.map(|(event, _)| event),
+            reached_at_ns: state.reached.map(|(_, time)| time.as_nanos()),
+            reason: state.reached.is_none().then(|| reason(state, goal, self.case.stop_at)),
+        };
+        goals.map(report).collect()
+    }
+
+    fn judge_goals(&mut self, goals: &[GoalReport]) {
+        let missed = goals.iter().find(|goal| goal.reached_at_event.is_none());
+        let Some(missed) = missed else { return };
+        self.miss_goal(&missed.name, missed.reason.clone().unwrap_or_default());
+    }
+
+    fn miss_goal(&mut self, name: &str, reason: String) {
+        let mut facts = vec![reason, statistics::standing(&self.world)];
+        facts.extend(stuck::reasons(&self.world));
+        if let Some(last) = &self.last_note {
+            facts.push(format!(
+                "the last milestone was {:?} of {} at {}",
+                last.note, last.node, last.time
+            ));
+        }
+        self.failure = Some(Failure {
+            found_by: format!("goal `{name}`"),
+            rule: name.into(),
+            source: String::from("a goal of the scenario"),
+            facts,
+            event: self.world.events(),
+            time_ns: self.world.now().as_nanos(),
+            picture: None,
+        });
+    }
+
+    /// If a trigger of the scenario never fired, it is unknown what the run would have shown. A swarm may aim at moments
+    /// that never come.
+    fn doubt_triggers(&mut self) {
+        let drawn = self.case.plan.crash_limit.as_ref().map_or(0..0, |limit| limit.items.clone());
+        for place in self.world.undone_items() {
+            let item = &self.case.plan.items[place];
+            let why = match &item.trigger {
+                Trigger::When(_) if drawn.contains(&place) => continue,
+                Trigger::When(predicate) => format!("nothing matched `{predicate}`"),
+                Trigger::Behind(event) if self.world.events() < *event => {
+                    format!("the run ended before event {event}")
+                }
+                Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => continue,
+            };
+            let name = item.name.as_deref().unwrap_or(item.action.word());
+            self.doubts.push(format!("the plan's item `{name}` never happened: {why}"));
+        }
+    }
+
+    fn report(&mut self, verdict: Verdict, goals: Vec<GoalReport>) -> Report {
+        let (world, case) = (&self.world, &self.case);
+        let mut invariants = BTreeMap::new();
+        for (place, name) in self.monitors.names().into_iter().enumerate() {
+            invariants.insert(name.to_string(), !self.broken.contains(&place));
+        }
+        invariants.extend(self.conformance.iter().map(|(_, held)| (CONFORMANCE.into(), *held)));
+        let mut probes = report::probes(self.definition.probes(), world.probes());
+        probes.extend(self.sights.iter().map(|s| (s.name.clone(), u64::from(s.is_seen))));
+        let mut report = Report {
+            scenario: case.scenario.clone(),
+            seed: case.seed,
+            verdict,
+            expected: case.expect,
+            as_expected: verdict == case.expect,
+            token: case.token.clone(),
+            digest: world.digest().to_string(),
+            events: world.events(),
+            messages: world.counters().total().sent,
+            sim_ns: world.now().as_nanos(),
+            invariants,
+            violation: self.failure.clone(),
+            goals,
+            probes,
+            ledger: report::tallies(world.ledger()),
+            stats: self.measure(),
+            message_kinds: report::message_kinds(world.counters()),
+        };
+        if let Some((host, hosted)) = self.definition.host().zip(self.hosted.as_ref()) {
+            host.amend(world, &hosted.observed, &mut report);
+        }
+        report
+    }
+}
+
+/// The initial state of a goal. It counts from the start of the run unless it waits for a plan item.
+fn goal_state(
+    definition: &dyn Definition,
+    case: &Case,
+    goal: &Goal,
+) -> Result<GoalState, CaseError> {
+    let mut watch = if goal.when.is_none() { definition.watch(&goal.name) } else { None };
+    if let Some(watch) = &mut watch {
+        watch.begin(case);
+    }
+    if goal.when.is_none() && watch.is_none() {
+        return Err(CaseError(format!(
+            "nothing says when the goal `{}` of `{}` is reached",
+            goal.name,
+            definition.name()
+        )));
+    }
+    Ok(GoalState {
+        occurrences: Occurrences::default(),
+        watch,
+        since: goal.after.is_none().then_some(SimTime::ZERO),
+        reached: None,
+        lasting: case.checks.lasting(&goal.name),
+    })
+}
+
+fn reason(state: &GoalState, goal: &Goal, stop_at: SimTime) -> String {
+    let what = match &goal.when {
+        Some(when) => format!("`{when}` did not happen"),
+        None => format!("\"{}\" did not come true", goal.name),
+    };
+    match (state.since, &goal.after) {
+        (None, Some(after)) => {
+            format!("{what}: the plan's `{after}`, after which it counts, never came")
+        }
+        (_, after) => {
+            let bound = match goal.within {
+                Some(within) => format!(" within {within}"),
+                None => format!(" by {stop_at}"),
+            };
+            let after = after.as_ref().map_or(String::new(), |after| format!(" of `{after}`"));
+            format!("{what}{bound}{after}")
+        }
+    }
+}
+
+/// The name of the plan item that caused the last event, if a goal waits for it.
+fn done_item<'a>(world: &World<AnyNode>, case: &'a Case) -> Option<&'a str> {
+    let Event::Deed(deed) = &world.last().event else { return None };
+    let place = deed.item?;
+    let name = case.plan.items[place].name.as_deref()?;
+    let is_awaited = case.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));
+    (is_awaited && !world.undone_items().contains(&place)).then_some(name)
+}
+
+/// Whether a predicate reads something that steps contain only while the world is tracing.
+fn needs_tracing(predicate: &Predicate) -> bool {
+    predicate.event.as_ref().is_some_and(|event| {
+        matches!(
+            event.kind,
+            EventKind::Send
+                | EventKind::Drop
+                | EventKind::Deliver
+                | EventKind::Invoke
+                | EventKind::Probe
+                | EventKind::Write
+                | EventKind::Become
+        )
+    })
+}

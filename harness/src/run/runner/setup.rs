@@ -1,0 +1,144 @@
+//! Turns a case into the inputs of a run.
+
+use std::sync::Arc;
+
+use serde_json::Value as Json;
+
+use orrery_sim::client::ClientSetup;
+use orrery_sim::erased::{AnyData, AnyProtocol};
+use orrery_sim::plan::{Item, Plan};
+use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup};
+
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+use crate::run::swarm::{self, Limits, Names};
+
+pub(super) fn monitors(
+    definition: &dyn Definition,
+    case: &Case,
+) -> Result<Box<dyn Panel>, CaseError> {
+    let mut monitors = definition.monitors(case.nodes);
+    let Some(names) = case.checks.invariants() else {
+        return Ok(monitors);
+    };
+    let known = monitors.names();
+    if let Some(name) = names.iter().find(|name| !known.contains(&name.as_str())) {
+        let known = known.join(", ");
+        return Err(CaseError(format!(
+            "`{}` has no invariant `{name}`: it has {known}",
+            definition.name()
+        )));
+    }
+    monitors.retain(&|name| names.iter().any(|wanted| wanted == name));
+    Ok(monitors)
+}
+
+/// The checker of the conformance rules, if the case asks for them.
+pub(super) fn conformance(
+    definition: &dyn Definition,
+    case: &Case,
+) -> Result<Option<Box<dyn Conformance>>, CaseError> {
+    let none = || CaseError(format!("`{}` has no conformance rules", definition.name()));
+    case.checks.has_conformance().then(|| definition.conformance().ok_or_else(none)).transpose()
+}
+
+/// The case with everything drawn that its seed decides before the run, and the definition for that run.
+pub(super) fn drawn(
+    mut definition: Arc<dyn Definition>,
+    case: &Case,
+) -> Result<(Arc<dyn Definition>, Case), CaseError> {
+    let nodes = swarm::node_count(case);
+    let mut case = Case { nodes, ..case.clone() };
+    case.clocks.truncate(nodes as usize);
+    case.wall_clocks.truncate(nodes as usize);
+    if let Some(entries) = &mut case.clients.entries {
+        entries.retain(|entry| entry.0 <= nodes);
+    }
+    if case.swarm.is_some() {
+        definition.draw(&mut case);
+    }
+    let model = definition.fault_model(nodes);
+    let is_core = |set: &[NodeId]| definition.is_core(nodes, set);
+    let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
+    let names = Names { moments: definition.moments(), vocabulary: definition.vocabulary() };
+    let mut case = swarm::draw_with(&case, &limits, &names)?;
+    if let Some(host) = definition.host() {
+        definition = host.prepare(&mut case).map_err(CaseError)?;
+    }
+    if case.only_interventions {
+        case.plan.items.clear();
+    }
+    // After the items of the swarm, so that an intervention does not change the index of any of them.
+    case.plan.items.extend_from_slice(&case.interventions);
+    Ok((definition, case))
+}
+
+/// Converts a case to its typed form.
+pub(super) fn set_up(
+    definition: &dyn Definition,
+    case: &Case,
+) -> Result<Setup<AnyProtocol>, CaseError> {
+    let configs = definition.set_up(case.nodes).map_err(CaseError)?;
+    let (name, all) = (definition.name(), definition.bugs());
+    let find = |id: &String| {
+        all.iter().find(|bug| bug.id == id).copied().ok_or_else(|| {
+            let known: Vec<&str> = all.iter().map(|bug| bug.id).collect();
+            CaseError(format!("`{name}` has no bug `{id}`: it has {}", known.join(", ")))
+        })
+    };
+    let bugs: Result<Vec<_>, CaseError> = case.bugs.iter().map(find).collect();
+    let mut setup = Setup::new(case.seed, configs);
+    setup.tie = case.tie;
+    setup.links = case.links.clone();
+    setup.clocks.clone_from(&case.clocks);
+    setup.wall_clocks.clone_from(&case.wall_clocks);
+    setup.disk = case.disk.clone();
+    setup.bugs = Bugs::new(bugs?);
+    setup.plan = plan(definition, &case.plan)?;
+    setup.clients = clients(definition, case)?;
+    Ok(setup)
+}
+
+fn plan(definition: &dyn Definition, plan: &Plan<Json>) -> Result<Plan<AnyData>, CaseError> {
+    let mut items = Vec::with_capacity(plan.items.len());
+    for item in &plan.items {
+        items.push(typed_item(definition, item)?);
+    }
+    Ok(Plan { items, crash_limit: plan.crash_limit.clone(), places: plan.places.clone() })
+}
+
+pub(super) fn typed_item(
+    definition: &dyn Definition,
+    item: &Item<Json>,
+) -> Result<Item<AnyData>, CaseError> {
+    let action = item.action.clone().try_map(|operation| {
+        let read = definition.operation(&operation);
+        read.map_err(|error| CaseError(format!("an operation of `{}`: {error}", definition.name())))
+    })?;
+    let (name, trigger) = (item.name.clone(), item.trigger.clone());
+    Ok(Item { name, trigger, within: item.within, action })
+}
+
+fn clients(
+    definition: &dyn Definition,
+    case: &Case,
+) -> Result<ClientSetup<AnyProtocol>, CaseError> {
+    let clients = &case.clients;
+    let generator = match &clients.workload {
+        Some(workload) => Some(definition.generator(workload).map_err(CaseError)?),
+        None => None,
+    };
+    if clients.retry == Duration::ZERO && 0 < clients.count {
+        return Err(CaseError(String::from("`retry` of clients must be longer than `0s`")));
+    }
+    Ok(ClientSetup {
+        count: clients.count,
+        generator,
+        think: clients.think.clone(),
+        timeout: clients.timeout,
+        patience: clients.patience,
+        retry: clients.retry,
+        entries: clients.entries.clone().unwrap_or_else(|| definition.entries(case.nodes)),
+        until: clients.until,
+    })
+}

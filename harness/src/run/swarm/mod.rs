@@ -1,0 +1,279 @@
+//! Swarm configurations (Groce et al. 2012, "Swarm testing"): faults drawn from the seed before the run, as data.
+
+mod aims;
+mod core;
+mod links;
+mod moments;
+mod outages;
+
+use orrery_sim::buggify::Site;
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::{Action, CrashLimit, Item, Plan, Target, Trigger};
+use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
+use orrery_sim::registration::FaultModel;
+use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
+
+use crate::run::case::{Case, CaseError, Swarm};
+
+pub(crate) use self::core::{outside, shut_out_by};
+use moments::Moments;
+pub(crate) use moments::{Names, moment};
+
+/// The purposes of random streams that belong to no single family. The numbers are part of the addresses of draws.
+mod purpose {
+    pub(super) const SWITCHES: u32 = 1;
+    pub(super) const CORE: u32 = 2;
+    pub(super) const WORKLOAD: u32 = 3;
+    pub(super) const NODES: u32 = 4;
+    pub(super) const SWIZZLES: u32 = 5;
+    /// The stream of a family has this number plus the family's own, so switching off one family changes no other.
+    pub(super) const FAMILIES: u32 = 16;
+}
+
+/// What a swarm must know about the protocol.
+pub struct Limits<'a> {
+    /// The faults that it tolerates. Other families stay off.
+    pub model: FaultModel,
+    /// Whether a set of nodes can make progress.
+    pub is_core: &'a dyn Fn(&[NodeId]) -> bool,
+    /// The places at which its nodes can be buggified.
+    pub sites: &'a [Site],
+}
+
+/// The number of nodes in a case under its seed.
+pub fn node_count(case: &Case) -> u32 {
+    let least = case.swarm.as_ref().and_then(|swarm| swarm.nodes_at_least).unwrap_or(case.nodes);
+    let span = case.nodes.saturating_sub(least);
+    let draw = stream(&Randomness::new(case.seed), purpose::NODES).below(u64::from(span) + 1);
+    case.nodes - draw as u32
+}
+
+/// Draws the swarm of a case: plan items, clocks, crash outcomes, workload, and the end of the faults. `case` must have
+/// [`node_count`] nodes.
+///
+/// # Errors
+/// If the case demands more than the protocol claims to tolerate.
+pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
+    draw_with(case, limits, &Names::default())
+}
+
+/// [`draw`], for a protocol that declares names from which the moments of aimed faults follow.
+pub(crate) fn draw_with(
+    case: &Case,
+    limits: &Limits<'_>,
+    names: &Names,
+) -> Result<Case, CaseError> {
+    let mut drawn = case.clone();
+    let randomness = Randomness::new(case.seed);
+    if let Some(swarm) = &case.swarm {
+        let switches = stream(&randomness, purpose::SWITCHES).bits();
+        let chosen = moments::take_chosen(&mut drawn.plan);
+        let (model, case) = (&limits.model, &mut drawn);
+        let first = case.plan.items.len();
+        let mut faults =
+            Faults { swarm, case, model, randomness: &randomness, switches, away: vec![] };
+        faults.draw_all();
+        faults.sites(limits.sites);
+        if 0 < swarm.aimed() {
+            faults.aim(&Moments::new(chosen, names)?);
+        }
+        let items = first..drawn.plan.items.len();
+        drawn.plan.crash_limit = Some(CrashLimit { items, nodes: model.down_at_most });
+    }
+    match (case.liveness, &case.swarm) {
+        (Some(liveness), _) => core::heal(&mut drawn, liveness, limits, &randomness)?,
+        (None, Some(swarm)) => {
+            let restarts = limits.model.families.contains(&Family::Restart);
+            quieten(&mut drawn.plan, swarm.until, case.nodes, restarts);
+        }
+        (None, None) => {}
+    }
+    Ok(drawn)
+}
+
+/// Sets the number of aimed faults in the swarm of a case, if it has one.
+pub(crate) fn set_aimed(case: &mut Case, aimed: u32) {
+    if let Some(swarm) = &mut case.swarm {
+        swarm.counts.insert(Family::Moment, aimed);
+    }
+}
+
+fn stream(randomness: &Randomness, purpose: u32) -> Draw<'static> {
+    randomness.at(StreamId::new(Domain::Config, purpose, 0), 0)
+}
+
+/// A random probability up to `most`.
+fn share(draw: &mut Draw<'_>, most: Probability) -> Probability {
+    Probability::from_ppb(draw.below(most.as_ppb() + 1))
+}
+
+/// Draws faults into a case.
+struct Faults<'a> {
+    swarm: &'a Swarm,
+    case: &'a mut Case,
+    model: &'a FaultModel,
+    randomness: &'a Randomness,
+    /// One bit for each family: whether it is on.
+    switches: u64,
+    /// The periods in which a fault may take a node away.
+    away: Vec<(Family, SimTime, SimTime)>,
+}
+
+impl Faults<'_> {
+    fn draw_all(&mut self) {
+        for family in Swarm::COUNTED {
+            if self.is_on(family) {
+                self.counted(family);
+            }
+        }
+        for family in Swarm::SHARED {
+            if self.is_on(family) {
+                self.shared(family);
+            }
+        }
+        if self.is_on(Family::Delay) && self.swarm.delay != Duration::ZERO {
+            self.delays();
+        }
+        if self.is_on(Family::Bandwidth) {
+            self.bandwidths();
+        }
+        if self.is_on(Family::Clog) {
+            self.swizzles();
+        }
+        if self.is_on(Family::Clock) {
+            self.clocks();
+        }
+        if self.swarm.workload {
+            self.workload();
+        }
+        // Families that release 0.1.0 did not have come last. The place of an item is the address of its draws, so
+        // older seeds keep their runs.
+        for family in Family::ALL.into_iter().filter(|family| !Swarm::COUNTED.contains(family)) {
+            if family != Family::Moment && self.is_on(family) {
+                self.counted(family);
+            }
+        }
+    }
+
+    /// Reserves a period in which a fault of `family` takes a node away. Returns false if the fault model allows no
+    /// more such faults at that time. The engine limits all families together during the run ([`CrashLimit`]), because
+    /// only the run shows which node a fault hits, and for how long.
+    fn reserve(&mut self, family: Family, start: SimTime, end: SimTime) -> bool {
+        let overlaps = |(own, from, to): &&(Family, SimTime, SimTime)| {
+            *own == family && *from <= end && start <= *to
+        };
+        let is_free = self.away.iter().filter(overlaps).count() < self.model.down_at_most as usize;
+        if is_free {
+            self.away.push((family, start, end));
+        }
+        is_free
+    }
+
+    /// Whether a family is on. Each is off in half of the runs. Its switch is drawn even if the protocol does not
+    /// tolerate the family.
+    fn is_on(&self, family: Family) -> bool {
+        self.switches >> (family as u32) & 1 == 1 && self.model.families.contains(&family)
+    }
+
+    fn stream(&self, family: Family) -> Draw<'static> {
+        stream(self.randomness, purpose::FAMILIES + family as u32)
+    }
+
+    /// Two moments in the phase with faults, the earlier one first.
+    fn interval(&self, draw: &mut Draw<'_>) -> (SimTime, SimTime) {
+        let phase = self.swarm.until.since(self.swarm.from);
+        let least = self.swarm.outage_at_least;
+        let start = draw.between(DurationRange::new(Duration::ZERO, phase));
+        // The part beyond the minimum is drawn in two steps, so that short outages are as likely as long ones.
+        let most = self.swarm.outage.saturating_sub(least);
+        let longest = draw.between(DurationRange::new(Duration::from_nanos(1), most));
+        let length =
+            least.saturating_add(draw.between(DurationRange::new(Duration::ZERO, longest)));
+        let start = self.swarm.from.saturating_add(start.min(phase.saturating_sub(least)));
+        (start, start.saturating_add(length).min(self.swarm.until))
+    }
+
+    /// Buggifies the protocol's sites. If this family is on, each site is on in a quarter of the runs, and nodes then
+    /// take its rare path in a quarter of the cases. Too many active sites would hide each other's effects, as faults
+    /// do.
+    fn sites(&mut self, sites: &[Site]) {
+        if !self.swarm.buggify || !self.is_on(Family::Buggify) {
+            return;
+        }
+        let quarter = Probability::ratio(1, 4);
+        let draw = &mut self.stream(Family::Buggify);
+        for (place, site) in sites.iter().enumerate() {
+            if draw.chance(quarter) {
+                let name = format!("{}-{}", Family::Buggify.name(), place + 1);
+                let action = Action::Buggify { site: String::from(site.name), share: quarter };
+                self.push(Some(name), Trigger::At(self.swarm.from), action);
+            }
+        }
+    }
+
+    fn node(&self, draw: &mut Draw<'_>) -> NodeId {
+        NodeId::from_index(draw.below(u64::from(self.case.nodes)) as usize)
+    }
+
+    /// Half of the targets are the current leader, if there is one, because random faults rarely hit it.
+    fn target(&self, draw: &mut Draw<'_>) -> Target {
+        let is_leader = draw.below(2) == 0;
+        let node = self.node(draw);
+        if is_leader { Target::Role(String::from("leader")) } else { Target::Node(node) }
+    }
+
+    fn clocks(&mut self) {
+        let draw = &mut self.stream(Family::Clock);
+        let most = self.swarm.drift_ppb.min(self.model.drift_ppb);
+        // The drawn drift and offset are added to the scenario's own.
+        let own = &mut self.case.clocks;
+        own.resize_with(self.case.nodes as usize, Clock::default);
+        for clock in own {
+            let drift = draw.below(2 * most + 1).cast_signed() - most.cast_signed();
+            let offset = draw.below(1_000_000_000).cast_signed();
+            let shown = clock.read(SimTime::ZERO).as_nanos();
+            let drift = clock.ppb().saturating_add(drift).max(-1_000_000_000);
+            *clock = Clock::new(shown.saturating_add(offset), drift);
+        }
+    }
+
+    /// Draws the clients' workload. Some kinds of operations become frequent, others never occur. Timeouts are
+    /// multiplied by 0.5 to 2.
+    fn workload(&mut self) {
+        let draw = &mut stream(self.randomness, purpose::WORKLOAD);
+        let clients = &mut self.case.clients;
+        let halves = 1 + draw.below(4);
+        clients.timeout = Duration::from_nanos(clients.timeout.as_nanos() / 2 * halves);
+        let Some(workload) = &mut clients.workload else { return };
+        let weights: Vec<u32> =
+            workload.mix.values().map(|most| draw.below(2 * u64::from(*most) + 1) as u32).collect();
+        let is_any = weights.iter().any(|weight| 0 < *weight);
+        // If no kind of operation is left, the scenario's own mix is used.
+        for (own, drawn) in workload.mix.values_mut().zip(weights).filter(|_| is_any) {
+            *own = drawn;
+        }
+    }
+
+    /// Adds an item to the plan. If no node has the role at that time, the fault is skipped rather than delayed.
+    fn push(&mut self, name: Option<String>, trigger: Trigger, action: Action<serde_json::Value>) {
+        let within = Some(Duration::ZERO);
+        self.case.plan.items.push(Item { name, trigger, within, action });
+    }
+}
+
+/// Ends all faults, so that the run continues without any. If the protocol does not tolerate restarts, no node is
+/// restarted. Otherwise the family of restarts would be reported as never effective.
+fn quieten(plan: &mut Plan<serde_json::Value>, at: SimTime, nodes: u32, restarts: bool) {
+    let mut push = |name: Option<&str>, action| {
+        let (name, trigger) = (name.map(String::from), Trigger::At(at));
+        plan.items.push(Item { name, trigger, within: None, action });
+    };
+    push(None, Action::Calm);
+    for node in NodeId::all(nodes) {
+        push(None, Action::Resume(Target::Node(node)));
+        if restarts {
+            push(None, Action::Restart(Target::Node(node)));
+        }
+    }
+    push(Some(Swarm::QUIET), Action::Heal(None));
+}

@@ -1,0 +1,4 @@
+//! Text and files. Nothing here knows a run.
+
+pub(crate) mod atomic_file;
+pub mod text;

@@ -1,0 +1,197 @@
+//! The figure of a world: the [sketches](orrery_sim::figure) of its nodes, laid out on a grid of characters. Terminals
+//! print the grid, and exports draw it as shapes.
+
+pub mod chart;
+pub mod circle;
+mod crowd;
+mod curves;
+mod derived;
+mod grid;
+mod table;
+
+use std::rc::Rc;
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::figure::{Cell, Sketch, Tone};
+use orrery_sim::{Node, NodeId, Value, World};
+
+use crate::run::panics;
+use crate::view::session::{NodeView, SHOWN, WorldView};
+
+pub use chart::Chart;
+pub(crate) use curves::Sampler;
+pub use curves::{Curve, Point};
+pub use grid::{Grid, Shape, Span};
+
+/// More nodes than this are drawn as a crowd, even if their protocol declares none.
+const CROWDED: usize = 32;
+/// The columns between two forms that stand side by side.
+const GAP: usize = 3;
+
+/// All nodes of a world at one moment. Copies share the nodes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Figure {
+    /// The nodes, `n1` first.
+    pub nodes: Vec<Rc<NodeFigure>>,
+}
+
+/// One node of a figure.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeFigure {
+    /// Its id.
+    pub id: NodeId,
+    /// Whether it crashed and has not restarted.
+    pub is_down: bool,
+    /// Its role, and whether it is down or paused.
+    pub status: Cell,
+    /// Its state. A node that is down shows its state before the crash.
+    pub sketch: Sketch,
+}
+
+/// How a figure is laid out.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Layout<'a> {
+    /// The number of columns.
+    pub width: usize,
+    /// The number of lines. A wide table continues below them.
+    pub height: usize,
+    /// Whether only ASCII may be used.
+    pub is_ascii: bool,
+    /// Differences from this figure are marked.
+    pub against: Option<&'a Figure>,
+    /// The node that stays visible if not all fit.
+    pub focus: Option<NodeId>,
+    /// The chart beside the figure.
+    pub chart: Option<Chart<'a>>,
+}
+
+impl Layout<'_> {
+    /// The same node in the figure that this one is compared with.
+    fn other(&self, node: &NodeFigure) -> Option<&NodeFigure> {
+        self.against?.nodes.get(node.id.index()).map(Rc::as_ref)
+    }
+}
+
+impl NodeFigure {
+    /// A node of a world that is tracing.
+    pub(crate) fn of(world: &World<AnyNode>, id: NodeId) -> Self {
+        let derived = |node: &AnyNode| derived::sketch(&Value::brief(node, SHOWN), node.epoch());
+        let sketch =
+            world.last_state(id).map(|node| declared(node).unwrap_or_else(|| derived(node)));
+        let is_down = world.node(id).is_none() && 0 < world.incarnation(id);
+        let status = status(world.node(id).map_or("", Node::role), is_down, world.is_paused(id));
+        Self { id, is_down, status, sketch: sketch.unwrap_or_default() }
+    }
+
+    /// A node of a view, with the default sketch.
+    fn of_view(node: &NodeView) -> Self {
+        let is_down = !node.is_up && 0 < node.incarnation;
+        let sketch = derived::sketch(&node.state, node.epoch);
+        Self { id: node.id, is_down, status: status(&node.role, is_down, node.is_paused), sketch }
+    }
+}
+
+/// The sketch that a node declares. A mistake in it shows in the figure, and does not end the program.
+pub(crate) fn declared(node: &impl Node) -> Option<Sketch> {
+    let failed = |why| Some(Sketch::new().column("sketch panicked", Tone::Bad.on(why)));
+    panics::catch(|| node.sketch()).unwrap_or_else(failed)
+}
+
+fn status(role: &str, is_down: bool, is_paused: bool) -> Cell {
+    if is_down {
+        Tone::Bad.on("down")
+    } else if is_paused {
+        Tone::Warning.on(format!("paused {role}").trim_end())
+    } else if crate::view::marks::leads(role) {
+        Tone::Good.on(role)
+    } else {
+        role.into()
+    }
+}
+
+impl Figure {
+    /// The figure of a world that is tracing.
+    pub(crate) fn of(world: &World<AnyNode>) -> Self {
+        let nodes = NodeId::all(world.node_count()).map(|id| Rc::new(NodeFigure::of(world, id)));
+        Self { nodes: nodes.collect() }
+    }
+
+    /// The default figure of a view: plain fields as columns, and sequences as strips.
+    pub fn of_view(view: &WorldView) -> Self {
+        let nodes = view.nodes.iter().map(|node| Rc::new(NodeFigure::of_view(node)));
+        Self { nodes: nodes.collect() }
+    }
+
+    /// Whether the nodes are drawn as dots.
+    pub fn is_crowd(&self) -> bool {
+        CROWDED < self.nodes.len() || self.nodes.iter().any(|node| node.sketch.dot.is_some())
+    }
+
+    /// The whole figure. Its ring or graph and its chart are left out if there is no room for them.
+    pub fn grid(&self, layout: &Layout<'_>) -> Grid {
+        let mut grid = self.nodes_grid(layout);
+        let spare = |grid: &Grid| layout.width.saturating_sub(grid.width() + GAP);
+        let reserved = self.chart_width(layout);
+        if let Some(circle) = circle::Circle::of(self) {
+            let beside = circle.grid(spare(&grid).saturating_sub(reserved), layout.height, layout);
+            let free = layout.height.saturating_sub(grid.height() + 1);
+            match beside {
+                Some(circle) => grid.put_beside(GAP, circle),
+                None => {
+                    grid.put_below(1, circle.grid(grid.width(), free, layout).unwrap_or_default());
+                }
+            }
+        }
+        if let Some(chart) = layout.chart.filter(|_| chart::NARROWEST <= spare(&grid)) {
+            let width = spare(&grid).min((layout.width / 3).max(chart::NARROWEST));
+            let height = grid.height().max(chart::LOWEST).min(layout.height);
+            // At the right edge, the chart stays in place while the other forms grow.
+            let gap = GAP + spare(&grid) - width;
+            grid.put_beside(gap, chart.grid(width, height, layout.is_ascii));
+        }
+        grid
+    }
+
+    /// The columns that are kept free for the chart. Only a crowd needs one.
+    fn chart_width(&self, layout: &Layout<'_>) -> usize {
+        let has_chart = layout.chart.is_some() && 2 * chart::NARROWEST <= layout.width;
+        let is_needed = has_chart && !self.fits_table(layout) && self.is_crowd();
+        if is_needed { GAP + (layout.width / 4).max(chart::NARROWEST) } else { 0 }
+    }
+
+    /// Whether the table has room for all nodes, below a crowd of one line.
+    fn fits_table(&self, layout: &Layout<'_>) -> bool {
+        self.nodes.len() + 2 <= layout.height.min(CROWDED / 2 + 2)
+    }
+
+    /// The crowd and the table, without ring, graph and chart.
+    pub fn nodes_grid(&self, layout: &Layout<'_>) -> Grid {
+        if !self.is_crowd() {
+            return table::grid(self, layout);
+        }
+        if self.fits_table(layout) {
+            let mut grid = table::grid(self, layout);
+            grid.put_below(0, crowd::counts(self, layout));
+            return grid;
+        }
+        let width = layout.width - self.chart_width(layout);
+        let mut grid = crowd::grid(self, &Layout { width, ..*layout });
+        let height = layout.height.saturating_sub(grid.height() + 1).min(CROWDED / 2 + 2);
+        if table::LOWEST <= height {
+            grid.put_below(1, table::grid(self, &Layout { width, height, ..*layout }));
+        }
+        grid
+    }
+
+    /// The figure as plain text, for stories. A crowd has the first of the `curves` beside it.
+    pub fn text(&self, curves: &[Curve]) -> Vec<String> {
+        let chart = curves.first().filter(|_| self.is_crowd()).map(Chart::whole);
+        // A thousand dots fit.
+        let height = (self.nodes.len() / 60 + 1).clamp(10, 17);
+        let layout = Layout { width: 96, height, is_ascii: true, chart, ..Layout::default() };
+        if self.nodes.iter().all(|node| node.sketch == Sketch::new()) {
+            return vec![];
+        }
+        self.grid(&layout).text()
+    }
+}

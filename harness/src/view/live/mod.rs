@@ -1,0 +1,372 @@
+//! A run that is made while somebody looks at it. Checkpoints of its world lead back to any event, from which the run
+//! can also be continued differently.
+
+mod checkpoints;
+mod memory;
+mod rows;
+mod sight;
+mod traveller;
+mod view;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use serde_json::Value as Json;
+
+use orrery_sim::plan::{Action, Item, Trigger};
+use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
+
+use crate::explore::{self, Exploration, ExploreOptions};
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+use crate::run::history::{self, Record};
+use crate::run::report::Report;
+use crate::view::figure::{Curve, Figure, Sampler};
+use crate::view::lookout::{Lookout, Walker};
+use crate::view::marks::Mark;
+use crate::view::motif::Motif;
+use crate::view::session::{Header, Row, Session, SessionError, WorldView};
+
+use checkpoints::{Checkpoints, Moment};
+use memory::{Description, Memory};
+use rows::Rows;
+use sight::Sight;
+use traveller::Traveller;
+
+pub(crate) use traveller::tell;
+pub use view::view;
+pub(crate) use view::{node_view, operations};
+
+/// A run of a registered protocol that can be walked through.
+pub struct LiveSession {
+    definition: Arc<dyn Definition>,
+    case: Case,
+    header: Header,
+    marks: Sequence<Mark>,
+    report: Report,
+    /// The first pass over the run, up to the last event made so far; `None` once it has reached the end.
+    ahead: Option<Traveller>,
+    /// The run at the cursor, unless the cursor was moved to an event in `memory`.
+    current: Traveller,
+    /// Whether a copy of a node replays all its calls, so that checkpoints save no time.
+    is_replayed: bool,
+    memory: Memory,
+    /// What is seen at the cursor.
+    sight: Sight,
+    has_labels: bool,
+    sampler: Sampler,
+    kept: RefCell<Kept>,
+}
+
+/// Cached data that would otherwise have to be computed again.
+struct Kept {
+    checkpoints: Checkpoints<Traveller>,
+    rows: Rows,
+    /// The run as it was after the last described window, because rows are mostly requested in order.
+    scout: Option<Traveller>,
+}
+
+impl LiveSession {
+    /// The run of `case` with no events made yet. The cursor is before the first event.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    pub fn new(definition: Arc<dyn Definition>, case: &Case) -> Result<Self, CaseError> {
+        let first = Traveller::first(&*definition, case)?;
+        let checkpoints = Checkpoints::new(first.clone());
+        let kept = Kept { checkpoints, rows: Rows::default(), scout: None };
+        Ok(Self::from((definition, case.clone()), first, Sequence::new(), kept))
+    }
+
+    /// The run that continues from `first`. `marks` are those of the events before. The cursor is at `first`.
+    fn from(
+        (definition, case): (Arc<dyn Definition>, Case),
+        first: Traveller,
+        marks: Sequence<Mark>,
+        kept: Kept,
+    ) -> Self {
+        Self {
+            definition,
+            header: Header::of(&case, first.runner.world().node_count()),
+            sight: Sight::of(&first, false),
+            has_labels: false,
+            sampler: Sampler::new(case.nodes),
+            case,
+            marks,
+            report: first.runner.so_far(),
+            ahead: Some(first.clone()),
+            current: first,
+            is_replayed: false,
+            memory: Memory::default(),
+            kept: RefCell::new(kept),
+        }
+    }
+
+    /// The nearest checkpoint at or before `event`, with all interventions in its plan.
+    fn nearest(&self, kept: &Kept, event: u64) -> Result<Traveller, SessionError> {
+        let nearest = kept.checkpoints.before(event);
+        let nearest = nearest.ok_or_else(|| SessionError(String::from("there is no way back")))?;
+        let mut traveller = Traveller::clone(nearest);
+        // Checkpoints from before a fork do not contain its intervention.
+        let known = traveller.runner.intervene(&self.case.interventions);
+        known.map_err(|error| SessionError(error.to_string()))?;
+        Ok(traveller)
+    }
+
+    /// Moves the run towards `event`. It stops earlier only if it ends.
+    fn move_run(&mut self, event: u64) -> Result<(), SessionError> {
+        let at = self.current.event();
+        let near = self.kept.get_mut().checkpoints.before(event).map_or(0, |near| near.event());
+        // When moving forwards, the world at the cursor may be nearer than any checkpoint.
+        let is_far = at < near && (!self.is_replayed || at < event / 2);
+        if event < at || is_far {
+            self.current = self.nearest(&self.kept.borrow(), event)?;
+        }
+        while self.current.event() < event && self.current.step().is_some() {
+            self.kept.get_mut().checkpoints.pass(&self.current, event);
+        }
+        Ok(())
+    }
+
+    /// Moves the run and the cursor to `event`.
+    fn travel(&mut self, event: u64) -> Result<(), SessionError> {
+        if self.is_replayed {
+            let (at, first) = (self.current.event(), event.saturating_sub(memory::SPAN));
+            self.move_run(if at <= event { first.max(at) } else { first })?;
+            let how = Description { marks: &self.marks, has_labels: self.has_labels };
+            self.memory.record(&mut self.current, event, how);
+        } else {
+            self.move_run(event)?;
+        }
+        self.sight.follow(&self.current, &self.marks, self.has_labels);
+        match self.current.event() {
+            at if at == event => Ok(()),
+            at => Err(SessionError(format!("when repeated, the run ends at event {at}"))),
+        }
+    }
+
+    /// Moves the cursor to `event` if that is remembered. Returns whether it is.
+    fn recall(&mut self, event: u64) -> bool {
+        let Some(sight) = self.memory.sight(event) else { return false };
+        let left = std::mem::replace(&mut self.sight, sight.clone());
+        if event < left.view.event {
+            let mut memory = std::mem::take(&mut self.memory);
+            let how = Description { marks: &self.marks, has_labels: self.has_labels };
+            memory.prepare(event, || self.nearest(&self.kept.borrow(), 0).ok(), how);
+            self.memory = memory;
+        }
+        true
+    }
+
+    /// Describes the window of `event`.
+    fn describe(&self, kept: &mut Kept, event: u64) -> Result<(), SessionError> {
+        let (before, last) = rows::window(event);
+        let near = kept.checkpoints.before(before).map_or(0, |near| near.event());
+        let scout = kept.scout.take();
+        let scout = scout.filter(|scout| (near..=before).contains(&scout.event()));
+        let mut scout = match scout {
+            Some(scout) => scout,
+            None => self.nearest(kept, before)?,
+        };
+        while scout.event() < before && scout.step().is_some() {}
+        let mut rows = Vec::new();
+        while scout.event() < last
+            && let Some(told) = scout.step()
+        {
+            rows.push(Rc::new(scout.row(told, self.has_labels)));
+        }
+        kept.rows.keep(before, rows);
+        kept.scout = Some(scout);
+        Ok(())
+    }
+
+    /// The number of checkpoints along the run, and near the cursor.
+    pub fn checkpoints(&self) -> (usize, usize) {
+        self.kept.borrow().checkpoints.count()
+    }
+}
+
+/// Sets or removes the violation sign at the event at which the report has one.
+pub(crate) fn mark_violation(marks: &mut Sequence<Mark>, report: &Report, is_on: bool) {
+    let event = report.violation.as_ref().map(|failure| failure.event);
+    let place = event.and_then(|event| event.checked_sub(1));
+    if let Some(mark) = place.and_then(|place| marks.get_mut(place as usize)) {
+        *mark = mark.with_violation(is_on);
+    }
+}
+
+impl Session for LiveSession {
+    fn header(&self) -> &Header {
+        &self.header
+    }
+
+    fn marks(&self) -> &Sequence<Mark> {
+        &self.marks
+    }
+
+    fn row(&self, event: u64) -> Option<Rc<Row>> {
+        if !(1..=self.events()).contains(&event) {
+            return None;
+        }
+        let kept = &mut *self.kept.borrow_mut();
+        let mut row = kept.rows.get(event).or_else(|| self.memory.row(event));
+        if row.is_none() {
+            self.describe(kept, event).ok()?;
+            row = kept.rows.get(event);
+        }
+        let failure = self.report.violation.as_ref().filter(|failure| failure.event == event);
+        match (row, failure) {
+            (Some(row), Some(failure)) => {
+                let violation = Some(failure.title());
+                Some(Rc::new(Row { violation, ..Row::clone(&row) }))
+            }
+            (row, _) => row,
+        }
+    }
+
+    fn cursor(&self) -> u64 {
+        self.sight.view.event
+    }
+
+    fn seek(&mut self, event: u64) -> Result<(), SessionError> {
+        let event = event.min(self.events());
+        if event == self.cursor() {
+            return Ok(());
+        }
+        self.memory.keep_near(event);
+        // Only the run itself knows whether it has ended.
+        if event < self.events() && self.recall(event) { Ok(()) } else { self.travel(event) }
+    }
+
+    fn view(&self) -> &WorldView {
+        &self.sight.view
+    }
+
+    fn figure(&self) -> Figure {
+        self.sight.figure(&self.current).clone()
+    }
+
+    fn use_labels(&mut self, has_labels: bool) {
+        if std::mem::replace(&mut self.has_labels, has_labels) != has_labels {
+            self.kept.get_mut().rows = Rows::default();
+            self.memory = Memory::default();
+            // If the run cannot be repeated, the next move of the cursor says so.
+            let _ = self.travel(self.cursor());
+        }
+    }
+
+    fn curves(&self) -> &[Curve] {
+        &self.sampler.curves
+    }
+
+    fn statistic_curves(&self) -> Vec<Curve> {
+        match (self.nearest(&self.kept.borrow(), 0), self.marks.last()) {
+            (Ok(first), Some(last)) => {
+                traveller::statistic_curves(first.runner, self.events(), last.time)
+            }
+            _ => vec![],
+        }
+    }
+
+    fn report(&self) -> &Report {
+        &self.report
+    }
+
+    fn is_complete(&self) -> bool {
+        self.ahead.is_none()
+    }
+
+    fn advance(&mut self, events: u64) -> bool {
+        let Some(ahead) = &mut self.ahead else { return false };
+        let kept = self.kept.get_mut();
+        for _ in 0..events {
+            let Some(told) = ahead.step() else {
+                self.sampler.sample(ahead.runner.world());
+                self.report = ahead.runner.conclude();
+                self.ahead = None;
+                mark_violation(&mut self.marks, &self.report, true);
+                return false;
+            };
+            let first = ahead.runner.world().node(NodeId(1));
+            self.is_replayed |= first.is_some_and(Node::copies_by_replay);
+            self.marks.push(ahead.mark(&told));
+            self.sampler.pass(ahead.runner.world());
+            kept.checkpoints.reach(ahead);
+        }
+        self.report.goals = ahead.runner.goal_reports();
+        true
+    }
+
+    fn case(&self) -> Option<&Case> {
+        Some(&self.case)
+    }
+
+    fn explore(&self, options: &ExploreOptions<'_>) -> Result<Exploration, SessionError> {
+        let options = ExploreOptions { from: Some(self.cursor()), ..*options };
+        let explored = explore::explore(&*self.definition, &self.case, &options);
+        explored.map_err(|error| SessionError(error.to_string()))
+    }
+
+    fn reopen(&self, case: &Case) -> Result<Box<dyn Session>, SessionError> {
+        let session = Self::new(Arc::clone(&self.definition), case);
+        Ok(Box::new(session.map_err(|error| SessionError(error.to_string()))?))
+    }
+
+    fn history(&self) -> Result<Vec<Record>, SessionError> {
+        let records = history::of_case(&*self.definition, &self.case);
+        records.map_err(|error| SessionError(error.to_string()))
+    }
+
+    fn vocabulary(&self) -> Option<Vocabulary> {
+        self.definition.vocabulary()
+    }
+
+    fn lookout(&self, motif: Option<Motif>) -> Result<Box<dyn Lookout>, SessionError> {
+        let first = self.nearest(&self.kept.borrow(), 0)?;
+        Ok(Box::new(Walker::new(first.runner, motif)))
+    }
+
+    fn fork(&self, action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
+        let event = self.cursor();
+        let is_here = self.current.event() == event;
+        if is_here && self.current.runner.has_ended() {
+            return Err(SessionError(format!(
+                "the run ended with event {event}: go back to an earlier one to change what follows"
+            )));
+        }
+        let failed = |error: CaseError| SessionError(error.to_string());
+        let mut case = self.case.clone();
+        case.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
+        let mut kept = Kept {
+            checkpoints: self.kept.borrow().checkpoints.up_to(event),
+            rows: self.kept.borrow().rows.up_to(event),
+            scout: None,
+        };
+        kept.checkpoints.retain(|moment| moment.knows_only(&case.interventions));
+        if kept.checkpoints.before(0).is_none() {
+            kept.checkpoints =
+                Checkpoints::new(Traveller::first(&*self.definition, &case).map_err(failed)?);
+        }
+        let mut first = match kept.checkpoints.before(event) {
+            _ if is_here && self.current.knows_only(&case.interventions) => self.current.clone(),
+            Some(moment) => Traveller::clone(moment),
+            None => Traveller::first(&*self.definition, &case).map_err(failed)?,
+        };
+        first.runner.intervene(&case.interventions).map_err(failed)?;
+        while first.event() < event && first.step().is_some() {}
+        let trigger = Trigger::Behind(event);
+        case.interventions.push(Item { name: None, trigger, within: None, action: action.clone() });
+        first.runner.intervene(&case.interventions).map_err(failed)?;
+        let mut marks = self.marks.clone();
+        mark_violation(&mut marks, &self.report, false);
+        marks.truncate(event as usize);
+        let mut fork = Self::from((Arc::clone(&self.definition), case), first, marks, kept);
+        fork.has_labels = self.has_labels;
+        fork.sampler = self.sampler.clone();
+        fork.sampler.retain(|sampled| sampled <= event);
+        fork.advance(1);
+        fork.seek(event + 1)?;
+        Ok(Box::new(fork))
+    }
+}

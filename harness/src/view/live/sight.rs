@@ -1,0 +1,77 @@
+//! What a person sees of a world at one event.
+
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use orrery_sim::{NodeId, Sequence};
+
+use crate::run::words::Words;
+use crate::view::figure::{Figure, NodeFigure};
+use crate::view::marks::{Mark, MarkKind};
+use crate::view::session::WorldView;
+
+use super::checkpoints::Moment;
+use super::traveller::Traveller;
+use super::view;
+
+/// If a sight moves by at most this many events, its unchanged parts are reused.
+const FEW: u64 = 16;
+
+/// The view and the figure at one event.
+#[derive(Clone)]
+pub(super) struct Sight {
+    pub(super) view: WorldView,
+    /// Empty until somebody asks for it.
+    figure: OnceCell<Figure>,
+}
+
+impl Sight {
+    pub(super) fn of(run: &Traveller, has_labels: bool) -> Self {
+        let world = run.runner.world();
+        Self { view: view::view_in(world, &Words::new(world, has_labels)), figure: OnceCell::new() }
+    }
+
+    /// Moves to the event at which `run` is.
+    pub(super) fn follow(&mut self, run: &Traveller, marks: &Sequence<Mark>, has_labels: bool) {
+        let Some(touched) = touched(marks, self.view.event, run.event()) else {
+            *self = Self::of(run, has_labels);
+            return;
+        };
+        let world = run.runner.world();
+        let words = Words::new(world, has_labels);
+        self.view = view::view_again(world, std::mem::take(&mut self.view), &touched, &words);
+        if let Some(figure) = self.figure.get_mut() {
+            for id in touched {
+                figure.nodes[id.index()] = Rc::new(NodeFigure::of(world, id));
+            }
+        }
+    }
+
+    /// The figure. The first time, `run` must be at this sight's event.
+    pub(super) fn figure(&self, run: &Traveller) -> &Figure {
+        self.figure.get_or_init(|| Figure::of(run.runner.world()))
+    }
+}
+
+/// The nodes that the events between two positions affect; `None` if the events may affect other nodes too, or if
+/// there are many events.
+fn touched(marks: &Sequence<Mark>, one: u64, other: u64) -> Option<BTreeSet<NodeId>> {
+    let (first, last) = (one.min(other), one.max(other));
+    if FEW < last - first {
+        return None;
+    }
+    let mut touched = BTreeSet::new();
+    for mark in marks.range(first as usize..last as usize) {
+        match mark.kind {
+            MarkKind::Fault(_) | MarkKind::Panic => return None,
+            MarkKind::Start
+            | MarkKind::Arrive(_)
+            | MarkKind::Timer
+            | MarkKind::Synced
+            | MarkKind::Ask
+            | MarkKind::GiveUp => touched.extend(mark.node),
+        }
+    }
+    Some(touched)
+}

@@ -1,0 +1,125 @@
+//! A run that describes its events while it is made.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value as Json;
+
+use orrery_sim::SimTime;
+use orrery_sim::plan::Item;
+
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::runner::Runner;
+use crate::run::words::Words;
+use crate::run::{panics, statistics};
+use crate::subject::Illustration;
+use crate::view::describe::{self, Describer, Told};
+use crate::view::figure::{Curve, Figure, Point, Sampler};
+use crate::view::marks::{Mark, MarkKind};
+use crate::view::session::{Header, Row, RowKind};
+
+use super::checkpoints::Moment;
+
+/// The number of moments at which statistics are measured for their curves.
+const MEASUREMENTS: u64 = 100;
+
+/// A run at one of its moments, with what is needed to describe the next events.
+#[derive(Clone)]
+pub(super) struct Traveller {
+    pub(super) runner: Runner,
+    describer: Describer,
+}
+
+impl Moment for Traveller {
+    fn event(&self) -> u64 {
+        self.runner.world().events()
+    }
+
+    fn bytes(&self) -> usize {
+        self.runner.copy_bytes()
+    }
+}
+
+impl Traveller {
+    /// The run of `case` before its first event.
+    pub(super) fn first(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
+        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+        runner.trace();
+        // The swarm may have changed the number of nodes.
+        let nodes = runner.world().node_count();
+        Ok(Self { runner, describer: Describer::new(nodes, &case.narration) })
+    }
+
+    /// Whether its plan contains no interventions except the first ones of these.
+    pub(super) fn knows_only(&self, interventions: &[Item<Json>]) -> bool {
+        interventions.starts_with(self.runner.interventions())
+    }
+
+    /// Makes the next event and describes it. `None` if the run has ended.
+    pub(super) fn step(&mut self) -> Option<Told> {
+        self.runner.step().then(|| self.describer.look(self.runner.world()))
+    }
+
+    pub(super) fn mark(&self, told: &Told) -> Mark {
+        let mut mark = describe::mark(self.runner.world(), told);
+        if self.runner.has_panicked() {
+            mark.kind = MarkKind::Panic;
+        }
+        mark
+    }
+
+    pub(super) fn row(&self, told: Told, has_labels: bool) -> Row {
+        let world = self.runner.world();
+        let mut row = describe::row_in(world, told, &Words::new(world, has_labels));
+        if self.runner.has_panicked() {
+            row.kind = RowKind::Panic;
+        }
+        row
+    }
+}
+
+/// Runs `case` and describes the wanted events without keeping them, so memory does not limit the length of the run.
+pub(crate) fn tell(
+    definition: &dyn Definition,
+    case: &Case,
+    has_labels: bool,
+    wants: &dyn Fn(u64, &Mark) -> bool,
+    hear: &mut dyn FnMut(Row),
+) -> Result<Illustration, CaseError> {
+    let mut traveller = Traveller::first(definition, case)?;
+    let mut sampler = Sampler::new(case.nodes);
+    while let Some(told) = traveller.step() {
+        sampler.pass(traveller.runner.world());
+        if wants(traveller.event(), &traveller.mark(&told)) {
+            hear(traveller.row(told, has_labels));
+        }
+    }
+    let world = traveller.runner.world();
+    sampler.sample(world);
+    let header = Header::of(case, world.node_count());
+    Ok(Illustration { header, figure: Figure::of(world), curves: sampler.curves })
+}
+
+/// Continues a run up to the event `last`, which happens at `end`, and measures its statistics at even intervals.
+pub(super) fn statistic_curves(mut runner: Runner, last: u64, end: SimTime) -> Vec<Curve> {
+    let mut points: BTreeMap<String, Vec<Point>> = BTreeMap::new();
+    let mut due = 0;
+    while runner.world().events() < last && runner.step() {
+        let (event, time) = (runner.world().events(), runner.world().now());
+        if time.as_nanos() <= due && event < last {
+            continue;
+        }
+        due = time.as_nanos() + end.as_nanos() / MEASUREMENTS;
+        // Protocols may assume that the run has ended.
+        for (name, measured) in panics::catch(|| runner.measure()).unwrap_or_default() {
+            points.entry(name).or_default().push(Point { event, time, value: measured.value });
+        }
+    }
+    let all = runner.definition().statistics().iter().chain(&statistics::ENGINE);
+    let curves = all.filter_map(|statistic| {
+        let unit = if statistic.unit.is_empty() { "" } else { &format!(" ({})", statistic.unit) };
+        let (name, points) = points.remove_entry(statistic.name)?;
+        Some(Curve { name: name + unit, scale: statistic.scale, is_rate: false, points })
+    });
+    curves.collect()
+}

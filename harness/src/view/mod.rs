@@ -1,0 +1,11 @@
+//! Viewing: describes a run as text, figures and files, and moves through it.
+
+pub mod describe;
+pub mod figure;
+pub mod live;
+pub mod lookout;
+pub mod marks;
+pub mod motif;
+pub mod recording;
+pub mod session;
+pub mod why;

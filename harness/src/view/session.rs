@@ -1,0 +1,408 @@
+//! The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
+//! events, and a view of the world at the cursor.
+
+use std::rc::Rc;
+
+use serde_json::Value as Json;
+
+use orrery_sim::plan::{Action, Behaviour, MessageAddress};
+use orrery_sim::step::Arrival;
+use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, Vocabulary, WallTime};
+
+use crate::explore::{Exploration, ExploreOptions};
+use crate::run::case::Case;
+use crate::run::history::Record;
+use crate::run::report::Report;
+use crate::view::figure::{Curve, Figure};
+use crate::view::lookout::Lookout;
+use crate::view::marks::Mark;
+use crate::view::motif::Motif;
+
+/// A run that can be walked through forwards and backwards.
+pub trait Session {
+    /// What the session shows.
+    fn header(&self) -> &Header;
+
+    /// The marks of all events made so far, in order. That of event `n` is at index `n - 1`.
+    fn marks(&self) -> &Sequence<Mark>;
+
+    /// The event with this number, described; `None` if there is none. Hundreds of neighbouring events are described
+    /// together and cached for a while, so reading them is cheap.
+    fn row(&self, event: u64) -> Option<Rc<Row>>;
+
+    /// The number of the last event.
+    fn events(&self) -> u64 {
+        self.marks().len() as u64
+    }
+
+    /// The number of the event after which the world is shown; 0 before the first event.
+    fn cursor(&self) -> u64;
+
+    /// Moves the cursor to `event`, or to the last event if there are fewer.
+    ///
+    /// # Errors
+    /// If the run cannot be repeated up to there.
+    fn seek(&mut self, event: u64) -> Result<(), SessionError>;
+
+    /// The world at the cursor.
+    fn view(&self) -> &WorldView;
+
+    /// The figure of the world at the cursor.
+    fn figure(&self) -> Figure {
+        Figure::of_view(self.view())
+    }
+
+    /// Makes rows, messages in transit and operations show the protocol's labels, or whole values as they do at first.
+    fn use_labels(&mut self, _has_labels: bool) {}
+
+    /// The counts over time of the events made so far. The protocol's own come first.
+    fn curves(&self) -> &[Curve] {
+        &[]
+    }
+
+    /// Each statistic over time: its value if the run had ended at that moment. This repeats the run.
+    fn statistic_curves(&self) -> Vec<Curve> {
+        vec![]
+    }
+
+    /// The report of the whole run.
+    fn report(&self) -> &Report;
+
+    /// Whether the run has been made to its end. Until then, only the events made so far are there, and the report has
+    /// no verdict.
+    fn is_complete(&self) -> bool {
+        true
+    }
+
+    /// Makes up to `events` more events, if the run is not complete. Returns whether there are more to make.
+    fn advance(&mut self, _events: u64) -> bool {
+        false
+    }
+
+    /// The case that repeats the run, interventions included; `None` if it is unknown.
+    fn case(&self) -> Option<&Case> {
+        None
+    }
+
+    /// How much of the run has been made, in percent; `None` if the [case](Session::case) determines it.
+    fn percent_made(&self) -> Option<u64> {
+        None
+    }
+
+    /// A sentence about the origin of a recorded run, which can only be viewed; `None` for other runs.
+    fn recorded(&self) -> Option<&str> {
+        None
+    }
+
+    /// Explores everything that could follow the event at the cursor: every order of events, and the faults that
+    /// `options` allow. Interventions after the cursor are ignored. `options.from` is ignored too, because the cursor
+    /// takes its place.
+    ///
+    /// # Errors
+    /// If such a run cannot be repeated, or if its nodes cannot be explored.
+    fn explore(&self, _options: &ExploreOptions<'_>) -> Result<Exploration, SessionError> {
+        Err(SessionError(String::from(
+            "this run is read-only: rerun its scenario to explore what else could happen",
+        )))
+    }
+
+    /// Another run of the same protocol, with no events made yet. The cursor is before its first event.
+    ///
+    /// # Errors
+    /// If such a run cannot be repeated, or if the case cannot be run.
+    fn reopen(&self, _case: &Case) -> Result<Box<dyn Session>, SessionError> {
+        Err(SessionError(String::from("this run is read-only, so no other run can branch from it")))
+    }
+
+    /// The history of the clients in the whole run, as files have it.
+    ///
+    /// # Errors
+    /// If the session only has the text of operations.
+    fn history(&self) -> Result<Vec<Record>, SessionError> {
+        Err(SessionError(String::from(
+            "a recording stores operations as text: rerun its scenario to write its history",
+        )))
+    }
+
+    /// The names of the protocol that a predicate may use, if they are known.
+    fn vocabulary(&self) -> Option<Vocabulary> {
+        None
+    }
+
+    /// Starts a second pass through the run from its first event, independent of the cursor. It finds where `motif` is
+    /// complete. Without a motif, it collects the names that occur in the run.
+    ///
+    /// # Errors
+    /// If the session only has the text of events, which predicates cannot read.
+    fn lookout(&self, _motif: Option<Motif>) -> Result<Box<dyn Lookout>, SessionError> {
+        Err(SessionError(String::from(
+            "this run is only text, which `/` searches: rerun its scenario to search by predicate",
+        )))
+    }
+
+    /// A new run that differs from this one from the cursor on, because `action` is applied there. The earlier events
+    /// are shared, and the new cursor is directly after the intervention. The new run is not complete, and its viewer
+    /// [makes](Session::advance) its events. It does not contain the interventions that this run has after the cursor.
+    /// This run does not change.
+    ///
+    /// # Errors
+    /// If such a run cannot be changed, if the action refers to something that does not exist, or if the run had
+    /// already ended.
+    fn fork(&self, _action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
+        Err(SessionError(String::from("this run is read-only: rerun its scenario to change it")))
+    }
+}
+
+impl dyn Session + '_ {
+    /// Makes the rest of the run.
+    pub fn complete(&mut self) {
+        while self.advance(u64::MAX) {}
+    }
+
+    /// All events of the run, described, in order. This repeats the run.
+    pub fn rows(&self) -> impl DoubleEndedIterator<Item = Rc<Row>> + '_ {
+        (1..=self.events()).filter_map(|event| self.row(event))
+    }
+}
+
+/// Why a session cannot do what was asked.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct SessionError(pub String);
+
+/// General facts about a session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Header {
+    /// The scenario's name.
+    pub scenario: String,
+    /// Its title.
+    pub title: String,
+    /// The protocol's name.
+    pub protocol: String,
+    /// The seed.
+    pub seed: u64,
+    /// The number of nodes.
+    pub nodes: u32,
+    /// The number of clients.
+    pub clients: u32,
+    /// The planted bugs, by id.
+    pub bugs: Vec<String>,
+    /// The token that repeats the run. If there are interventions, it repeats the run in which they were made.
+    pub token: String,
+    /// The interventions of people, each in a few words.
+    pub interventions: Vec<String>,
+}
+
+impl Header {
+    /// The header for a run of `case` with `nodes` nodes.
+    pub fn of(case: &Case, nodes: u32) -> Self {
+        Self {
+            scenario: case.scenario.clone(),
+            title: case.title.clone(),
+            protocol: case.protocol.clone(),
+            seed: case.seed,
+            nodes,
+            clients: case.clients.count,
+            bugs: case.bugs.clone(),
+            token: case.token.clone(),
+            interventions: case
+                .interventions
+                .iter()
+                .map(crate::view::describe::intervention)
+                .collect(),
+        }
+    }
+}
+
+/// A description of one event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// Its number, from 1.
+    pub number: u64,
+    /// The time.
+    pub time: SimTime,
+    /// The number of the event that caused it.
+    pub cause: Option<u64>,
+    /// The node where it happened.
+    pub node: Option<NodeId>,
+    /// What happened.
+    pub kind: RowKind,
+    /// The event in a few words: `AppendEntries`, `timer Election`, `crash`.
+    pub title: String,
+    /// The payload in one line, if there is one.
+    pub payload: Option<String>,
+    /// The effects of the node's handler, each in one line, in order.
+    pub effects: Vec<String>,
+    /// The messages sent.
+    pub sent: Vec<SentRow>,
+    /// The notes reported, each in one line.
+    pub notes: Vec<String>,
+    /// The node's role after the event, if it changed.
+    pub new_role: Option<String>,
+    /// The scenario's narration of it.
+    pub narration: Vec<String>,
+    /// The rule whose violation was found at this event.
+    pub violation: Option<String>,
+}
+
+/// The kind of an event, for drawing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RowKind {
+    /// A node started for the first time.
+    Start,
+    /// A message arrived.
+    Arrive {
+        /// Its address. The sender is `message.from`.
+        message: MessageAddress,
+        /// The number of the event that sent it.
+        sent_at: u64,
+        /// What happened to it.
+        fate: Arrival,
+        /// Whether it is a duplicate.
+        is_copy: bool,
+    },
+    /// A timer fired.
+    Timer,
+    /// The disk answered a sync.
+    Synced,
+    /// A client invoked an operation at a node.
+    Ask {
+        /// The client.
+        client: ClientId,
+        /// 1 for the first attempt, more for retries.
+        attempt: u32,
+    },
+    /// A client gave up an operation.
+    GiveUp {
+        /// The client.
+        client: ClientId,
+    },
+    /// The plan or an intervention did something.
+    Fault {
+        /// The name of the action, such as `crash`.
+        word: &'static str,
+        /// The directed links that were closed or opened.
+        pairs: Vec<(NodeId, NodeId)>,
+    },
+    /// A node's code panicked, which ends the run.
+    Panic,
+}
+
+/// The name of [`Arrival`] in release 0.1.0. A type alias would not let programs import the variants.
+pub use orrery_sim::step::Arrival as ArrivalFate;
+
+/// A sent message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SentRow {
+    /// Its address.
+    pub message: MessageAddress,
+    /// Its kind.
+    pub kind: String,
+    /// When it arrives; `None` if it is lost or held.
+    pub arrives: Option<SimTime>,
+    /// Whether the link lost it immediately.
+    pub is_lost: bool,
+}
+
+/// The smallest number of elements that a view shows of things that grow with the run. It limits the cost of a view, so
+/// that it does not depend on the length of the run.
+pub const SHOWN: usize = 64;
+
+/// The world at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WorldView {
+    /// The time of the last event.
+    pub time: SimTime,
+    /// The number of the last event.
+    pub event: u64,
+    /// The nodes, `n1` first.
+    pub nodes: Vec<NodeView>,
+    /// The messages in transit, in the order of arrival.
+    pub in_flight: Vec<FlightView>,
+    /// The messages that a hold keeps back.
+    pub kept_back: Vec<FlightView>,
+    /// Directed links that are cut, in order.
+    pub closed: Vec<(NodeId, NodeId)>,
+    /// Directed links that are clogged, in order. Messages that reach their end wait. A recording does not contain
+    /// them.
+    pub clogged: Vec<(NodeId, NodeId)>,
+    /// The operations of clients so far, in the order of invocation. At least the last [`SHOWN`].
+    pub operations: Vec<OperationView>,
+    /// The number of older operations that are left out.
+    pub older_operations: u64,
+}
+
+/// One node at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeView {
+    /// The node's id.
+    pub id: NodeId,
+    /// Whether it is up.
+    pub is_up: bool,
+    /// Whether it is paused.
+    pub is_paused: bool,
+    /// Whether it is slow, so that it needs time for each event.
+    pub is_slow: bool,
+    /// The number of events that wait for it, including the one that it is handling.
+    pub inbox: usize,
+    /// How it deviates from its protocol.
+    pub behaviour: Behaviour,
+    /// Its role; empty while it is down.
+    pub role: String,
+    /// The term, ballot or epoch in which it has the role.
+    pub epoch: u64,
+    /// The restart count.
+    pub incarnation: u32,
+    /// The reading of its clock.
+    pub clock: LocalTime,
+    /// The reading of its wall clock.
+    pub wall_clock: WallTime,
+    /// Its state; `Null` while it is down. Long lists and maps show at least their last [`SHOWN`] elements.
+    pub state: Value,
+    /// Its armed timers and when they fire.
+    pub timers: Vec<(String, Option<SimTime>)>,
+    /// The faults of its disk, each in a few words.
+    pub disk: Vec<String>,
+    /// The durable records of its journal, oldest first, each in one line with any damage. At least the last [`SHOWN`].
+    pub journal: Vec<String>,
+    /// The number of older records that are left out.
+    pub older_records: u64,
+    /// The changes that are not durable yet, each in one line.
+    pub unsynced: Vec<String>,
+    /// The effects that wait for its disk, each in one line.
+    pub waiting: Vec<String>,
+}
+
+/// One message in transit at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FlightView {
+    /// Its address.
+    pub message: MessageAddress,
+    /// Its kind.
+    pub kind: String,
+    /// Its content in one line.
+    pub payload: String,
+    /// When it arrives; `None` while it is held.
+    pub arrives: Option<SimTime>,
+}
+
+/// One operation of a client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OperationView {
+    /// Its id, such as `c1.3`.
+    pub id: String,
+    /// The client.
+    pub client: ClientId,
+    /// The operation in one line.
+    pub asked: String,
+    /// The time of its invocation.
+    pub invoked: SimTime,
+    /// The event of its invocation.
+    pub invoked_at: u64,
+    /// The time at which it ended.
+    pub ended: Option<SimTime>,
+    /// The event at which it ended.
+    pub ended_at: Option<u64>,
+    /// How it ended, in one line: the output, `fail` or `unknown`; `None` while it is open.
+    pub ending: Option<String>,
+}
