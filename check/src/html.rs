@@ -9,6 +9,7 @@ use crate::diagram;
 use crate::finding::WindowOperation;
 use crate::history::{OperationId, Outcome};
 use crate::picture::Picture;
+use crate::xml::escape;
 
 /// Sizes in pixels: the names of the lanes, a lane, a bar in a lane, the axis, and a band.
 const MARGIN: u64 = 72;
@@ -39,24 +40,6 @@ const SCRIPT: &str = "\
 const s=document.getElementById('state');\
 for(const o of document.querySelectorAll('.op'))for(const e of['mouseenter','focus'])\
 o.addEventListener(e,()=>{s.textContent=o.querySelector('title').textContent});";
-
-/// Escapes text for an element or an attribute.
-pub(crate) fn escape(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '&' => safe.push_str("&amp;"),
-            '<' => safe.push_str("&lt;"),
-            '>' => safe.push_str("&gt;"),
-            '"' => safe.push_str("&quot;"),
-            '\'' => safe.push_str("&#39;"),
-            // A page must not contain control characters, and they show nothing.
-            control if control.is_control() && control != '\n' => safe.push(' '),
-            other => safe.push(other),
-        }
-    }
-    safe
-}
 
 /// Returns the page.
 pub(crate) fn page(picture: &Picture) -> String {

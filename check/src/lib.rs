@@ -105,6 +105,8 @@ mod table;
 pub mod transactions;
 pub mod vocabulary;
 mod writers;
+#[doc(hidden)]
+pub mod xml;
 
 pub use finding::{Budget, Edge, Explanation, Finding, Happening, Report, Unknown, Witness};
 pub use history::{

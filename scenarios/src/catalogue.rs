@@ -5,8 +5,8 @@ use std::path::Path;
 
 use crate::error::{Problem, ScenarioErrors};
 use crate::scenario::Scenario;
-use crate::suggest::closest;
 use crate::text::read_text;
+use orrery_sim::suggest::closest;
 
 /// The names and texts of the scenarios in a folder.
 macro_rules! compiled_in {

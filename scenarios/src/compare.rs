@@ -5,8 +5,8 @@ use crate::command::{CHECKER, COMMAND};
 use crate::error::{Place, Problem, Problems};
 use crate::overrides::Override;
 use crate::read::ONE_SEED;
-use crate::suggest::did_you_mean;
 use crate::tree::{Entry, Table, Tree, Value};
+use orrery_sim::suggest::did_you_mean;
 
 /// The key of the list, and of the override that selects an entry.
 pub(crate) const COMPARE: &str = "compare";

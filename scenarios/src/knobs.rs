@@ -6,8 +6,8 @@ use std::ops::Range;
 use crate::error::{Problem, Problems};
 use crate::expression::{Evaluated, ExpressionError, Knob, evaluate, mentions_knob, sole_knob};
 use crate::quantity::Quantity;
-use crate::suggest::did_you_mean;
 use crate::tree::{Table, Text, Tree, Value};
+use orrery_sim::suggest::did_you_mean;
 
 /// Words with another meaning in a token, which also contains the overrides.
 const TOKEN_WORDS: [&str; 4] = ["bug", "plan", "compare", "protocol"];

@@ -11,8 +11,8 @@ use crate::compare::{COMPARE, PROTOCOL};
 use crate::error::{Place, Problem, Problems};
 use crate::read::parameter_names;
 use crate::schema::paths_to;
-use crate::suggest::{closest, did_you_mean, quoted_list};
 use crate::tree::{Entry, Table, Tree, Value, parse_value};
+use orrery_sim::suggest::{closest, did_you_mean, quoted_list};
 
 /// The command line option. It precedes the key in the places of errors.
 const OPTION: &str = "--set ";

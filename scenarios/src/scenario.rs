@@ -12,10 +12,10 @@ use crate::knobs::Knobs;
 use crate::overrides::{Override, check_bugs};
 use crate::plan_file::PlanFile;
 use crate::read::{self, Header};
-use crate::suggest::did_you_mean;
 use crate::text::plain as plain_text;
 use crate::token::Token;
 use crate::tree::{Tree, parse_document};
+use orrery_sim::suggest::did_you_mean;
 
 /// A parsed document, before seed, overrides and bugs are applied.
 #[derive(Clone, Debug)]

@@ -60,6 +60,18 @@ pub enum Effect<P: Protocol> {
     Stop,
 }
 
+impl<P: Protocol> Effect<P> {
+    /// Whether an open sync in the foreground holds this effect back. It holds what other nodes, clients and the disk
+    /// can see. Timers, notes and stops happen at once.
+    #[inline]
+    pub(crate) const fn waits_for_sync(&self) -> bool {
+        match self {
+            Self::Send { .. } | Self::Complete { .. } | Self::Write(_) | Self::Sync { .. } => true,
+            Self::SetTimer { .. } | Self::CancelTimer { .. } | Self::Note(_) | Self::Stop => false,
+        }
+    }
+}
+
 /// How a node answered an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ending<O> {

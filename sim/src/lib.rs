@@ -92,12 +92,15 @@ mod per_node;
 pub mod plan;
 pub mod predicate;
 pub mod probability;
+#[doc(hidden)]
 pub mod queue;
 pub mod random;
 pub mod registration;
 pub mod replayed;
 pub mod sequence;
 pub mod step;
+#[doc(hidden)]
+pub mod suggest;
 mod tape;
 pub mod testing;
 pub mod tie;

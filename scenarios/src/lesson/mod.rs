@@ -23,9 +23,9 @@ use crate::catalogue::Catalogue;
 use crate::error::{Place, Problem, Problems, ScenarioErrors, Source};
 use crate::overrides::Override;
 use crate::scenario::Scenario;
-use crate::suggest::did_you_mean;
 use crate::text::{plain, read_text};
 use crate::tree::{Tree, parse_document};
+use orrery_sim::suggest::did_you_mean;
 
 pub use builtin::{FAMILIES, Family};
 pub use place::{Answer, Prepared, Stop};
@@ -214,7 +214,7 @@ impl Lesson {
         if !is_file && !path.is_file() {
             let names: Vec<&str> = Self::names().collect();
             let problem = Problem::nowhere(format!("there is no lesson `{name_or_path}`"));
-            let help = match crate::suggest::closest(name_or_path, &names) {
+            let help = match orrery_sim::suggest::closest(name_or_path, &names) {
                 Some(near) => format!("did you mean `{near}`?"),
                 None => {
                     String::from("`orrery lesson` shows all; a file of your own ends in `.toml`")
@@ -270,7 +270,7 @@ impl Lesson {
         let path = Path::new(&self.name).with_file_name(name);
         if !path.is_file() {
             let names: Vec<&str> = catalogue.names().collect();
-            let help = match crate::suggest::closest(name, &names) {
+            let help = match orrery_sim::suggest::closest(name, &names) {
                 Some(_) => did_you_mean(name, &names, "scenarios"),
                 None => String::from(
                     "write the name of one that `orrery list` shows, or the path of a file beside this one",

@@ -8,8 +8,8 @@ use orrery_sim::Predicate;
 use crate::error::{Place, Problem, Problems};
 use crate::overrides::Override;
 use crate::read::{Fields, list, lone_predicate, text, whole};
-use crate::suggest::did_you_mean;
 use crate::tree::{Tree, Value};
+use orrery_sim::suggest::did_you_mean;
 
 use super::task::{Aim, Solution};
 use super::{At, Choice, Kind, Lesson, Question, Rule, Run, Step, Task, Written};

@@ -9,8 +9,8 @@ use orrery_harness::subject::Subject;
 use orrery_sim::ledger::Family;
 
 use crate::error::Problems;
-use crate::suggest::did_you_mean;
 use crate::tree::Tree;
+use orrery_sim::suggest::did_you_mean;
 
 use super::Surroundings;
 use super::fields::{Fields, boolean, duration, list, text};

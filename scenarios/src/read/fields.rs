@@ -9,8 +9,8 @@ use orrery_sim::{ClientId, Duration, DurationRange, NodeId, Probability, SimTime
 use crate::error::Problems;
 use crate::quantity::{Quantity, Ratio};
 use crate::schema::paths_to;
-use crate::suggest::{did_you_mean, quoted_list};
 use crate::tree::{Entry, Table, Tree, Value};
+use orrery_sim::suggest::{did_you_mean, quoted_list};
 
 /// The name of the outermost table in messages.
 pub(crate) const SCENARIO: &str = "a scenario";

@@ -3,8 +3,8 @@
 use orrery_sim::{Geography, Law, Links, Topology};
 
 use crate::error::{Problem, Problems};
-use crate::suggest::did_you_mean;
 use crate::tree::{Table, Tree};
+use orrery_sim::suggest::did_you_mean;
 
 use super::fields::{Fields, list, needed, text, whole};
 use super::law::law;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use orrery_sim::{Burst, Duration, Law, Millionths};
 
 use crate::error::{Problem, Problems};
-use crate::suggest::did_you_mean;
 use crate::tree::{Entry, Tree};
+use orrery_sim::suggest::did_you_mean;
 
 use super::fields::{Fields, duration, duration_range, list, millionths, needed, probability};
 

@@ -28,8 +28,8 @@ use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 use crate::command::{CHECKER, COMMAND};
 use crate::error::{Problem, Problems};
 use crate::plan_file::PlanFile;
-use crate::suggest::did_you_mean;
 use crate::tree::Tree;
+use orrery_sim::suggest::did_you_mean;
 
 use names::Named;
 

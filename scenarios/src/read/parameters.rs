@@ -5,8 +5,8 @@ use serde_json::Value as Json;
 use orrery_harness::subject::Subject;
 
 use crate::error::{Problem, Problems};
-use crate::suggest::did_you_mean;
 use crate::tree::{Entry, Table, Tree, Value};
+use orrery_sim::suggest::did_you_mean;
 
 /// The parameters with all defaults filled in, if they are valid.
 pub(super) fn parameters(

@@ -7,8 +7,8 @@ use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::predicate::EventKind;
 
 use crate::error::{Problem, Problems};
-use crate::suggest::{did_you_mean, quoted_list};
 use crate::tree::{Entry, Table, Tree};
+use orrery_sim::suggest::{did_you_mean, quoted_list};
 
 use super::Surroundings;
 use super::actions::{WORDS, action, crash_inside_problem};

@@ -272,18 +272,10 @@ impl<N: Node> LoneNode<N> {
     /// Carries out effects in order, or queues those that must wait for a sync.
     fn settle(&mut self, effects: Vec<Effect<N::Protocol>>, outside: &mut Outside<N::Protocol>) {
         for effect in effects {
-            let waits = match &effect {
-                Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Note(_) => false,
-                Effect::Stop => {
-                    self.crash();
-                    return;
-                }
-                Effect::Send { .. }
-                | Effect::Write(_)
-                | Effect::Sync { .. }
-                | Effect::Complete { .. } => self.has_barrier,
-            };
-            if waits {
+            if matches!(effect, Effect::Stop) {
+                return self.crash();
+            }
+            if self.has_barrier && effect.waits_for_sync() {
                 self.outbox.push_back(effect);
             } else {
                 self.act(effect, outside);

@@ -5,8 +5,8 @@ use std::ops::Range;
 use super::expr::{Comparison, Expr, Fold, Literal, Members, NodeField, Path, Root, Sign, Step};
 use super::lex::{Quoted, Token, is_word, too_large};
 use super::parse::{Parsed, Parser, as_id};
-use super::suggest::closest;
 use super::{NameUse, PredicateError, Who};
+use crate::suggest::closest;
 
 /// The functions that are not a [`Fold`].
 const FUNCTIONS: [&str; 4] = ["len", "up", "role", "node"];

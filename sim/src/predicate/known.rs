@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use super::suggest::closest;
 use super::{Predicate, PredicateError, Who};
+use crate::suggest::closest;
 use crate::vocabulary::{Vocabulary, meant};
 
 impl Predicate {

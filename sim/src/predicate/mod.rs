@@ -69,7 +69,6 @@ mod parse;
 mod path;
 mod pattern;
 mod print;
-mod suggest;
 #[cfg(test)]
 mod tests;
 

@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use super::lex::{Token, tokens, too_large};
 use super::pattern::{EventKind, EventPattern, Who};
-use super::suggest::closest;
 use super::{FieldUse, LEADER, NameUse, Predicate, PredicateError};
 use crate::id::{ClientId, NodeId};
+use crate::suggest::closest;
 
 /// The maximum depth of nested conditions, so that no text can exhaust the stack.
 const DEPTH_MAX: u32 = 64;

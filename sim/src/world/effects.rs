@@ -95,13 +95,6 @@ impl<N: Node> World<N> {
     #[inline(never)]
     fn carry_out(&mut self, id: NodeId, effect: Effect<N::Protocol>) -> Result<(), QueueError> {
         match effect {
-            Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Note(_) => {
-                return self.act(id, effect);
-            }
-            Effect::Stop => {
-                self.stop(id);
-                return Ok(());
-            }
             Effect::Write(_) => self.writes_since_sync += 1,
             Effect::Sync { .. } => {
                 self.writes_since_sync = 0;
@@ -109,9 +102,9 @@ impl<N: Node> World<N> {
                     return Ok(());
                 }
             }
-            Effect::Send { .. } | Effect::Complete { .. } => {}
+            _ => {}
         }
-        if !self.must_wait(id) {
+        if !(effect.waits_for_sync() && self.must_wait(id)) {
             return self.act(id, effect);
         }
         if self.is_described {
@@ -174,7 +167,6 @@ impl<N: Node> World<N> {
                 self.digest_data(&note);
                 self.step.notes.push(note);
             }
-            // A stop never waits: see `carry_out`.
             Effect::Stop => self.stop(id),
         }
         Ok(())

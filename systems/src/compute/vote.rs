@@ -15,24 +15,63 @@ easy_bugs! {
         breaks ["Quorum of Hosts"] of "Anderson 2004", found by ["compute/vote-chaos"];
 }
 
-protocol!(Voting, timers: Timer, records: Decision, "Volunteer computing and its registration.");
+/// Volunteer computing and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Voting;
 
-parameters! {
-    /// The number of units of work.
-    units: u32 = 200,
-    /// The number of hosts that must return the same result.
-    quorum: u32 = 2,
-    /// The probability that a result is wrong.
-    wrong: Probability = Probability::ratio(1, 10),
-    /// How long a host needs for a unit.
-    work: DurationRange = DurationRange::new(Duration::from_millis(100), Duration::from_millis(500)),
-    /// The time after which the server replaces a copy that has no result.
-    deadline: Duration = Duration::from_secs(1),
+type Ctx<'a> = Context<'a, Voting>;
+
+impl Protocol for Voting {
+    type Config = Arc<Parameters>;
+    type Message = Message;
+    type Timer = Timer;
+    type Record = Decision;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
 }
 
-labelled! { Message:
-    Compute { unit: u32 } "unit {unit}",
-    Result { unit: u32, value: u64 } "{value} for unit {unit}",
+/// The parameters that a scenario may set.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
+    /// The number of units of work.
+    units: u32,
+    /// The number of hosts that must return the same result.
+    quorum: u32,
+    /// The probability that a result is wrong.
+    wrong: Probability,
+    /// How long a host needs for a unit.
+    work: DurationRange,
+    /// The time after which the server replaces a copy that has no result.
+    deadline: Duration,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self {
+            units: 200,
+            quorum: 2,
+            wrong: Probability::ratio(1, 10),
+            work: DurationRange::new(Duration::from_millis(100), Duration::from_millis(500)),
+            deadline: Duration::from_secs(1),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
+    Compute { unit: u32 },
+    Result { unit: u32, value: u64 },
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Compute { unit } => write!(f, "Compute unit {unit}"),
+            Self::Result { unit, value } => write!(f, "Result {value} for unit {unit}"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -45,11 +84,23 @@ pub enum Timer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Decision(u32, u64);
 
-labelled! { Note:
-    Disputed { unit: u32 } "unit {unit}",
-    Overdue { unit: u32, host: NodeId } "unit {unit} at {host}",
-    Accepted { unit: u32, value: u64, voters: Vec<NodeId> } "{value} for unit {unit}",
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    Disputed { unit: u32 },
+    Overdue { unit: u32, host: NodeId },
+    Accepted { unit: u32, value: u64, voters: Vec<NodeId> },
     Finished,
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Disputed { unit } => write!(f, "Disputed unit {unit}"),
+            Self::Overdue { unit, host } => write!(f, "Overdue unit {unit} at {host}"),
+            Self::Accepted { unit, value, .. } => write!(f, "Accepted {value} for unit {unit}"),
+            Self::Finished => f.write_str("Finished"),
+        }
+    }
 }
 
 /// The correct result of a unit. Only hosts and statistics compute it.
@@ -65,9 +116,9 @@ impl Registration for Voting {
     const SUMMARY: &'static str = "volunteer computing with redundant copies and voting (BOINC)";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["server", "volunteer"],
-        messages: Message::KINDS,
+        messages: Message::VARIANTS,
         timers: &["Work", "Deadline"],
-        notes: Note::KINDS,
+        notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = &[Y14];

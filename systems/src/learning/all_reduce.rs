@@ -15,24 +15,67 @@ easy_bugs! {
         breaks ["Exact Sum"] of "Patarasuk and Yuan 2009", found by ["learning/all-reduce-chaos"];
 }
 
-protocol!(AllReduce, timers: Retry, records: Vec<u64>, "Ring all-reduce and its registration.");
+/// Ring all-reduce and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AllReduce;
 
-parameters! {
-    /// The number of values in a gradient.
-    length: u32 = 60,
+type Ctx<'a> = Context<'a, AllReduce>;
+
+impl Protocol for AllReduce {
+    type Config = Arc<Parameters>;
+    type Message = Message;
+    type Timer = Retry;
+    type Record = Vec<u64>;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
 }
 
-labelled! { Message:
-    Chunk { step: usize, chunk: usize, values: Vec<u64> } "{chunk}, step {step}",
-    Ack { steps: usize } "{steps} steps",
+/// The parameters that a scenario may set.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
+    /// The number of values in a gradient.
+    length: u32,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self { length: 60 }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
+    Chunk { step: usize, chunk: usize, values: Vec<u64> },
+    Ack { steps: usize },
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Chunk { step, chunk, .. } => write!(f, "Chunk {chunk}, step {step}"),
+            Self::Ack { steps } => write!(f, "Ack {steps} steps"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Retry;
 
-labelled! { Note:
-    Scattered { chunk: usize } "chunk {chunk}",
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    Scattered { chunk: usize },
     Reduced,
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Scattered { chunk } => write!(f, "Scattered chunk {chunk}"),
+            Self::Reduced => f.write_str("Reduced"),
+        }
+    }
 }
 
 impl Registration for AllReduce {
@@ -43,9 +86,9 @@ impl Registration for AllReduce {
     const SUMMARY: &'static str = "ring all-reduce of gradients (Patarasuk and Yuan)";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["scatter", "gather", "done"],
-        messages: Message::KINDS,
+        messages: Message::VARIANTS,
         timers: &["Retry"],
-        notes: Note::KINDS,
+        notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = &[Y63];

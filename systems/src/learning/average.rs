@@ -25,7 +25,21 @@ easy_bugs! {
         found by ["learning/average-chaos"];
 }
 
-protocol!(FederatedAveraging, timers: Retry, records: Checkpoint, "Federated averaging.");
+/// Federated averaging.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FederatedAveraging;
+
+type Ctx<'a> = Context<'a, FederatedAveraging>;
+
+impl Protocol for FederatedAveraging {
+    type Config = Arc<Parameters>;
+    type Message = Message;
+    type Timer = Retry;
+    type Record = Checkpoint;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
 
 /// The data of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -59,15 +73,33 @@ impl Rate {
     }
 }
 
-parameters! {
+/// The parameters that a scenario may set.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
     /// The steps of gradient descent that a client takes in a round.
-    steps: u32 = 5,
+    steps: u32,
     /// The learning rate. Its product with each curvature must be below 2.
-    rate: Rate = Rate::Share(Probability::ratio(1, 10)),
+    rate: Rate,
     /// Training ends after this many rounds if it has not converged before.
-    rounds: u32 = 1_000_000,
+    rounds: u32,
     /// The data of `n2`, `n3` and so on. A list that is too short is repeated.
-    data: Vec<Dataset> = vec![Dataset { curvature: Millionths::ONE, optimum: Millionths::ONE, examples: 1 }],
+    data: Vec<Dataset>,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self {
+            steps: 5,
+            rate: Rate::Share(Probability::ratio(1, 10)),
+            rounds: 1_000_000,
+            data: vec![Dataset {
+                curvature: Millionths::ONE,
+                optimum: Millionths::ONE,
+                examples: 1,
+            }],
+        }
+    }
 }
 
 impl Parameters {
@@ -110,9 +142,19 @@ impl fmt::Display for Model {
     }
 }
 
-labelled! { Message:
-    Train { round: u32, model: Model } "{model}, round {round}",
-    Update { round: u32, model: Model } "{model}, round {round}",
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
+    Train { round: u32, model: Model },
+    Update { round: u32, model: Model },
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Train { round, model } => write!(f, "Train {model}, round {round}"),
+            Self::Update { round, model } => write!(f, "Update {model}, round {round}"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -122,9 +164,19 @@ pub struct Retry;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Checkpoint(u32, Model);
 
-labelled! { Note:
-    Averaged { round: u32, before: Model, model: Model } "{model}, round {round}",
-    Finished { rounds: u32, model: Model, has_converged: bool } "at {model}",
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    Averaged { round: u32, before: Model, model: Model },
+    Finished { rounds: u32, model: Model, has_converged: bool },
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Averaged { round, model, .. } => write!(f, "Averaged {model}, round {round}"),
+            Self::Finished { model, .. } => write!(f, "Finished at {model}"),
+        }
+    }
 }
 
 impl Registration for FederatedAveraging {
@@ -135,9 +187,9 @@ impl Registration for FederatedAveraging {
     const SUMMARY: &'static str = "federated learning by averaging local models (McMahan et al.)";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["server", "client"],
-        messages: Message::KINDS,
+        messages: Message::VARIANTS,
         timers: &["Retry"],
-        notes: Note::KINDS,
+        notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = &[Y10, Y62];

@@ -34,7 +34,21 @@ easy_bugs! {
         found by ["ledger/reorganisation", "ledger/chaos"];
 }
 
-protocol!(Ledger, timers: Timer, records: (), "The ledger and its registration.");
+/// The ledger and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Ledger;
+
+type Ctx<'a> = Context<'a, Ledger>;
+
+impl Protocol for Ledger {
+    type Config = Arc<Parameters>;
+    type Message = Message;
+    type Timer = Timer;
+    type Record = ();
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
 
 impl Registration for Ledger {
     type Node = Miner;
@@ -44,9 +58,9 @@ impl Registration for Ledger {
     const SUMMARY: &'static str = "a blockchain by proof of work, and two attacks (Nakamoto)";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["miner", "attacker"],
-        messages: Message::KINDS,
+        messages: Message::VARIANTS,
         timers: &["Mine", "Spread", "Pay"],
-        notes: Note::KINDS,
+        notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = &[C16, C17, Y64];

@@ -32,25 +32,44 @@ impl Time {
     }
 }
 
-parameters! {
+/// The parameters that a scenario may set.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
     /// The mean time between two blocks of all miners together.
-    interval: Time = Time::Duration(Duration::from_secs(1)),
+    interval: Time,
     /// The time until a new block is sent. No miner builds on it before that, not even its own.
-    delay: Time = Time::Duration(Duration::ZERO),
+    delay: Time,
     /// The number of blocks that are measured. Without an attacker, mining ends after them.
-    pub(super) blocks: u32 = 50,
+    pub(super) blocks: u32,
     /// The difficulty is adjusted after this many blocks, or never for 0.
-    pub(super) retarget: u32 = 0,
+    pub(super) retarget: u32,
     /// Whether each miner makes a random payment about once per interval.
-    pub(super) payments: bool = false,
+    pub(super) payments: bool,
     /// The number of blocks that confirm a payment, including its own, before the payee accepts it.
-    pub(super) confirmations: u32 = 3,
+    pub(super) confirmations: u32,
     /// The mining strategy of `n1`.
-    pub(super) strategy: Strategy = Strategy::Honest,
+    pub(super) strategy: Strategy,
     /// The attacker's share of the mining power. Honest miners have equal parts of the rest.
-    share: Probability = Probability::ratio(3, 10),
+    share: Probability,
     /// The probability that an honest miner prefers the attacker's block in a tie.
-    pub(super) reach: Probability = Probability::NEVER,
+    pub(super) reach: Probability,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self {
+            interval: Time::Duration(Duration::from_secs(1)),
+            delay: Time::Duration(Duration::ZERO),
+            blocks: 50,
+            retarget: 0,
+            payments: false,
+            confirmations: 3,
+            strategy: Strategy::Honest,
+            share: Probability::ratio(3, 10),
+            reach: Probability::NEVER,
+        }
+    }
 }
 
 impl Parameters {

@@ -8,7 +8,9 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use orrery_sim::{Duration, NodeId};
 
-use super::keys::{Keys, hint};
+use orrery_sim::suggest::did_you_mean;
+
+use super::keys::Keys;
 use super::policy::{self, Policy};
 use super::tally::Measured;
 use super::{broker, cache, gate, guard, replayer, rollout, server, sizing, source};
@@ -80,7 +82,7 @@ impl Directory {
         let found = self.0.iter().find(|address| *address.name == *name);
         if found.is_none() {
             let names: Vec<&str> = self.0.iter().map(|address| &*address.name).collect();
-            let hint = hint(name, &names, "parts");
+            let hint = did_you_mean(name, &names, "parts");
             keys.refuse(true, &format!("names the unknown part `{name}` in `{key}`: {hint}"));
         }
         found.cloned()
@@ -289,7 +291,7 @@ fn address(table: &Json, earlier: &[Address]) -> Result<Address, String> {
             if word.is_empty() { "no `kind`" } else { &format!("the unknown kind `{word}`") };
         return Err(format!(
             "the part `{name}` has {wrong}: {}",
-            hint(word, Kind::VARIANTS, "kinds")
+            did_you_mean(word, Kind::VARIANTS, "kinds")
         ));
     };
     let count = table.get("count").map_or(Some(1), super::keys::whole);

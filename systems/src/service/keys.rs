@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use serde::Deserialize;
 use serde_json::{Map, Value as Json};
 
+use orrery_sim::suggest::{did_you_mean, quoted_list};
 use orrery_sim::{Duration, Law, Millionths, Probability};
 
 /// One, in millionths.
@@ -145,7 +146,10 @@ impl<'a> Keys<'a> {
     }
 
     pub(super) fn word<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Option<T> {
-        let wanted = format!("one of {}", quoted(words.iter().map(|(word, _)| *word)));
+        let wanted = format!(
+            "one of {}",
+            quoted_list(&words.iter().map(|(word, _)| *word).collect::<Vec<_>>())
+        );
         self.read(key, &wanted, |value| {
             let written = value.as_str()?;
             let found = words.iter().find(|(word, _)| word.eq_ignore_ascii_case(written));
@@ -204,24 +208,11 @@ impl<'a> Keys<'a> {
             Some(key) => Err(format!(
                 "{} has no key `{key}`: {}",
                 self.place,
-                hint(key, &self.known, "keys")
+                did_you_mean(key, &self.known, "keys")
             )),
             None => self.mistake.map_or(Ok(()), Err),
         }
     }
-}
-
-/// The candidate that `word` was probably meant to be, or else all candidates.
-pub(super) fn hint(word: &str, candidates: &[&str], what: &str) -> String {
-    let distances = candidates.iter().map(|own| (strsim::osa_distance(word, own), own));
-    match distances.min().filter(|(distance, _)| *distance <= 1 + word.len() / 4) {
-        Some((_, near)) => format!("did you mean `{near}`?"),
-        None => format!("the {what} are {}", quoted(candidates.iter().copied())),
-    }
-}
-
-fn quoted<'w>(words: impl Iterator<Item = &'w str>) -> String {
-    words.map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ")
 }
 
 /// A text as it is, and a number as its decimal digits.

@@ -287,23 +287,9 @@ fn line(text: &str, most: usize) -> String {
     cut(text, most).replace(is_control, " ")
 }
 
-/// A text inside of XML or HTML.
+/// A text on one line, inside of XML or HTML.
 pub(crate) fn escaped(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\'' => escaped.push_str("&#39;"),
-            // XML has no such characters.
-            '\u{fffe}' | '\u{ffff}' => escaped.push('\u{fffd}'),
-            letter if is_control(letter) => escaped.push(' '),
-            letter => escaped.push(letter),
-        }
-    }
-    escaped
+    orrery_check::xml::escape(&text.replace(is_control, " "))
 }
 
 /// At most this many characters of a text.

@@ -2,6 +2,7 @@
 //!
 //! Students read the logs of their workflows, so these are the results on the public seeds.
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value as Json, json};
 
 use super::feedback;
@@ -11,7 +12,7 @@ use crate::grading::marks::Mark;
 pub(super) fn outputs(mark: &Mark<'_>) -> String {
     let lines = mark.items.iter().map(|item| {
         let result = result(item.public, &feedback::of_public(mark, item));
-        format!("{}={}\n", item.public.name, base64(result.to_string().as_bytes()))
+        format!("{}={}\n", item.public.name, BASE64_STANDARD.encode(result.to_string()))
     });
     lines.collect::<Vec<_>>().concat()
 }
@@ -34,22 +35,4 @@ fn result(outcome: &Outcome, message: &str) -> Json {
         vec![test(title, points, message)]
     };
     json!({ "version": 1, "status": status(points == possible), "max_score": possible, "tests": tests })
-}
-
-/// RFC 4648, section 4.
-fn base64(bytes: &[u8]) -> String {
-    const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let mut text = String::new();
-    for chunk in bytes.chunks(3) {
-        let bits =
-            (0..3).fold(0, |bits, at| (bits << 8) | usize::from(*chunk.get(at).unwrap_or(&0)));
-        for at in 0..4 {
-            text.push(if at <= chunk.len() {
-                DIGITS[(bits >> (18 - 6 * at)) & 63].into()
-            } else {
-                '='
-            });
-        }
-    }
-    text
 }

@@ -70,6 +70,5 @@ fn suite(name: &str, cases: &[Case<'_>]) -> String {
 }
 
 pub(super) fn escaped(text: &str) -> String {
-    let text = shown(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    orrery_harness::check::xml::escape(&shown(text))
 }

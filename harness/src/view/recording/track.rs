@@ -76,7 +76,7 @@ impl<N: Node> Tracker<N> {
     pub(super) fn whole(world: &World<N>) -> Change {
         let history = world.history();
         let mut tracker = Self { told: history.len(), ..Self::new(world.node_count()) };
-        let shown = live::operations(history, &describe::Words::VALUES);
+        let shown = live::operations(history, &crate::run::words::Words::VALUES);
         let older = world.counters().invoked.saturating_sub(shown.len() as u64);
         let shown = shown.into_iter().map(OperationLine::from).collect();
         Change { all_operations: Some((older, shown)), ..tracker.everything(world) }

@@ -6,9 +6,9 @@ use orrery_harness::Subject;
 use orrery_sim::plan::{Action, ActionKind, Behaviour, PartMut, PartText, Target};
 
 use crate::error::Problems;
-use crate::suggest::did_you_mean;
 use crate::tree::{Tree, Value};
 use crate::write;
+use orrery_sim::suggest::did_you_mean;
 
 use super::super::Surroundings;
 use super::super::fields::{

@@ -3,9 +3,9 @@
 use orrery_sim::plan::{Cut, Flapping, Target};
 
 use crate::error::Problems;
-use crate::suggest::did_you_mean;
 use crate::tree::Tree;
 use crate::write;
+use orrery_sim::suggest::did_you_mean;
 
 use super::super::Surroundings;
 use super::super::fields::{Fields, list, needed, span, text, time};

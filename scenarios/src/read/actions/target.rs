@@ -5,8 +5,8 @@ use orrery_sim::plan::Target;
 use orrery_sim::vocabulary::meant;
 
 use crate::error::Problems;
-use crate::suggest::{closest, quoted_list};
 use crate::tree::Tree;
+use orrery_sim::suggest::{closest, quoted_list};
 
 use super::super::Surroundings;
 use super::super::fields::{is_in_run, one_or_more, text};

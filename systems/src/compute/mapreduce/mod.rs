@@ -28,7 +28,21 @@ easy_bugs! {
         found by ["compute/lost-worker", "compute/mapreduce-chaos"];
 }
 
-protocol!(MapReduce, timers: Timer, records: File, "MapReduce and its registration.");
+/// MapReduce and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MapReduce;
+
+type Ctx<'a> = Context<'a, MapReduce>;
+
+impl Protocol for MapReduce {
+    type Config = Arc<Parameters>;
+    type Message = Message;
+    type Timer = Timer;
+    type Record = File;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
 
 /// The number of backup executions of a late task. `true` is 1, and `false` is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -38,21 +52,38 @@ enum Backups {
     Switch(bool),
 }
 
-parameters! {
+/// The parameters that a scenario may set.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
     /// The number of map tasks. Each reads one split of the text.
-    maps: u32 = 6,
+    maps: u32,
     /// The number of reduce tasks. Each writes one partition of the output.
-    reduces: u32 = 3,
+    reduces: u32,
     /// A worker runs at most this many map tasks at a time, and as many reduce tasks.
-    slots: u32 = 1,
+    slots: u32,
     /// The probability that an execution of a task is slow. A normal one takes one second.
-    stragglers: Probability = Probability::NEVER,
+    stragglers: Probability,
     /// The seconds that a slow execution takes.
-    slowdown: Millionths = Millionths(10_000_000),
+    slowdown: Millionths,
     /// The number of backup executions of a late task.
-    backups: Backups = Backups::Count(1),
+    backups: Backups,
     /// The seconds after which a task is late.
-    patience: Millionths = Millionths(1_500_000),
+    patience: Millionths,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self {
+            maps: 6,
+            reduces: 3,
+            slots: 1,
+            stragglers: Probability::NEVER,
+            slowdown: Millionths(10_000_000),
+            backups: Backups::Count(1),
+            patience: Millionths(1_500_000),
+        }
+    }
 }
 
 impl Parameters {
@@ -93,17 +124,50 @@ impl fmt::Display for Task {
     }
 }
 
-labelled! { Message:
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
     /// A reduce task gets the map tasks and the workers that hold their output.
-    Run { task: Task, sources: Vec<(u32, NodeId)> } "{task}",
-    Fetch { map: u32, reduce: u32 } "m{map} for r{reduce}",
-    Data { map: u32, reduce: u32, counts: Counts } "of m{map} for r{reduce}",
+    Run {
+        task: Task,
+        sources: Vec<(u32, NodeId)>,
+    },
+    Fetch {
+        map: u32,
+        reduce: u32,
+    },
+    Data {
+        map: u32,
+        reduce: u32,
+        counts: Counts,
+    },
     /// Only a reduce task reports its output.
-    Done { task: Task, output: Option<Counts> } "{task}",
-    Cancel { task: Task } "{task}",
+    Done {
+        task: Task,
+        output: Option<Counts>,
+    },
+    Cancel {
+        task: Task,
+    },
     Ping,
     /// The tasks that the worker computes, and the map tasks whose output it holds.
-    Pong { computing: Vec<Task>, holds: Vec<u32> },
+    Pong {
+        computing: Vec<Task>,
+        holds: Vec<u32>,
+    },
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Run { task, .. } => write!(f, "Run {task}"),
+            Self::Fetch { map, reduce } => write!(f, "Fetch m{map} for r{reduce}"),
+            Self::Data { map, reduce, .. } => write!(f, "Data of m{map} for r{reduce}"),
+            Self::Done { task, .. } => write!(f, "Done {task}"),
+            Self::Cancel { task } => write!(f, "Cancel {task}"),
+            Self::Ping => f.write_str("Ping"),
+            Self::Pong { .. } => f.write_str("Pong"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -117,13 +181,27 @@ pub enum Timer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct File(u32, Counts);
 
-labelled! { Note:
-    Straggling { task: Task } "at {task}",
-    Backup { task: Task, worker: NodeId } "of {task} on {worker}",
-    Lost { worker: NodeId } "{worker}",
-    Rerun { map: u32 } "m{map}",
-    Committed { reduce: u32, worker: NodeId } "r{reduce} of {worker}",
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    Straggling { task: Task },
+    Backup { task: Task, worker: NodeId },
+    Lost { worker: NodeId },
+    Rerun { map: u32 },
+    Committed { reduce: u32, worker: NodeId },
     Finished,
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Straggling { task } => write!(f, "Straggling at {task}"),
+            Self::Backup { task, worker } => write!(f, "Backup of {task} on {worker}"),
+            Self::Lost { worker } => write!(f, "Lost {worker}"),
+            Self::Rerun { map } => write!(f, "Rerun m{map}"),
+            Self::Committed { reduce, worker } => write!(f, "Committed r{reduce} of {worker}"),
+            Self::Finished => f.write_str("Finished"),
+        }
+    }
 }
 
 impl Registration for MapReduce {
@@ -134,9 +212,9 @@ impl Registration for MapReduce {
     const SUMMARY: &'static str = "MapReduce with lost workers and backup tasks (Dean, Ghemawat)";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["master", "worker"],
-        messages: Message::KINDS,
+        messages: Message::VARIANTS,
         timers: &["Ping", "Late", "Work"],
-        notes: Note::KINDS,
+        notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = &[Y2, Y3];

@@ -23,19 +23,48 @@ easy_bugs! {
         breaks ["No Job Lost"] of "at-least-once delivery", found by ["compute/queue-chaos"];
 }
 
-protocol!(WorkQueue, timers: Timer, records: Record, "The work queue and its registration.");
+/// The work queue and its registration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WorkQueue;
 
-parameters! {
+type Ctx<'a> = Context<'a, WorkQueue>;
+
+impl Protocol for WorkQueue {
+    type Config = Arc<Parameters>;
+    type Message = Message;
+    type Timer = Timer;
+    type Record = Record;
+    type Note = Note;
+    type Operation = ();
+    type Output = ();
+}
+
+/// The parameters that a scenario may set.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Parameters {
     /// The number of jobs. All are in the queue at the start.
-    jobs: u32 = 20,
+    jobs: u32,
     /// How long a worker needs for a job.
-    work: DurationRange = DurationRange::new(Duration::from_millis(100), Duration::from_millis(300)),
+    work: DurationRange,
     /// The time after which the queue takes back a job that was not acknowledged.
-    lease: Duration = Duration::from_secs(1),
+    lease: Duration,
     /// The number of leases after which a job is parked as a dead letter.
-    attempts: u32 = 3,
+    attempts: u32,
     /// The probability that a worker fails at a job and does not report it.
-    failure: Probability = Probability::NEVER,
+    failure: Probability,
+}
+
+impl Default for Parameters {
+    fn default() -> Self {
+        Self {
+            jobs: 20,
+            work: DurationRange::new(Duration::from_millis(100), Duration::from_millis(300)),
+            lease: Duration::from_secs(1),
+            attempts: 3,
+            failure: Probability::NEVER,
+        }
+    }
 }
 
 impl Registration for WorkQueue {
@@ -46,9 +75,9 @@ impl Registration for WorkQueue {
     const SUMMARY: &'static str = "a work queue with leases, fencing tokens and dead letters";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["queue", "store", "worker"],
-        messages: Message::KINDS,
+        messages: Message::VARIANTS,
         timers: &["Expire", "Retry", "Work"],
-        notes: Note::KINDS,
+        notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] = &[Y60, Y61];

@@ -6,17 +6,54 @@ use crate::prelude::*;
 /// A worker repeats a request that is unanswered after this time. It also polls an empty queue at this interval.
 const RETRY: Duration = Duration::from_millis(500);
 
-labelled! { Message:
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Message {
     Take,
-    Lease { job: usize, token: u32 } "job {job}, token {token}",
+    Lease {
+        job: usize,
+        token: u32,
+    },
     /// Every job is done or parked.
     Empty,
-    Read { job: usize, token: u32 } "job {job}, token {token}",
-    Absent { job: usize, token: u32 } "job {job}",
-    Write { job: usize, token: u32 } "job {job}, token {token}",
-    Stored { job: usize, token: u32 } "job {job}",
-    Stale { job: usize, token: u32 } "token {token} of job {job}",
-    Ack { job: usize } "job {job}",
+    Read {
+        job: usize,
+        token: u32,
+    },
+    Absent {
+        job: usize,
+        token: u32,
+    },
+    Write {
+        job: usize,
+        token: u32,
+    },
+    Stored {
+        job: usize,
+        token: u32,
+    },
+    Stale {
+        job: usize,
+        token: u32,
+    },
+    Ack {
+        job: usize,
+    },
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Take => f.write_str("Take"),
+            Self::Lease { job, token } => write!(f, "Lease job {job}, token {token}"),
+            Self::Empty => f.write_str("Empty"),
+            Self::Read { job, token } => write!(f, "Read job {job}, token {token}"),
+            Self::Absent { job, .. } => write!(f, "Absent job {job}"),
+            Self::Write { job, token } => write!(f, "Write job {job}, token {token}"),
+            Self::Stored { job, .. } => write!(f, "Stored job {job}"),
+            Self::Stale { job, token } => write!(f, "Stale token {token} of job {job}"),
+            Self::Ack { job } => write!(f, "Ack job {job}"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -35,13 +72,29 @@ pub enum Record {
     Applied(usize, u32),
 }
 
-labelled! { Note:
-    Applied { job: usize, token: u32 } "job {job}, token {token}",
-    Fenced { job: usize, token: u32, fence: u32 } "job {job}, token {token} < {fence}",
-    Done { job: usize } "job {job}",
-    Expired { job: usize } "job {job}",
-    Parked { job: usize } "job {job}",
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
+pub enum Note {
+    Applied { job: usize, token: u32 },
+    Fenced { job: usize, token: u32, fence: u32 },
+    Done { job: usize },
+    Expired { job: usize },
+    Parked { job: usize },
     Drained,
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Applied { job, token } => write!(f, "Applied job {job}, token {token}"),
+            Self::Fenced { job, token, fence } => {
+                write!(f, "Fenced job {job}, token {token} < {fence}")
+            }
+            Self::Done { job } => write!(f, "Done job {job}"),
+            Self::Expired { job } => write!(f, "Expired job {job}"),
+            Self::Parked { job } => write!(f, "Parked job {job}"),
+            Self::Drained => f.write_str("Drained"),
+        }
+    }
 }
 
 #[derive(Clone, Debug, Serialize)]

@@ -10,10 +10,13 @@ pub fn did_you_mean<S: AsRef<str>>(word: &str, candidates: &[S], what: &str) -> 
 }
 
 /// The candidate closest to `word`, unless all are too different to be a typing error.
-pub(crate) fn closest<'c, S: AsRef<str>>(word: &str, candidates: &'c [S]) -> Option<&'c str> {
+pub fn closest<'c, S: AsRef<str> + ?Sized + 'c>(
+    word: &str,
+    candidates: impl IntoIterator<Item = &'c S>,
+) -> Option<&'c str> {
     let lower = word.to_lowercase();
     let limit = 1 + word.chars().count() / 4;
-    let distances = candidates.iter().map(|candidate| {
+    let distances = candidates.into_iter().map(|candidate| {
         let candidate = candidate.as_ref();
         (strsim::osa_distance(&lower, &candidate.to_lowercase()), candidate)
     });
@@ -22,7 +25,7 @@ pub(crate) fn closest<'c, S: AsRef<str>>(word: &str, candidates: &'c [S]) -> Opt
 }
 
 /// `` `a`, `b`, `c` ``.
-pub(crate) fn quoted_list<S: AsRef<str>>(words: &[S]) -> String {
+pub fn quoted_list<S: AsRef<str>>(words: &[S]) -> String {
     let quoted: Vec<String> = words.iter().map(|word| format!("`{}`", word.as_ref())).collect();
     quoted.join(", ")
 }
@@ -32,7 +35,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn slips_are_recognised_and_other_words_listed() {
+    fn slips_are_recognised_and_other_words_left_alone() {
+        let kinds = ["deliver", "drop", "send", "note"];
+        assert_eq!(closest("delivr", kinds), Some("deliver"));
+        assert_eq!(closest("Deliver", kinds), Some("deliver"));
+        assert_eq!(closest("sned", kinds), Some("send"));
+        assert_eq!(closest("elected", kinds), None);
+        assert_eq!(closest("", kinds), None);
+    }
+
+    #[test]
+    fn a_word_that_is_no_slip_gets_the_list() {
         let keys = ["crash", "restart", "heal"];
         assert_eq!(did_you_mean("crahs", &keys, "actions"), "did you mean `crash`?");
         assert_eq!(
