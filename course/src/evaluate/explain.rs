@@ -60,7 +60,7 @@ pub(super) fn of_rule(rule: &str, facts: &[String]) -> Failure {
 
 pub(super) fn of_report(report: &Report) -> Failure {
     match (&report.violation, report.verdict) {
-        (Some(goal), Verdict::Fail) if goal.found_by.starts_with("goal ") => {
+        (Some(goal), Verdict::Fail) if goal.is_goal() => {
             let text = format!("goal not reached: {}\n{}", goal.rule, goal.facts.join("\n"));
             Failure { rule: Some(goal.rule.clone()), ..Failure::saying(&text) }
         }

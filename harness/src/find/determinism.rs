@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
-use crate::run::report::{PURITY, Report};
+use crate::run::report::{FailureKind, Report};
 use crate::run::runner::Runner;
 use crate::subject::Subject;
 use crate::view::describe::Describer;
@@ -104,7 +104,7 @@ pub(crate) enum Finding {
 /// [`verify`], which also tells the cause of a difference.
 pub(crate) fn examine(subject: &dyn Subject, case: &Case) -> Result<Finding, CaseError> {
     let first = subject.run(case, &WITH_COPIES)?;
-    if let Some(failure) = first.violation.as_ref().filter(|f| f.found_by == PURITY) {
+    if let Some(failure) = first.violation.as_ref().filter(|f| f.kind() == FailureKind::Purity) {
         let difference = Difference { event: failure.event, facts: failure.facts.clone() };
         // `on_start` is called twice without a copy, and so is `forge`. Programs are not copied at all.
         let is_of_copy = |fact: &String| fact.starts_with("on_") && !fact.starts_with("on_start");

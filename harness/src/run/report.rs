@@ -45,7 +45,7 @@ impl fmt::Display for Verdict {
 /// The reason why a run did not pass.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// What found it: the name of an invariant or goal, `linearizability`, `history`, `panic`, `budget` or `plan`.
+    /// What found it, as text for people and files. Programs use [`Failure::kind`].
     pub found_by: String,
     /// The rule that was violated.
     pub rule: String,
@@ -59,6 +59,41 @@ pub struct Failure {
     pub time_ns: u64,
     /// A drawing in text, if there is one.
     pub picture: Option<String>,
+}
+
+/// What kind of check a run did not pass.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FailureKind {
+    /// An invariant or a conformance rule is broken.
+    Invariant,
+    /// A goal was missed.
+    Goal,
+    /// The clients' history is not linearizable.
+    Linearizability,
+    /// The clients' history breaks another rule.
+    History,
+    /// A node is not deterministic.
+    Purity,
+    /// A node panicked.
+    Panic,
+    /// The run has no verdict.
+    Undecided,
+}
+
+impl FailureKind {
+    /// What a failure of `rule` is [found by](Failure::found_by). Stored files have this text.
+    fn found_by(self, rule: &str) -> String {
+        match self {
+            Self::Invariant => rule.into(),
+            Self::Goal => format!("goal `{rule}`"),
+            Self::Linearizability => LINEARIZABILITY.into(),
+            Self::History => HISTORY.into(),
+            Self::Purity => PURITY.into(),
+            Self::Panic => "panic".into(),
+            Self::Undecided => "undecided".into(),
+        }
+    }
 }
 
 /// The name of the linearizability check, and of its rule.
@@ -79,6 +114,19 @@ pub fn statement(title: &str) -> String {
 }
 
 impl Failure {
+    /// A failure without facts, before the first event.
+    pub(crate) fn new(kind: FailureKind, rule: &str, source: &str) -> Self {
+        Self {
+            found_by: kind.found_by(rule),
+            rule: rule.into(),
+            source: source.into(),
+            facts: vec![],
+            event: 0,
+            time_ns: 0,
+            picture: None,
+        }
+    }
+
     /// The rule and its source, or the goal that was not reached.
     pub fn title(&self) -> String {
         if self.is_goal() { self.headline() } else { format!("{} ({})", self.rule, self.source) }
@@ -89,26 +137,33 @@ impl Failure {
         if self.is_goal() { format!("{GOAL_NOT_REACHED}{}", self.rule) } else { self.rule.clone() }
     }
 
+    /// What kind of check found it.
+    pub fn kind(&self) -> FailureKind {
+        use FailureKind::{Goal, History, Invariant, Linearizability, Panic, Purity, Undecided};
+        // The struct is released, so it cannot gain a field for its kind.
+        [Goal, Linearizability, History, Purity, Panic, Undecided]
+            .into_iter()
+            .find(|kind| kind.found_by(&self.rule) == self.found_by)
+            .unwrap_or(Invariant)
+    }
+
     /// Whether it is a missed goal, which shows only at the end of a run.
     pub fn is_goal(&self) -> bool {
-        self.found_by.starts_with("goal `")
+        self.kind() == FailureKind::Goal
     }
 
     /// Whether it was found in the clients' history.
     pub fn is_of_history(&self) -> bool {
-        self.found_by == LINEARIZABILITY || self.found_by == HISTORY
+        matches!(self.kind(), FailureKind::Linearizability | FailureKind::History)
     }
 
     /// The failure for a violated invariant.
     pub fn of_violation(violation: Violation, event: u64, time_ns: u64) -> Self {
         Self {
-            found_by: violation.rule.into(),
-            rule: violation.rule.into(),
-            source: violation.source.into(),
             facts: violation.facts,
             event,
             time_ns,
-            picture: None,
+            ..Self::new(FailureKind::Invariant, violation.rule, violation.source)
         }
     }
 }

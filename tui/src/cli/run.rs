@@ -9,7 +9,7 @@ use orrery_check::finding::{Explanation, Finding};
 use orrery_check::formats;
 use orrery_check::subject::Options;
 use orrery_harness::recording;
-use orrery_harness::report::{Failure, PURITY};
+use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::Header;
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
@@ -230,7 +230,7 @@ fn tell(
     } else {
         output.line(format!("  again:    {command} replay {run}"))?;
         if report.verdict == Verdict::Fail
-            && report.violation.as_ref().is_some_and(|own| own.found_by != PURITY)
+            && report.violation.as_ref().is_some_and(|own| own.kind() != FailureKind::Purity)
         {
             output.line(format!("  smaller:  {command} shrink {run}"))?;
         }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use orrery_harness::RunOptions;
 use orrery_harness::recording::Reader;
-use orrery_harness::report::PURITY;
+use orrery_harness::report::FailureKind;
 use orrery_harness::shrink::{self, ShrinkOptions, Shrunk, Size};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::{Scenario, Token, write_case};
@@ -104,7 +104,7 @@ pub(super) fn search(resolved: &Resolved, runs: u64, is_silent: bool) -> Result<
         && subject
             .run(&case, &RunOptions::default())?
             .violation
-            .is_some_and(|own| own.found_by != PURITY);
+            .is_some_and(|own| own.kind() != FailureKind::Purity);
     let verify =
         is_verified.then(|| std::mem::replace(&mut case.parameters["verify"], false.into()));
     let shrunk = shrink::shrink(subject, &case, &options);

@@ -20,7 +20,7 @@ use orrery_sim::SimTime;
 use serde::Serialize;
 
 use crate::run::case::{Case, CaseError, Lasting, RunOptions};
-use crate::run::report::{PURITY, Report, Verdict};
+use crate::run::report::{FailureKind, Report, Verdict};
 use crate::subject::Subject;
 
 use explicit::Extent;
@@ -133,7 +133,7 @@ pub fn shrink(
 ) -> Result<Shrunk, CaseError> {
     let witness = subject.witness(case)?;
     let failure = match (&witness.report.violation, witness.report.verdict) {
-        (Some(failure), _) if failure.found_by == PURITY => {
+        (Some(failure), _) if failure.kind() == FailureKind::Purity => {
             let facts = failure.facts.join("\n  ");
             return Err(CaseError(format!("only a run that repeats can be shrunk:\n  {facts}")));
         }

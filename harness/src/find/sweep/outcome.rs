@@ -6,7 +6,7 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 use crate::run::case::Case;
-use crate::run::report::{Failure, HISTORY, Report, Verdict};
+use crate::run::report::{Failure, FailureKind, Report, Verdict};
 use crate::subject::Subject;
 
 use super::Shard;
@@ -214,5 +214,5 @@ impl Outcome {
 /// A history has many rules, so its fact begins with the violated one.
 fn first_fact(failure: &Failure) -> String {
     let fact = failure.facts.first().cloned().unwrap_or_default();
-    if failure.found_by == HISTORY { format!("{}: {fact}", failure.rule) } else { fact }
+    if failure.kind() == FailureKind::History { format!("{}: {fact}", failure.rule) } else { fact }
 }

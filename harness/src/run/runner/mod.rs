@@ -23,7 +23,7 @@ use crate::run::definition::{Definition, Watch};
 use crate::run::history::{self, Judgement};
 use crate::run::host::Hosted;
 use crate::run::panics;
-use crate::run::report::{self, Failure, GoalReport, Report, Verdict};
+use crate::run::report::{self, Failure, FailureKind, GoalReport, Report, Verdict};
 use crate::run::statistics;
 use crate::run::stuck;
 
@@ -259,13 +259,10 @@ impl Runner {
         let step = self.world.last();
         let place = step.event.node().map_or_else(String::new, |node| format!("{node} "));
         self.failure = Some(Failure {
-            found_by: String::from("panic"),
-            rule: String::from("a node never panics"),
-            source: String::from("the node's own code"),
             facts: vec![format!("{place}panicked at {}: {panic}", step.time)],
             event: step.number,
             time_ns: step.time.as_nanos(),
-            picture: None,
+            ..Failure::new(FailureKind::Panic, "a node never panics", "the node's own code")
         });
         self.has_panicked = true;
         self.has_ended = true;
@@ -320,16 +317,17 @@ impl Runner {
         }
         if let Some(impurity) = self.world.impurity() {
             self.failure = Some(Failure {
-                found_by: String::from(report::PURITY),
-                rule: String::from("same inputs, same effects"),
-                source: String::from("a node is a deterministic state machine"),
                 facts: vec![
                     format!("{} of {} gave two answers", impurity.handler, impurity.node),
                     impurity.difference.clone(),
                 ],
                 event: impurity.event,
                 time_ns: self.world.now().as_nanos(),
-                picture: None,
+                ..Failure::new(
+                    FailureKind::Purity,
+                    "same inputs, same effects",
+                    "a node is a deterministic state machine",
+                )
             });
             self.has_ended = true;
         }
@@ -421,13 +419,10 @@ impl Runner {
         };
         if let (None, Some(doubt)) = (&self.failure, self.doubts.first()) {
             self.failure = Some(Failure {
-                found_by: String::from("undecided"),
-                rule: String::from("no verdict"),
-                source: String::from("unknown never counts as pass"),
                 facts: vec![doubt.clone()],
                 event: self.world.events(),
                 time_ns: self.world.now().as_nanos(),
-                picture: None,
+                ..Failure::new(FailureKind::Undecided, "no verdict", "unknown never counts as pass")
             });
         }
         self.report(verdict, goals)
@@ -496,13 +491,10 @@ impl Runner {
             ));
         }
         self.failure = Some(Failure {
-            found_by: format!("goal `{name}`"),
-            rule: name.into(),
-            source: String::from("a goal of the scenario"),
             facts,
             event: self.world.events(),
             time_ns: self.world.now().as_nanos(),
-            picture: None,
+            ..Failure::new(FailureKind::Goal, name, "a goal of the scenario")
         });
     }
 

@@ -7,6 +7,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::{Report, RunOptions, Verdict};
 use orrery_sim::{Bug, Difficulty};
 use serde::Serialize;
@@ -144,6 +145,7 @@ fn caught(cli: &Cli, token: &str, bug: &Bug) -> Result<Result<Report, String>, C
 
 /// A planted bug counts as caught only by an invariant, a checker or a goal, and never by a panic.
 fn is_caught(report: &Report) -> bool {
-    let finder = report.violation.as_ref().map_or("", |failure| failure.found_by.as_str());
-    report.verdict == Verdict::Fail && finder != "panic" && finder != "purity"
+    let kind = report.violation.as_ref().map(Failure::kind);
+    report.verdict == Verdict::Fail
+        && !matches!(kind, Some(FailureKind::Panic | FailureKind::Purity))
 }
