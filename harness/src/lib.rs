@@ -105,7 +105,9 @@ pub mod workloads;
 pub use find::{determinism, hunt, inevitable, search, shrink, sweep};
 pub use run::{case, definition, history, host, report, runner, service, statistics, swarm};
 pub use support::text;
-pub use view::{describe, figure, live, lookout, marks, motif, recording, session, why};
+pub use view::{
+    describe, figure, live, marks, motif, recording, scan, scan as lookout, session, why,
+};
 
 pub use case::Case;
 pub use definition::{Definition, Testable};

@@ -78,15 +78,17 @@ impl Checker {
         };
         match &step.event {
             // The hold is the fault, and a hunt delivers every message in this way.
-            Event::Deed(deed)
-                if ["deliver", "duplicate"].contains(&deed.word) && world.has_lasting_fault() => {}
-            Event::Deed(deed) if deed.changed && deed.client.is_none() => {
+            Event::Deed(outcome)
+                if ["deliver", "duplicate"].contains(&outcome.word)
+                    && world.has_lasting_fault() => {}
+            Event::Deed(outcome) if outcome.changed && outcome.client.is_none() => {
                 roles.retain(|id, _| world.node(*id).is_some());
-                let links = deed.pairs.iter().map(|(from, to)| [from.to_string(), to.to_string()]);
+                let links =
+                    outcome.pairs.iter().map(|(from, to)| [from.to_string(), to.to_string()]);
                 add(
                     "fault",
-                    deed.node,
-                    json!({"body": {"type": deed.word, "links": links.collect::<Vec<_>>()}}),
+                    outcome.node,
+                    json!({"body": {"type": outcome.word, "links": links.collect::<Vec<_>>()}}),
                 );
             }
             Event::Arrive { message, kind, arrival: Arrival::Handled, .. }

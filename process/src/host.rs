@@ -189,7 +189,8 @@ impl Host for Processes {
 
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
         let step = world.last();
-        if matches!(&step.event, Event::Deed(deed) if deed.changed && deed.client.is_none()) {
+        if matches!(&step.event, Event::Deed(outcome) if outcome.changed && outcome.client.is_none())
+        {
             observed.last_fault = step.time;
         }
         if self.parameters.real_time == Some(true) && self.parameters.as_maelstrom != Some(true) {

@@ -39,9 +39,9 @@ impl Quiet {
 
     /// Records a step.
     pub(crate) fn remember<P: Protocol>(&mut self, step: &Step<P>) {
-        let Event::Deed(deed) = &step.event else { return };
-        self.has_odd_clocks |= deed.kind() == Some(ClockRate);
-        match deed.kind() {
+        let Event::Deed(outcome) = &step.event else { return };
+        self.has_odd_clocks |= outcome.kind() == Some(ClockRate);
+        match outcome.kind() {
             Some(Calm) if !self.has_odd_clocks => self.since = Some(step.time),
             Some(Resume | Restart | Heal | Release) => self.put_off(step.time),
             Some(Request | Moment) => {}
@@ -81,10 +81,10 @@ impl Undisturbed {
 
     /// Records a step.
     pub(crate) fn remember<N: Node>(&mut self, step: &Step<N::Protocol>) {
-        let Event::Deed(deed) = &step.event else { return };
-        let Some(id) = deed.node else { return };
+        let Event::Deed(outcome) = &step.event else { return };
+        let Some(id) = outcome.node else { return };
         self.last[id.index()] = step.time;
-        if deed.kind() == Some(ClockRate) {
+        if outcome.kind() == Some(ClockRate) {
             self.odd_clocks.insert(id);
         }
     }

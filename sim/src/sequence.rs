@@ -305,7 +305,7 @@ mod tests {
 
     /// An operation on a sequence.
     #[derive(Clone, Copy, Debug)]
-    enum Deed {
+    enum Operation {
         Push(usize),
         Truncate(usize),
         Change(usize),
@@ -314,15 +314,15 @@ mod tests {
         Copy,
     }
 
-    fn deeds() -> impl Strategy<Value = Vec<Deed>> {
-        let deed = prop_oneof![
-            4 => (1_usize..200).prop_map(Deed::Push),
-            2 => (0_usize..600).prop_map(Deed::Truncate),
-            1 => (0_usize..600).prop_map(Deed::Change),
-            1 => Just(Deed::GoBack),
-            2 => Just(Deed::Copy),
+    fn operations() -> impl Strategy<Value = Vec<Operation>> {
+        let operation = prop_oneof![
+            4 => (1_usize..200).prop_map(Operation::Push),
+            2 => (0_usize..600).prop_map(Operation::Truncate),
+            1 => (0_usize..600).prop_map(Operation::Change),
+            1 => Just(Operation::GoBack),
+            2 => Just(Operation::Copy),
         ];
-        prop::collection::vec(deed, 0..20)
+        prop::collection::vec(operation, 0..20)
     }
 
     fn check(sequence: &Sequence<usize>, model: &Vec<usize>) -> Result<(), TestCaseError> {
@@ -355,29 +355,29 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_behaves_as_a_vec_does_and_so_do_its_copies(deeds in deeds()) {
+        fn it_behaves_as_a_vec_does_and_so_do_its_copies(operations in operations()) {
             let (mut sequence, mut model) = (Sequence::new(), Vec::new());
             let mut copies: Vec<(Sequence<usize>, Vec<usize>)> = Vec::new();
-            for deed in deeds {
-                match deed {
-                    Deed::Push(count) => {
+            for operation in operations {
+                match operation {
+                    Operation::Push(count) => {
                         let first = model.len() * 7;
                         model.extend(first..first + count);
                         sequence.extend(first..first + count);
                     }
-                    Deed::Truncate(len) => {
+                    Operation::Truncate(len) => {
                         model.truncate(len);
                         sequence.truncate(len);
                     }
-                    Deed::Change(index) => {
+                    Operation::Change(index) => {
                         let (own, its_model) = (sequence.get_mut(index), model.get_mut(index));
                         prop_assert_eq!(own.is_some(), its_model.is_some());
                         if let Some((own, its_model)) = own.zip(its_model) {
                             (*own, *its_model) = (*own + 1, *its_model + 1);
                         }
                     }
-                    Deed::Copy => copies.push((sequence.clone(), model.clone())),
-                    Deed::GoBack => {
+                    Operation::Copy => copies.push((sequence.clone(), model.clone())),
+                    Operation::GoBack => {
                         if let Some((copy, its_model)) = copies.last() {
                             (sequence, model) = (copy.clone(), its_model.clone());
                         }

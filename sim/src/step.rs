@@ -101,7 +101,7 @@ pub enum Event<P: Protocol> {
         operation: OperationId,
     },
     /// The plan or an intervention did something.
-    Deed(Deed),
+    Deed(ActionOutcome),
 }
 
 impl<P: Protocol> Event<P> {
@@ -115,7 +115,7 @@ impl<P: Protocol> Event<P> {
             | Self::Ask { node, .. } => Some(*node),
             Self::Arrive { message, .. } => Some(message.to),
             Self::GiveUp { .. } => None,
-            Self::Deed(deed) => deed.node,
+            Self::Deed(performed) => performed.node,
         }
     }
 }
@@ -140,7 +140,7 @@ pub enum Arrival {
 
 /// An action that was carried out.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Deed {
+pub struct ActionOutcome {
     /// The item's place in the plan; `None` for an intervention, and for a node that stopped itself.
     pub item: Option<usize>,
     /// The action's word.
@@ -159,7 +159,9 @@ pub struct Deed {
     pub changed: bool,
 }
 
-impl Deed {
+pub use ActionOutcome as Deed;
+
+impl ActionOutcome {
     /// The kind of its action. `None` if it only tells a node that a connection was made or broken.
     pub fn kind(&self) -> Option<ActionKind> {
         ActionKind::of_word(self.word)

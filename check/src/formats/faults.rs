@@ -34,18 +34,18 @@ fn lasts(fault: &str) -> bool {
     fault.starts_with("start-") || LASTING.iter().any(|(name, _)| *name == fault)
 }
 
-/// Whether the action `deed` ends `fault`.
-fn ends(deed: &str, fault: &str) -> bool {
-    let is_its_stop = |what: &str| deed.strip_prefix("stop-") == Some(what);
+/// Whether the action `action` ends `fault`.
+fn ends(action: &str, fault: &str) -> bool {
+    let is_its_stop = |what: &str| action.strip_prefix("stop-") == Some(what);
     fault.strip_prefix("start-").is_some_and(is_its_stop)
         || is_its_stop(fault)
-        || LASTING.iter().any(|(name, ends)| *name == fault && ends.contains(&deed))
+        || LASTING.iter().any(|(name, ends)| *name == fault && ends.contains(&action))
 }
 
 impl Faults {
     /// Adds the next entry of a nemesis.
-    pub(super) fn add(&mut self, nemesis: &str, deed: &str, value: &Value, time: u64) {
-        if let Some((_, bands)) = self.begun.remove(nemesis).filter(|(begun, _)| begun == deed) {
+    pub(super) fn add(&mut self, nemesis: &str, action: &str, value: &Value, time: u64) {
+        if let Some((_, bands)) = self.begun.remove(nemesis).filter(|(begun, _)| begun == action) {
             // The action is done. A fault that it ends may have lasted until now.
             for band in bands {
                 let is_open = self.open.iter().any(|(_, open)| *open == band);
@@ -55,23 +55,23 @@ impl Faults {
             return;
         }
         let (over, open) =
-            std::mem::take(&mut self.open).into_iter().partition(|(fault, _)| ends(deed, fault));
+            std::mem::take(&mut self.open).into_iter().partition(|(fault, _)| ends(action, fault));
         self.open = open;
         let mut bands: Vec<usize> = Vec::from_iter(over).iter().map(|&(_, band)| band).collect();
         if bands.is_empty() {
-            let what = deed.strip_prefix("start-").unwrap_or(deed);
+            let what = action.strip_prefix("start-").unwrap_or(action);
             let label = if value.is_nil() { what.to_owned() } else { format!("{what} {value}") };
             bands.push(self.bands.len());
             self.bands.push(Band::fault(label, time, None));
-            if lasts(deed) {
-                self.open.push((deed.to_owned(), self.bands.len() - 1));
+            if lasts(action) {
+                self.open.push((action.to_owned(), self.bands.len() - 1));
             }
         }
         for &band in &bands {
             let is_open = self.open.iter().any(|(_, open)| *open == band);
             self.bands[band].to = if is_open { None } else { Some(time) };
         }
-        self.begun.insert(nemesis.to_owned(), (deed.to_owned(), bands));
+        self.begun.insert(nemesis.to_owned(), (action.to_owned(), bands));
     }
 
     /// Returns the faults, in the order in which they began.
@@ -86,10 +86,10 @@ mod tests {
 
     fn bands(entries: &[(&str, u64)]) -> Vec<(String, u64, Option<u64>)> {
         let mut faults = Faults::default();
-        for (deed, time) in entries {
+        for (action, time) in entries {
             // Clock faults have their own nemesis.
-            let nemesis = if *deed == "bump" { "clock-nemesis" } else { "nemesis" };
-            faults.add(nemesis, deed, &Value::Nil, *time);
+            let nemesis = if *action == "bump" { "clock-nemesis" } else { "nemesis" };
+            faults.add(nemesis, action, &Value::Nil, *time);
         }
         let band = |band: &Band| (band.label.clone(), band.from, band.to);
         faults.bands().iter().map(band).collect()

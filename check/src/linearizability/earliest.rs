@@ -8,7 +8,7 @@ use crate::model::{Model, Shortcut};
 
 use super::search::OperationOf;
 use super::window::Window;
-use super::{Consistency, Part, search, shortcut, sight};
+use super::{Consistency, Part, search, shortcut, visibility};
 
 /// The divisor of the budget for each check of a prefix of the history.
 const SHARE: u64 = 16;
@@ -90,7 +90,7 @@ fn is_broken<M: Model>(model: &M, part: &Part<'_, M>, last: usize, budget: Budge
         Some(Shortcut::Order(_)) => false,
         Some(Shortcut::Contradiction(_)) => true,
         None => {
-            let matter = sight::that_matter(model, &operations, Consistency::Linearizable);
+            let matter = visibility::that_matter(model, &operations, Consistency::Linearizable);
             let operations: Vec<&OperationOf<M>> =
                 matter.into_iter().map(|index| operations[index]).collect();
             search(model, &operations, Consistency::Linearizable, budget) == Some(false)

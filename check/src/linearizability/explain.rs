@@ -9,7 +9,7 @@ use crate::sorting;
 use super::search::{Answer, OperationOf, Search};
 use super::shorten::{Earlier, SHORT, Short, shorten};
 use super::shrink::{READABLE, Shrunk};
-use super::sight::{self, Sight};
+use super::visibility::{self, Visibility};
 use super::window::Window;
 use super::{Consistency, Part, candidate, kinds, shrink, trim};
 
@@ -69,7 +69,7 @@ pub(super) fn explain<M: Model>(
         }
     });
     let shrunk = known.unwrap_or_else(|| {
-        let matter = sight::that_matter(model, &operations, consistency);
+        let matter = visibility::that_matter(model, &operations, consistency);
         let operations: Vec<_> = matter.into_iter().map(|index| operations[index]).collect();
         shrink::shrink(model, &operations, last, question)
     });
@@ -92,7 +92,7 @@ fn shortest<'a, M: Model>(
         if consistency != Consistency::Linearizable || operations.len() <= SHORT + 1 {
             return None;
         }
-        let matter = sight::that_matter(model, operations, consistency);
+        let matter = visibility::that_matter(model, operations, consistency);
         let all: Vec<_> = matter.into_iter().map(|index| operations[index]).collect();
         let is_shown =
             |one: &&OperationOf<M>| is_whole && places.binary_search(&one.invoked.position).is_ok();
@@ -130,7 +130,7 @@ fn with_later_sources<'a, M: Model>(
     end: u64,
 ) -> Vec<&'a OperationOf<M>> {
     let all = &part.operations;
-    let sight = Sight::new(model, all);
+    let visibility = Visibility::new(model, all);
     let later = all.partition_point(|operation| operation.invoked.time <= end);
     let mut is_kept = vec![false; all.len()];
     for &index in kept {
@@ -141,7 +141,7 @@ fn with_later_sources<'a, M: Model>(
         let returned = all[reader].completed().map_or(0, |at| at.time);
         let is_before = |writer: &usize| all[*writer].invoked.time <= returned;
         for writer in (later..all.len()).take_while(is_before) {
-            if !is_kept[writer] && sight.guessed(all[reader], all[writer]) {
+            if !is_kept[writer] && visibility.guessed(all[reader], all[writer]) {
                 is_kept[writer] = true;
                 readers.push(writer);
             }
@@ -313,8 +313,8 @@ fn seen_among<'o, 'a: 'o, M: Model>(
     reader: &'o OperationOf<M>,
     operations: &'o [&'a OperationOf<M>],
 ) -> impl Iterator<Item = &'a OperationOf<M>> + 'o {
-    let sight = Sight::new(model, operations);
-    let is_seen = move |o: &&OperationOf<M>| o.id != reader.id && sight.guessed(reader, o);
+    let visibility = Visibility::new(model, operations);
+    let is_seen = move |o: &&OperationOf<M>| o.id != reader.id && visibility.guessed(reader, o);
     operations.iter().copied().filter(is_seen)
 }
 

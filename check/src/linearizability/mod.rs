@@ -21,10 +21,10 @@ pub mod sequential;
 mod settle;
 mod shorten;
 mod shrink;
-mod sight;
 mod stream;
 mod subjects;
 mod trim;
+mod visibility;
 mod window;
 mod words;
 
@@ -103,7 +103,7 @@ fn decide_part<M: Model>(
         Some(Shortcut::Order(_)) => Some(true),
         Some(Shortcut::Contradiction(_)) => Some(false),
         None => {
-            let matter = sight::that_matter(model, &part.operations, consistency);
+            let matter = visibility::that_matter(model, &part.operations, consistency);
             let operations: Vec<_> =
                 matter.into_iter().map(|index| part.operations[index]).collect();
             search(model, &operations, consistency, budget)
@@ -280,7 +280,7 @@ fn judge<M: Model>(
         // A shortcut costs what its verification costs: about one step for each operation.
         return Judged { answer, steps: all.len() as u64 };
     }
-    let matter = sight::that_matter(model, all, consistency);
+    let matter = visibility::that_matter(model, all, consistency);
     let operations: Vec<_> = matter.iter().map(|&index| all[index]).collect();
     let (found, steps) = settle(model, &operations, consistency, budget);
     let answer = match found {
@@ -310,7 +310,7 @@ fn shortcut<M: Model>(
     let is_right = match &known {
         Shortcut::Order(order) => explains(model, operations, order),
         Shortcut::Contradiction(calls) => {
-            let (operations, few) = sight::with_writers(model, operations, calls);
+            let (operations, few) = visibility::with_writers(model, operations, calls);
             let few: Window<'_, M> = match &model.remainder(&candidate::calls::<M>(&operations)) {
                 Some(remainder) => Window::part(&operations, few, remainder),
                 None => Window::whole(&operations, few),

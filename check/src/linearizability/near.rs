@@ -4,7 +4,7 @@ use crate::finding::Budget;
 use crate::model::Model;
 
 use super::search::OperationOf;
-use super::sight::{Facts, Sight};
+use super::visibility::{Facts, Visibility};
 use super::{Consistency, search};
 
 /// How many operations each attempt begins with. Each of these is compared with every operation.
@@ -25,7 +25,7 @@ pub(super) fn violated<'a, M: Model>(
     facts: &Facts,
     (consistency, budget): (Consistency, Budget),
 ) -> Option<Vec<&'a OperationOf<M>>> {
-    let sight = Sight::new(model, operations);
+    let visibility = Visibility::new(model, operations);
     let bearing: Vec<usize> = (0..operations.len())
         .rev()
         .filter(|&index| bears(model, operations[index], last))
@@ -35,7 +35,7 @@ pub(super) fn violated<'a, M: Model>(
         let mut queue: Vec<usize> = (operations.len() - count..operations.len()).collect();
         queue.extend(bearing.iter().take(count));
         queue.extend(operations.iter().position(|operation| operation.id == last.id));
-        let kept = with_sources(&sight, operations, queue, facts)?;
+        let kept = with_sources(&visibility, operations, queue, facts)?;
         if 2 * kept.len() > operations.len() {
             return None;
         }
@@ -49,7 +49,7 @@ pub(super) fn violated<'a, M: Model>(
 /// Returns the operations in the queue, all whose effect they may have observed, all whose effect
 /// those may have observed, and so on. Returns `None` if this takes too long.
 pub(super) fn with_sources<'a, M: Model>(
-    sight: &Sight<'_, M>,
+    visibility: &Visibility<'_, M>,
     operations: &[&'a OperationOf<M>],
     mut queue: Vec<usize>,
     facts: &Facts,
@@ -62,7 +62,7 @@ pub(super) fn with_sources<'a, M: Model>(
             if compared > COMPARED {
                 return None;
             }
-            queue.extend(sight.sources(operations[index], operations, facts));
+            queue.extend(visibility.sources(operations[index], operations, facts));
         }
     }
     let kept = operations.iter().zip(is_kept).filter(|(_, is_kept)| *is_kept);

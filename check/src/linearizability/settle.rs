@@ -12,7 +12,7 @@ use crate::model::Model;
 
 use super::Consistency;
 use super::search::{Answer, OperationOf, Search};
-use super::sight::{Sight, is_over};
+use super::visibility::{Visibility, is_over};
 
 /// The number of steps that the plain search may take before anything else is tried: a fixed
 /// number, plus some for each operation.
@@ -54,8 +54,8 @@ pub(super) fn settle<M: Model>(
     let mut answer = search.run(Budget { steps: budget.steps.min(first), ..budget });
     let mut steps = 0;
     if answer == Answer::Spent && search.steps() < budget.steps {
-        let sight = Sight::new(model, operations);
-        let mut attempt = Attempt { model, operations, sight, consistency, budget, steps: 0 };
+        let visibility = Visibility::new(model, operations);
+        let mut attempt = Attempt { model, operations, visibility, consistency, budget, steps: 0 };
         if let Some(found) = attempt.without_unseen() {
             return (found, search.steps() + attempt.steps);
         }
@@ -77,7 +77,7 @@ pub(super) fn settle<M: Model>(
 struct Attempt<'a, M: Model> {
     model: &'a M,
     operations: &'a [&'a OperationOf<M>],
-    sight: Sight<'a, M>,
+    visibility: Visibility<'a, M>,
     consistency: Consistency,
     budget: Budget,
     steps: u64,
@@ -162,7 +162,7 @@ impl<M: Model> Attempt<'_, M> {
         let is_seen = |writer: &usize| {
             let writer = self.operations[*writer];
             let is_late = self.consistency == Consistency::Linearizable && is_over(reader, writer);
-            reader.id != writer.id && !is_late && self.sight.promised(reader, writer)
+            reader.id != writer.id && !is_late && self.visibility.promised(reader, writer)
         };
         writers.iter().copied().filter(is_seen).collect()
     }

@@ -17,7 +17,7 @@ use crate::table::States;
 
 use super::Consistency;
 use super::search::{Answer, OperationOf, Search};
-use super::sight::{Sight, is_over};
+use super::visibility::{Visibility, is_over};
 
 /// A window of at most this many operations is shown as it is.
 pub(super) const SHORT: usize = 6;
@@ -71,8 +71,8 @@ pub(super) fn shorten<'a, M: Model>(
     last: &'a OperationOf<M>,
     budget: Budget,
 ) -> Option<Short<'a, M>> {
-    let sight = Sight::new(model, operations);
-    let shortener = Shortener { model, sight, last, budget };
+    let visibility = Visibility::new(model, operations);
+    let shortener = Shortener { model, visibility, last, budget };
     let minimal = Some(minimal).filter(|minimal| minimal.len() < operations.len());
     let cut = [operations].into_iter().chain(minimal).filter_map(|all| shortener.by_cut(all));
     let rank = |short: &Short<'a, M>| {
@@ -84,7 +84,7 @@ pub(super) fn shorten<'a, M: Model>(
 
 struct Shortener<'a, 'm, M: Model> {
     model: &'m M,
-    sight: Sight<'m, M>,
+    visibility: Visibility<'m, M>,
     last: &'a OperationOf<M>,
     budget: Budget,
 }
@@ -109,7 +109,7 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
         let is_source = |writer: &&&OperationOf<M>| {
             ![last.id, between.id].contains(&writer.id)
                 && !is_over(last, writer)
-                && self.sight.promised(last, writer)
+                && self.visibility.promised(last, writer)
         };
         let mut sources = operations.iter().filter(is_source).peekable();
         if sources.peek().is_none() || !sources.all(|source| is_over(source, between)) {
@@ -190,8 +190,8 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
             while let Some(writer) = queue.pop().map(|index| operations[index]) {
                 queue.extend(left.extract_if(.., |&mut index| {
                     let reader = operations[index];
-                    self.sight.promised(reader, writer)
-                        && (!is_over(reader, writer) || self.sight.is_tied(reader))
+                    self.visibility.promised(reader, writer)
+                        && (!is_over(reader, writer) || self.visibility.is_tied(reader))
                 }));
             }
             left

@@ -17,7 +17,7 @@ use super::near;
 use super::search::OperationOf;
 use super::settle::{Found, settle};
 use super::shorten::shorten;
-use super::sight::{self, Facts, Sight};
+use super::visibility::{self, Facts, Visibility};
 use super::window::Window;
 
 /// The operations that are left, and whether nothing more can be removed.
@@ -123,14 +123,14 @@ pub(super) fn shrink_known<'a, M: Model>(
     question: (Consistency, Budget),
 ) -> Option<Shrunk<'a, M>> {
     let is_long = operations.len() > LONG;
-    let (operations, few) = sight::with_writers(model, operations, few);
+    let (operations, few) = visibility::with_writers(model, operations, few);
     let operations = operations.as_slice();
     let Some(remainder) = model.remainder(&candidate::calls::<M>(operations)) else {
         // The contradiction rests on the responses that were known at that time. Later responses,
         // and those that show effects of other operations, need the operations that they may show.
         let facts = facts(model, operations, question.0);
-        let sight = Sight::new(model, operations);
-        let all = near::with_sources(&sight, operations, few.clone(), &facts);
+        let visibility = Visibility::new(model, operations);
+        let all = near::with_sources(&visibility, operations, few.clone(), &facts);
         let few = all.unwrap_or_else(|| few.into_iter().map(|index| operations[index]).collect());
         if super::search(model, &few, question.0, question.1) != Some(false) {
             return None;
@@ -199,10 +199,10 @@ pub(super) fn seen_by<M: Model>(
     operations: &[&OperationOf<M>],
     facts: &Facts,
 ) -> Vec<Vec<usize>> {
-    let sight = Sight::new(model, operations);
+    let visibility = Visibility::new(model, operations);
     let mut seen_by = vec![Vec::new(); operations.len()];
     for (reader, operation) in operations.iter().enumerate() {
-        for writer in sight.sources(operation, operations, facts) {
+        for writer in visibility.sources(operation, operations, facts) {
             seen_by[writer].push(reader);
         }
     }
@@ -321,7 +321,7 @@ impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
             Rule::Together(_) => Window::whole(self.operations, left),
             Rule::Apart(remainder) => Window::part(self.operations, left, remainder),
         };
-        let matter = sight::that_matter(self.model, &window.operations(), self.consistency);
+        let matter = visibility::that_matter(self.model, &window.operations(), self.consistency);
         window.retain(&matter);
         window
     }

@@ -9,7 +9,7 @@ use crate::sorting;
 
 use super::search::{Answer, OperationOf, Search};
 use super::shrink::{Shrunk, seen_by};
-use super::sight::{Facts, Sight};
+use super::visibility::{Facts, Visibility};
 use super::{Consistency, search};
 
 /// Larger windows are not trimmed, since nobody reads them.
@@ -31,7 +31,7 @@ pub(super) fn trim<M: Model>(
     }
     let facts = Facts::of_order(model, &operations, consistency);
     let (seen_by, twins) = (seen_by(model, &operations, &facts), twins(model, &operations));
-    let (sight, is_large) = (Sight::new(model, &operations), operations.len() > FEW);
+    let (visibility, is_large) = (Visibility::new(model, &operations), operations.len() > FEW);
     // Acquisitions and releases may observe each other, and their number matters. So none of them
     // can stand for others, and none is removed.
     let counts = |place: usize| {
@@ -43,7 +43,7 @@ pub(super) fn trim<M: Model>(
     };
     let may_go = |place: &usize| {
         let has_twin = !twins[*place].is_empty();
-        (has_twin || !is_large) && !sight.is_tied(operations[*place]) && !counts(*place)
+        (has_twin || !is_large) && !visibility.is_tied(operations[*place]) && !counts(*place)
     };
     let mut next: Vec<usize> = (0..operations.len()).filter(may_go).collect();
     // If the operation that they observed is missing, two equal operations may each seem necessary

@@ -30,7 +30,7 @@ use std::sync::Arc;
 
 use orrery_explore::{Refusal, ReportOf};
 use orrery_sim::alone::{LoneNode, Surroundings};
-use orrery_sim::world::{Apart, Asker, Unsettled};
+use orrery_sim::world::{ClientState, Unsettled, WorldParts};
 use orrery_sim::{
     Bug, Bugs, ClientId, Node, NodeId, OperationId, Panel, ProcessId, Protocol, Topology, World,
 };
@@ -138,7 +138,7 @@ pub struct Nodes<N: Node + Clone> {
     /// The number of clients.
     clients: u32,
     /// The clients with operations that were invoked before the exploration starts.
-    askers: Vec<Asker>,
+    askers: Vec<ClientState>,
     faults: Faults,
     timers: Option<u32>,
     wire: Wire,
@@ -205,7 +205,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     /// # Errors
     /// If the world contains something that states cannot represent, such as a paused node or a cut link.
     pub fn from_world(world: &World<N>, monitors: Box<dyn Panel<N>>) -> Result<Self, Unsettled> {
-        let Apart { sites, wire, clients } = world.apart()?;
+        let WorldParts { sites, wire, clients } = world.split()?;
         let sites = sites.into_iter().map(Placed::new).collect();
         let mut nodes = Self::of(sites, world.surroundings());
         nodes.is_under_way = true;

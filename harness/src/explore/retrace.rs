@@ -148,5 +148,5 @@ fn is_as_in(runner: &Runner, node: NodeId, state: &NodesState<AnyNode>, survivor
             && *world.journal(node).as_written()
                 == *wanted.site.left_by_crash(survivors).as_written();
     }
-    world.apart().is_ok_and(|apart| apart.sites[node.index()].digest().bits() == wanted.digest)
+    world.split().is_ok_and(|parts| parts.sites[node.index()].digest().bits() == wanted.digest)
 }

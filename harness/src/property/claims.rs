@@ -56,7 +56,7 @@ pub(super) struct Claims<N: Testable> {
     pub monitors: Vec<Arc<dyn Monitor<N> + Sync>>,
     pub model: Option<Arc<dyn Judge<N::Protocol>>>,
     /// The claims that must become true, in every run or in one.
-    pub sights: Vec<(&'static str, Holds<N, bool>)>,
+    pub sometimes: Vec<(&'static str, Holds<N, bool>)>,
     pub watchdog: Option<Arc<Watchdog>>,
 }
 
@@ -73,7 +73,7 @@ impl<N: Testable> Claims<N> {
             drawn: vec![],
             monitors: vec![],
             model: None,
-            sights: vec![],
+            sometimes: vec![],
             watchdog: None,
         }
     }
@@ -189,20 +189,20 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     }
 
     fn watch(&self, name: &str) -> Option<Box<dyn Watch<N>>> {
-        let (name, holds) = self.sights.iter().find(|(own, _)| *own == name)?;
-        Some(Box::new(Sight { name, holds: Arc::clone(holds), outside: vec![] }))
+        let (name, holds) = self.sometimes.iter().find(|(own, _)| *own == name)?;
+        Some(Box::new(ClaimWatch { name, holds: Arc::clone(holds), outside: vec![] }))
     }
 }
 
 /// Watches for a claim to become true.
-struct Sight<N: Testable> {
+struct ClaimWatch<N: Testable> {
     name: &'static str,
     holds: Holds<N, bool>,
     /// The nodes that the claim does not see.
     outside: Vec<NodeId>,
 }
 
-impl<N: Testable> Watch<N> for Sight<N> {
+impl<N: Testable> Watch<N> for ClaimWatch<N> {
     fn begin(&mut self, case: &Case) {
         self.outside = crate::run::swarm::outside(case);
     }

@@ -387,7 +387,7 @@ impl<N: Testable> PropertyTest<N> {
         name: &'static str,
         holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        self.claims.sights.push((name, Arc::new(holds)));
+        self.claims.sometimes.push((name, Arc::new(holds)));
         self.case.checks.sometimes.push(name.to_string());
         self
     }
@@ -399,7 +399,7 @@ impl<N: Testable> PropertyTest<N> {
         within: Duration,
         holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        self.claims.sights.push((name, Arc::new(holds)));
+        self.claims.sometimes.push((name, Arc::new(holds)));
         self.case.checks.goals.push(Goal {
             name: name.to_string(),
             when: None,

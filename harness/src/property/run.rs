@@ -125,11 +125,11 @@ impl Test<'_> {
                 self.subject.run(&self.with(*seed), &RunOptions::default()).map_err(told)?;
             return Err(self.failure(&report, Some(place))?);
         }
-        let sights = &self.case.checks.sometimes;
+        let sometimes = &self.case.checks.sometimes;
         let is_missed =
-            |name: &&String| report.probes.get(*name).is_none_or(|sight| sight.runs == 0);
+            |name: &&String| report.probes.get(*name).is_none_or(|probe| probe.runs == 0);
         let missed: Vec<String> =
-            sights.iter().filter(is_missed).map(|name| format!("`{name}`")).collect();
+            sometimes.iter().filter(is_missed).map(|name| format!("`{name}`")).collect();
         if !missed.is_empty() {
             return Err(format!(
                 "no claim is broken in {runs} runs, but they test less than they should: {} never came true",

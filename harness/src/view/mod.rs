@@ -3,9 +3,9 @@
 pub mod describe;
 pub mod figure;
 pub mod live;
-pub mod lookout;
 pub mod marks;
 pub mod motif;
 pub mod recording;
+pub mod scan;
 pub mod session;
 pub mod why;

@@ -14,9 +14,9 @@ use crate::run::case::Case;
 use crate::run::history::Record;
 use crate::run::report::Report;
 use crate::view::figure::{Curve, Figure};
-use crate::view::lookout::Lookout;
 use crate::view::marks::Mark;
 use crate::view::motif::Motif;
+use crate::view::scan::Scanner;
 
 /// A run that can be walked through forwards and backwards.
 pub trait Session {
@@ -134,7 +134,7 @@ pub trait Session {
     ///
     /// # Errors
     /// If the session only has the text of events, which predicates cannot read.
-    fn lookout(&self, _motif: Option<Motif>) -> Result<Box<dyn Lookout>, SessionError> {
+    fn lookout(&self, _motif: Option<Motif>) -> Result<Box<dyn Scanner>, SessionError> {
         Err(SessionError(String::from(
             "this run is only text, which `/` searches: rerun its scenario to search by predicate",
         )))

@@ -279,9 +279,9 @@ impl PeersDeliver {
 
     fn remember(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) {
         self.undisturbed.remember::<Peer>(step);
-        if let Event::Deed(deed) = &step.event {
+        if let Event::Deed(outcome) = &step.event {
             use ActionKind::{Calm, Clog, Cut, Disturb, Drop, Flap, Hold};
-            match deed.kind() {
+            match outcome.kind() {
                 Some(Calm) => self.calm = Some(step.time),
                 // A new fault has begun.
                 Some(Cut | Flap | Clog | Disturb | Hold | Drop) => self.calm = None,

@@ -218,9 +218,9 @@ impl DenialsAreHeard {
 
     fn remember(&mut self, step: &Step<Swim>) {
         self.quiet.remember(step);
-        if let Event::Deed(deed) = &step.event
+        if let Event::Deed(outcome) = &step.event
             && let (Some(ActionKind::Restart), true, Some(id)) =
-                (deed.kind(), deed.changed, deed.node)
+                (outcome.kind(), outcome.changed, outcome.node)
         {
             // It has forgotten what it held of others.
             let own = self.doubts.range((id, NodeId(0))..=(id, NodeId(u32::MAX)));

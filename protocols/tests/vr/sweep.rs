@@ -72,13 +72,13 @@ fn what_is_spared_is_called_by_its_own_name() {
     for (action, word) in [(crash(2), "crash"), (wipe, "wipe")] {
         let mut run = while_n1_recovers(item(100, action), 3..4, 1);
         run.safely_until(99);
-        let deed = loop {
+        let outcome = loop {
             run.world.step(at(100)).unwrap().expect("something is done at 100 ms");
-            if let Event::Deed(deed) = &run.world.last().event {
-                break deed.clone();
+            if let Event::Deed(outcome) = &run.world.last().event {
+                break outcome.clone();
             }
         };
-        assert_eq!((deed.word, deed.node, deed.item), (word, Some(NodeId(2)), Some(3)));
-        assert!(deed.detail.starts_with("spared"), "{}", deed.detail);
+        assert_eq!((outcome.word, outcome.node, outcome.item), (word, Some(NodeId(2)), Some(3)));
+        assert!(outcome.detail.starts_with("spared"), "{}", outcome.detail);
     }
 }

@@ -84,16 +84,20 @@ fn a_swarm_aims_only_at_its_moments_and_keeps_to_the_fault_model() {
             assert!(matches!(name, Some("AppendEntries" | "lease-read")), "{moment}");
             assert_eq!(moment.to_string().parse().as_ref(), Ok(moment));
         }
-        let mut deeds: Vec<_> = witness.happened.iter().filter(|(_, deed)| deed.changed).collect();
-        deeds.sort_by_key(|(_, deed)| deed.time);
+        let mut outcomes: Vec<_> =
+            witness.happened.iter().filter(|(_, outcome)| outcome.changed).collect();
+        outcomes.sort_by_key(|(_, outcome)| outcome.time);
         let mut down = 0;
-        for (place, deed) in deeds {
+        for (place, outcome) in outcomes {
             match items[*place].action {
                 Action::Crash { .. } => (down, crashes) = (down + 1, crashes + 1),
                 Action::Restart(_) => down -= 1,
                 _ => {}
             }
-            assert!(down <= 1 && deed.time.as_nanos() <= 1_500_000_000, "seed {seed}: {deed:?}");
+            assert!(
+                down <= 1 && outcome.time.as_nanos() <= 1_500_000_000,
+                "seed {seed}: {outcome:?}"
+            );
         }
     }
     assert!(50 < crashes, "{crashes}");

@@ -90,9 +90,9 @@ fn every_name_of_a_run_is_declared() {
         let subject = registry.get(&case.protocol).unwrap();
         let declared = subject.vocabulary().unwrap();
         let session: Box<dyn Session> = subject.begin(&case).unwrap();
-        let mut lookout = session.lookout(None).unwrap();
-        lookout.look(u64::MAX, EVENTS, &mut vec![]);
-        let words = lookout.words();
+        let mut scanner = session.lookout(None).unwrap();
+        scanner.look(u64::MAX, EVENTS, &mut vec![]);
+        let words = scanner.words();
         for (kind, name) in words.events.keys() {
             let names = declared.of_event(*kind).map(|(_, names)| names).unwrap_or_default();
             if meant(name, &names).is_none() {

@@ -130,7 +130,7 @@ fn a_site_is_named_alone_or_with_its_share() {
 }
 
 #[test]
-fn clocks_disks_and_single_deeds() {
+fn clocks_disks_and_single_actions() {
     assert_eq!(
         action("clock = { node = \"n1\", freeze = true }"),
         Action::ClockRate { node: node(1), ppb: -1_000_000_000 }

@@ -189,7 +189,7 @@ fn event<P: Protocol>(event: &Event<AnyProtocol>) -> Event<P> {
             payload: None,
         },
         Event::GiveUp { operation } => Event::GiveUp { operation: *operation },
-        Event::Deed(deed) => Event::Deed(deed.clone()),
+        Event::Deed(performed) => Event::Deed(performed.clone()),
     }
 }
 

@@ -15,7 +15,7 @@ macro_rules! kinds {
         }
 
         impl EventKind {
-            /// All of them but deeds.
+            /// All of them but actions.
             pub const ALL: &[Self] = &[$(Self::$kind),*];
 
             /// The word for it in a predicate.
@@ -107,8 +107,8 @@ impl EventKind {
     /// All of them.
     pub fn all() -> impl Iterator<Item = Self> {
         let events = ActionKind::ALL.iter().filter_map(|kind| kind.traits().event);
-        let deeds = events.filter(|event| matches!(event, Self::Deed(_)));
-        Self::ALL.iter().copied().chain(deeds)
+        let outcomes = events.filter(|event| matches!(event, Self::Deed(_)));
+        Self::ALL.iter().copied().chain(outcomes)
     }
 
     /// The kind that `word` means.

@@ -11,7 +11,7 @@ use super::*;
 
 /// An operation on the queue.
 #[derive(Clone, Copy, Debug)]
-enum Deed {
+enum Operation {
     /// Pushes a number of entries, at some distance after the last popped one and from each other.
     Push(u8, u64, u64),
     Pop(u8),
@@ -29,15 +29,15 @@ fn distance() -> impl Strategy<Value = u64> {
     ]
 }
 
-fn deeds() -> impl Strategy<Value = Vec<Deed>> {
-    let deed = prop_oneof![
-        4 => (1_u8..60, distance(), distance()).prop_map(|(n, after, gap)| Deed::Push(n, after, gap)),
-        3 => (1_u8..=255).prop_map(Deed::Pop),
-        1 => distance().prop_map(Deed::PopBy),
-        1 => (0_u64..2_000).prop_map(Deed::Take),
-        1 => Just(Deed::Clone),
+fn operations() -> impl Strategy<Value = Vec<Operation>> {
+    let operation = prop_oneof![
+        4 => (1_u8..60, distance(), distance()).prop_map(|(n, after, gap)| Operation::Push(n, after, gap)),
+        3 => (1_u8..=255).prop_map(Operation::Pop),
+        1 => distance().prop_map(Operation::PopBy),
+        1 => (0_u64..2_000).prop_map(Operation::Take),
+        1 => Just(Operation::Clone),
     ];
-    prop::collection::vec(deed, 0..120)
+    prop::collection::vec(operation, 0..120)
 }
 
 /// A queue and the ordered map with which it must agree.
@@ -98,19 +98,19 @@ impl Pair {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(128))]
     #[test]
-    fn it_behaves_as_an_ordered_map_does(deeds in deeds()) {
+    fn it_behaves_as_an_ordered_map_does(operations in operations()) {
         let mut pair = Pair::default();
-        for deed in deeds {
-            match deed {
-                Deed::Push(count, after, gap) => {
+        for operation in operations {
+            match operation {
+                Operation::Push(count, after, gap) => {
                     for place in 0..u64::from(count) {
                         pair.push(pair.now.saturating_add(after).saturating_add(place * gap));
                     }
                 }
-                Deed::Pop(count) => (0..count).for_each(|_| pair.pop()),
-                Deed::PopBy(after) => pair.pop_by(SimTime::from_nanos(pair.now + after)),
-                Deed::Take(number) => pair.take(number),
-                Deed::Clone => pair.queue = pair.queue.clone(),
+                Operation::Pop(count) => (0..count).for_each(|_| pair.pop()),
+                Operation::PopBy(after) => pair.pop_by(SimTime::from_nanos(pair.now + after)),
+                Operation::Take(number) => pair.take(number),
+                Operation::Clone => pair.queue = pair.queue.clone(),
             }
             pair.agree();
         }

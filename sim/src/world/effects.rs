@@ -273,7 +273,7 @@ impl<N: Node> World<N> {
         let number = link.count();
         let address = MessageAddress { from, to, number };
         if !link.is_plain() | self.is_tampered {
-            return self.send_roughly(address, kind, bytes, message);
+            return self.send_with_faults(address, kind, bytes, message);
         }
         let at = link.plain_arrival(self.now, &mut self.randomness);
         if self.is_described {

@@ -1,13 +1,13 @@
 //! The world: nodes, network, clients and plan, and the event loop.
 
 mod actions;
-mod apart;
 pub(crate) mod calls;
 mod check;
 mod clients;
 mod disks;
 mod effects;
 mod outside;
+mod parts;
 mod passage;
 mod pending;
 mod plan_state;
@@ -46,9 +46,9 @@ use crate::time::SimTime;
 use crate::timers::{Chase, Timers};
 use crate::wall::Wall;
 
-pub use apart::{Apart, Asker, Unsettled};
 pub use calls::{CallWatcher, Handling, Impurity};
 pub use disks::DiskCondition;
+pub use parts::{ClientState, ClientState as Asker, Unsettled, WorldParts, WorldParts as Apart};
 pub use setup::{DamageBudget, Disk, Setup, SetupError};
 pub use stage::Stage;
 pub use triggers::{facts, may_match};
@@ -58,13 +58,13 @@ use actions::connections::Connections;
 use actions::flap::Flap;
 use actions::links::ActiveDisturbance;
 use actions::messages::{Hold, KeptBack};
-use actions::nodes::Fallen;
+use actions::nodes::LastCrashed;
 use actions::slow::Service;
 use calls::Call;
 use disks::DiskState;
 use pending::{Pending, What};
 use plan_state::{PlanState, Urgent};
-use stage::Backdrop;
+use stage::StageAccess;
 
 /// How many events lie between two checkpoints of the digest at first. It doubles whenever [`CHAIN_MAX`] is reached.
 const CHAIN_SPACING: u64 = 1_024;
@@ -173,12 +173,12 @@ pub struct World<N: Node> {
     /// The item that crashes the node inside the next handler, and how many effects are carried out before the crash.
     crash_inside: Option<(usize, u32)>,
     /// The state of the node that crashed last, for predicates on the crash.
-    fallen: Option<Fallen<N>>,
+    fallen: Option<LastCrashed<N>>,
     /// The states of nodes that crashed earlier, for figures. They are kept only while tracing.
     fallen_earlier: BTreeMap<NodeId, N>,
     /// The order of the last forced event.
     last_forced: Last,
-    backdrop: Backdrop,
+    stage_access: StageAccess,
 }
 
 impl<N: Node> World<N> {
@@ -470,7 +470,7 @@ impl<N: Node> World<N> {
         if self.next_checkpoint <= self.step.number {
             self.checkpoint_digest();
         }
-        self.strike_behind();
+        self.schedule_after_event();
         self.next_halt = self
             .plan
             .next_behind()

@@ -19,7 +19,7 @@ impl<N: Node> World<N> {
     /// Sends a message that may be lost, changed or delayed. It always uses its own random words, whatever happens to
     /// it.
     #[inline(never)]
-    pub(super) fn send_roughly(
+    pub(super) fn send_with_faults(
         &mut self,
         address: MessageAddress,
         kind: Kind,

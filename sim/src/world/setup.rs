@@ -31,7 +31,7 @@ use super::actions::connections::Connections;
 use super::check::check_laws;
 use super::disks::DiskState;
 use super::plan_state::{PlanState, names};
-use super::stage::Backdrop;
+use super::stage::StageAccess;
 use super::{CHAIN_SPACING, Slot, What, World};
 
 /// The behaviour of all disks.
@@ -197,7 +197,7 @@ impl<N: Node> World<N> {
             fallen: None,
             fallen_earlier: BTreeMap::new(),
             last_forced: Last::default(),
-            backdrop: Backdrop::default(),
+            stage_access: StageAccess::default(),
         };
         world.decide_description();
         world.queue_first_events();

@@ -13,9 +13,9 @@ use crate::step::Step;
 
 use super::World;
 
-/// Whether a world is a stage, and what was requested of it.
+/// Whether a world is a stage, and what checks have read of it.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Backdrop {
+pub(super) struct StageAccess {
     is_stage: bool,
     /// What was requested that a stage does not have.
     missing: Cell<Option<&'static str>>,
@@ -23,7 +23,7 @@ pub(super) struct Backdrop {
     focus: Cell<Option<NodeId>>,
 }
 
-impl Backdrop {
+impl StageAccess {
     /// Notes a request for `what`, which only a simulated world has.
     pub(super) fn look_for(&self, what: &'static str) {
         if self.is_stage && self.missing.get().is_none() {
@@ -31,7 +31,7 @@ impl Backdrop {
         }
     }
 
-    /// Notes that something is read which a stage [shows](Stage::show) of this node.
+    /// Notes that a check reads the state of node `id`.
     #[inline]
     pub(super) fn look_at(&self, id: NodeId) {
         if self.is_stage && self.focus.get() != Some(id) {
@@ -49,7 +49,7 @@ impl<N: Node + Clone> Stage<N> {
     /// A stage that shows the state of `world`.
     pub fn new(world: &World<N>) -> Self {
         let mut world = world.clone();
-        world.backdrop = Backdrop { is_stage: true, ..Backdrop::default() };
+        world.stage_access = StageAccess { is_stage: true, ..StageAccess::default() };
         Self(world)
     }
 
@@ -88,13 +88,13 @@ impl<N: Node + Clone> Stage<N> {
 
     /// Makes a check. Returns its result, and whether it read what the stage shows of any node other than `id`.
     pub fn reads_beyond<T>(&self, id: NodeId, check: impl FnOnce() -> T) -> (T, bool) {
-        self.0.backdrop.focus.set(Some(id));
+        self.0.stage_access.focus.set(Some(id));
         let result = check();
-        (result, self.0.backdrop.focus.take().is_none())
+        (result, self.0.stage_access.focus.take().is_none())
     }
 
     /// What was requested since the last call that a stage does not have.
     pub fn missing(&self) -> Option<&'static str> {
-        self.0.backdrop.missing.take()
+        self.0.stage_access.missing.take()
     }
 }

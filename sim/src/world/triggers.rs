@@ -7,12 +7,12 @@ use crate::journal::Change;
 use crate::node::{Node, Protocol};
 use crate::plan::{Action, Trigger};
 use crate::predicate::{EventFacts, EventKind, Former, Predicate, Scope};
-use crate::step::{Arrival, Deed, Event, Outcome};
+use crate::step::{ActionOutcome, Arrival, Event, Outcome};
 use crate::time::SimTime;
 use crate::value::Value;
 
 use super::World;
-use super::actions::nodes::Fallen;
+use super::actions::nodes::LastCrashed;
 use super::plan_state::{Urgent, Watch};
 
 impl<N: Node> Scope for World<N> {
@@ -126,7 +126,7 @@ fn event_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)
         Event::SyncFailed { node, is_waiting, .. } if !is_waiting => {
             visit(&EventFacts { node: Some(*node), ..EventFacts::new(EventKind::Disk, "") });
         }
-        Event::Deed(deed) => deed_facts(world, deed, visit),
+        Event::Deed(performed) => action_facts(world, performed, visit),
         Event::Timer { .. }
         | Event::Synced { .. }
         | Event::SyncFailed { .. }
@@ -135,23 +135,27 @@ fn event_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)
     }
 }
 
-fn deed_facts<N: Node>(world: &World<N>, deed: &Deed, visit: &mut dyn FnMut(&EventFacts<'_>)) {
-    let event = match deed.kind() {
+fn action_facts<N: Node>(
+    world: &World<N>,
+    performed: &ActionOutcome,
+    visit: &mut dyn FnMut(&EventFacts<'_>),
+) {
+    let event = match performed.kind() {
         Some(kind) => kind.traits().event,
-        None => EventKind::of_word(deed.word),
+        None => EventKind::of_word(performed.word),
     };
-    let Some(kind) = event.filter(|_| deed.changed) else { return };
+    let Some(kind) = event.filter(|_| performed.changed) else { return };
     let fallen = world.fallen.as_ref().filter(|_| kind == EventKind::Crash);
-    let fallen = fallen.filter(|fallen| Some(fallen.node) == deed.node);
+    let fallen = fallen.filter(|fallen| Some(fallen.node) == performed.node);
     let tree = || fallen.map_or(Value::Null, |fallen| Value::of(&fallen.state));
     let former = fallen.map(|fallen| {
-        let Fallen { role, had_role, .. } = *fallen;
+        let LastCrashed { role, had_role, .. } = *fallen;
         Former { role, had_role, state: &tree }
     });
-    let (node, client) = (deed.node, deed.client);
-    let links = &deed.pairs;
+    let (node, client) = (performed.node, performed.client);
+    let links = &performed.pairs;
     let fact = EventFacts { links, node, client, former, ..EventFacts::new(kind, "") };
-    match deed.message {
+    match performed.message {
         Some(message) => {
             visit(&EventFacts { from: Some(message.from), to: Some(message.to), ..fact });
         }

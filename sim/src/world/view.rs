@@ -26,7 +26,7 @@ impl<N: Node> World<N> {
 
     /// When the next entry of the queue is due. The entry may be stale, so that no event happens then.
     pub fn next_time(&self) -> Option<SimTime> {
-        self.backdrop.look_for("when something happens next");
+        self.stage_access.look_for("when something happens next");
         if self.urgent.is_empty() { self.queue.peek_time() } else { Some(self.now) }
     }
 
@@ -48,7 +48,7 @@ impl<N: Node> World<N> {
     /// The slot of a node, for reading what a [stage](super::Stage) shows of it.
     #[inline]
     fn shown(&self, id: NodeId) -> &Slot<N> {
-        self.backdrop.look_at(id);
+        self.stage_access.look_at(id);
         &self.nodes[id.index()]
     }
 
@@ -91,7 +91,7 @@ impl<N: Node> World<N> {
 
     /// When a node last went down.
     pub fn last_crash(&self, id: NodeId) -> Option<SimTime> {
-        self.backdrop.look_for("when nodes crashed");
+        self.stage_access.look_for("when nodes crashed");
         self.nodes[id.index()].last_crash
     }
 
@@ -102,7 +102,7 @@ impl<N: Node> World<N> {
 
     /// How much a node wrote to its journal, over all its restarts.
     pub fn writes(&self, id: NodeId) -> WriteCount {
-        self.backdrop.look_for("how much nodes wrote");
+        self.stage_access.look_for("how much nodes wrote");
         self.nodes[id.index()].writes
     }
 
@@ -151,7 +151,7 @@ impl<N: Node> World<N> {
         &self,
         id: NodeId,
     ) -> impl Iterator<Item = (<N::Protocol as Protocol>::Timer, Option<SimTime>)> {
-        self.backdrop.look_for("armed timers");
+        self.stage_access.look_for("armed timers");
         self.nodes[id.index()].timers.armed().map(|(timer, _, due)| (timer, due))
     }
 
@@ -162,7 +162,7 @@ impl<N: Node> World<N> {
 
     /// The messages in transit with their arrival times, earliest first. This sorts all of them.
     pub fn in_flight(&self) -> Vec<(SimTime, MessageAddress, &<N::Protocol as Protocol>::Message)> {
-        self.backdrop.look_for("the messages on the wire");
+        self.stage_access.look_for("the messages on the wire");
         let messages = self.queue.entries().into_iter().filter_map(|(time, pending)| {
             let (address, message) = pending.message()?;
             Some((time, address, message))
@@ -174,7 +174,7 @@ impl<N: Node> World<N> {
     pub fn kept_back(
         &self,
     ) -> impl Iterator<Item = (MessageAddress, &<N::Protocol as Protocol>::Message)> {
-        self.backdrop.look_for("the messages on the wire");
+        self.stage_access.look_for("the messages on the wire");
         self.kept_back.iter().filter_map(|own| own.pending.message())
     }
 
@@ -200,13 +200,13 @@ impl<N: Node> World<N> {
 
     /// How many messages, writes, timers and operations there were.
     pub fn counters(&self) -> &Counters {
-        self.backdrop.look_for("how much happened");
+        self.stage_access.look_for("how much happened");
         &self.counters
     }
 
     /// How many faults were planned, applied and effective.
     pub fn ledger(&self) -> &Ledger {
-        self.backdrop.look_for("which faults struck");
+        self.stage_access.look_for("which faults struck");
         &self.ledger
     }
 

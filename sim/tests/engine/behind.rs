@@ -26,7 +26,7 @@ fn told(steps: &[Step<Lab>]) -> Vec<String> {
         Event::SyncFailed { .. } => "sync failed",
         Event::Ask { .. } => "ask",
         Event::GiveUp { .. } => "give up",
-        Event::Deed(deed) => deed.word,
+        Event::Deed(outcome) => outcome.word,
     };
     steps.iter().map(|step| format!("{} {}", step.number, word(step))).collect()
 }
@@ -94,7 +94,7 @@ fn it_may_come_between_a_crash_inside_an_event_and_the_word_of_it() {
     let mut world = world(setup);
     let steps = run(&mut world, 1_000);
     let details = steps.iter().filter_map(|step| match &step.event {
-        Event::Deed(deed) => Some(deed.detail.as_str()),
+        Event::Deed(outcome) => Some(outcome.detail.as_str()),
         _ => None,
     });
     assert_eq!(told(&steps)[2..5], ["3 arrive", "4 restart", "5 crash"]);
@@ -220,13 +220,13 @@ proptest! {
     #[test]
     fn a_run_that_is_added_to_goes_on_as_if_its_plan_had_had_it_all(
         seed in 0_u64..1_000,
-        deeds in prop::collection::vec((0_u64..400, action()), 1..6),
+        outcomes in prop::collection::vec((0_u64..400, action()), 1..6),
     ) {
-        let mut deeds = deeds;
-        deeds.sort_by_key(|(event, _)| *event);
+        let mut outcomes = outcomes;
+        outcomes.sort_by_key(|(event, _)| *event);
         let mut under_way = World::<Puppet>::new(busy(seed)).unwrap();
         let mut from_the_start = busy(seed);
-        for (event, action) in deeds {
+        for (event, action) in outcomes {
             while under_way.events() < event && under_way.step(at(500)).unwrap().is_some() {}
             if under_way.events() < event {
                 break;

@@ -218,11 +218,11 @@ fn world_of(setup: Setup<Lab>) -> World<Puppet> {
 fn a_calm_leaves_who_is_down_and_says_whether_it_changed_anything() {
     let changes = |setup: Setup<Lab>| {
         let steps = run(&mut world(setup), 200);
-        let deeds = steps.into_iter().filter_map(|step| match step.event {
-            Event::Deed(deed) if deed.word == "calm" => Some(deed.changed),
+        let outcomes = steps.into_iter().filter_map(|step| match step.event {
+            Event::Deed(outcome) if outcome.word == "calm" => Some(outcome.changed),
             _ => None,
         });
-        deeds.collect::<Vec<_>>()
+        outcomes.collect::<Vec<_>>()
     };
     let mut twice = stormy();
     twice.plan.items.extend([at_time(50, Action::Calm), at_time(60, Action::Calm)]);

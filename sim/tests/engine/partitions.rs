@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, Flapping};
-use orrery_sim::step::{Deed, Event};
+use orrery_sim::step::{ActionOutcome, Event};
 use orrery_sim::{Duration, DurationRange, NodeId, Setup, SetupError, SimTime, World};
 
 use super::support::{
@@ -99,37 +99,37 @@ fn flapping(shape: Cut, until: u64) -> Action<Wish> {
 }
 
 /// The times at which a flapping cuts and heals links, and which links.
-fn deeds(setup: Setup<Lab>) -> Vec<(SimTime, Deed)> {
+fn outcomes(setup: Setup<Lab>) -> Vec<(SimTime, ActionOutcome)> {
     let steps = run(&mut world(setup), 2_000);
-    let deeds = steps.into_iter().filter_map(|step| match step.event {
-        Event::Deed(deed) => Some((step.time, deed)),
+    let outcomes = steps.into_iter().filter_map(|step| match step.event {
+        Event::Deed(outcome) => Some((step.time, outcome)),
         _ => None,
     });
-    deeds.collect()
+    outcomes.collect()
 }
 
 #[test]
 fn a_flapping_keeps_its_times_and_draws_anew() {
     let mut shapes = BTreeSet::new();
     for seed in 0..10 {
-        let deeds = deeds(Setup { seed, ..five(vec![flapping(Cut::Halves, 1_000)]) });
-        assert!(10 < deeds.len());
+        let outcomes = outcomes(Setup { seed, ..five(vec![flapping(Cut::Halves, 1_000)]) });
+        assert!(10 < outcomes.len());
         let mut last = (at(1), "heal");
-        for (place, (time, deed)) in deeds.iter().enumerate() {
+        for (place, (time, outcome)) in outcomes.iter().enumerate() {
             let since: Duration = time.since(last.0);
-            assert_eq!(deed.word, if place % 2 == 0 { "flap" } else { "heal" });
-            assert_eq!(deed.pairs.len(), 12, "{deed:?}");
-            let is_last = place + 1 == deeds.len();
-            match (place, deed.word) {
+            assert_eq!(outcome.word, if place % 2 == 0 { "flap" } else { "heal" });
+            assert_eq!(outcome.pairs.len(), 12, "{outcome:?}");
+            let is_last = place + 1 == outcomes.len();
+            match (place, outcome.word) {
                 (0, _) => assert_eq!(*time, at(1)),
                 (_, "heal") if is_last => assert!(ms(20) <= since && *time <= at(1_000)),
                 (_, "heal") => assert!(ms(20) <= since && since < ms(40), "{since}"),
                 (_, _) => assert!(ms(50) <= since && since < ms(90), "{since}"),
             }
-            if deed.word == "flap" {
-                shapes.insert(deed.pairs.clone());
+            if outcome.word == "flap" {
+                shapes.insert(outcome.pairs.clone());
             }
-            last = (*time, deed.word);
+            last = (*time, outcome.word);
         }
         assert_eq!(last.1, "heal", "in the end it is whole");
     }
@@ -144,8 +144,8 @@ fn a_flapping_ends_when_it_is_healed_present_or_absent() {
             named("it", at_time(1, flapping(Cut::Isolate(node(1)), 10_000))),
             at_time(healed_at, Action::Heal(Some("it".into()))),
         ];
-        let deeds = deeds(setup.clone());
-        let (time, last) = deeds.last().unwrap();
+        let outcomes = outcomes(setup.clone());
+        let (time, last) = outcomes.last().unwrap();
         assert_eq!((*time, last.word, last.changed), (at(healed_at), "heal", true));
         assert_eq!(closed(setup), []);
     }
@@ -182,21 +182,23 @@ fn a_flapping_of_a_role_strikes_who_has_it_each_time() {
     setup.configs[1] = Script::new()
         .on(On::Start, [Act::Set(Timer::Election, 300)])
         .on(On::Rings(Timer::Election), [leads(2)]);
-    let struck: Vec<_> = deeds(setup).into_iter().filter(|(_, deed)| deed.word == "flap").collect();
+    let struck: Vec<_> =
+        outcomes(setup).into_iter().filter(|(_, outcome)| outcome.word == "flap").collect();
     // The item waits for the first leader.
     let (waited, rest) = struck.split_first().unwrap();
     assert!(waited.0 == at(1) && !waited.1.changed);
     assert_eq!((rest[0].0, rest[0].1.node), (at(30), Some(N1)));
     assert_eq!(rest.last().unwrap().1.node, Some(N2));
     assert!(
-        rest.iter().all(|(time, deed)| deed.node == Some(if *time < at(300) { N1 } else { N2 }))
+        rest.iter()
+            .all(|(time, outcome)| outcome.node == Some(if *time < at(300) { N1 } else { N2 }))
     );
 }
 
 #[test]
 fn a_flapping_over_before_it_starts_does_nothing() {
-    let deeds = deeds(five(vec![flapping(Cut::Halves, 15)]));
-    assert!(deeds.len() == 1 && !deeds[0].1.changed, "{deeds:?}");
+    let outcomes = outcomes(five(vec![flapping(Cut::Halves, 15)]));
+    assert!(outcomes.len() == 1 && !outcomes[0].1.changed, "{outcomes:?}");
 }
 
 #[test]
@@ -222,9 +224,9 @@ fn flappings_without_time_are_refused() {
 fn a_predicate_sees_a_flapping_go() {
     let mut setup = five(vec![flapping(Cut::Isolate(node(1)), 60)]);
     setup.plan.items.push(when("heal", Action::Pause(node(2))));
-    let deeds = deeds(setup);
+    let outcomes = outcomes(setup);
     assert_eq!(
-        deeds.iter().map(|(_, deed)| deed.word).collect::<Vec<_>>(),
+        outcomes.iter().map(|(_, outcome)| outcome.word).collect::<Vec<_>>(),
         ["flap", "heal", "pause"]
     );
 }

@@ -21,20 +21,20 @@ fn leads_at(millis: u64, term: u64) -> Script {
         .on(On::Rings(Timer::Election), [Act::Become("leader", term), Act::Note(number)])
 }
 
-/// Each deed with its time in milliseconds and its node: `5ms crash n1`.
-fn deeds(steps: &[Step<Lab>]) -> Vec<String> {
-    let deed = |step: &Step<Lab>| match &step.event {
-        Event::Deed(deed) if deed.changed => {
-            let node = deed.node.map_or_else(String::new, |node| format!(" {node}"));
-            Some(format!("{}ms {}{node}", step.time.as_nanos() / 1_000_000, deed.word))
+/// Each action with its time in milliseconds and its node: `5ms crash n1`.
+fn outcomes(steps: &[Step<Lab>]) -> Vec<String> {
+    let outcome = |step: &Step<Lab>| match &step.event {
+        Event::Deed(outcome) if outcome.changed => {
+            let node = outcome.node.map_or_else(String::new, |node| format!(" {node}"));
+            Some(format!("{}ms {}{node}", step.time.as_nanos() / 1_000_000, outcome.word))
         }
         _ => None,
     };
-    steps.iter().filter_map(deed).collect()
+    steps.iter().filter_map(outcome).collect()
 }
 
-fn deeds_of(world: &mut World<Puppet>) -> Vec<String> {
-    deeds(&run(world, 1_000))
+fn outcomes_of(world: &mut World<Puppet>) -> Vec<String> {
+    outcomes(&run(world, 1_000))
 }
 
 #[test]
@@ -45,21 +45,21 @@ fn an_item_may_follow_another_one() {
         item(after, Action::Restart(Target::Item("fall".into()))),
         named("fall", at_time(5, crash(node(2)))),
     ];
-    assert_eq!(deeds_of(&mut world(setup)), ["5ms crash n2", "35ms restart n2"]);
+    assert_eq!(outcomes_of(&mut world(setup)), ["5ms crash n2", "35ms restart n2"]);
 }
 
 #[test]
 fn an_item_may_wait_for_the_second_time_that_something_happens() {
     let mut setup = lab([leads_at(10, 1), leads_at(20, 2)]);
     setup.plan.items = vec![when("note Elected #2", Action::Pause(node(1)))];
-    assert_eq!(deeds_of(&mut world(setup)), ["20ms pause n1"]);
+    assert_eq!(outcomes_of(&mut world(setup)), ["20ms pause n1"]);
 }
 
 #[test]
 fn an_item_may_wait_for_a_state_of_the_world() {
     let mut setup = lab([leads_at(10, 1), leads_at(20, 2)]);
     setup.plan.items = vec![when("count(role = \"leader\") >= 2", crash(role("leader")))];
-    assert_eq!(deeds_of(&mut world(setup)), ["20ms crash n2"]);
+    assert_eq!(outcomes_of(&mut world(setup)), ["20ms crash n2"]);
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn a_trigger_that_comes_too_late_is_planned_only() {
 fn an_item_for_a_role_waits_until_somebody_has_it() {
     let mut setup = lab([idle(), leads_at(40, 1)]);
     setup.plan.items = vec![within(50, at_time(5, crash(role("leader"))))];
-    assert_eq!(deeds_of(&mut world(setup)), ["40ms crash n2"]);
+    assert_eq!(outcomes_of(&mut world(setup)), ["40ms crash n2"]);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn an_item_for_a_role_gives_up_in_time() {
     setup.plan.items =
         vec![within(30, at_time(5, crash(role("leader")))), when("crash", Action::Pause(node(1)))];
     let mut world = world(setup);
-    assert!(deeds_of(&mut world).is_empty());
+    assert!(outcomes_of(&mut world).is_empty());
     // No crash happened, so the second item, which waits for one, does not happen either.
     assert_eq!((world.undone_items(), tally(&world, Family::Crash)), (vec![0, 1], (1, 0, 0)));
 }
@@ -98,7 +98,7 @@ fn the_leader_is_the_one_of_the_highest_term_and_the_lowest_id() {
         let scripts = terms.map(|term| leads_at(10, term));
         let mut setup = lab(scripts);
         setup.plan.items = vec![at_time(20, Action::Pause(role("leader")))];
-        assert_eq!(deeds_of(&mut world(setup)), [format!("20ms pause n{leader}")]);
+        assert_eq!(outcomes_of(&mut world(setup)), [format!("20ms pause n{leader}")]);
     }
 }
 
@@ -110,7 +110,10 @@ fn a_crash_of_the_leader_is_seen_as_one_though_nobody_leads_after_it() {
         at_time(30, crash(node(1))),
         when("crash leader", Action::Restart(node(1))),
     ];
-    assert_eq!(deeds_of(&mut world(setup)), ["20ms crash n2", "30ms crash n1", "30ms restart n1"]);
+    assert_eq!(
+        outcomes_of(&mut world(setup)),
+        ["20ms crash n2", "30ms crash n1", "30ms restart n1"]
+    );
 }
 
 #[test]
@@ -118,7 +121,7 @@ fn a_crash_of_one_who_no_longer_leads_is_not_the_leaders() {
     let mut setup = lab([leads_at(10, 1), leads_at(11, 2)]);
     setup.plan.items =
         vec![at_time(30, crash(node(1))), when("crash leader", Action::Restart(node(1)))];
-    assert_eq!(deeds_of(&mut world(setup)), ["30ms crash n1"]);
+    assert_eq!(outcomes_of(&mut world(setup)), ["30ms crash n1"]);
 }
 
 #[test]
@@ -136,7 +139,7 @@ fn a_crash_can_be_told_by_what_the_node_was() {
             when(trigger, Action::Restart(node(1))),
         ];
         let expected = ["30ms crash n1", "40ms crash n2", "40ms restart n1"];
-        assert_eq!(deeds_of(&mut world(setup)), expected, "{trigger}");
+        assert_eq!(outcomes_of(&mut world(setup)), expected, "{trigger}");
     }
 }
 
@@ -146,7 +149,7 @@ fn a_crash_inside_an_event_is_a_crash_of_the_leader_too() {
     let inside = Action::Crash { node: role("leader"), after_effects: Some(0) };
     setup.plan.items =
         vec![when("deliver Ping to leader", inside), when("crash leader", Action::Pause(node(2)))];
-    assert_eq!(deeds_of(&mut world(setup)), ["10ms crash n1", "10ms pause n2"]);
+    assert_eq!(outcomes_of(&mut world(setup)), ["10ms crash n1", "10ms pause n2"]);
 }
 
 #[test]
@@ -157,7 +160,7 @@ fn what_a_person_does_sets_triggers_off() {
     run(&mut world, 20);
     assert!(world.intervene(&crash(role("leader"))).unwrap());
     // Between two events, the time is still that of the first.
-    assert_eq!(deeds_of(&mut world), ["10ms pause n2"]);
+    assert_eq!(outcomes_of(&mut world), ["10ms pause n2"]);
     assert_eq!(tally(&world, Family::Crash), (1, 1, 1));
 }
 
@@ -180,11 +183,11 @@ fn items_of_one_time_happen_in_the_order_of_the_plan() {
         at_time(5, Action::Restart(node(1))),
     ];
     let expected = ["5ms pause n2", "5ms crash n1", "5ms cut n1", "5ms restart n1"];
-    assert_eq!(deeds_of(&mut world(setup)), expected);
+    assert_eq!(outcomes_of(&mut world(setup)), expected);
 }
 
 #[test]
-fn every_deed_says_which_item_it_was_and_no_cause() {
+fn every_action_says_which_item_it_was_and_no_cause() {
     let mut setup = lab([idle()]);
     setup.plan.items =
         vec![at_time(5, Action::Pause(node(1))), at_time(6, Action::Resume(node(1)))];
@@ -192,7 +195,7 @@ fn every_deed_says_which_item_it_was_and_no_cause() {
     let items: Vec<_> = steps
         .iter()
         .filter_map(|step| match &step.event {
-            Event::Deed(deed) => Some((deed.item, step.cause, step.time)),
+            Event::Deed(outcome) => Some((outcome.item, step.cause, step.time)),
             _ => None,
         })
         .collect();
@@ -208,7 +211,7 @@ fn fires(predicate: &str, before: Option<Action<Wish>>, action: Action<Wish>) ->
     let before = before.map(|action| at_time(1, action));
     let items = [at_time(5, action), when(predicate, crash(node(4)))];
     setup.plan.items = before.into_iter().chain(items).collect();
-    deeds_of(&mut world(setup)).iter().any(|deed| deed == "5ms crash n4")
+    outcomes_of(&mut world(setup)).iter().any(|outcome| outcome == "5ms crash n4")
 }
 
 fn one_way() -> Cut {
@@ -216,7 +219,7 @@ fn one_way() -> Cut {
 }
 
 #[test]
-fn every_deed_has_its_word_in_predicates() {
+fn every_action_has_its_word_in_predicates() {
     let between = |from, to| MessageFilter {
         from: Some(node(from)),
         to: Some(node(to)),

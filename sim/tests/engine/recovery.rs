@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use orrery_sim::journal::Damage;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, DiskFault, Item};
-use orrery_sim::step::{Deed, Event};
+use orrery_sim::step::{ActionOutcome, Event};
 use orrery_sim::{DamageBudget, NodeId, Probability, Setup, Step, World};
 
 use super::support::{
@@ -35,15 +35,15 @@ fn restarted(script: Script, items: Vec<Item<Wish>>) -> Setup<Lab> {
     setup
 }
 
-fn played(setup: Setup<Lab>) -> (World<Puppet>, Vec<Deed>) {
+fn played(setup: Setup<Lab>) -> (World<Puppet>, Vec<ActionOutcome>) {
     let mut world = world(setup);
     let steps = run(&mut world, 1_000);
-    (world, steps.into_iter().filter_map(deed).collect())
+    (world, steps.into_iter().filter_map(outcome).collect())
 }
 
-fn deed(step: Step<Lab>) -> Option<Deed> {
+fn outcome(step: Step<Lab>) -> Option<ActionOutcome> {
     match step.event {
-        Event::Deed(deed) => Some(deed),
+        Event::Deed(outcome) => Some(outcome),
         _ => None,
     }
 }
@@ -57,9 +57,9 @@ fn a_node_whose_record_rotted_notices_when_it_starts_and_stays_down() {
     let rot = at_time(10, disk(1, DiskFault::Corrupt(Some(2))));
     let (whole, _) = played(restarted(four(), vec![]));
     assert_eq!(diary(&whole, N1), ["30ms restart with [1, 2, 3, 4]"]);
-    let (world, deeds) = played(restarted(four(), vec![rot]));
+    let (world, outcomes) = played(restarted(four(), vec![rot]));
     assert_eq!(diary(&world, N1), ["down"]);
-    let last = deeds.last().unwrap();
+    let last = outcomes.last().unwrap();
     let why = "stays down: record 2 is corrupt, and its protocol does not handle it";
     assert_eq!((last.word, last.changed, last.detail.as_str()), ("restart", false, why));
     assert_eq!(
@@ -95,11 +95,11 @@ fn a_disk_that_is_mended_reads_as_it_was_written() {
 #[test]
 fn a_misdirected_write_damages_the_place_that_it_left_and_the_one_that_it_hit() {
     let items = vec![at_time(10, disk(1, DiskFault::Misdirect(Some(1))))];
-    let (world, deeds) = played(restarted(four(), items));
+    let (world, outcomes) = played(restarted(four(), items));
     let places = damaged(&world, N1);
     assert_eq!(places.len(), 2);
     assert!(places.contains(&(1, Damage::Misdirected)), "{places:?}");
-    assert!(deeds[0].detail.starts_with("misdirect: record 1 lies in the place of record "));
+    assert!(outcomes[0].detail.starts_with("misdirect: record 1 lies in the place of record "));
     assert_eq!(diary(&world, N1), ["down"]);
     assert_eq!(tally(&world, Family::Misdirection), (1, 1, 1));
     // A single record has no other place to which it could be written by mistake.
@@ -226,9 +226,9 @@ fn rot_behind_a_torn_end_does_not_hide_that_a_sync_had_covered_it() {
     let mut setup = restarted(script(), vec![]);
     setup.disk.torn = Probability::ALWAYS;
     setup.plan.items.push(at_time(25, disk(1, DiskFault::Corrupt(Some(3)))));
-    let (world, deeds) = played(setup);
+    let (world, outcomes) = played(setup);
     assert_eq!(diary(&world, N1), ["down"]);
-    assert!(deeds.last().unwrap().detail.starts_with("stays down: record 3 is corrupt"));
+    assert!(outcomes.last().unwrap().detail.starts_with("stays down: record 3 is corrupt"));
 }
 
 #[test]
@@ -246,11 +246,11 @@ fn damage_beyond_the_budget_is_planned_only() {
         at_time(16, disk(1, DiskFault::Mend)),
         rot(17, 3, 0),
     ];
-    let (world, deeds) = played(setup);
+    let (world, outcomes) = played(setup);
     assert_eq!(tally(&world, Family::Rot), (6, 4, 0));
     assert_eq!(tally(&world, Family::Misdirection), (1, 0, 0));
-    assert_eq!(deeds[1].detail, "misdirect: beyond the budget of 2 damaged records");
-    assert_eq!(deeds[5].detail, "corrupt: beyond the budget of 2 damaged nodes");
+    assert_eq!(outcomes[1].detail, "misdirect: beyond the budget of 2 damaged records");
+    assert_eq!(outcomes[5].detail, "corrupt: beyond the budget of 2 damaged nodes");
     assert_eq!([N1, N2, N3].map(|id| damaged(&world, id).len()), [0, 1, 1]);
     assert!(world.undone_items().is_empty());
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use orrery_harness::session::Session;
 use orrery_harness::{Case, describe};
 use orrery_sim::SimTime;
-use orrery_sim::plan::Action as Deed;
+use orrery_sim::plan::Action as Intervention;
 use serde_json::Value as Json;
 
 use super::endings::Drawn;
@@ -272,8 +272,8 @@ impl Model {
 
     /// Creates a run with this intervention at the cursor and switches to it. If that is impossible, reports the
     /// reason.
-    pub fn intervene(&mut self, deed: &Deed<Json>) {
-        if let Err(problem) = self.try_intervene(deed) {
+    pub fn intervene(&mut self, action: &Intervention<Json>) {
+        if let Err(problem) = self.try_intervene(action) {
             self.problem(problem);
         }
     }
@@ -282,9 +282,9 @@ impl Model {
     ///
     /// # Errors
     /// Why that is impossible. If the protocol refuses an operation, this is its own message.
-    pub fn try_intervene(&mut self, deed: &Deed<Json>) -> Result<(), String> {
-        let fork = self.session().fork(deed).map_err(|error| error.to_string())?;
-        self.reseeds += u64::from(matches!(deed, Deed::Reseed(_)));
+    pub fn try_intervene(&mut self, action: &Intervention<Json>) -> Result<(), String> {
+        let fork = self.session().fork(action).map_err(|error| error.to_string())?;
+        self.reseeds += u64::from(matches!(action, Intervention::Reseed(_)));
         self.open_fork(fork_name(fork.case()), fork);
         self.say("another run now: u goes back, T shows all runs, w saves it to a file");
         Ok(())

@@ -66,7 +66,7 @@ fn accept(model: &mut Model) -> Option<Command> {
     match then {
         Then::Choose(_) | Then::Sides(..) => {}
         Then::Ask(client, to) => model.ask(Question::Operation(client, to), String::new()),
-        Then::Do(deed) => model.intervene(&deed),
+        Then::Do(intervention) => model.intervene(&intervention),
         Then::Explore(faults) => model.explore(faults),
         Then::Go(event) => model.go(event),
         Then::Branch(id) => model.turn_to(id),

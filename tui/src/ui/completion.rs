@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::lookout::Words;
 use orrery_harness::motif::{Motif, parts};
+use orrery_harness::scan::Words;
 use orrery_sim::predicate::{EventKind, LEADER, Place};
 use orrery_sim::{NodeId, Predicate};
 
@@ -277,7 +277,7 @@ fn about(kind: EventKind) -> &'static str {
         EventKind::Clock => "a clock changes its rate, or jumps",
         EventKind::Write => "a node writes to its journal",
         EventKind::Become => "a node changes its role",
-        EventKind::Deed(kind) => kind.declaration().about[0].trim(),
+        EventKind::Intervention(kind) => kind.declaration().about[0].trim(),
     }
 }
 

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use orrery_harness::session::{FlightView, NodeView, WorldView};
 use orrery_sim::plan::{
-    Action as Deed, ActionKind, Behaviour, Cut, DiskFault, Disturbance, Flapping, LinkFault,
-    MessageFilter, PartMut, Target,
+    Action as Intervention, ActionKind, Behaviour, Cut, DiskFault, Disturbance, Flapping,
+    LinkFault, MessageFilter, PartMut, Target,
 };
 use orrery_sim::{Bandwidth, ClientId, Duration, DurationRange, Law, NodeId, Probability, SimTime};
 use serde_json::Value as Json;
@@ -25,8 +25,8 @@ const JUMP: i64 = 10_000_000_000;
 /// The largest number of clients to choose from.
 const CLIENTS: u32 = 8;
 
-fn deed(text: impl Into<String>, deed: Deed<Json>) -> Entry {
-    Entry { text: text.into(), then: Then::Do(Box::new(deed)) }
+fn intervention(text: impl Into<String>, intervention: Intervention<Json>) -> Entry {
+    Entry { text: text.into(), then: Then::Do(Box::new(intervention)) }
 }
 
 fn choice(text: String, title: &str, entries: Vec<Entry>) -> Entry {
@@ -68,12 +68,15 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
         ));
     }
     if !view.closed.is_empty() || !view.clogged.is_empty() {
-        entries.push(deed("heal all cuts", Deed::Heal(None)));
+        entries.push(intervention("heal all cuts", Intervention::Heal(None)));
     }
     if !view.kept_back.is_empty() {
-        entries.push(deed("release the held messages", Deed::Release(None)));
+        entries.push(intervention("release the held messages", Intervention::Release(None)));
     }
-    entries.push(deed(format!("draw the rest under another seed ({seed})"), Deed::Reseed(seed)));
+    entries.push(intervention(
+        format!("draw the rest under another seed ({seed})"),
+        Intervention::Reseed(seed),
+    ));
     Menu::new(format!("what if, after event {}", view.event), entries)
 }
 
@@ -81,17 +84,22 @@ fn of_node(node: &NodeView) -> Vec<Entry> {
     let id = node.id;
     let target = || Target::Node(id);
     if !node.is_up {
-        let wipe = deed(format!("wipe the disk of {id}"), Deed::Wipe(target()));
-        return vec![deed(format!("restart {id}"), Deed::Restart(target())), wipe];
+        let wipe = intervention(format!("wipe the disk of {id}"), Intervention::Wipe(target()));
+        return vec![intervention(format!("restart {id}"), Intervention::Restart(target())), wipe];
     }
-    let mut entries =
-        vec![deed(format!("crash {id}"), Deed::Crash { node: target(), after_effects: None })];
+    let mut entries = vec![intervention(
+        format!("crash {id}"),
+        Intervention::Crash { node: target(), after_effects: None },
+    )];
     entries.push(if node.is_paused {
-        deed(format!("resume {id}"), Deed::Resume(target()))
+        intervention(format!("resume {id}"), Intervention::Resume(target()))
     } else {
-        deed(format!("pause {id}"), Deed::Pause(target()))
+        intervention(format!("pause {id}"), Intervention::Pause(target()))
     });
-    entries.push(deed(format!("cut {id} off from all others"), Deed::Cut(Cut::Isolate(target()))));
+    entries.push(intervention(
+        format!("cut {id} off from all others"),
+        Intervention::Cut(Cut::Isolate(target())),
+    ));
     entries.push(choice(format!("the clock of {id} ..."), "which clock fault?", clock(id)));
     entries.push(choice(format!("the disk of {id} ..."), "which disk fault?", disk(id)));
     entries.push(choice(format!("{id} misbehaves ..."), "how?", conduct(id)));
@@ -99,56 +107,59 @@ fn of_node(node: &NodeView) -> Vec<Entry> {
 }
 
 fn clock(id: NodeId) -> Vec<Entry> {
-    let rate = |ppb| Deed::ClockRate { node: Target::Node(id), ppb };
-    let jump = |by| Deed::ClockJump { node: Target::Node(id), by };
+    let rate = |ppb| Intervention::ClockRate { node: Target::Node(id), ppb };
+    let jump = |by| Intervention::ClockJump { node: Target::Node(id), by };
     vec![
-        deed("it stops", rate(-1_000_000_000)),
-        deed("it runs at half speed", rate(-500_000_000)),
-        deed("it runs twice as fast", rate(1_000_000_000)),
-        deed("it runs true", rate(0)),
-        deed("its wall clock jumps 10 s ahead", jump(JUMP)),
-        deed("its wall clock jumps 10 s back", jump(-JUMP)),
+        intervention("it stops", rate(-1_000_000_000)),
+        intervention("it runs at half speed", rate(-500_000_000)),
+        intervention("it runs twice as fast", rate(1_000_000_000)),
+        intervention("it runs true", rate(0)),
+        intervention("its wall clock jumps 10 s ahead", jump(JUMP)),
+        intervention("its wall clock jumps 10 s back", jump(-JUMP)),
     ]
 }
 
 fn disk(id: NodeId) -> Vec<Entry> {
-    let fault = |fault| Deed::Disk { node: Target::Node(id), fault };
+    let fault = |fault| Intervention::Disk { node: Target::Node(id), fault };
     vec![
-        deed("it answers no sync", fault(DiskFault::Stall)),
-        deed("it is full", fault(DiskFault::Full)),
-        deed("it fails every sync", fault(DiskFault::Error)),
-        deed("it lies about syncs", fault(DiskFault::Lie)),
-        deed("a record on it becomes unreadable", fault(DiskFault::Corrupt(None))),
-        deed("a record was written where another belongs", fault(DiskFault::Misdirect(None))),
-        deed("it is lost, and the node with it", Deed::Wipe(Target::Node(id))),
-        deed("it is repaired", fault(DiskFault::Mend)),
+        intervention("it answers no sync", fault(DiskFault::Stall)),
+        intervention("it is full", fault(DiskFault::Full)),
+        intervention("it fails every sync", fault(DiskFault::Error)),
+        intervention("it lies about syncs", fault(DiskFault::Lie)),
+        intervention("a record on it becomes unreadable", fault(DiskFault::Corrupt(None))),
+        intervention(
+            "a record was written where another belongs",
+            fault(DiskFault::Misdirect(None)),
+        ),
+        intervention("it is lost, and the node with it", Intervention::Wipe(Target::Node(id))),
+        intervention("it is repaired", fault(DiskFault::Mend)),
     ]
 }
 
 fn conduct(id: NodeId) -> Vec<Entry> {
     let node = || Target::Node(id);
-    let behave = |behaviour| Deed::Byzantine { node: node(), behaviour };
-    let slow = |time| Deed::Slow { node: node(), service: Law::Constant(time) };
+    let behave = |behaviour| Intervention::Byzantine { node: node(), behaviour };
+    let slow = |time| Intervention::Slow { node: node(), service: Law::Constant(time) };
     vec![
-        deed("it takes 20 ms for each event", slow(SLOWLY)),
-        deed("it takes no time for an event", slow(Duration::ZERO)),
-        deed("it tells different nodes different things", behave(Behaviour::Equivocate)),
-        deed("it withholds half of its messages", behave(Behaviour::Withhold)),
-        deed("it repeats what it sent before", behave(Behaviour::Replay)),
-        deed("it is honest again", behave(Behaviour::Honest)),
+        intervention("it takes 20 ms for each event", slow(SLOWLY)),
+        intervention("it takes no time for an event", slow(Duration::ZERO)),
+        intervention("it tells different nodes different things", behave(Behaviour::Equivocate)),
+        intervention("it withholds half of its messages", behave(Behaviour::Withhold)),
+        intervention("it repeats what it sent before", behave(Behaviour::Replay)),
+        intervention("it is honest again", behave(Behaviour::Honest)),
     ]
 }
 
 fn of_message(flight: &FlightView) -> Entry {
     let message = flight.message;
     let mut entries = vec![
-        deed("it arrives now", Deed::Deliver(message)),
-        deed("it is lost", Deed::Drop(message)),
+        intervention("it arrives now", Intervention::Deliver(message)),
+        intervention("it is lost", Intervention::Drop(message)),
     ];
     if flight.arrives.is_some() {
-        entries.push(deed("a copy of it arrives now", Deed::Duplicate(message)));
+        entries.push(intervention("a copy of it arrives now", Intervention::Duplicate(message)));
         let text = format!("it arrives {LATER} later");
-        entries.push(deed(text, Deed::Delay { message, by: LATER }));
+        entries.push(intervention(text, Intervention::Delay { message, by: LATER }));
     }
     choice(format!("{message} {}", flight.payload), &format!("what of {message}?"), entries)
 }
@@ -157,9 +168,9 @@ fn timers(node: &NodeView) -> Vec<Entry> {
     let fire = |(timer, _): &(String, _)| {
         // A timer is identified by its kind, such as `Election`, whatever data it contains.
         let kind = timer.split([' ', '(', '{']).next().unwrap_or(timer).to_string();
-        deed(
+        intervention(
             format!("{} {timer}", node.id),
-            Deed::Fire { node: Target::Node(node.id), timer: kind },
+            Intervention::Fire { node: Target::Node(node.id), timer: kind },
         )
     };
     node.timers.iter().map(fire).collect()
@@ -187,45 +198,51 @@ fn declared(selected: NodeId) -> impl Iterator<Item = Entry> {
                 _ => {}
             }
         }
-        deed(format!("{} {selected}", kind.word()), action)
+        intervention(format!("{} {selected}", kind.word()), action)
     })
 }
 
 /// Interventions on all messages, or on all messages of a node.
 fn network(selected: NodeId) -> Vec<Entry> {
     let all = MessageFilter::default;
-    let disturb = |fault| Deed::Disturb(Disturbance { filter: all(), fault });
+    let disturb = |fault| Intervention::Disturb(Disturbance { filter: all(), fault });
     let node = || Some(Target::Node(selected));
     let some = |one, of| Probability::ratio(one, of);
     let mut entries = vec![
-        deed("two halves, drawn at random, are cut apart", Deed::Cut(Cut::Halves)),
-        deed("a minority, drawn at random, is cut off", Deed::Cut(Cut::Minority)),
-        deed(
+        intervention("two halves, drawn at random, are cut apart", Intervention::Cut(Cut::Halves)),
+        intervention("a minority, drawn at random, is cut off", Intervention::Cut(Cut::Minority)),
+        intervention(
             format!("two halves that only {selected} still reaches"),
-            Deed::Cut(Cut::Bridge(Target::Node(selected))),
+            Intervention::Cut(Cut::Bridge(Target::Node(selected))),
         ),
-        deed("each node reaches only its neighbours on a ring", Deed::Cut(Cut::Ring)),
-        deed("one message in ten is lost", disturb(LinkFault::Loss(some(1, 10)))),
-        deed("every other message is lost", disturb(LinkFault::Loss(some(1, 2)))),
-        deed("one message in ten arrives twice", disturb(LinkFault::Duplication(some(1, 10)))),
-        deed("one message in ten is damaged", disturb(LinkFault::Corruption(some(1, 10)))),
-        deed(
+        intervention(
+            "each node reaches only its neighbours on a ring",
+            Intervention::Cut(Cut::Ring),
+        ),
+        intervention("one message in ten is lost", disturb(LinkFault::Loss(some(1, 10)))),
+        intervention("every other message is lost", disturb(LinkFault::Loss(some(1, 2)))),
+        intervention(
+            "one message in ten arrives twice",
+            disturb(LinkFault::Duplication(some(1, 10))),
+        ),
+        intervention("one message in ten is damaged", disturb(LinkFault::Corruption(some(1, 10)))),
+        intervention(
             format!("every message takes {LONGER} longer"),
             disturb(LinkFault::Delay(Law::Constant(LONGER))),
         ),
-        deed(
+        intervention(
             "no link takes more than 5 kB a second",
             disturb(LinkFault::Bandwidth(Bandwidth { bytes_per_second: 5_000, queue: None })),
         ),
-        deed(
+        intervention(
             format!("messages from {selected} are held"),
-            Deed::Hold(MessageFilter { from: node(), ..all() }),
+            Intervention::Hold(MessageFilter { from: node(), ..all() }),
         ),
-        deed(
+        intervention(
             format!("messages to {selected} are held"),
-            Deed::Hold(MessageFilter { to: node(), ..all() }),
+            Intervention::Hold(MessageFilter { to: node(), ..all() }),
         ),
-        deed("no new faults from now on", Deed::Calm),
+        intervention("no new faults from now on", Intervention::Calm),
     ];
     entries.extend(declared(selected));
     entries
@@ -253,19 +270,22 @@ pub fn of_sides(nodes: u32, side: &BTreeSet<NodeId>, moved: Option<NodeId>) -> M
     let mut entries = vec![];
     if !side.is_empty() && !rest.is_empty() {
         entries = vec![
-            deed(format!("cut {one} and {other} apart"), Deed::Cut(both())),
-            deed(
+            intervention(format!("cut {one} and {other} apart"), Intervention::Cut(both())),
+            intervention(
                 format!("one way: {other} no longer hears {one}"),
-                Deed::Cut(Cut::OneWay(targets(&side), targets(&rest))),
+                Intervention::Cut(Cut::OneWay(targets(&side), targets(&rest))),
             ),
-            deed(
+            intervention(
                 format!("one way: {one} no longer hears {other}"),
-                Deed::Cut(Cut::OneWay(targets(&rest), targets(&side))),
+                Intervention::Cut(Cut::OneWay(targets(&rest), targets(&side))),
             ),
-            deed("messages between them wait until it is healed", Deed::Clog(both())),
-            deed(
+            intervention(
+                "messages between them wait until it is healed",
+                Intervention::Clog(both()),
+            ),
+            intervention(
                 format!("cut and healed in turn, {} to {} each", TURNS.0, TURNS.1),
-                Deed::Flap(flapping),
+                Intervention::Flap(flapping),
             ),
         ];
     }

@@ -3,7 +3,7 @@
 //!
 //! This [`App`] contains the debugger's own [`Model`], which does not know about lessons. So everything that is
 //! possible in a run is possible here too, as far as the run has been made. The part after an unanswered question has
-//! not been made yet (`lesson_curtain.rs`).
+//! not been made yet (`limited_session.rs`).
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -19,8 +19,8 @@ use super::action::Action;
 use super::app::App;
 use super::key::Key;
 use super::keys::{self, Context};
-use super::lesson_curtain::{Curtain, Limit};
 use super::lesson_pane;
+use super::limited_session::{Limit, LimitedSession};
 use super::model::{Model, Settings};
 use super::mouse::Gesture;
 use super::update::Command;
@@ -82,7 +82,7 @@ impl LessonApp {
     ) -> Result<Self, String> {
         let session = lesson.begin().map_err(|error| error.to_string())?;
         let limit: Limit = Rc::new(Cell::new(0));
-        let session = Box::new(Curtain::new(session, Rc::clone(&limit)));
+        let session = Box::new(LimitedSession::new(session, Rc::clone(&limit)));
         let mut app = Self {
             model: finish(Model::new(session, settings)),
             given: vec![None; lesson.stops.len()],

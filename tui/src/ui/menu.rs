@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::ValueEnum as _;
 use orrery_harness::explore::Faults;
-use orrery_sim::plan::Action as Deed;
+use orrery_sim::plan::Action as Intervention;
 use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;
 
@@ -53,7 +53,7 @@ pub struct Entry {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Then {
     /// Applies this intervention.
-    Do(Box<Deed<Json>>),
+    Do(Box<Intervention<Json>>),
     /// Opens another list.
     Choose(Menu),
     /// Shows the ways to partition these nodes from the others. A node that just changed sides remains selected.

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::lookout;
 use orrery_harness::motif::Motif;
-use orrery_sim::plan::{Action as Deed, Target};
+use orrery_harness::scan;
+use orrery_sim::plan::{Action as Intervention, Target};
 use orrery_sim::predicate::{EventKind, PredicateError};
 use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;
@@ -147,7 +147,7 @@ impl Model {
     fn known(&self) -> Known<'_> {
         let header = self.session().header();
         let states = self.session().view().nodes.iter().map(|node| &node.state);
-        let fields: BTreeSet<&'static str> = states.flat_map(lookout::fields).collect();
+        let fields: BTreeSet<&'static str> = states.flat_map(scan::fields).collect();
         Known { words: self.watches.words(), nodes: header.nodes, clients: header.clients, fields }
     }
 
@@ -260,7 +260,7 @@ impl Model {
                 let chosen = prompt.offers.get(prompt.chosen).map(|offer| offer.text.as_str());
                 let operation = operation(text, chosen)?;
                 let to = to.map(Target::Node);
-                self.try_intervene(&Deed::Request { client, operation, to })
+                self.try_intervene(&Intervention::Request { client, operation, to })
             }
             Question::NoteOn(event) => {
                 self.branches.here_mut().marks.insert(event, text.to_owned());

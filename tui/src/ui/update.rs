@@ -169,8 +169,8 @@ fn hand_mouse_over(model: &mut Model) -> Command {
 }
 
 /// Executes a request from a script or the user, and reports errors.
-fn try_to(model: &mut Model, deed: impl FnOnce(&mut Model) -> Result<(), String>) {
-    if let Err(problem) = deed(model) {
+fn try_to(model: &mut Model, intervention: impl FnOnce(&mut Model) -> Result<(), String>) {
+    if let Err(problem) = intervention(model) {
         model.problem(problem);
     }
 }

@@ -1,7 +1,7 @@
 //! Searches along the whole run, step by step: for breakpoints, and for a place that the user wants to reach.
 
-use orrery_harness::lookout::{Lookout, Words};
 use orrery_harness::motif::Motif;
+use orrery_harness::scan::{Scanner, Words};
 use orrery_harness::session::{Session, SessionError};
 
 use super::model::Model;
@@ -12,19 +12,19 @@ const FIRST_WORDS: u64 = 2_000;
 
 /// A search through the run, and its progress.
 struct Walk {
-    lookout: Box<dyn Lookout>,
+    scanner: Box<dyn Scanner>,
     passed: u64,
 }
 
 impl Walk {
     fn new(session: &dyn Session, motif: Option<Motif>) -> Result<Self, SessionError> {
-        Ok(Self { lookout: session.lookout(motif)?, passed: 0 })
+        Ok(Self { scanner: session.lookout(motif)?, passed: 0 })
     }
 
     /// Examines up to `events` more events, but none after `last`.
     fn go(&mut self, last: u64, events: u64, hits: &mut Vec<u64>) {
-        let has_more = self.lookout.look(last, events, hits);
-        self.passed = if has_more { self.lookout.passed() } else { last };
+        let has_more = self.scanner.look(last, events, hits);
+        self.passed = if has_more { self.scanner.passed() } else { last };
     }
 }
 
@@ -145,7 +145,7 @@ impl Watches {
 
     /// The words of the run, as far as they are collected.
     pub fn words(&self) -> &Words {
-        self.survey.as_ref().map_or(&self.no_words, |survey| survey.lookout.words())
+        self.survey.as_ref().map_or(&self.no_words, |survey| survey.scanner.words())
     }
 
     /// The first breakpoint after `after` and not after `until`.

@@ -61,15 +61,15 @@ impl Witness {
         let mut requests: BTreeMap<ClientId, VecDeque<u64>> = BTreeMap::new();
         while runner.step() {
             let step = runner.world().last();
-            let Event::Deed(deed) = &step.event else { continue };
-            let Some(place) = deed.item else { continue };
-            let now = Happened { time: step.time, node: deed.node, changed: deed.changed };
+            let Event::Deed(outcome) = &step.event else { continue };
+            let Some(place) = outcome.item else { continue };
+            let now = Happened { time: step.time, node: outcome.node, changed: outcome.changed };
             // An item that waited for a node is recorded twice.
             let known = happened.entry(place).or_insert(now);
             if now.changed && !known.changed {
                 *known = now;
             }
-            if let Some(client) = deed.client {
+            if let Some(client) = outcome.client {
                 requests.entry(client).or_default().push_back(step.number);
             }
         }

@@ -47,7 +47,7 @@ struct GoalState {
 
 /// Something that some run of a sweep must reach, and whether this run has.
 #[derive(Clone)]
-struct Sight {
+struct Sometimes {
     name: String,
     watch: Box<dyn Watch>,
     is_seen: bool,
@@ -65,7 +65,7 @@ pub struct Runner {
     /// The checker of the conformance rules if the case asks for them, and whether they have held.
     conformance: Option<(Box<dyn Conformance>, bool)>,
     goals: Vec<GoalState>,
-    sights: Vec<Sight>,
+    sometimes: Vec<Sometimes>,
     at_once: AtOnce,
     hosted: Option<Hosted>,
     /// The notes that are [measured](Definition::is_measured).
@@ -107,13 +107,13 @@ impl Runner {
         world.set_tracing(conformance.is_some() || predicates.into_iter().any(needs_tracing));
         let goals = case.checks.goals.iter().map(|goal| goal_state(&*definition, &case, goal));
         let goals = goals.collect::<Result<_, _>>()?;
-        let sights = case.checks.sometimes.iter().filter_map(|name| {
+        let sometimes = case.checks.sometimes.iter().filter_map(|name| {
             let watch = definition.watch(name)?;
-            Some(Sight { name: name.clone(), watch, is_seen: false })
+            Some(Sometimes { name: name.clone(), watch, is_seen: false })
         });
         Ok(Self {
             goals,
-            sights: sights.collect(),
+            sometimes: sometimes.collect(),
             monitors: monitors(&*definition, &case)?,
             broken: BTreeSet::new(),
             conformance,
@@ -303,8 +303,8 @@ impl Runner {
                 self.follow_lasting_goals();
             }
         }
-        for sight in self.sights.iter_mut().filter(|sight| !sight.is_seen) {
-            sight.is_seen = sight.watch.sees((&self.world).into(), SimTime::ZERO);
+        for claim in self.sometimes.iter_mut().filter(|claim| !claim.is_seen) {
+            claim.is_seen = claim.watch.sees((&self.world).into(), SimTime::ZERO);
         }
         if self.case.checks.at_once
             && let Some(model) = &self.case.checks.linearizable
@@ -525,7 +525,7 @@ impl Runner {
         }
         invariants.extend(self.conformance.iter().map(|(_, held)| (CONFORMANCE.into(), *held)));
         let mut probes = report::probes(self.definition.probes(), world.probes());
-        probes.extend(self.sights.iter().map(|s| (s.name.clone(), u64::from(s.is_seen))));
+        probes.extend(self.sometimes.iter().map(|s| (s.name.clone(), u64::from(s.is_seen))));
         let mut report = Report {
             scenario: case.scenario.clone(),
             seed: case.seed,
@@ -600,8 +600,8 @@ fn reason(state: &GoalState, goal: &Goal, stop_at: SimTime) -> String {
 
 /// The name of the plan item that caused the last event, if a goal waits for it.
 fn done_item<'a>(world: &World<AnyNode>, case: &'a Case) -> Option<&'a str> {
-    let Event::Deed(deed) = &world.last().event else { return None };
-    let place = deed.item?;
+    let Event::Deed(outcome) = &world.last().event else { return None };
+    let place = outcome.item?;
     let name = case.plan.items[place].name.as_deref()?;
     let is_awaited = case.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));
     (is_awaited && !world.undone_items().contains(&place)).then_some(name)

@@ -6,7 +6,7 @@ use orrery_sim::context::Effect;
 use orrery_sim::journal::{Change, Journal};
 use orrery_sim::plan::{ActionKind, Item, Part, Target};
 use orrery_sim::predicate::{EventFacts, Occurrences};
-use orrery_sim::step::{Arrival, Deed, Event, Outcome};
+use orrery_sim::step::{ActionOutcome, Arrival, Event, Outcome};
 use orrery_sim::world::{DiskCondition, facts};
 use orrery_sim::{Kind, Labelled, Node, NodeId, Protocol, Value, World};
 
@@ -121,7 +121,7 @@ pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
         Event::SyncFailed { .. } => MarkKind::Fault(FaultWord::of("sync")),
         Event::Ask { .. } => MarkKind::Ask,
         Event::GiveUp { .. } => MarkKind::GiveUp,
-        Event::Deed(deed) => MarkKind::Fault(FaultWord::of(word(deed))),
+        Event::Deed(performed) => MarkKind::Fault(FaultWord::of(word(performed))),
     };
     let is_lost = |outcome: &Outcome<N::Protocol>| matches!(outcome, Outcome::Sent { passage, .. } if passage.is_lost());
     Mark::new(step.time, step.cause, step.event.node(), kind)
@@ -219,16 +219,20 @@ fn event<P: Protocol>(event: &Event<P>, cause: Option<u64>, words: &Words<'_, P>
             row.kind = RowKind::GiveUp { client: operation.client };
             row.title = format!("{operation} given up");
         }
-        Event::Deed(deed) => {
-            row.kind = RowKind::Fault { word: word(deed), pairs: deed.pairs.clone() };
-            row.title = deed_title(deed);
+        Event::Deed(performed) => {
+            row.kind = RowKind::Fault { word: word(performed), pairs: performed.pairs.clone() };
+            row.title = action_title(performed);
         }
     }
 }
 
-/// The word of a deed. A restart that fails gets a word of its own, because the node stays down.
-fn word(deed: &Deed) -> &'static str {
-    if deed.kind() == Some(ActionKind::Restart) && !deed.changed { "refused" } else { deed.word }
+/// The word of an action. A restart that fails gets a word of its own, because the node stays down.
+fn word(performed: &ActionOutcome) -> &'static str {
+    if performed.kind() == Some(ActionKind::Restart) && !performed.changed {
+        "refused"
+    } else {
+        performed.word
+    }
 }
 
 /// An intervention in a few words: `crash n2 (after event 17)`.
@@ -257,20 +261,20 @@ fn target(target: &Target) -> String {
     }
 }
 
-fn deed_title(deed: &Deed) -> String {
-    let mut parts = vec![String::from(deed.word)];
-    match (deed.message, deed.node) {
+fn action_title(performed: &ActionOutcome) -> String {
+    let mut parts = vec![String::from(performed.word)];
+    match (performed.message, performed.node) {
         (Some(message), _) => parts.push(message.to_string()),
         (None, Some(node)) => parts.push(node.to_string()),
         (None, None) => {}
     }
-    parts.extend(deed.client.map(|client| client.to_string()));
-    if deed.node.is_none() && !deed.pairs.is_empty() {
-        parts.push(pairs(&deed.pairs));
+    parts.extend(performed.client.map(|client| client.to_string()));
+    if performed.node.is_none() && !performed.pairs.is_empty() {
+        parts.push(pairs(&performed.pairs));
     }
-    if !deed.detail.is_empty() {
-        parts.push(format!("({})", deed.detail));
-    } else if !deed.changed {
+    if !performed.detail.is_empty() {
+        parts.push(format!("({})", performed.detail));
+    } else if !performed.changed {
         parts.push(String::from("(changed nothing)"));
     }
     parts.join(" ")

@@ -1,7 +1,7 @@
 //! Keeps steps back fast in a run whose nodes are copied by replay.
 //!
 //! A checkpoint of such a run saves little time, because its nodes must repeat all their calls. So the events near the
-//! cursor are remembered as sights and rows. While the cursor steps back through them, a second run starts from the
+//! cursor are remembered as scenes and rows. While the cursor steps back through them, a second run starts from the
 //! beginning and remembers the events before. Each step back does a small share of that work.
 
 use std::collections::BTreeMap;
@@ -13,7 +13,7 @@ use crate::view::marks::Mark;
 use crate::view::session::Row;
 
 use super::checkpoints::Moment;
-use super::sight::Sight;
+use super::scene::Scene;
 use super::traveller::Traveller;
 
 /// The number of events that one replay remembers.
@@ -27,7 +27,7 @@ const PIECE: u64 = 4_096;
 /// The events near the cursor.
 #[derive(Default)]
 pub(super) struct Memory {
-    sights: BTreeMap<u64, Sight>,
+    scenes: BTreeMap<u64, Scene>,
     rows: BTreeMap<u64, Rc<Row>>,
     /// The second run, and the last event that it will remember.
     rear: Option<(Traveller, u64)>,
@@ -45,8 +45,8 @@ pub(super) struct Description<'a> {
 }
 
 impl Memory {
-    pub(super) fn sight(&self, event: u64) -> Option<&Sight> {
-        self.sights.get(&event)
+    pub(super) fn scene(&self, event: u64) -> Option<&Scene> {
+        self.scenes.get(&event)
     }
 
     pub(super) fn row(&self, event: u64) -> Option<Rc<Row>> {
@@ -56,23 +56,23 @@ impl Memory {
     /// Forgets the events that are far from `cursor`.
     pub(super) fn keep_near(&mut self, cursor: u64) {
         let near = cursor.saturating_sub(3 * SPAN)..=cursor + SPAN;
-        self.sights.retain(|event, _| near.contains(event));
+        self.scenes.retain(|event, _| near.contains(event));
         self.rows.retain(|event, _| near.contains(event));
     }
 
     /// Continues `run` up to the event `last`, and remembers where it is and all that it passes.
     pub(super) fn record(&mut self, run: &mut Traveller, last: u64, how: Description<'_>) {
-        let known = self.sights.get(&run.event()).cloned();
-        let mut sight = known.unwrap_or_else(|| Sight::of(run, how.has_labels));
-        sight.figure(run);
-        self.sights.insert(run.event(), sight.clone());
+        let known = self.scenes.get(&run.event()).cloned();
+        let mut scene = known.unwrap_or_else(|| Scene::of(run, how.has_labels));
+        scene.figure(run);
+        self.scenes.insert(run.event(), scene.clone());
         while run.event() < last
             && let Some(told) = run.step()
         {
             self.rows.insert(run.event(), Rc::new(run.row(told, how.has_labels)));
-            sight.follow(run, how.marks, how.has_labels);
-            sight.figure(run);
-            self.sights.insert(run.event(), sight.clone());
+            scene.follow(run, how.marks, how.has_labels);
+            scene.figure(run);
+            self.scenes.insert(run.event(), scene.clone());
         }
     }
 
@@ -85,7 +85,7 @@ impl Memory {
         how: Description<'_>,
     ) {
         self.spent.pop();
-        let known = (0..cursor).rev().take_while(|event| self.sights.contains_key(event));
+        let known = (0..cursor).rev().take_while(|event| self.scenes.contains_key(event));
         let steps_left = known.count() as u64;
         let oldest = cursor - steps_left;
         if oldest == 0 || 2 * SPAN < steps_left {

@@ -4,7 +4,7 @@
 mod checkpoints;
 mod memory;
 mod rows;
-mod sight;
+mod scene;
 mod traveller;
 mod view;
 
@@ -23,15 +23,15 @@ use crate::run::definition::Definition;
 use crate::run::history::{self, Record};
 use crate::run::report::Report;
 use crate::view::figure::{Curve, Figure, Sampler};
-use crate::view::lookout::{Lookout, Walker};
 use crate::view::marks::Mark;
 use crate::view::motif::Motif;
+use crate::view::scan::{Scanner, Walker};
 use crate::view::session::{Header, Row, Session, SessionError, WorldView};
 
 use checkpoints::{Checkpoints, Moment};
 use memory::{Description, Memory};
 use rows::Rows;
-use sight::Sight;
+use scene::Scene;
 use traveller::Traveller;
 
 pub(crate) use traveller::tell;
@@ -53,7 +53,7 @@ pub struct LiveSession {
     is_replayed: bool,
     memory: Memory,
     /// What is seen at the cursor.
-    sight: Sight,
+    scene: Scene,
     has_labels: bool,
     sampler: Sampler,
     kept: RefCell<Kept>,
@@ -89,7 +89,7 @@ impl LiveSession {
         Self {
             definition,
             header: Header::of(&case, first.runner.world().node_count()),
-            sight: Sight::of(&first, false),
+            scene: Scene::of(&first, false),
             has_labels: false,
             sampler: Sampler::new(case.nodes),
             case,
@@ -139,7 +139,7 @@ impl LiveSession {
         } else {
             self.move_run(event)?;
         }
-        self.sight.follow(&self.current, &self.marks, self.has_labels);
+        self.scene.follow(&self.current, &self.marks, self.has_labels);
         match self.current.event() {
             at if at == event => Ok(()),
             at => Err(SessionError(format!("when repeated, the run ends at event {at}"))),
@@ -148,8 +148,8 @@ impl LiveSession {
 
     /// Moves the cursor to `event` if that is remembered. Returns whether it is.
     fn recall(&mut self, event: u64) -> bool {
-        let Some(sight) = self.memory.sight(event) else { return false };
-        let left = std::mem::replace(&mut self.sight, sight.clone());
+        let Some(scene) = self.memory.scene(event) else { return false };
+        let left = std::mem::replace(&mut self.scene, scene.clone());
         if event < left.view.event {
             let mut memory = std::mem::take(&mut self.memory);
             let how = Description { marks: &self.marks, has_labels: self.has_labels };
@@ -226,7 +226,7 @@ impl Session for LiveSession {
     }
 
     fn cursor(&self) -> u64 {
-        self.sight.view.event
+        self.scene.view.event
     }
 
     fn seek(&mut self, event: u64) -> Result<(), SessionError> {
@@ -240,11 +240,11 @@ impl Session for LiveSession {
     }
 
     fn view(&self) -> &WorldView {
-        &self.sight.view
+        &self.scene.view
     }
 
     fn figure(&self) -> Figure {
-        self.sight.figure(&self.current).clone()
+        self.scene.figure(&self.current).clone()
     }
 
     fn use_labels(&mut self, has_labels: bool) {
@@ -322,7 +322,7 @@ impl Session for LiveSession {
         self.definition.vocabulary()
     }
 
-    fn lookout(&self, motif: Option<Motif>) -> Result<Box<dyn Lookout>, SessionError> {
+    fn lookout(&self, motif: Option<Motif>) -> Result<Box<dyn Scanner>, SessionError> {
         let first = self.nearest(&self.kept.borrow(), 0)?;
         Ok(Box::new(Walker::new(first.runner, motif)))
     }

@@ -216,8 +216,8 @@ impl Monitor<Site> for EverybodyDecides {
     }
 
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        if let Event::Deed(deed) = &step.event {
-            self.notice(deed.kind(), step.time);
+        if let Event::Deed(performed) = &step.event {
+            self.notice(performed.kind(), step.time);
         }
         let Some(id) = step.handled_by else { return Ok(()) };
         for note in &step.notes {

@@ -126,7 +126,7 @@ impl Monitor<Site> for LossOfInterest {
             }
             return Ok(());
         }
-        if matches!(&step.event, Event::Deed(deed) if deed.kind().is_none()) {
+        if matches!(&step.event, Event::Deed(outcome) if outcome.kind().is_none()) {
             // A connection was made or broken, which changes no counter.
             return Ok(());
         }

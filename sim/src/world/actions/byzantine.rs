@@ -10,9 +10,9 @@ use crate::plan::{Behaviour, MessageAddress};
 use crate::probability::Probability;
 use crate::queue::QueueError;
 use crate::random::{Domain, Draw, StreamId};
-use crate::step::{Deed, Outcome};
+use crate::step::{ActionOutcome, Outcome};
 
-use crate::world::actions::deed;
+use crate::world::actions::performed;
 use crate::world::{Impurity, World, tag};
 
 /// How many of its last messages a replaying node keeps.
@@ -31,7 +31,11 @@ pub(in crate::world) struct Byzantine<P: Protocol> {
 }
 
 impl<N: Node> World<N> {
-    pub(in crate::world) fn do_byzantine(&mut self, id: NodeId, behaviour: Behaviour) -> Deed {
+    pub(in crate::world) fn do_byzantine(
+        &mut self,
+        id: NodeId,
+        behaviour: Behaviour,
+    ) -> ActionOutcome {
         let changed = self.behaviour(id) != behaviour;
         let detail = match behaviour {
             Behaviour::Honest => "honest",
@@ -47,7 +51,7 @@ impl<N: Node> World<N> {
             let (was_effective, recent) = (false, VecDeque::new());
             self.byzantine.insert(id, Byzantine { behaviour, was_effective, recent });
         }
-        Deed { detail: detail.into(), changed, ..deed("byzantine", Some(id)) }
+        ActionOutcome { detail: detail.into(), changed, ..performed("byzantine", Some(id)) }
     }
 
     /// How a node deviates from its protocol.

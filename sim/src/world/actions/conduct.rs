@@ -5,11 +5,11 @@ use crate::id::NodeId;
 use crate::ledger::Family;
 use crate::node::Node;
 use crate::probability::Probability;
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 use crate::time::Duration;
 
 use crate::world::World;
-use crate::world::actions::deed;
+use crate::world::actions::outcome;
 
 impl<N: Node> World<N> {
     /// Makes all nodes honest and as fast as before. Returns whether any was not.
@@ -20,11 +20,11 @@ impl<N: Node> World<N> {
         all.fold(were_byzantine, |changed, id| self.speed_up(id) || changed)
     }
 
-    pub(in crate::world) fn do_clock_jump(&mut self, id: NodeId, by: i64) -> Deed {
+    pub(in crate::world) fn do_clock_jump(&mut self, id: NodeId, by: i64) -> ActionOutcome {
         self.walls[id.index()].jump(by, self.now, &self.randomness);
         let sign = if by < 0 { "-" } else { "+" };
         let detail = format!("{sign}{}", Duration::from_nanos(by.unsigned_abs()));
-        Deed { detail, changed: by != 0, ..deed("jump", Some(id)) }
+        ActionOutcome { detail, changed: by != 0, ..outcome("jump", Some(id)) }
     }
 
     /// Fixes the current reading of all wall clocks, because past corrections were drawn from the old seed.
@@ -39,10 +39,10 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         site: &str,
         share: Probability,
-    ) -> Deed {
+    ) -> ActionOutcome {
         self.places.sites.switch_on(item, site, share);
         let detail = format!("{site}: {share} of the times");
-        Deed { detail, ..deed("buggify", None) }
+        ActionOutcome { detail, ..outcome("buggify", None) }
     }
 
     /// Counts the faults that affected a handler.

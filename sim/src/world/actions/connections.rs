@@ -10,11 +10,11 @@ use crate::network::Links;
 use crate::node::Node;
 use crate::plan::Cut;
 use crate::queue::QueueError;
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 use crate::time::Duration;
 
-use crate::world::actions::deed;
 use crate::world::actions::messages::Keeper;
+use crate::world::actions::outcome;
 use crate::world::calls::Call;
 use crate::world::plan_state::Urgent;
 use crate::world::{What, World};
@@ -162,7 +162,7 @@ impl<N: Node> World<N> {
         self.break_connection(place)?;
         let (pairs, detail) =
             (vec![(one, other), (other, one)], format!("no answer for {timeout}"));
-        self.record(Deed { pairs, detail, ..deed("disconnect", None) });
+        self.record(ActionOutcome { pairs, detail, ..outcome("disconnect", None) });
         Ok(true)
     }
 
@@ -170,7 +170,7 @@ impl<N: Node> World<N> {
         &mut self,
         item: Option<usize>,
         cut: &Cut,
-    ) -> Result<Option<Deed>, QueueError> {
+    ) -> Result<Option<ActionOutcome>, QueueError> {
         let mut draw = self.strike_draw(self.fault_address(item), 0);
         let Some(mut pairs) = self.cut_pairs(cut, &mut draw) else { return Ok(None) };
         pairs.sort_unstable();
@@ -193,7 +193,12 @@ impl<N: Node> World<N> {
             _ => format!("{broken} connections"),
         };
         let changed = 0 < broken;
-        Ok(Some(Deed { pairs, detail, changed, ..deed("disconnect", self.cut_node(cut)) }))
+        Ok(Some(ActionOutcome {
+            pairs,
+            detail,
+            changed,
+            ..outcome("disconnect", self.cut_node(cut))
+        }))
     }
 
     /// Breaks a connection. Messages in transit are lost, and the ends that are up are told.
@@ -244,7 +249,12 @@ impl<N: Node> World<N> {
         let way = if is_up { "to" } else { "from" };
         let waits = if is_waiting { ", waits" } else { "" };
         let (pairs, detail) = (vec![(node, peer)], format!("{way} {peer}{waits}"));
-        self.record(Deed { pairs, detail, changed: !is_waiting, ..deed(word, Some(node)) });
+        self.record(ActionOutcome {
+            pairs,
+            detail,
+            changed: !is_waiting,
+            ..outcome(word, Some(node))
+        });
         if is_waiting {
             self.wait(node, What::News(news))?;
         } else {

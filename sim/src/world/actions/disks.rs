@@ -9,11 +9,11 @@ use crate::node::Node;
 use crate::plan::{DiskFault, Trigger};
 use crate::queue::QueueError;
 use crate::random::{Domain, Draw, StreamId, join, scale};
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 
 use crate::world::World;
-use crate::world::actions::deed;
 use crate::world::actions::nodes::SPARED;
+use crate::world::actions::outcome;
 use crate::world::disks::DiskCondition;
 
 /// The address for random draws of faults that have no address in the plan.
@@ -73,7 +73,7 @@ impl<N: Node> World<N> {
         Ok(found)
     }
 
-    pub(in crate::world) fn do_wipe(&mut self, id: NodeId) -> Result<Deed, QueueError> {
+    pub(in crate::world) fn do_wipe(&mut self, id: NodeId) -> Result<ActionOutcome, QueueError> {
         // All records that a sync or a start reported as durable, even if the crash destroys some.
         let was_durable = self.nodes[id.index()].journal.as_written().len();
         let was_up = self.crash(id);
@@ -81,7 +81,11 @@ impl<N: Node> World<N> {
         self.nodes[id.index()].journal.wipe();
         self.ledger.tally_mut(Family::Amnesia).effective += u64::from(0 < was_durable);
         let detail = format!("{was_durable} records lost");
-        Ok(Deed { detail, changed: was_up || 0 < was_durable, ..deed("wipe", Some(id)) })
+        Ok(ActionOutcome {
+            detail,
+            changed: was_up || 0 < was_durable,
+            ..outcome("wipe", Some(id))
+        })
     }
 
     /// Carries out and counts a disk fault. Damage beyond the budget counts as planned only, and so does a fault
@@ -116,9 +120,9 @@ impl<N: Node> World<N> {
         let is_struck = strike.is_ok();
         let (changed, told) = strike.unwrap_or_else(|over_budget| (false, over_budget));
         let detail = if told.is_empty() { String::from(word) } else { format!("{word}: {told}") };
-        let deed = Deed { item, detail, changed, ..deed("disk", Some(id)) };
+        let outcome = ActionOutcome { item, detail, changed, ..outcome("disk", Some(id)) };
         if is_struck {
-            self.count(family, &deed);
+            self.count(family, &outcome);
         } else if let (Some(family), None) = (family, item) {
             self.ledger.tally_mut(family).planned += 1;
         }
@@ -126,7 +130,7 @@ impl<N: Node> World<N> {
         if let Some(family) = family.filter(|family| changed && !dormant.contains(family)) {
             dormant.push(family);
         }
-        self.conclude(item, deed)
+        self.conclude(item, outcome)
     }
 
     /// Repairs a disk. Returns whether it had any fault.

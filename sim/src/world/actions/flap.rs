@@ -5,10 +5,10 @@ use crate::network::Barrier;
 use crate::node::Node;
 use crate::plan::Flapping;
 use crate::queue::QueueError;
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 use crate::time::Duration;
 
-use crate::world::actions::deed;
+use crate::world::actions::outcome;
 use crate::world::actions::shapes::Pairs;
 use crate::world::{What, World};
 
@@ -44,13 +44,13 @@ impl<N: Node> World<N> {
         &mut self,
         item: Option<usize>,
         flapping: &Flapping,
-    ) -> Result<Option<Deed>, QueueError> {
+    ) -> Result<Option<ActionOutcome>, QueueError> {
         let (address, flapping) = (self.fault_address(item), flapping.clone());
         let number = self.flaps_made + 1;
         let flap = Flap { number, item, address, flapping, round: 0, barrier: None };
         match self.next_of(&flap) {
             Next::StaysAway(_) => Ok(None),
-            Next::Ends => Ok(Some(Deed { changed: false, ..deed("flap", None) })),
+            Next::Ends => Ok(Some(ActionOutcome { changed: false, ..outcome("flap", None) })),
             Next::Comes(pairs, on) => {
                 self.flaps_made = number;
                 self.flaps.push(flap);
@@ -66,8 +66,8 @@ impl<N: Node> World<N> {
         };
         if self.flaps[place].barrier.is_some() {
             self.begin(Some(cause));
-            let deed = self.go(place)?;
-            self.record(deed);
+            let outcome = self.go(place)?;
+            self.record(outcome);
             return Ok(true);
         }
         match self.next_of(&self.flaps[place]) {
@@ -83,8 +83,8 @@ impl<N: Node> World<N> {
             Next::Comes(pairs, on) => {
                 self.begin(Some(cause));
                 self.ledger.tally_mut(Family::Partition).applied += 1;
-                let deed = self.come(place, pairs, on)?;
-                self.record(deed);
+                let outcome = self.come(place, pairs, on)?;
+                self.record(outcome);
                 Ok(true)
             }
         }
@@ -105,7 +105,12 @@ impl<N: Node> World<N> {
         }
     }
 
-    fn come(&mut self, place: usize, pairs: Pairs, on: Duration) -> Result<Deed, QueueError> {
+    fn come(
+        &mut self,
+        place: usize,
+        pairs: Pairs,
+        on: Duration,
+    ) -> Result<ActionOutcome, QueueError> {
         let barrier =
             self.network.barriers.close(self.flaps[place].item, Barrier::Cut, pairs.clone());
         self.note_reach();
@@ -116,11 +121,11 @@ impl<N: Node> World<N> {
         let (number, item, cut) = (flap.number, flap.item, flap.flapping.cut.clone());
         self.push(at, What::Flap(number))?;
         let detail = format!("for {on}");
-        Ok(Deed { item, pairs, detail, ..deed("flap", self.cut_node(&cut)) })
+        Ok(ActionOutcome { item, pairs, detail, ..outcome("flap", self.cut_node(&cut)) })
     }
 
     /// Ends the current cut and schedules the next one.
-    fn go(&mut self, place: usize) -> Result<Deed, QueueError> {
+    fn go(&mut self, place: usize) -> Result<ActionOutcome, QueueError> {
         let before = self.network.barriers.pairs(Barrier::Cut);
         let flap = &mut self.flaps[place];
         let (address, round, off, item) = (flap.address, flap.round, flap.flapping.off, flap.item);
@@ -136,7 +141,7 @@ impl<N: Node> World<N> {
         draw.bits();
         let off = draw.between(off).max(SHORTEST);
         self.come_later(place, off)?;
-        Ok(Deed { item, pairs, ..deed("heal", None) })
+        Ok(ActionOutcome { item, pairs, ..outcome("heal", None) })
     }
 
     fn come_later(&mut self, place: usize, off: Duration) -> Result<(), QueueError> {

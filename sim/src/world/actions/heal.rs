@@ -3,17 +3,20 @@
 use crate::network::Barrier;
 use crate::node::Node;
 use crate::queue::QueueError;
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 
-use crate::world::actions::deed;
 use crate::world::actions::messages::Keeper;
+use crate::world::actions::outcome;
 use crate::world::actions::shapes::Pairs;
 use crate::world::{Pending, World};
 
 impl<N: Node> World<N> {
-    pub(in crate::world) fn do_heal(&mut self, name: Option<&str>) -> Result<Deed, QueueError> {
+    pub(in crate::world) fn do_heal(
+        &mut self,
+        name: Option<&str>,
+    ) -> Result<ActionOutcome, QueueError> {
         let Ok(item) = self.item(name) else {
-            return Ok(Deed { changed: false, ..deed("heal", None) });
+            return Ok(ActionOutcome { changed: false, ..outcome("heal", None) });
         };
         let before = self.stopped_pairs();
         let changed = self.end_lasting_faults(item);
@@ -21,10 +24,10 @@ impl<N: Node> World<N> {
         let after = self.stopped_pairs();
         let pairs = before.into_iter().filter(|pair| after.binary_search(pair).is_err()).collect();
         let detail = if 0 < arrived { format!("{arrived} messages waited") } else { String::new() };
-        Ok(Deed { pairs, detail, changed, ..deed("heal", None) })
+        Ok(ActionOutcome { pairs, detail, changed, ..outcome("heal", None) })
     }
 
-    pub(in crate::world) fn do_calm(&mut self) -> Result<Deed, QueueError> {
+    pub(in crate::world) fn do_calm(&mut self) -> Result<ActionOutcome, QueueError> {
         let pairs = self.stopped_pairs();
         let mut changed = self.end_lasting_faults(None) | self.network.calm();
         changed |= 0 < self.release_clogged()?;
@@ -32,7 +35,7 @@ impl<N: Node> World<N> {
         changed |= self.release(None)? != 0;
         changed |= self.calm_disks()?;
         changed |= self.calm_nodes();
-        Ok(Deed { pairs, changed, ..deed("calm", None) })
+        Ok(ActionOutcome { pairs, changed, ..outcome("calm", None) })
     }
 
     /// Ends the cuts, flappings, clogs, disturbances and buggified sites of `item`, or all of them. Returns whether

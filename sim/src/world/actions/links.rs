@@ -8,11 +8,11 @@ use crate::network::{Barrier, Extra};
 use crate::node::Node;
 use crate::plan::{Cut, Disturbance, LinkFault, MessageAddress, MessageFilter, Target, Trigger};
 use crate::random::{Domain, Draw, StreamId};
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 use crate::tie::TiePolicy;
 
 use crate::world::World;
-use crate::world::actions::deed;
+use crate::world::actions::outcome;
 use crate::world::actions::shapes::Pairs;
 
 /// A message filter whose targets are resolved.
@@ -83,27 +83,35 @@ impl<N: Node> World<N> {
         self.randomness.at(StreamId::new(Domain::Fault, address, 0), round)
     }
 
-    pub(in crate::world) fn do_cut(&mut self, item: Option<usize>, cut: &Cut) -> Option<Deed> {
+    pub(in crate::world) fn do_cut(
+        &mut self,
+        item: Option<usize>,
+        cut: &Cut,
+    ) -> Option<ActionOutcome> {
         let mut draw = self.strike_draw(self.fault_address(item), 0);
         let pairs = self.cut_pairs(cut, &mut draw)?;
         self.network.barriers.close(item, Barrier::Cut, pairs.clone());
         self.note_reach();
-        Some(Deed { pairs, ..deed("cut", self.cut_node(cut)) })
+        Some(ActionOutcome { pairs, ..outcome("cut", self.cut_node(cut)) })
     }
 
-    pub(in crate::world) fn do_clog(&mut self, item: Option<usize>, cut: &Cut) -> Option<Deed> {
+    pub(in crate::world) fn do_clog(
+        &mut self,
+        item: Option<usize>,
+        cut: &Cut,
+    ) -> Option<ActionOutcome> {
         let mut draw = self.strike_draw(self.fault_address(item), 0);
         let pairs = self.cut_pairs(cut, &mut draw)?;
         self.network.barriers.close(item, Barrier::Clog, pairs.clone());
         self.note_reach();
-        Some(Deed { pairs, ..deed("clog", self.cut_node(cut)) })
+        Some(ActionOutcome { pairs, ..outcome("clog", self.cut_node(cut)) })
     }
 
     pub(in crate::world) fn do_disturb(
         &mut self,
         item: Option<usize>,
         disturbance: &Disturbance,
-    ) -> Option<Deed> {
+    ) -> Option<ActionOutcome> {
         let filter = self.filter(&disturbance.filter)?;
         let (fault, address) = (disturbance.fault.clone(), self.fault_address(item));
         let (node, pairs) = (filter.from.or(filter.to), filter.pairs());
@@ -111,7 +119,7 @@ impl<N: Node> World<N> {
         let bad = BTreeSet::new();
         self.disturbances.push(ActiveDisturbance { item, address, filter, fault, bad });
         self.note_tampering();
-        Some(Deed { pairs, detail, ..deed("disturb", node) })
+        Some(ActionOutcome { pairs, detail, ..outcome("disturb", node) })
     }
 
     /// Resolves the targets of a filter. Returns `None` if no node has one of the roles.

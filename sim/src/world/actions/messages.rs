@@ -6,11 +6,11 @@ use crate::id::NodeId;
 use crate::node::{Node, Protocol};
 use crate::plan::{MessageAddress, MessageFilter};
 use crate::queue::QueueError;
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 use crate::time::Duration;
 
-use crate::world::actions::deed;
 use crate::world::actions::links::Filter;
+use crate::world::actions::outcome;
 use crate::world::{Pending, What, World};
 
 /// An active hold.
@@ -52,13 +52,13 @@ impl<N: Node> World<N> {
         &mut self,
         item: Option<usize>,
         filter: &MessageFilter,
-    ) -> Option<Deed> {
+    ) -> Option<ActionOutcome> {
         let detail = filter.kind.clone().unwrap_or_else(|| String::from("all messages"));
         let filter = self.filter(filter)?;
         let (node, pairs) = (filter.from.or(filter.to), filter.pairs());
         self.held.push(Hold { item, filter, was_effective: false });
         self.note_tampering();
-        Some(Deed { pairs, changed: true, detail, ..deed("hold", node) })
+        Some(ActionOutcome { pairs, changed: true, detail, ..outcome("hold", node) })
     }
 
     /// The place of the named item; `None` if no name is given, and an error if the item does not exist.
@@ -66,13 +66,16 @@ impl<N: Node> World<N> {
         name.map(|name| self.plan.place(name).ok_or(())).transpose()
     }
 
-    pub(in crate::world) fn do_release(&mut self, name: Option<&str>) -> Result<Deed, QueueError> {
+    pub(in crate::world) fn do_release(
+        &mut self,
+        name: Option<&str>,
+    ) -> Result<ActionOutcome, QueueError> {
         let Ok(item) = self.item(name) else {
-            return Ok(Deed { changed: false, ..deed("release", None) });
+            return Ok(ActionOutcome { changed: false, ..outcome("release", None) });
         };
         let released = self.release(item)?;
         let detail = format!("{released} messages");
-        Ok(Deed { detail, changed: 0 < released, ..deed("release", None) })
+        Ok(ActionOutcome { detail, changed: 0 < released, ..outcome("release", None) })
     }
 
     /// Ends the holds of `item`, or all holds, and delivers their messages now. Returns how many messages.
@@ -102,10 +105,10 @@ impl<N: Node> World<N> {
         self.queue.take(is_it)
     }
 
-    pub(in crate::world) fn do_drop(&mut self, address: MessageAddress) -> Deed {
+    pub(in crate::world) fn do_drop(&mut self, address: MessageAddress) -> ActionOutcome {
         let changed = self.take_message(address).is_some();
         self.counters.lost += u64::from(changed);
-        Deed { changed, message: Some(address), ..deed("drop", Some(address.to)) }
+        ActionOutcome { changed, message: Some(address), ..outcome("drop", Some(address.to)) }
     }
 
     /// Queues `what` for now. An item of the plan or an intervention forces it.
@@ -122,14 +125,18 @@ impl<N: Node> World<N> {
         &mut self,
         item: Option<usize>,
         address: MessageAddress,
-    ) -> Result<Deed, QueueError> {
+    ) -> Result<ActionOutcome, QueueError> {
         let taken = self.take_message(address);
         let changed = taken.is_some();
         if let Some(pending) = taken {
             let order = self.order_forced(item, &pending.what);
             self.queue.push(self.now, order, pending)?;
         }
-        Ok(Deed { changed, message: Some(address), ..deed("deliver", Some(address.to)) })
+        Ok(ActionOutcome {
+            changed,
+            message: Some(address),
+            ..outcome("deliver", Some(address.to))
+        })
     }
 
     /// Delays the arrival of a message by `by`. This does not affect messages that are kept back.
@@ -137,7 +144,7 @@ impl<N: Node> World<N> {
         &mut self,
         address: MessageAddress,
         by: Duration,
-    ) -> Result<Deed, QueueError> {
+    ) -> Result<ActionOutcome, QueueError> {
         let entries = self.queue.entries();
         let is_it = |pending: &Pending<N::Protocol>| {
             pending.message().is_some_and(|(own, _)| own == address)
@@ -151,14 +158,19 @@ impl<N: Node> World<N> {
             self.queue.push(due, order, pending)?;
         }
         let detail = format!("by {by}");
-        Ok(Deed { detail, changed, message: Some(address), ..deed("delay", Some(address.to)) })
+        Ok(ActionOutcome {
+            detail,
+            changed,
+            message: Some(address),
+            ..outcome("delay", Some(address.to))
+        })
     }
 
     pub(in crate::world) fn do_duplicate(
         &mut self,
         item: Option<usize>,
         address: MessageAddress,
-    ) -> Result<Deed, QueueError> {
+    ) -> Result<ActionOutcome, QueueError> {
         let kept = self.kept_back.iter().find(|own| own.address == address);
         let found = kept.and_then(|own| own.pending.message()).or_else(|| {
             let queued = self.queue.entries().into_iter();
@@ -169,7 +181,11 @@ impl<N: Node> World<N> {
         if let Some(message) = message {
             self.push_forced(item, What::Arrive { address, is_copy: true, message })?;
         }
-        Ok(Deed { changed, message: Some(address), ..deed("duplicate", Some(address.to)) })
+        Ok(ActionOutcome {
+            changed,
+            message: Some(address),
+            ..outcome("duplicate", Some(address.to))
+        })
     }
 
     pub(in crate::world) fn do_fire(
@@ -177,7 +193,7 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         id: NodeId,
         name: &str,
-    ) -> Result<Deed, QueueError> {
+    ) -> Result<ActionOutcome, QueueError> {
         let slot = &mut self.nodes[id.index()];
         let armed = slot.timers.armed().find(|(timer, _, _)| N::Protocol::kind(timer).name == name);
         let timer = armed.map(|(timer, _, _)| timer);
@@ -187,6 +203,6 @@ impl<N: Node> World<N> {
             self.push_forced(item, What::Fire { node: id, incarnation, timer })?;
         }
         let detail = String::from(name);
-        Ok(Deed { detail, changed, ..deed("fire", Some(id)) })
+        Ok(ActionOutcome { detail, changed, ..outcome("fire", Some(id)) })
     }
 }

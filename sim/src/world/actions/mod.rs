@@ -18,7 +18,7 @@ use crate::ledger::{Family, Strikes};
 use crate::node::Node;
 use crate::plan::{Action, Item, Trigger};
 use crate::queue::QueueError;
-use crate::step::{Deed, Event};
+use crate::step::{ActionOutcome, Event};
 use crate::time::SimTime;
 
 use crate::world::actions::nodes::spared;
@@ -69,14 +69,14 @@ impl<N: Node> World<N> {
         self.plan.add(item);
         self.next_halt = self.next_halt.min(event);
         if event == now {
-            self.strike_behind();
+            self.schedule_after_event();
         }
         Ok(())
     }
 
     /// Schedules the items that happen directly after the last event, before everything else that waits and in the
     /// plan's order.
-    pub(in crate::world) fn strike_behind(&mut self) {
+    pub(in crate::world) fn schedule_after_event(&mut self) {
         let event = self.step.number;
         let is_behind = |urgent: &Urgent| match urgent {
             Urgent::Item(place) => self.plan.is_behind(*place, event),
@@ -96,9 +96,10 @@ impl<N: Node> World<N> {
         match urgent {
             Urgent::CrashedInside { item, node, after, event } => {
                 let detail = format!("inside event {event}, after {after} effects");
-                let deed = Deed { item: Some(item), detail, ..deed("crash", Some(node)) };
-                self.count(Some(Family::Crash), &deed);
-                self.finish_item(item, Some(node), deed)
+                let outcome =
+                    ActionOutcome { item: Some(item), detail, ..outcome("crash", Some(node)) };
+                self.count(Some(Family::Crash), &outcome);
+                self.finish_item(item, Some(node), outcome)
             }
             Urgent::Item(place) => {
                 let items = self.plan.items();
@@ -109,7 +110,12 @@ impl<N: Node> World<N> {
                     self.plan.waiting.push((place, patience));
                     let word = item.action.word();
                     let (item, detail) = (Some(place), String::from("waits: nobody to act on"));
-                    self.record(Deed { item, detail, changed: false, ..deed(word, None) });
+                    self.record(ActionOutcome {
+                        item,
+                        detail,
+                        changed: false,
+                        ..outcome(word, None)
+                    });
                 }
                 Ok(())
             }
@@ -119,7 +125,7 @@ impl<N: Node> World<N> {
                     None => format!("stops itself inside event {event}"),
                 };
                 self.step.cause = Some(event);
-                self.record(Deed { detail, ..deed("crash", Some(node)) });
+                self.record(ActionOutcome { detail, ..outcome("crash", Some(node)) });
                 Ok(())
             }
             Urgent::CatchUp(_) | Urgent::News(_) => Ok(()),
@@ -132,7 +138,7 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         action: &Action<<N::Protocol as crate::Protocol>::Operation>,
     ) -> Result<Option<()>, QueueError> {
-        let deed = match action {
+        let outcome = match action {
             Action::Crash { node, .. } => self.resolve(node).map(|id| self.do_crash(item, id)),
             Action::Restart(node) => {
                 let Some(id) = self.resolve_down(node) else { return Ok(None) };
@@ -191,49 +197,52 @@ impl<N: Node> World<N> {
                     },
                 };
                 self.request(item, *client, operation.clone(), to)?;
-                Some(Deed { client: Some(*client), ..deed("request", to) })
+                Some(ActionOutcome { client: Some(*client), ..outcome("request", to) })
             }
             Action::ClockRate { node, ppb } => match self.resolve(node) {
                 Some(id) => Some(self.do_clock_rate(id, *ppb)?),
                 None => None,
             },
         };
-        let Some(deed) = deed else { return Ok(None) };
-        let deed = Deed { item, ..deed };
-        self.count(action.family(), &deed);
-        self.conclude(item, deed).map(Some)
+        let Some(outcome) = outcome else { return Ok(None) };
+        let outcome = ActionOutcome { item, ..outcome };
+        self.count(action.family(), &outcome);
+        self.conclude(item, outcome).map(Some)
     }
 
-    fn do_moment(&mut self, item: Option<usize>) -> Deed {
+    fn do_moment(&mut self, item: Option<usize>) -> ActionOutcome {
         let items = self.plan.items();
         let event = item.and_then(|place| match &items[place].trigger {
             Trigger::When(predicate) => predicate.event.as_ref(),
             Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => None,
         });
         let node = item.and_then(|place| self.plan.take_match(place));
-        Deed { detail: event.map(ToString::to_string).unwrap_or_default(), ..deed("moment", node) }
+        ActionOutcome {
+            detail: event.map(ToString::to_string).unwrap_or_default(),
+            ..outcome("moment", node)
+        }
     }
 
     /// Records an action of the plan or an intervention.
     pub(in crate::world) fn conclude(
         &mut self,
         item: Option<usize>,
-        deed: Deed,
+        outcome: ActionOutcome,
     ) -> Result<(), QueueError> {
         if let Some(place) = item {
-            return self.finish_item(place, deed.node, deed);
+            return self.finish_item(place, outcome.node, outcome);
         }
-        self.record(deed);
+        self.record(outcome);
         Ok(())
     }
 
-    pub(in crate::world) fn count(&mut self, family: Option<Family>, deed: &Deed) {
+    pub(in crate::world) fn count(&mut self, family: Option<Family>, outcome: &ActionOutcome) {
         let Some(family) = family else { return };
         let tally = self.ledger.tally_mut(family);
-        tally.planned += u64::from(deed.item.is_none());
+        tally.planned += u64::from(outcome.item.is_none());
         let strikes = family.traits().strikes;
         tally.applied += u64::from(strikes != Strikes::EachTime);
-        tally.effective += u64::from(strikes == Strikes::AtOnce && deed.changed);
+        tally.effective += u64::from(strikes == Strikes::AtOnce && outcome.changed);
     }
 
     /// Records that an item was carried out, and schedules the items that follow it after a delay.
@@ -241,10 +250,10 @@ impl<N: Node> World<N> {
         &mut self,
         place: usize,
         node: Option<NodeId>,
-        deed: Deed,
+        outcome: ActionOutcome,
     ) -> Result<(), QueueError> {
         self.plan.finish(place, node);
-        self.record(deed);
+        self.record(outcome);
         let items = self.plan.items();
         let Some(name) = &items[place].name else { return Ok(()) };
         for (place, item) in items.iter().enumerate() {
@@ -258,14 +267,14 @@ impl<N: Node> World<N> {
         Ok(())
     }
 
-    pub(in crate::world) fn record(&mut self, deed: Deed) {
-        let node = deed.node.unwrap_or(NodeId(0));
+    pub(in crate::world) fn record(&mut self, outcome: ActionOutcome) {
+        let node = outcome.node.unwrap_or(NodeId(0));
         self.digest_event(
-            tag::DEED | u64::from(deed.changed) << 4,
+            tag::DEED | u64::from(outcome.changed) << 4,
             node,
-            &(deed.word, &deed.pairs, deed.message),
+            &(outcome.word, &outcome.pairs, outcome.message),
         );
-        self.step.event = Event::Deed(deed);
+        self.step.event = Event::Deed(outcome);
     }
 
     /// Schedules the waiting items that have found a node to act on.
@@ -288,9 +297,9 @@ impl<N: Node> World<N> {
     }
 }
 
-/// A deed that changed something and concerns only `node`. Callers set the other fields.
-pub(in crate::world) const fn deed(word: &'static str, node: Option<NodeId>) -> Deed {
-    Deed {
+/// An outcome that changed something and concerns only `node`. Callers set the other fields.
+pub(in crate::world) const fn outcome(word: &'static str, node: Option<NodeId>) -> ActionOutcome {
+    ActionOutcome {
         item: None,
         word,
         node,

@@ -5,15 +5,15 @@ use crate::ledger::Family;
 use crate::node::Node;
 use crate::plan::{CrashLimit, Item, Trigger};
 use crate::queue::QueueError;
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 
-use crate::world::actions::deed;
+use crate::world::actions::outcome;
 use crate::world::plan_state::Urgent;
 use crate::world::{DiskCondition, Pending, Slot, What, World};
 
 /// The state of the node that crashed last, before the crash.
 #[derive(Clone, Debug)]
-pub(in crate::world) struct Fallen<N> {
+pub(in crate::world) struct LastCrashed<N> {
     pub node: NodeId,
     pub role: &'static str,
     /// Whether the role's name selected this node.
@@ -71,12 +71,12 @@ impl<N: Node> World<N> {
         self.is_needed(item, id) || self.limit_of(item).is_some_and(spares_all)
     }
 
-    pub(in crate::world) fn do_crash(&mut self, item: Option<usize>, id: NodeId) -> Deed {
+    pub(in crate::world) fn do_crash(&mut self, item: Option<usize>, id: NodeId) -> ActionOutcome {
         if self.must_spare(item, id) {
             return spared("crash", id);
         }
         let changed = self.crash(id);
-        Deed { changed, ..deed("crash", Some(id)) }
+        ActionOutcome { changed, ..outcome("crash", Some(id)) }
     }
 
     /// Crashes the node. Returns whether it was up.
@@ -87,7 +87,7 @@ impl<N: Node> World<N> {
         if let Some(earlier) = self.fallen.take().filter(|_| self.is_tracing) {
             self.fallen_earlier.insert(earlier.node, earlier.state);
         }
-        self.fallen = state.map(|state| Fallen { node: id, role, had_role, state });
+        self.fallen = state.map(|state| LastCrashed { node: id, role, had_role, state });
         self.crash_disk(id);
         let now = self.now();
         let slot = &mut self.nodes[id.index()];
@@ -115,9 +115,9 @@ impl<N: Node> World<N> {
         };
         let changed = reading.is_ok();
         let detail = reading.unwrap_or_else(|why_not| why_not);
-        let deed = Deed { item, detail, changed, ..deed("restart", Some(id)) };
-        self.count(Some(Family::Restart), &deed);
-        self.conclude(item, deed)?;
+        let outcome = ActionOutcome { item, detail, changed, ..outcome("restart", Some(id)) };
+        self.count(Some(Family::Restart), &outcome);
+        self.conclude(item, outcome)?;
         if !changed {
             return Ok(());
         }
@@ -126,7 +126,7 @@ impl<N: Node> World<N> {
         self.start(id)
     }
 
-    pub(in crate::world) fn do_pause(&mut self, item: Option<usize>, id: NodeId) -> Deed {
+    pub(in crate::world) fn do_pause(&mut self, item: Option<usize>, id: NodeId) -> ActionOutcome {
         if self.plan.limits_pauses && self.is_needed(item, id) {
             return spared("pause", id);
         }
@@ -135,10 +135,10 @@ impl<N: Node> World<N> {
         slot.is_paused |= changed;
         slot.pause_was_effective = false;
         slot.interrupt_service(self.now);
-        Deed { changed, ..deed("pause", Some(id)) }
+        ActionOutcome { changed, ..outcome("pause", Some(id)) }
     }
 
-    pub(in crate::world) fn do_resume(&mut self, id: NodeId) -> Result<Deed, QueueError> {
+    pub(in crate::world) fn do_resume(&mut self, id: NodeId) -> Result<ActionOutcome, QueueError> {
         let slot = &mut self.nodes[id.index()];
         let changed = std::mem::take(&mut slot.is_paused);
         let detail = format!("{} events waited", slot.inbox.len());
@@ -148,21 +148,21 @@ impl<N: Node> World<N> {
         } else if changed && !slot.inbox.is_empty() {
             self.urgent.push_back(Urgent::CatchUp(id));
         }
-        Ok(Deed { detail, changed, ..deed("resume", Some(id)) })
+        Ok(ActionOutcome { detail, changed, ..outcome("resume", Some(id)) })
     }
 
     /// Draws everything from another seed from now on.
-    pub(in crate::world) fn do_reseed(&mut self, seed: u64) -> Deed {
+    pub(in crate::world) fn do_reseed(&mut self, seed: u64) -> ActionOutcome {
         self.anchor_walls();
         self.randomness.reseed(seed);
-        Deed { detail: format!("seed {seed}"), ..deed("reseed", None) }
+        ActionOutcome { detail: format!("seed {seed}"), ..outcome("reseed", None) }
     }
 
     pub(in crate::world) fn do_clock_rate(
         &mut self,
         id: NodeId,
         ppb: i64,
-    ) -> Result<Deed, QueueError> {
+    ) -> Result<ActionOutcome, QueueError> {
         let now = self.now;
         let slot = &mut self.nodes[id.index()];
         let ppb = ppb.max(-1_000_000_000);
@@ -177,7 +177,7 @@ impl<N: Node> World<N> {
             self.queue.push(time, order, Pending { cause: self.step.number, what })?;
         }
         let detail = format!("{ppb} ppb, {moved} timers moved");
-        Ok(Deed { detail, changed: 0 < moved, ..deed("clock", Some(id)) })
+        Ok(ActionOutcome { detail, changed: 0 < moved, ..outcome("clock", Some(id)) })
     }
 }
 
@@ -185,6 +185,6 @@ impl<N: Node> World<N> {
 pub(super) const SPARED: &str = "spared: others have not recovered yet";
 
 /// The record of a fault that was suppressed by the crash limit.
-pub(in crate::world) fn spared(word: &'static str, id: NodeId) -> Deed {
-    Deed { detail: SPARED.into(), changed: false, ..deed(word, Some(id)) }
+pub(in crate::world) fn spared(word: &'static str, id: NodeId) -> ActionOutcome {
+    ActionOutcome { detail: SPARED.into(), changed: false, ..outcome(word, Some(id)) }
 }

@@ -7,10 +7,10 @@ use crate::ledger::Family;
 use crate::node::{Node, Protocol};
 use crate::queue::QueueError;
 use crate::random::{Domain, Randomness, Stream, StreamId, join};
-use crate::step::Deed;
+use crate::step::ActionOutcome;
 use crate::time::{Duration, SimTime};
 
-use crate::world::actions::deed;
+use crate::world::actions::outcome;
 use crate::world::plan_state::Urgent;
 use crate::world::{Slot, What, World};
 
@@ -104,12 +104,16 @@ impl<N: Node> Slot<N> {
 }
 
 impl<N: Node> World<N> {
-    pub(in crate::world) fn do_slow(&mut self, id: NodeId, law: &Law) -> Result<Deed, QueueError> {
+    pub(in crate::world) fn do_slow(
+        &mut self,
+        id: NodeId,
+        law: &Law,
+    ) -> Result<ActionOutcome, QueueError> {
         if *law == Law::Constant(Duration::ZERO) {
             let waited = self.nodes[id.index()].inbox.len();
             let changed = self.speed_up(id);
             let detail = format!("as fast as it was, {waited} events waited");
-            return Ok(Deed { detail, changed, ..deed("slow", Some(id)) });
+            return Ok(ActionOutcome { detail, changed, ..outcome("slow", Some(id)) });
         }
         let slot = &mut self.nodes[id.index()];
         let service = slot.service.get_or_insert_with(|| Box::new(Service::new(id)));
@@ -120,7 +124,7 @@ impl<N: Node> World<N> {
         // Events that waited for a resumed node are now served one by one.
         self.serve_next(id)?;
         let detail = format!("{law:?}");
-        Ok(Deed { detail, changed, ..deed("slow", Some(id)) })
+        Ok(ActionOutcome { detail, changed, ..outcome("slow", Some(id)) })
     }
 
     /// Makes the node as fast as before. Unless it is paused, it handles the waiting events now, in order. Returns

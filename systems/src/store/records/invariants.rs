@@ -63,7 +63,7 @@ fn none_is_lost(acknowledged: &mut Vec<String>, step: &Step<Records>, world: Wor
 }
 
 fn is_wipe(step: &Step<Records>) -> bool {
-    matches!(&step.event, Event::Deed(deed) if deed.kind() == Some(ActionKind::Wipe))
+    matches!(&step.event, Event::Deed(outcome) if outcome.kind() == Some(ActionKind::Wipe))
 }
 
 fn is_on_disk(node: NodeId, key: &str, world: World<'_>) -> bool {

@@ -8,7 +8,7 @@ use super::search::OperationOf;
 use super::{Consistency, candidate};
 
 /// Decides for pairs of operations of a window or key whether one may have observed the other.
-pub(super) struct Sight<'a, M> {
+pub(super) struct Visibility<'a, M> {
     model: &'a M,
     /// The time of the first invocation of an operation that builds on the state; `None` if there
     /// is none.
@@ -66,7 +66,7 @@ impl Facts {
     }
 }
 
-impl<'a, M: Model> Sight<'a, M> {
+impl<'a, M: Model> Visibility<'a, M> {
     /// Creates a relation for pairs of `operations`.
     pub(super) fn new(model: &'a M, operations: &[&OperationOf<M>]) -> Self {
         let parts = operations.iter().filter(|o| model.builds_on_state(&o.input));
@@ -199,7 +199,7 @@ pub(super) fn that_matter<M: Model>(
     if unseen.is_empty() {
         return seen;
     }
-    let sight = Sight::new(model, operations);
+    let visibility = Visibility::new(model, operations);
     let certain = model.certain(&candidate::calls::<M>(operations));
     // If real time must be respected, an operation that returned before another was invoked cannot
     // have observed it.
@@ -214,7 +214,8 @@ pub(super) fn that_matter<M: Model>(
         let reader = operations[index];
         unseen.retain(|&writer| {
             let writes = operations[writer];
-            let is_seen = !(is_timed && is_over(reader, writes)) && sight.promised(reader, writes);
+            let is_seen =
+                !(is_timed && is_over(reader, writes)) && visibility.promised(reader, writes);
             if is_seen {
                 seen.push(writer);
             }

@@ -15,18 +15,18 @@ use super::{DiskCondition, What, World};
 
 /// The parts of a world at one moment.
 #[derive(Debug)]
-pub struct Apart<N: Node> {
+pub struct WorldParts<N: Node> {
     /// The nodes, `n1` first, each with its disk and its armed timers.
     pub sites: Vec<LoneNode<N>>,
     /// The messages on the wire. Those of one link are in the order in which they were sent.
     pub wire: Vec<(MessageAddress, <N::Protocol as Protocol>::Message)>,
     /// The clients, `c1` first.
-    pub clients: Vec<Asker>,
+    pub clients: Vec<ClientState>,
 }
 
 /// A client at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Asker {
+pub struct ClientState {
     /// Its name.
     pub id: ClientId,
     /// The process as which it acts.
@@ -43,6 +43,14 @@ pub struct Asker {
 pub struct Unsettled(String);
 
 impl<N: Node> World<N> {
+    /// The earlier name of [`split`](Self::split).
+    ///
+    /// # Errors
+    /// As there.
+    pub fn apart(&self) -> Result<WorldParts<N>, Unsettled> {
+        self.split()
+    }
+
     /// The data that all its nodes share.
     pub fn surroundings(&self) -> Surroundings {
         Surroundings::new(self.node_count(), self.network.topology(), self.bugs.clone())
@@ -88,7 +96,7 @@ impl<N: Node + Clone> World<N> {
     ///
     /// # Errors
     /// If the parts cannot show the whole state: a lasting fault is active, or an event is not complete.
-    pub fn apart(&self) -> Result<Apart<N>, Unsettled> {
+    pub fn split(&self) -> Result<WorldParts<N>, Unsettled> {
         self.settled()?;
         let mut asked = vec![VecDeque::new(); self.nodes.len()];
         let mut wire = Vec::new();
@@ -122,16 +130,16 @@ impl<N: Node + Clone> World<N> {
         }
         wire.sort_by_key(|(address, _)| *address);
         let sites = NodeId::all(self.node_count()).zip(asked);
-        let asker = |client: &Client<N::Protocol>| Asker {
+        let client_state = |client: &Client<N::Protocol>| ClientState {
             id: client.id,
             process: client.process(self.setup.count),
             asked: client.asked,
             open: client.open.as_ref().map(|open| open.id),
         };
-        Ok(Apart {
+        Ok(WorldParts {
             sites: sites.map(|(id, asked)| self.site(id, asked)).collect(),
             wire,
-            clients: self.clients.iter().map(asker).collect(),
+            clients: self.clients.iter().map(client_state).collect(),
         })
     }
 

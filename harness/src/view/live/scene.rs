@@ -15,18 +15,18 @@ use super::checkpoints::Moment;
 use super::traveller::Traveller;
 use super::view;
 
-/// If a sight moves by at most this many events, its unchanged parts are reused.
+/// If a scene moves by at most this many events, its unchanged parts are reused.
 const FEW: u64 = 16;
 
 /// The view and the figure at one event.
 #[derive(Clone)]
-pub(super) struct Sight {
+pub(super) struct Scene {
     pub(super) view: WorldView,
     /// Empty until somebody asks for it.
     figure: OnceCell<Figure>,
 }
 
-impl Sight {
+impl Scene {
     pub(super) fn of(run: &Traveller, has_labels: bool) -> Self {
         let world = run.runner.world();
         Self { view: view::view_in(world, &Words::new(world, has_labels)), figure: OnceCell::new() }
@@ -48,7 +48,7 @@ impl Sight {
         }
     }
 
-    /// The figure. The first time, `run` must be at this sight's event.
+    /// The figure. The first time, `run` must be at this scene's event.
     pub(super) fn figure(&self, run: &Traveller) -> &Figure {
         self.figure.get_or_init(|| Figure::of(run.runner.world()))
     }

@@ -6,12 +6,12 @@ use std::rc::Rc;
 use orrery_harness::explore::{Exploration, ExploreOptions};
 use orrery_harness::figure::{Curve, Figure};
 use orrery_harness::history::Record;
-use orrery_harness::lookout::Lookout;
 use orrery_harness::motif::Motif;
 use orrery_harness::report::{Report, Verdict};
+use orrery_harness::scan::Scanner;
 use orrery_harness::session::{Header, Row, Session, SessionError, WorldView};
 use orrery_harness::{Case, Mark};
-use orrery_sim::plan::Action as Deed;
+use orrery_sim::plan::Action as Intervention;
 use orrery_sim::{Sequence, Vocabulary};
 use serde_json::Value as Json;
 
@@ -19,14 +19,14 @@ use serde_json::Value as Json;
 pub(super) type Limit = Rc<Cell<u64>>;
 
 /// A session that seems to have no more events after its limit.
-pub(super) struct Curtain {
+pub(super) struct LimitedSession {
     session: Box<dyn Session>,
     limit: Limit,
     /// The report that is shown while a part of the run is hidden. It is empty.
     hidden: Report,
 }
 
-impl Curtain {
+impl LimitedSession {
     /// Wraps `session`, of which no events have been made, with this `limit`.
     pub(super) fn new(session: Box<dyn Session>, limit: Limit) -> Self {
         let hidden = Report {
@@ -55,7 +55,7 @@ impl Curtain {
     }
 }
 
-impl Session for Curtain {
+impl Session for LimitedSession {
     fn header(&self) -> &Header {
         self.session.header()
     }
@@ -126,7 +126,7 @@ impl Session for Curtain {
         self.session.vocabulary()
     }
 
-    fn lookout(&self, motif: Option<Motif>) -> Result<Box<dyn Lookout>, SessionError> {
+    fn lookout(&self, motif: Option<Motif>) -> Result<Box<dyn Scanner>, SessionError> {
         self.session.lookout(motif)
     }
 
@@ -142,7 +142,7 @@ impl Session for Curtain {
         self.lifted()?.history()
     }
 
-    fn fork(&self, action: &Deed<Json>) -> Result<Box<dyn Session>, SessionError> {
+    fn fork(&self, action: &Intervention<Json>) -> Result<Box<dyn Session>, SessionError> {
         self.lifted()?.fork(action)
     }
 }

@@ -17,7 +17,7 @@ use crate::view::motif::{Motif, Progress};
 const OPERATIONS: usize = 64;
 
 /// Walks through a run from its first event, step by step.
-pub trait Lookout {
+pub trait Scanner {
     /// Examines up to `events` more events, but none after `last`, and adds to `found` the numbers of those at which
     /// the motif is complete. Returns whether there are more events before `last`.
     fn look(&mut self, last: u64, events: u64, found: &mut Vec<u64>) -> bool;
@@ -28,6 +28,8 @@ pub trait Lookout {
     /// The names that occur in the events so far. They are not collected during a search for a motif.
     fn words(&self) -> &Words;
 }
+
+pub use Scanner as Lookout;
 
 /// The names that occur in a run, as suggestions for predicates and operations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -41,7 +43,7 @@ pub struct Words {
     pub operations: Vec<Json>,
 }
 
-/// The [`Lookout`] of a registered protocol.
+/// The [`Scanner`] of a registered protocol.
 pub(crate) struct Walker {
     runner: Runner,
     motif: Option<Motif>,
@@ -96,7 +98,7 @@ pub fn fields(value: &Value) -> Vec<&'static str> {
     }
 }
 
-impl Lookout for Walker {
+impl Scanner for Walker {
     fn look(&mut self, last: u64, events: u64, found: &mut Vec<u64>) -> bool {
         for _ in 0..events {
             if last <= self.passed() || !self.runner.step() {
