@@ -328,8 +328,8 @@ impl Orders {
                 if operation.completed().is_some_and(|returned| returned.time < latest) {
                     return Err(format!("{id} returned before one placed earlier was invoked"));
                 }
-                let own = latest_of.insert(operation.process, operation.invoked.position);
-                if own > Some(operation.invoked.position) {
+                let previous = latest_of.insert(operation.process, operation.invoked.position);
+                if previous > Some(operation.invoked.position) {
                     return Err(format!("{id} comes after a later one of its process"));
                 }
                 latest = latest.max(operation.invoked.time);

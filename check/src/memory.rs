@@ -217,11 +217,11 @@ impl<'a> Memory<'a> {
             if process as usize == memory.processes.len() {
                 memory.processes.push(Vec::new());
             }
-            let own = &mut memory.processes[process as usize];
+            let nodes = &mut memory.processes[process as usize];
             let node = memory.nodes.len() as u32;
             node_of[index] = node;
-            let (seat, key) = (own.len() as u32, keys[operation.input.key()]);
-            own.push(node);
+            let (seat, key) = (nodes.len() as u32, keys[operation.input.key()]);
+            nodes.push(node);
             memory.nodes.push(Node { operation: index as u32, process, seat, key, source });
         }
         memory.link(&node_of);

@@ -22,19 +22,19 @@ fn main() {
         std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
     let count = words.get(1).and_then(|word| word.replace('_', "").parse().ok()).unwrap_or(FEW);
     let name = words.first().map(String::as_str);
-    let is_wanted = |own: &str| name.is_none_or(|name| name == own);
+    let is_wanted = |row: &str| name.is_none_or(|name| name == row);
     for workload in Workload::ALL.into_iter().filter(|workload| is_wanted(workload.name())) {
         print(workload.name(), workload.engine(SEED), count);
     }
     for workload in Workload::ALL {
-        let own = format!("typed-{}", workload.name());
-        if is_wanted(&own) {
-            print(&own, workload.typed(SEED), count);
+        let typed = format!("typed-{}", workload.name());
+        if is_wanted(&typed) {
+            print(&typed, workload.typed(SEED), count);
         }
     }
-    for (own, nodes) in [("idle-5", 5), ("idle-10000", 10_000)] {
-        if is_wanted(own) {
-            print(own, idle(nodes, SEED), count);
+    for (label, nodes) in [("idle-5", 5), ("idle-10000", 10_000)] {
+        if is_wanted(label) {
+            print(label, idle(nodes, SEED), count);
         }
     }
 }

@@ -85,8 +85,11 @@ impl Subject for SubjectOf {
     }
     fn invariants_with(&self, parameters: &Json, nodes: u32) -> Vec<&'static str> {
         let mut names = self.invariants();
-        let own = self.0.with(parameters).ok().filter(|own| own.set_up(nodes).is_ok());
-        for name in own.map(|own| own.monitors(nodes).names()).unwrap_or_default() {
+        let configured =
+            self.0.with(parameters).ok().filter(|definition| definition.set_up(nodes).is_ok());
+        for name in
+            configured.map(|definition| definition.monitors(nodes).names()).unwrap_or_default()
+        {
             if !names.contains(&name) {
                 names.push(name);
             }

@@ -161,7 +161,7 @@ impl Node for Peer {
             .column("greetings", listed(Tone::Plain, self.greetings.keys()))
             .column("answers", listed(Tone::Plain, oldest.map(|greeting| greeting.answers)))
             .column("waits for", listed(Tone::Warning, missing))
-            .curve("missing answers", Combine::Sum, oldest.map_or(0, |own| own.missing.len()));
+            .curve("missing answers", Combine::Sum, oldest.map_or(0, |round| round.missing.len()));
         Some(sketch)
     }
 

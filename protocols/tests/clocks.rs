@@ -52,11 +52,11 @@ fn run(actions: &[Action], skews: [i64; PROCESSES], wrong: bool) -> Vec<Stamped>
                 None => continue,
             },
         };
-        let own = last[at].map(|event| &events[event]);
-        let mut lamport = own.map(|event| event.lamport).unwrap_or_default();
-        let mut vector = own.map(|event| event.vector.clone()).unwrap_or_default();
-        let mut hybrid = own.map(|event| event.hybrid).unwrap_or_default();
-        let mut past = own.map(|event| event.past.clone()).unwrap_or_default();
+        let previous = last[at].map(|event| &events[event]);
+        let mut lamport = previous.map(|event| event.lamport).unwrap_or_default();
+        let mut vector = previous.map(|event| event.vector.clone()).unwrap_or_default();
+        let mut hybrid = previous.map(|event| event.hybrid).unwrap_or_default();
+        let mut past = previous.map(|event| event.past.clone()).unwrap_or_default();
         past.extend(last[at]);
         // The clocks tick only at every third event, so that counts are needed.
         let physical = 100 + now / 3 + skews[at];

@@ -167,8 +167,8 @@ fn a_quorum_is_there_with_its_last_answer() {
     let with_own = quorum_wait::Parameters { own: 1, ..parameters };
     assert_eq!(wait(&with_own, &[]), (Some(2_000_000_000), None));
     assert_eq!(rule(wait(&parameters, &[W1]).1), "Quorum");
-    for (quorum, own, rounds) in [(0, 0, 1), (4, 0, 1), (2, 2, 1), (2, 0, 0)] {
-        let parameters = quorum_wait::Parameters { quorum, own, rounds };
+    for (quorum, local, rounds) in [(0, 0, 1), (4, 0, 1), (2, 2, 1), (2, 0, 0)] {
+        let parameters = quorum_wait::Parameters { quorum, own: local, rounds };
         assert!(QuorumWait::set_up(&parameters, 4).is_err(), "{parameters:?}");
     }
 }

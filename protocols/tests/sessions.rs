@@ -26,8 +26,8 @@ fn values(run: &Run<Sessions>) -> Vec<u64> {
         Note::Read { value, .. } => Some(*value),
         Note::Happened { .. } | Note::Wrote { .. } | Note::Asks { .. } | Note::Waits { .. } => None,
     };
-    let own = run.notes.iter().filter(|entry| entry.node == NodeId(4));
-    own.filter_map(|entry| read(&entry.note)).collect()
+    let of_node = run.notes.iter().filter(|entry| entry.node == NodeId(4));
+    of_node.filter_map(|entry| read(&entry.note)).collect()
 }
 
 #[test]

@@ -429,8 +429,8 @@ impl Catalogue {
 
     /// The names and texts of all scenarios.
     fn texts(&self) -> impl Iterator<Item = (&str, &str)> {
-        let own = self.entries.iter().map(|(name, text)| (name.as_ref(), text.as_ref()));
-        own.chain(FOR_PROGRAMS.iter().copied())
+        let listed = self.entries.iter().map(|(name, text)| (name.as_ref(), text.as_ref()));
+        listed.chain(FOR_PROGRAMS.iter().copied())
     }
 
     /// The names of all scenarios that run as they are.

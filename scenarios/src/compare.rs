@@ -140,12 +140,12 @@ fn merged(document: &Tree, entry: &Tree) -> Tree {
     };
     let protocol = |table: &Table| Some(table.get(PROTOCOL)?.value.as_text()?.to_string());
     let is_other = protocol(entry).is_some()
-        && protocol(whole).is_some_and(|own| Some(own) != protocol(entry));
+        && protocol(whole).is_some_and(|named| Some(named) != protocol(entry));
     if is_other {
         whole.0.retain(|known| !OF_PROTOCOL.contains(&known.key.as_str()));
     }
-    for own in entry.0.iter().filter(|own| own.key != "name") {
-        match (own.key.as_str(), &own.value.value, whole.get_mut("knobs")) {
+    for field in entry.0.iter().filter(|field| field.key != "name") {
+        match (field.key.as_str(), &field.value.value, whole.get_mut("knobs")) {
             // Knobs that the entry does not mention keep their values.
             (
                 "knobs",
@@ -154,7 +154,7 @@ fn merged(document: &Tree, entry: &Tree) -> Tree {
             ) => {
                 knobs.0.iter().for_each(|knob| put(all, knob));
             }
-            _ => put(whole, own),
+            _ => put(whole, field),
         }
     }
     merged

@@ -193,7 +193,8 @@ fn paths_in_lists(document: &Tree, key: &str) -> Vec<String> {
     let mut paths = Vec::new();
     for list in parameters.iter().flat_map(|table| &table.0) {
         let Value::List(items) = &list.value.value else { continue };
-        let tables = items.iter().filter_map(Tree::as_table).filter(|own| own.get(key).is_some());
+        let tables =
+            items.iter().filter_map(Tree::as_table).filter(|table| table.get(key).is_some());
         let names = tables.filter_map(|table| table.get("name")?.value.as_text());
         paths.extend(names.map(|name| format!("parameters.{}.{name}.{key}", list.key)));
     }

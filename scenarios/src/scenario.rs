@@ -148,8 +148,8 @@ impl Scenario {
         let mut problems = Problems::default();
         let mut document = compare::choose(&self.document, overrides, &mut problems);
         let subject = subject(&plain(&document), registry, &mut problems);
-        if subject.is_some_and(|own| {
-            read::parameter_names(own).iter().any(|name| name == command::COMMAND)
+        if subject.is_some_and(|subject| {
+            read::parameter_names(subject).iter().any(|name| name == command::COMMAND)
         }) {
             command::move_to_parameters(&mut document, &self.name, overrides);
         }

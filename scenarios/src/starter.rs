@@ -66,11 +66,11 @@ pub fn starter_protocol_from(name: &str, address: &str) -> Vec<(String, String)>
 /// network, neither for crates that are already downloaded nor for a patched Orrery.
 fn lock(name: &str) -> Option<String> {
     let known = std::fs::read_to_string(local_sources()?.with_file_name("Cargo.lock")).ok()?;
-    let own = include_str!("../starters/protocol/Cargo.lock.txt").replace(NAME, name);
+    let package_text = include_str!("../starters/protocol/Cargo.lock.txt").replace(NAME, name);
     // If two packages had the same name, cargo could not distinguish them.
     let is_other = |package: &&str| !package.starts_with(&format!("name = \"{name}\"\n"));
     let others: Vec<&str> = known.split(PACKAGE).filter(is_other).collect();
-    Some(format!("{}\n{own}", others.join(PACKAGE)))
+    Some(format!("{}\n{package_text}", others.join(PACKAGE)))
 }
 
 fn crate_name(name: &str) -> String {

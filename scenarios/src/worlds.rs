@@ -86,7 +86,7 @@ impl Worlds {
         bugs: &[String],
     ) -> Result<Option<Self>, ScenarioErrors> {
         let mut entries: Vec<_> =
-            catalogue.list().flat_map(|own| passing(&own, protocol, registry)).collect();
+            catalogue.list().flat_map(|scenario| passing(&scenario, protocol, registry)).collect();
         let has_swarm = entries.iter().any(|(_, _, case)| case.swarm.is_some());
         entries.retain(
             |(_, _, case)| {
@@ -117,8 +117,8 @@ impl Worlds {
         let set = |value: &String| vec![Override { key: key.into(), value: value.clone() }];
         for value in values.iter().map(set) {
             let scenarios = self.scenarios.iter();
-            let cases =
-                scenarios.map(|(own, entry)| self.case(own, &[&entry[..], &value].concat()));
+            let cases = scenarios
+                .map(|(scenario, entry)| self.case(scenario, &[&entry[..], &value].concat()));
             cases.reduce(Result::or).transpose()?;
         }
         self.varied.push(values.iter().map(set).collect());
@@ -169,9 +169,9 @@ impl Worlds {
 
     /// Some contradictions show only when the swarm is drawn.
     fn can_start(&self, case: &Case) -> bool {
-        let subject = self.registry.get(&case.protocol).filter(|own| !own.runs_programs());
-        subject.is_none_or(|own| {
-            own.run(&Case { event_budget: 0, ..case.clone() }, &RunOptions::default()).is_ok()
+        let subject = self.registry.get(&case.protocol).filter(|subject| !subject.runs_programs());
+        subject.is_none_or(|subject| {
+            subject.run(&Case { event_budget: 0, ..case.clone() }, &RunOptions::default()).is_ok()
         })
     }
 
@@ -235,13 +235,14 @@ fn declared(protocol: &str) -> Vec<Alternatives> {
         value: crate::write::json(value),
     };
     let mut all: Vec<Alternatives> = vec![];
-    for own in file().worlds.iter().filter(|own| own.protocols.iter().any(|name| name == protocol))
+    for world in
+        file().worlds.iter().filter(|world| world.protocols.iter().any(|name| name == protocol))
     {
-        let vary = own.vary.iter();
+        let vary = world.vary.iter();
         all.extend(
             vary.map(|(key, values)| values.iter().map(|value| vec![set(key, value)]).collect()),
         );
-        let together = own.together.iter();
+        let together = world.together.iter();
         all.push(
             together
                 .map(|table| table.iter().map(|(key, value)| set(key, value)).collect())
@@ -262,7 +263,7 @@ mod tests {
     fn some_scenario_takes_each_declared_value() {
         let (catalogue, registry) = (Catalogue::builtin(), crate::registry());
         let protocols: BTreeSet<String> =
-            file().worlds.into_iter().flat_map(|own| own.protocols).collect();
+            file().worlds.into_iter().flat_map(|world| world.protocols).collect();
         for protocol in protocols {
             let worlds = Worlds::of_protocol(&protocol, &catalogue, &registry, &[], &[]);
             let worlds = worlds.unwrap().expect(&protocol);

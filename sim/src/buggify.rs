@@ -54,7 +54,7 @@ impl Sites {
     /// Switches off what `item` switched on, or everything if it is `None`. Returns whether there was any.
     pub(crate) fn switch_off(&mut self, item: Option<usize>) -> bool {
         let before = self.on.len();
-        self.on.retain(|own| item.is_some() && own.item != item);
+        self.on.retain(|forced| item.is_some() && forced.item != item);
         self.on.len() < before
     }
 
@@ -66,8 +66,8 @@ impl Sites {
 
     #[cold]
     fn draw(&mut self, site: Site, node: NodeId, randomness: &mut Randomness) -> bool {
-        let on = self.on.iter().filter(|own| own.site == site.name);
-        let Some(share) = on.map(|own| own.share).max() else { return false };
+        let on = self.on.iter().filter(|forced| forced.site == site.name);
+        let Some(share) = on.map(|forced| forced.share).max() else { return false };
         let number = number(site.name);
         let address = StreamId::new(Domain::Site, node.0, number);
         let stream = self.streams.entry((number, node)).or_insert_with(|| Stream::new(address));

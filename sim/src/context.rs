@@ -230,8 +230,8 @@ impl<P: Protocol> Context<'_, P> {
 
     /// All nodes of the run but this one, in order.
     pub fn others(&self) -> impl Iterator<Item = NodeId> + use<P> {
-        let own = self.id;
-        NodeId::all(self.node_count).filter(move |id| *id != own)
+        let me = self.id;
+        NodeId::all(self.node_count).filter(move |id| *id != me)
     }
 
     /// The nodes that this node has a link with, in order. In a clique these are all others.

@@ -92,7 +92,7 @@ impl<T: fmt::Debug> PartialEq for Printed<T> {
             return false;
         }
         match (&self.encoded, &other.encoded) {
-            (Some(own), Some(other)) => own == other,
+            (Some(this), Some(other)) => this == other,
             _ => format!("{:?}", self.value) == format!("{:?}", other.value),
         }
     }

@@ -123,8 +123,8 @@ impl Bandwidth {
     pub(crate) fn tighter(self, other: Option<Self>) -> Self {
         let Some(other) = other else { return self };
         let queue = match (self.queue, other.queue) {
-            (Some(own), Some(other)) => Some(own.min(other)),
-            (own, other) => own.or(other),
+            (Some(this), Some(other)) => Some(this.min(other)),
+            (this, other) => this.or(other),
         };
         let bytes_per_second = self.bytes_per_second.min(other.bytes_per_second);
         Self { bytes_per_second, queue }

@@ -98,9 +98,9 @@ impl<P: Protocol> Handled<P> {
         run: impl FnOnce(&mut Context<'_, P>) -> T,
     ) -> (T, Self) {
         let (now, written, tape, mut effects) = (ctx.now, ctx.written, Tape::default(), vec![]);
-        let mut own = ctx.rewired(Some(&tape), |_| Effects::Known(&mut effects));
-        let result = run(&mut own);
-        let (through, counted) = own.results();
+        let mut taped = ctx.rewired(Some(&tape), |_| Effects::Known(&mut effects));
+        let result = run(&mut taped);
+        let (through, counted) = taped.results();
         ctx.take_results(through, counted);
         for effect in &effects {
             ctx.effects.push(effect.clone());
@@ -184,8 +184,8 @@ impl<N: Node> Replayed<N> {
         for Called { call, run, .. } in calls.into_iter().rev() {
             let handler = || format!("{}({call:?})", call.handler());
             let call_node = |ctx: &mut Context<'_, N::Protocol>| node.on_call(call.clone(), ctx);
-            let own = (start, &mut unused);
-            let replay = || run.replay(own, call.is_first_attempt(), call_node);
+            let arguments = (start, &mut unused);
+            let replay = || run.replay(arguments, call.is_first_attempt(), call_node);
             let difference = match catch_unwind(AssertUnwindSafe(replay)) {
                 Ok(((), None)) => continue,
                 Ok(((), Some(difference))) => difference,
@@ -244,13 +244,13 @@ impl<N: Node> Node for Replayed<N> {
 
     fn on_start(start: Start<'_, N::Protocol>, ctx: &mut Context<'_, N::Protocol>) -> Self {
         let Start { id, config, incarnation, journal } = start;
-        let (own, copied) = (config.clone(), journal.copied());
+        let (kept_config, copied) = (config.clone(), journal.copied());
         let (node, run) = Handled::record(ctx, |ctx| {
             N::on_start(Start { id, config, incarnation, journal }, ctx)
         });
         let start = Started {
             id,
-            config: own,
+            config: kept_config,
             incarnation,
             journal: copied,
             node_count: ctx.node_count,

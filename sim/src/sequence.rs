@@ -370,10 +370,10 @@ mod tests {
                         sequence.truncate(len);
                     }
                     Operation::Change(index) => {
-                        let (own, its_model) = (sequence.get_mut(index), model.get_mut(index));
-                        prop_assert_eq!(own.is_some(), its_model.is_some());
-                        if let Some((own, its_model)) = own.zip(its_model) {
-                            (*own, *its_model) = (*own + 1, *its_model + 1);
+                        let (element, its_model) = (sequence.get_mut(index), model.get_mut(index));
+                        prop_assert_eq!(element.is_some(), its_model.is_some());
+                        if let Some((element, its_model)) = element.zip(its_model) {
+                            (*element, *its_model) = (*element + 1, *its_model + 1);
                         }
                     }
                     Operation::Copy => copies.push((sequence.clone(), model.clone())),
@@ -396,8 +396,11 @@ mod tests {
         let mut sequence: Sequence<u32> = (0..1_000).collect();
         let copy = sequence.clone();
         sequence.push(1_000);
-        let shared =
-            sequence.chunks.iter().zip(&copy.chunks).filter(|(own, other)| Arc::ptr_eq(own, other));
+        let shared = sequence
+            .chunks
+            .iter()
+            .zip(&copy.chunks)
+            .filter(|(chunk, other)| Arc::ptr_eq(chunk, other));
         assert_eq!((shared.count(), sequence.chunks.len()), (7, 8));
         assert_ne!(sequence, copy);
         sequence.truncate(1_000);

@@ -66,7 +66,7 @@ mod tests {
         ] {
             let of = |name: &str| {
                 let mut pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));
-                pairs.find(|(own, _)| *own == name).map(|(_, value)| value.to_string())
+                pairs.find(|(key, _)| *key == name).map(|(_, value)| value.to_string())
             };
             let said = (wants_colour(&of, true), wants_colour(&of, false));
             assert_eq!(said, (on_terminal, elsewhere), "{variables}");

@@ -75,8 +75,8 @@ fn printed(mark: &str) -> String {
     };
     let chosen = text.lines().skip(first - 1).take(last - first + 1).map(str::trim_end);
     // The program is called by its path here, but by its name in the documentation.
-    let own = env!("CARGO_BIN_EXE_orrery");
-    chosen.collect::<Vec<_>>().join("\n").replace(own, "orrery")
+    let program = env!("CARGO_BIN_EXE_orrery");
+    chosen.collect::<Vec<_>>().join("\n").replace(program, "orrery")
 }
 
 /// The updated page, and the number of its blocks.

@@ -188,13 +188,14 @@ fn causal(events: usize, sessions: usize) -> String {
         if !text.is_empty() {
             text.push_str("-----\n");
         }
-        let mut own = Vec::new();
+        let mut written = Vec::new();
         for step in 0..STEPS {
             let key = dice.index(KEYS);
-            let mine = own.iter().rev().find(|(other, _)| *other == key).map(|(_, value)| *value);
+            let mine =
+                written.iter().rev().find(|(other, _)| *other == key).map(|(_, value)| *value);
             if mine.is_none() && dice.index(2) == 0 {
                 let value = txn * STEPS + step + 1;
-                own.push((key, value));
+                written.push((key, value));
                 let _ = writeln!(text, "w {key} {value}");
             } else {
                 match mine.or(states[replica][key]) {
@@ -203,7 +204,7 @@ fn causal(events: usize, sessions: usize) -> String {
                 }
             }
         }
-        for (key, value) in own {
+        for (key, value) in written {
             states[replica][key] = states[replica][key].max(Some(value));
             log.push((key, value));
         }

@@ -141,7 +141,7 @@ fn after_return(history: &History<Input, Output>) -> Option<Contradiction<'_, In
         history.operations().iter().filter(|o| o.completed().is_some()).collect();
     returned.sort_by_key(|o| o.completed().map(|moment| (moment.time, moment.position)));
     let mut returned = returned.into_iter().peekable();
-    let (mut highest, mut own) = (Highest::new(), Highest::new());
+    let (mut highest, mut by_session) = (Highest::new(), Highest::new());
     for operation in history.operations() {
         let is_before = |o: &&Op| o.completed().is_some_and(|at| at.time < operation.invoked.time);
         while let Some(earlier) = returned.next_if(is_before) {
@@ -149,21 +149,21 @@ fn after_return(history: &History<Input, Output>) -> Option<Contradiction<'_, In
         }
         let key = &*operation.input.key;
         let found = judged(operation, highest.get(key))
-            .or_else(|| judged(operation, own.get(&(operation.process, key))));
+            .or_else(|| judged(operation, by_session.get(&(operation.process, key))));
         if found.is_some() {
             return found;
         }
-        raise(&mut own, (operation.process, key), operation);
+        raise(&mut by_session, (operation.process, key), operation);
     }
     None
 }
 
 fn in_sessions(history: &History<Input, Output>) -> Option<Contradiction<'_, Input, Output>> {
-    let mut own: Highest<'_, (ProcessId, &str)> = Highest::new();
+    let mut by_session: Highest<'_, (ProcessId, &str)> = Highest::new();
     history.operations().iter().find_map(|operation| {
         let session = (operation.process, &*operation.input.key);
-        let found = judged(operation, own.get(&session));
-        raise(&mut own, session, operation);
+        let found = judged(operation, by_session.get(&session));
+        raise(&mut by_session, session, operation);
         found
     })
 }

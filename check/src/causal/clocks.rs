@@ -134,10 +134,10 @@ impl Clocks {
         for (at, piece) in self.before.take().into_iter().flatten().rev() {
             self.rows[at] = piece;
         }
-        let own = self.own as usize;
-        self.blocks.truncate(own.div_ceil(BLOCK));
+        let length = self.own as usize;
+        self.blocks.truncate(length.div_ceil(BLOCK));
         if let Some(last) = self.blocks.last_mut() {
-            last.truncate((own - 1) % BLOCK + 1);
+            last.truncate((length - 1) % BLOCK + 1);
         }
     }
 

@@ -189,8 +189,8 @@ impl<'m, 'a> Search<'m, 'a> {
         self.clocks = Clocks::new(&self.lines, nodes);
         for node in self.co.sorted() {
             let Node { process, seat, source, .. } = self.memory.nodes[node as usize];
-            let own = &self.memory.processes[process as usize];
-            let before = (seat as usize).checked_sub(1).map(|before| own[before]);
+            let nodes = &self.memory.processes[process as usize];
+            let before = (seat as usize).checked_sub(1).map(|before| nodes[before]);
             let seen = if let Source::Write(seen) = source { Some(seen) } else { None };
             let place = self.lines.place(process, seat);
             self.clocks.set(node, before.into_iter().chain(seen), place);

@@ -13,9 +13,9 @@ impl Search<'_, '_> {
         let mut answer = Ok(None);
         for process in 0..self.width() {
             clocks.attempt();
-            let mut own = Saturation::new(self, &mut clocks, process, self.counted);
-            let is_done = own.run();
-            let (counted, found) = (own.counted, own.found);
+            let mut saturation = Saturation::new(self, &mut clocks, process, self.counted);
+            let is_done = saturation.run();
+            let (counted, found) = (saturation.counted, saturation.found);
             clocks.forget();
             self.counted = counted;
             answer = if is_done { Ok(found) } else { Err(Spent) };
@@ -64,9 +64,13 @@ impl<'s, 'm, 'a> Saturation<'s, 'm, 'a> {
     /// Returns false if the budget was exhausted.
     fn run(&mut self) -> bool {
         let nodes = &self.search.memory.nodes;
-        let own = &self.search.memory.processes[self.process];
-        let mut open: Vec<u32> =
-            own.iter().rev().copied().filter(|&node| !nodes[node as usize].is_write()).collect();
+        let sequence = &self.search.memory.processes[self.process];
+        let mut open: Vec<u32> = sequence
+            .iter()
+            .rev()
+            .copied()
+            .filter(|&node| !nodes[node as usize].is_write())
+            .collect();
         while let Some(read) = open.pop() {
             self.counted += self.join_cost();
             if self.counted > self.search.budget.steps {

@@ -270,13 +270,13 @@ fn same_updates(history: &History<Input, Output>, is_set: bool) -> (Option<Found
     let mut reads: BTreeMap<Vec<&Value>, &Op> = BTreeMap::new();
     let mut compared = 0;
     for operation in operations.iter().filter(|o| o.output().is_some()) {
-        let own = has.entry(operation.process).or_default();
+        let held = has.entry(operation.process).or_default();
         match &operation.input {
             Input::Add(update) | Input::Update(update) | Input::Deliver(update) => {
-                own.insert(update);
+                held.insert(update);
             }
             Input::Read | Input::FinalRead => {
-                let updates: Vec<&Value> = own.iter().copied().collect();
+                let updates: Vec<&Value> = held.iter().copied().collect();
                 let Some(&other) = reads.get(&updates) else {
                     reads.insert(updates, operation);
                     continue;

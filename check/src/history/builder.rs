@@ -176,8 +176,9 @@ impl<I, O> HistoryBuilder<I, O> {
             btree_map::Entry::Occupied(_) | btree_map::Entry::Vacant(_) => None,
         };
         let Some((_, index)) = open else {
-            let own = self.history.operation(operation).filter(|own| own.process == process);
-            return Err(if own.is_some_and(|own| own.returned.is_some()) {
+            let invoked =
+                self.history.operation(operation).filter(|invoked| invoked.process == process);
+            return Err(if invoked.is_some_and(|invoked| invoked.returned.is_some()) {
                 HistoryError::ReturnTwice { position, process, operation }
             } else {
                 HistoryError::ReturnWithoutInvoke { position, process, operation }

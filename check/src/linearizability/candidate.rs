@@ -142,10 +142,10 @@ fn find_twins<M: Model>(
         order.iter().filter(|entry| *entry % 2 == 1).map(|entry| entry / 2).collect();
     for (place, &number) in returns.iter().enumerate() {
         let Candidate { index, invoked, is_pure, .. } = completed[number as usize];
-        let own = operations[index];
+        let this = operations[index];
         let is_twin = |other: &&u32| {
             let other = operations[completed[**other as usize].index];
-            other.input == own.input && other.output() == own.output()
+            other.input == this.input && other.output() == this.output()
         };
         let beside = returns[..place].iter().rev();
         let mut beside = beside.take_while(|other| completed[**other as usize].returned > invoked);

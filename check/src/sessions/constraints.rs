@@ -239,15 +239,15 @@ impl<'m, 'a> Edges<'m, 'a> {
             }
             return;
         }
-        let Ok(own) = past.own.binary_search_by_key(&write, |&(own, _)| own) else {
+        let Ok(position) = past.own.binary_search_by_key(&write, |&(written, _)| written) else {
             let all = past.writes.expect("there are own writes");
             self.add(all, write, Label::Out(because, read));
             return;
         };
-        if let Some(before) = past.own[own].1 {
+        if let Some(before) = past.own[position].1 {
             self.add(before, write, Label::Out(because, read));
         }
-        for &(later, _) in &past.own[own + 1..] {
+        for &(later, _) in &past.own[position + 1..] {
             self.add(later, write, Label::Direct(because, later, read));
         }
     }

@@ -108,9 +108,9 @@ impl Sweep<'_> {
         let (line, place) = self.lines.of[txn as usize];
         let start = self.starts[txn as usize] as usize;
         let reads = &self.facts.reads[start..self.starts[txn as usize + 1] as usize];
-        let own = self.current.get_mut(line as usize).map(std::mem::take);
+        let clock_so_far = self.current.get_mut(line as usize).map(std::mem::take);
         let mut clock =
-            own.filter(|clock| !clock.is_empty()).unwrap_or_else(|| self.clocks.fresh());
+            clock_so_far.filter(|clock| !clock.is_empty()).unwrap_or_else(|| self.clocks.fresh());
         for source in reads.iter().filter_map(|read| self.past.source(read)) {
             join(&mut clock, &self.clocks.saved[source as usize]);
         }
@@ -151,8 +151,8 @@ fn needed(past: &Past, read: &ReadFrom) -> impl Iterator<Item = Node> {
 }
 
 fn join(clock: &mut [u32], other: &[u32]) {
-    for (own, other) in clock.iter_mut().zip(other) {
-        *own = (*own).max(*other);
+    for (counter, other) in clock.iter_mut().zip(other) {
+        *counter = (*counter).max(*other);
     }
 }
 

@@ -173,13 +173,13 @@ impl Dependencies {
         for &(_, reader) in readers {
             match writers.binary_search(&reader) {
                 Err(_) => self.add(reader, on, Kind::ReadWrite),
-                Ok(own) => {
-                    let own = own as Node;
-                    if own > 0 {
-                        self.add(reader, up + own - 1, Kind::ReadWrite);
+                Ok(position) => {
+                    let position = position as Node;
+                    if position > 0 {
+                        self.add(reader, up + position - 1, Kind::ReadWrite);
                     }
-                    if own + 1 < count {
-                        self.add(reader, on + own + 1, Kind::ReadWrite);
+                    if position + 1 < count {
+                        self.add(reader, on + position + 1, Kind::ReadWrite);
                     }
                 }
             }

@@ -219,11 +219,11 @@ impl Transactions {
 
     /// Stores a list that a transaction read after the steps `before`.
     pub(crate) fn add_read(&mut self, key: Key, list: &[Atom], before: &[Micro]) -> Action {
-        let own = before.iter().filter(|micro| micro.key == key).filter_map(Micro::written);
-        let own: Vec<Atom> = own.collect();
-        let is_last = |others: &[Atom]| !own.iter().any(|atom| others.contains(atom));
-        let has_own = list.strip_suffix(&*own).is_some_and(is_last);
-        Action::ReadList(self.add_list(key, list), if has_own { own.len() as u32 } else { 0 })
+        let appended = before.iter().filter(|micro| micro.key == key).filter_map(Micro::written);
+        let appended: Vec<Atom> = appended.collect();
+        let is_last = |others: &[Atom]| !appended.iter().any(|atom| others.contains(atom));
+        let has_own = list.strip_suffix(&*appended).is_some_and(is_last);
+        Action::ReadList(self.add_list(key, list), if has_own { appended.len() as u32 } else { 0 })
     }
 
     fn add_list(&mut self, key: Key, list: &[Atom]) -> List {

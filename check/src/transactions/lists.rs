@@ -164,21 +164,21 @@ impl Analysis<'_> {
     /// Records what a committed transaction read.
     fn visit(&mut self, txn: Txn) {
         // By key: the elements of other transactions in the last read, and the number of own appends so far.
-        let mut own: BTreeMap<Key, (Option<&[Atom]>, u32)> = BTreeMap::new();
+        let mut by_key: BTreeMap<Key, (Option<&[Atom]>, u32)> = BTreeMap::new();
         let history = self.history;
         for (step, &Micro { key, action }) in (0..).zip(history.steps(txn)) {
             match action {
-                Action::Write(_) => own.entry(key).or_default().1 += 1,
+                Action::Write(_) => by_key.entry(key).or_default().1 += 1,
                 Action::ReadList(list, shown) => {
                     let all = history.list(key, list);
                     let others = &all[..all.len() - shown as usize];
                     let future = self.future(txn, step, key, list);
-                    let known = own.get(&key).copied();
+                    let known = by_key.get(&key).copied();
                     if let (Some((before, appended)), false) = (known, future) {
                         self.internal(txn, step, key, (before, others), shown == appended);
                     }
                     self.read(txn, step, key, list, known.is_none());
-                    own.entry(key).or_default().0 = Some(others);
+                    by_key.entry(key).or_default().0 = Some(others);
                 }
                 Action::Asked | Action::Read(_) => {}
             }
@@ -222,11 +222,11 @@ impl Analysis<'_> {
             let sentence = format!("{id} read {name} from others as {read} and then as {now}");
             return self.direct("internal", Rule::ReadAtomic, sentence, &[txn]);
         }
-        let own = history.steps(txn)[..step as usize].iter();
-        let own: Vec<Atom> =
-            own.filter(|micro| micro.key == key).filter_map(Micro::written).collect();
-        let own = history.list_name(&own);
-        let sentence = format!("{id} appended {own} to {name} and then read {now}");
+        let earlier = history.steps(txn)[..step as usize].iter();
+        let appended: Vec<Atom> =
+            earlier.filter(|micro| micro.key == key).filter_map(Micro::written).collect();
+        let list = history.list_name(&appended);
+        let sentence = format!("{id} appended {list} to {name} and then read {now}");
         self.direct("internal", Rule::Pl2, sentence, &[txn]);
     }
 
@@ -236,8 +236,8 @@ impl Analysis<'_> {
         let elements = history.list(key, list);
         self.judge(txn, key, list);
         // The transaction's own appends say nothing about other transactions.
-        let own = |atom: &&Atom| history.writer_of(key, **atom).is_some_and(|w| w.txn == txn);
-        let foreign = elements.len() - elements.iter().rev().take_while(own).count();
+        let is_own = |atom: &&Atom| history.writer_of(key, **atom).is_some_and(|w| w.txn == txn);
+        let foreign = elements.len() - elements.iter().rev().take_while(is_own).count();
         if let Some(&last) = elements[..foreign].last() {
             self.intermediate(txn, key, last);
         }

@@ -51,24 +51,24 @@ impl Analysis<'_> {
     }
 
     fn visit(&mut self, txn: Txn) {
-        let mut own: Vec<(Key, Known)> = Vec::new();
+        let mut by_key: Vec<(Key, Known)> = Vec::new();
         for (step, &Micro { key, action }) in (0..).zip(self.history.steps(txn)) {
-            let index = own.iter().position(|(other, _)| *other == key);
-            let known = index.map(|index| own[index].1);
+            let index = by_key.iter().position(|(other, _)| *other == key);
+            let known = index.map(|index| by_key[index].1);
             let now = match action {
                 Action::Write(atom) => Known::Wrote(atom),
                 Action::Read(atom) => {
                     self.read(txn, step, key, atom, known);
                     match known {
-                        Some(Known::Wrote(own)) => Known::Wrote(own),
+                        Some(Known::Wrote(written)) => Known::Wrote(written),
                         Some(Known::Read(_)) | None => Known::Read(atom),
                     }
                 }
                 Action::Asked | Action::ReadList(..) => continue,
             };
             match index {
-                Some(index) => own[index].1 = now,
-                None => own.push((key, now)),
+                Some(index) => by_key[index].1 = now,
+                None => by_key.push((key, now)),
             }
         }
     }
@@ -84,10 +84,13 @@ impl Analysis<'_> {
             return self.direct("future-read", Rule::Pl2, sentence, &[txn]);
         }
         match known {
-            Some(Known::Wrote(own)) if own == atom => return,
-            Some(Known::Wrote(own)) => {
-                let sentence =
-                    format!("{id} wrote {} to {name} and then read {}", value(own), value(atom));
+            Some(Known::Wrote(written)) if written == atom => return,
+            Some(Known::Wrote(written)) => {
+                let sentence = format!(
+                    "{id} wrote {} to {name} and then read {}",
+                    value(written),
+                    value(atom)
+                );
                 self.direct("internal", Rule::Pl2, sentence, &[txn]);
             }
             Some(Known::Read(before)) if before != atom => {

@@ -246,7 +246,7 @@ fn replicas(steps: &Steps, doubtful: bool, lie: &Lie) -> Replicas {
     let mut all = BTreeSet::new();
     let mut done = Vec::new();
     for &(replica, what, element) in steps {
-        let own = &mut has[replica as usize];
+        let held = &mut has[replica as usize];
         let input = match what {
             0 | 1 => Add(element.into()),
             2 if all.contains(&element) => Deliver(element.into()),
@@ -255,16 +255,16 @@ fn replicas(steps: &Steps, doubtful: bool, lie: &Lie) -> Replicas {
         // Some additions fail.
         let fails = what == 1 && element == 0;
         if input != Read && !fails {
-            own.insert(element);
+            held.insert(element);
             all.insert(element);
         }
-        done.push((replica, input, own.clone(), fails));
+        done.push((replica, input, held.clone(), fails));
     }
     if doubtful {
         all.insert(9);
     }
-    for (replica, own) in (0..).zip(&has) {
-        let missing = all.difference(own);
+    for (replica, held) in (0..).zip(&has) {
+        let missing = all.difference(held);
         done.extend(missing.map(|&e| (replica, Deliver(e.into()), BTreeSet::new(), false)));
     }
     done.extend((0..3).map(|replica| (replica, FinalRead, all.clone(), false)));
@@ -275,11 +275,11 @@ fn replicas(steps: &Steps, doubtful: bool, lie: &Lie) -> Replicas {
     let mut builder = HistoryBuilder::new();
     let add = builder.invoke(9, 0, Add(9.into())).unwrap();
     builder.info(add, 0).unwrap();
-    for (index, (replica, input, own, fails)) in done.into_iter().enumerate() {
+    for (index, (replica, input, held, fails)) in done.into_iter().enumerate() {
         let is_read = matches!(input, Read | FinalRead);
         let shown = match lie {
             Some((at, elements)) if at == index => elements.clone(),
-            _ => own.into_iter().collect(),
+            _ => held.into_iter().collect(),
         };
         let state = Value::List(shown.into_iter().map(Value::from).collect());
         let id = builder.invoke(replica, index as u64, input).unwrap();
@@ -302,8 +302,8 @@ fn broken(history: &Replicas) -> [bool; 3] {
     };
     let set = |read: &Operation<_, _>| elements(read).into_iter().collect::<BTreeSet<_>>();
     let updates = |read: &Operation<_, _>| -> BTreeSet<&Value> {
-        let own = all.iter().filter(|o| o.process == read.process && o.output().is_some());
-        let before = own.filter(|o| o.invoked.position < read.invoked.position);
+        let same_process = all.iter().filter(|o| o.process == read.process && o.output().is_some());
+        let before = same_process.filter(|o| o.invoked.position < read.invoked.position);
         before
             .filter_map(|o| if let Add(e) | Deliver(e) = &o.input { Some(e) } else { None })
             .collect()

@@ -148,8 +148,8 @@ fn what_nobody_saw_need_not_have_happened() {
 
 /// `first`, then `count` operations from `each`, then `last`.
 fn long(first: &[&str], count: usize, each: fn(usize) -> String, last: &[&str]) -> Vec<String> {
-    let own = |lines: &[&str]| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
-    [own(first), (0..count).map(each).collect(), own(last)].concat()
+    let owned = |lines: &[&str]| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
+    [owned(first), (0..count).map(each).collect(), owned(last)].concat()
 }
 
 fn explained_long(model: &str, lines: &[String]) -> (String, Vec<String>) {

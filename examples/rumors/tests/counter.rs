@@ -131,10 +131,10 @@ fn the_page_shows_this_code_and_its_failing_run() {
     let trimmed = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
     let page = include_str!("../../../docs/test/journal.md");
     let code = page.split("```").filter_map(|block| block.strip_prefix("rust\n"));
-    let own = trimmed(include_str!("counter.rs"));
+    let source = trimmed(include_str!("counter.rs"));
     assert_eq!(code.clone().count(), 2);
     for block in code {
-        assert!(own.contains(&trimmed(block)), "tests/counter.rs differs: {block}");
+        assert!(source.contains(&trimmed(block)), "tests/counter.rs differs: {block}");
     }
     let story = claims(false).find(0..1_000).unwrap().expect("an answer is forgotten");
     support::check_story("test/journal.md", "without_sync", &story.to_string());

@@ -21,9 +21,9 @@ fn blocks(language: &str) -> Vec<&'static str> {
 fn the_commands_end_as_the_page_says() {
     let blocks = blocks("sh");
     let commands = blocks.iter().flat_map(|block| block.lines());
-    let own: Vec<&str> = commands.filter_map(|line| line.strip_prefix("cargo run -- ")).collect();
-    assert_eq!(own.len(), 4, "{own:?}");
-    for arguments in own.iter().filter(|arguments| !arguments.starts_with("tui ")) {
+    let runs: Vec<&str> = commands.filter_map(|line| line.strip_prefix("cargo run -- ")).collect();
+    assert_eq!(runs.len(), 4, "{runs:?}");
+    for arguments in runs.iter().filter(|arguments| !arguments.starts_with("tui ")) {
         let output = Command::new(env!("CARGO_BIN_EXE_rumors"))
             .current_dir(env!("CARGO_MANIFEST_DIR"))
             .args(arguments.split(' '))

@@ -34,8 +34,8 @@ where
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        vec![Property::always("safe", |own: &Self, state: &M::State| {
-            (own.holds)(&own.model, state)
+        vec![Property::always("safe", |adapter: &Self, state: &M::State| {
+            (adapter.holds)(&adapter.model, state)
         })]
     }
 }

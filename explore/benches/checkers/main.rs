@@ -98,8 +98,8 @@ fn print(model: &str, order: &str, checker: &str, measured: Measured, ours: u64)
 }
 
 fn in_process(model: &str, size: usize, checker: &str, order: &str) -> Measured {
-    let own = std::env::current_exe().expect("a program knows where it is");
-    let output = Command::new(own).args([model, &size.to_string(), checker, order]).output();
+    let program = std::env::current_exe().expect("a program knows where it is");
+    let output = Command::new(program).args([model, &size.to_string(), checker, order]).output();
     let output = output.expect("it can be started again").stdout;
     let line = String::from_utf8(output).expect("it prints numbers");
     let numbers: Vec<u64> = line.split_whitespace().filter_map(|word| word.parse().ok()).collect();

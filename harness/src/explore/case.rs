@@ -266,23 +266,24 @@ fn operations(
     };
     let mut waiting = Vec::new();
     for client in (1..=runner.case().clients.count).map(ClientId) {
-        let mut own = VecDeque::new();
+        let mut queue = VecDeque::new();
         for item in &planned {
             match &item.action {
                 Intervention::Request { client: whose, operation, .. } if *whose == client => {
-                    own.push_back(runner.definition().operation(operation).map_err(|error| {
+                    queue.push_back(runner.definition().operation(operation).map_err(|error| {
                         CaseError(format!("an operation of `{}`: {error}", case.protocol))
                     })?);
                 }
                 _ => {}
             }
         }
-        own.extend(world.next_operations(client, options.operations));
-        waiting.push((client, own));
+        queue.extend(world.next_operations(client, options.operations));
+        waiting.push((client, queue));
     }
     let mut asked = Vec::new();
-    while asked.len() < options.operations && waiting.iter().any(|(_, own)| !own.is_empty()) {
-        let next = waiting.iter_mut().filter_map(|(client, own)| Some((*client, own.pop_front()?)));
+    while asked.len() < options.operations && waiting.iter().any(|(_, queue)| !queue.is_empty()) {
+        let next =
+            waiting.iter_mut().filter_map(|(client, queue)| Some((*client, queue.pop_front()?)));
         asked.extend(next);
     }
     asked.truncate(options.operations);

@@ -256,8 +256,8 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         operation: <N::Protocol as Protocol>::Operation,
         entries: &[NodeId],
     ) -> Self {
-        let own = self.tasks.iter().enumerate().filter(|(_, task)| task.id.client == client);
-        let last = own.last().map(|(place, task)| (place, task.id.number));
+        let of_client = self.tasks.iter().enumerate().filter(|(_, task)| task.id.client == client);
+        let last = of_client.last().map(|(place, task)| (place, task.id.number));
         let asker = self.askers.iter().find(|asker| asker.id == client);
         let asked = asker.map_or(0, |asker| asker.asked).max(last.map_or(0, |(_, number)| number));
         self.tasks.push(Task {

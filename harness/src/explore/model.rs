@@ -225,7 +225,8 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let answers = self.awaited(state, answers);
         let before = std::mem::replace(&mut state.sites[action.node.index()], Rc::clone(placed));
         if let (Some(judge), Some(judged)) = (&self.judge, &state.judged) {
-            let key = answers.iter().fold(*visible, |key, (own, _)| Fingerprint::of(&(key, own)));
+            let key =
+                answers.iter().fold(*visible, |key, (answer, _)| Fingerprint::of(&(key, answer)));
             let scene = Scene::new(&state.sites, key);
             let tell = || self.told(state, &before.site, action, notes.clone(), &answers);
             let (judged, broken) = judge.after(judged, &scene, tell);
@@ -327,8 +328,8 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     /// The process of the client in an operation. Each operation with an unknown outcome is followed by a new process.
     fn process(&self, state: &NodesState<N>, number: usize) -> ProcessId {
         let task = &self.tasks[number];
-        let own = self.tasks.iter().zip(&*state.answers).take(number);
-        let given_up = own.filter(|(other, answer)| {
+        let earlier = self.tasks.iter().zip(&*state.answers).take(number);
+        let given_up = earlier.filter(|(other, answer)| {
             let ending = answer.as_ref().map(|answer| &answer.ending);
             other.id.client == task.id.client && matches!(ending, Some(Ending::Unknown))
         });

@@ -170,7 +170,7 @@ impl<N: Node> NodesState<N> {
     /// The parts that contain no node ids.
     pub(super) fn rest(&self) -> impl Hash + PartialEq + '_ {
         let answered = self.answers.iter();
-        let answered = answered.fold(0_u64, |bits, own| bits << 1 | u64::from(own.is_some()));
+        let answered = answered.fold(0_u64, |bits, answer| bits << 1 | u64::from(answer.is_some()));
         let broken = self.broken().map(|broken| &broken.rule);
         (&*self.asked, answered, self.left, self.timers_left, broken)
     }
@@ -178,7 +178,7 @@ impl<N: Node> NodesState<N> {
     /// The digests of all parts that are compared by digest, because nodes need not implement `Eq`.
     fn digests(&self) -> impl Iterator<Item = Option<u128>> + '_ {
         let sites = self.sites.iter().map(|placed| Some(placed.digest));
-        let answers = self.answers.iter().map(|answer| answer.as_ref().map(|own| own.digest));
+        let answers = self.answers.iter().map(|answer| answer.as_ref().map(|given| given.digest));
         sites.chain(answers).chain([self.judged.as_ref().map(|judged| judged.digest)])
     }
 }
@@ -228,7 +228,9 @@ impl<N: Node> Hash for NodesState<N> {
         }
         self.sites.iter().for_each(|placed| hasher.write_u128(placed.digest));
         self.wire.iter().for_each(|letter| letter.key.hash(hasher));
-        self.answers.iter().for_each(|answer| answer.as_ref().map(|own| own.digest).hash(hasher));
+        self.answers
+            .iter()
+            .for_each(|answer| answer.as_ref().map(|given| given.digest).hash(hasher));
         self.judged.iter().for_each(|judged| hasher.write_u128(judged.digest));
         (self.wire.len(), self.rest()).hash(hasher);
     }

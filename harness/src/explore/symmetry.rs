@@ -111,8 +111,8 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let mut symmetry = Symmetry::new(self.sites.len());
         for first in self.initial() {
             let prints = self.prints(&symmetry, &first);
-            let mut own = prints.iter().map(|print| *print == prints[0]);
-            symmetry.namings.retain(|_| own.next() == Some(true));
+            let mut alike = prints.iter().map(|print| *print == prints[0]);
+            symmetry.namings.retain(|_| alike.next() == Some(true));
             symmetry.prints.get_mut().clear();
         }
         if symmetry.namings.len() == 1 {
@@ -183,7 +183,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     /// permutation.
     fn try_out(&self, symmetry: &Symmetry) -> Result<(), NotAlike> {
         for (place, naming) in symmetry.namings.iter().enumerate().skip(1) {
-            let moved = naming.iter().zip(1..).filter(|(id, own)| id.0 != *own);
+            let moved = naming.iter().zip(1..).filter(|(id, number)| id.0 != *number);
             let moved: Vec<_> = moved.map(|(id, _)| *id).collect();
             // If there are transpositions, they generate all other permutations.
             let has_pairs = symmetry.namings.iter().any(is_pair);
@@ -233,7 +233,7 @@ fn feed(digest: &mut Digest, print: u128) {
 
 /// Whether a permutation exchanges two nodes and leaves all others in place.
 fn is_pair(naming: &Naming) -> bool {
-    naming.iter().zip(1..).filter(|(id, own)| id.0 != *own).count() == 2
+    naming.iter().zip(1..).filter(|(id, number)| id.0 != *number).count() == 2
 }
 
 /// The digest of an action under a permutation.

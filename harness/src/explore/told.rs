@@ -2,7 +2,7 @@
 
 use orrery_sim::client::HistoryKind;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::step::{Arrival, Deed, Event, Step};
+use orrery_sim::step::{ActionOutcome, Arrival, Event, Step};
 use orrery_sim::{Kind, NodeId, OperationId, Position, ProcessId, Protocol};
 
 /// What happened to a node, and its consequences.
@@ -64,7 +64,7 @@ pub(super) fn asked<P: Protocol>(
 
 /// The node crashes or restarts.
 pub(super) const fn deed<P: Protocol>(word: &'static str, node: NodeId) -> Event<P> {
-    Event::Deed(Deed {
+    Event::Deed(ActionOutcome {
         item: None,
         word,
         node: Some(node),

@@ -189,7 +189,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     }
 
     fn watch(&self, name: &str) -> Option<Box<dyn Watch<N>>> {
-        let (name, holds) = self.sometimes.iter().find(|(own, _)| *own == name)?;
+        let (name, holds) = self.sometimes.iter().find(|(claim, _)| *claim == name)?;
         Some(Box::new(ClaimWatch { name, holds: Arc::clone(holds), outside: vec![] }))
     }
 }

@@ -331,9 +331,13 @@ impl<N: Testable> PropertyTest<N> {
         S: Strategy<Value = Swarm> + Send + Sync + 'static,
     {
         self.draws(swarms, |case, swarm| {
-            if let Some(own) = &mut case.swarm {
-                *own =
-                    Swarm { from: own.from, until: own.until, drift_ppb: own.drift_ppb, ..swarm };
+            if let Some(present) = &mut case.swarm {
+                *present = Swarm {
+                    from: present.from,
+                    until: present.until,
+                    drift_ppb: present.drift_ppb,
+                    ..swarm
+                };
             }
         })
     }
@@ -495,9 +499,9 @@ impl<N: Testable> PropertyTest<N> {
         let watchdog = Arc::new(Watchdog::default());
         self.claims.watchdog = Some(Arc::clone(&watchdog));
         let (subject, case) = self.built();
-        let own = case.clone();
+        let watched = case.clone();
         let outcome =
-            watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &own));
+            watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &watched));
         outcome.map_err(|call| run::hung(&case, &call, limit, place))
     }
 

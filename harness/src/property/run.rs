@@ -275,9 +275,9 @@ pub(super) fn find(
 ) -> Result<Option<Failing>, CaseError> {
     let report = sweep(subject, case, seeds, &|_| {})?;
     let Some(failed) = report.failures.first() else { return Ok(None) };
-    let own = Case { seed: failed.seed, ..case.clone() };
-    let report = subject.run(&own, &RunOptions::default())?;
-    let (failing, _) = Failing::of(subject, &own, &report, Settings::USUAL.shrink, &|_| {})?;
+    let seeded = Case { seed: failed.seed, ..case.clone() };
+    let report = subject.run(&seeded, &RunOptions::default())?;
+    let (failing, _) = Failing::of(subject, &seeded, &report, Settings::USUAL.shrink, &|_| {})?;
     Ok(Some(failing))
 }
 

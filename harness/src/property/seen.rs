@@ -87,13 +87,13 @@ impl<'a, P: Protocol> Answers<'a, P> {
 
     /// How often this operation took effect.
     pub fn ok(&self, operation: P::Operation) -> usize {
-        self.answered().filter(|own| own.operation == operation).count()
+        self.answered().filter(|answer| answer.operation == operation).count()
     }
 
     /// How often this operation took effect, of those invoked after the last fault ended. Only for
     /// [`after_heal`](super::PropertyTest::after_heal).
     pub fn ok_since_heal(&self, operation: P::Operation) -> usize {
-        self.answered_since_heal().filter(|own| own.operation == operation).count()
+        self.answered_since_heal().filter(|answer| answer.operation == operation).count()
     }
 
     /// All operations that took effect, in the order of their answers.
@@ -136,7 +136,7 @@ impl<'a, P: Protocol> Answers<'a, P> {
                     None
                 }
                 HistoryKind::Ok(output) => {
-                    let place = open.iter().position(|(own, ..)| *own == id)?;
+                    let place = open.iter().position(|(open_id, ..)| *open_id == id)?;
                     let (_, operation, invoked) = open.swap_remove(place);
                     let answered = entry.time;
                     Some(Answered { client: id.client, operation, output, invoked, answered })

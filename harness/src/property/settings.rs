@@ -25,9 +25,9 @@ impl Settings {
         let number = |text: &str| text.replace('_', "").parse::<u64>().ok();
         let seed = variable("ORRERY_SEED").map(|text| {
             // A token may begin with the name of its test.
-            let own = text.rsplit('@').next().unwrap_or_default();
+            let last = text.rsplit('@').next().unwrap_or_default();
             let (seed, digits) =
-                own.split_once('~').map_or((own, None), |(seed, digits)| (seed, Some(digits)));
+                last.split_once('~').map_or((last, None), |(seed, digits)| (seed, Some(digits)));
             let wrong = || {
                 format!(
                     "ORRERY_SEED={text} is not a seed: write a number, or the token of a failing run"

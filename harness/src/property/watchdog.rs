@@ -101,10 +101,10 @@ impl CallWatcher for RunWatcher {
             std::thread::park();
         }
         let call = Call { seed: self.seed, is_shrunk: self.is_shrunk, handling, claim: None };
-        NOTES.with_borrow_mut(|own| {
-            own.take_if(|(watchdog, _)| !Arc::ptr_eq(watchdog, &self.watchdog));
+        NOTES.with_borrow_mut(|slot| {
+            slot.take_if(|(watchdog, _)| !Arc::ptr_eq(watchdog, &self.watchdog));
             let join = || (Arc::clone(&self.watchdog), self.watchdog.new_notes(call));
-            let (_, notes) = own.get_or_insert_with(join);
+            let (_, notes) = slot.get_or_insert_with(join);
             *locked(&notes.call) = call;
             let _turn = Turn::begin(notes);
             handler();
@@ -114,8 +114,8 @@ impl CallWatcher for RunWatcher {
 
 /// Evaluates the claim with this name.
 pub(super) fn claim<T>(name: &'static str, evaluate: impl FnOnce() -> T) -> T {
-    NOTES.with_borrow(|own| {
-        let _turn = own.as_ref().map(|(_, notes)| {
+    NOTES.with_borrow(|slot| {
+        let _turn = slot.as_ref().map(|(_, notes)| {
             locked(&notes.call).claim = Some(name);
             Turn::begin(notes)
         });

@@ -174,9 +174,9 @@ impl Checks {
     /// How the goal with this name must last, if it must.
     pub fn lasting(&self, goal: &str) -> Option<Lasting> {
         let entries = || self.always.iter().flatten();
-        Lasting::ALL
-            .into_iter()
-            .find(|own| entries().any(|entry| entry.strip_prefix(own.prefix()) == Some(goal)))
+        Lasting::ALL.into_iter().find(|lasting| {
+            entries().any(|entry| entry.strip_prefix(lasting.prefix()) == Some(goal))
+        })
     }
 
     /// Makes runs check the protocol's [conformance rules](orrery_sim::Conformance) too.
@@ -192,7 +192,8 @@ impl Checks {
     /// The names of the invariants to check; `None` for all of them.
     pub fn invariants(&self) -> Option<Vec<String>> {
         let mut names = self.always.clone()?;
-        let is_of_goal = |name: &str| Lasting::ALL.iter().any(|own| name.starts_with(own.prefix()));
+        let is_of_goal =
+            |name: &str| Lasting::ALL.iter().any(|lasting| name.starts_with(lasting.prefix()));
         names.retain(|name| name != CONFORMANCE && !is_of_goal(name));
         names.iter().all(|name| name != ALL_INVARIANTS).then_some(names)
     }

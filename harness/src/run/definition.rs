@@ -216,8 +216,8 @@ pub(crate) fn definition_with<R: Registration>(
 impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<R::Node>>, String> {
         let read = serde_json::from_value(parameters.clone());
-        let own = |read| Ok(Arc::new(Self(read, self.1.clone())) as _);
-        read.map_or_else(|error: serde_json::Error| Err(error.to_string()), own)
+        let define = |read| Ok(Arc::new(Self(read, self.1.clone())) as _);
+        read.map_or_else(|error: serde_json::Error| Err(error.to_string()), define)
     }
     fn parameters(&self) -> Result<Json, String> {
         serde_json::to_value(&self.0).map_err(|error| error.to_string())
@@ -307,7 +307,7 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         model: &str,
         history: HistoryRef<'_, <R::Node as Node>::Protocol>,
     ) -> Option<Result<Judgement, String>> {
-        self.1.iter().find(|own| own.name() == model)?.judge(history)
+        self.1.iter().find(|judge| judge.name() == model)?.judge(history)
     }
 }
 

@@ -109,8 +109,8 @@ pub(crate) fn of_run(
     model: &str,
     history: &Sequence<HistoryEntry<AnyProtocol>>,
 ) -> Result<Judgement, String> {
-    let own = definition.linearizable(model, history.into());
-    own.unwrap_or_else(|| linearizable(model, history, definition.administrative()))
+    let by_protocol = definition.linearizable(model, history.into());
+    by_protocol.unwrap_or_else(|| linearizable(model, history, definition.administrative()))
 }
 
 /// Whether a history is linearizable for `model`.

@@ -62,8 +62,8 @@ pub fn measure(
         world.now().as_nanos(),
     ];
     let clients = of_clients(world, until.min(world.now()));
-    let own = definition.measure(world.into(), &mut notes.iter().cloned());
-    named(engine, clients, definition.statistics(), &own)
+    let measured = definition.measure(world.into(), &mut notes.iter().cloned());
+    named(engine, clients, definition.statistics(), &measured)
 }
 
 /// Combines values with the names of their statistics. It does not depend on the protocol, so it is compiled once.
@@ -71,13 +71,14 @@ fn named(
     engine: [u64; 8],
     clients: [Option<u64>; 6],
     statistics: &[Statistic],
-    own: &[Option<i64>],
+    of_protocol: &[Option<i64>],
 ) -> BTreeMap<String, Measured> {
-    let own = statistics.iter().zip(own);
-    let own = own.filter_map(|(statistic, value)| value.map(|value| (statistic, value)));
+    let of_protocol = statistics.iter().zip(of_protocol);
+    let of_protocol =
+        of_protocol.filter_map(|(statistic, value)| value.map(|value| (statistic, value)));
     let engine = ENGINE.iter().zip(engine.into_iter().map(Some).chain(clients));
     let engine = engine.filter_map(|(statistic, value)| Some((statistic, value?.cast_signed())));
-    let all = engine.chain(own);
+    let all = engine.chain(of_protocol);
     let measured = all.map(|(s, value)| (s.name.to_string(), Measured { value, scale: s.scale }));
     measured.collect()
 }

@@ -70,6 +70,6 @@ fn node<N: Node>(world: &World<N>, id: NodeId) -> Option<String> {
 /// The nodes that no message from `id` can reach.
 fn unreached<N: Node>(world: &World<N>, id: NodeId) -> Vec<String> {
     let pairs = world.closed_pairs();
-    let own = pairs.into_iter().filter(|(from, _)| *from == id);
-    own.map(|(_, to)| to.to_string()).collect()
+    let outgoing = pairs.into_iter().filter(|(from, _)| *from == id);
+    outgoing.map(|(_, to)| to.to_string()).collect()
 }

@@ -43,9 +43,9 @@ impl Choice {
 
     /// A node of `1..=nodes` that is not `own`.
     #[inline]
-    pub(super) const fn other(&mut self, own: NodeId, nodes: u32) -> NodeId {
+    pub(super) const fn other(&mut self, me: NodeId, nodes: u32) -> NodeId {
         let place = self.below(nodes as u64 - 1) as u32 + 1;
-        NodeId(if own.0 <= place { place + 1 } else { place })
+        NodeId(if me.0 <= place { place + 1 } else { place })
     }
 }
 

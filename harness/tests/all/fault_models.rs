@@ -144,7 +144,8 @@ fn a_smaller_run_with_more_events_does_not_call_them_a_part() {
 fn a_claim_can_list_the_core() {
     let healed = |size: usize| {
         peers(Flaw::None).heals_only_a_core().after_heal("the core is up", secs(1), move |w| {
-            let is_seen = |id: NodeId| w.node(id.0).is_some() == w.core().any(|own| own == id);
+            let is_seen =
+                |id: NodeId| w.node(id.0).is_some() == w.core().any(|member| member == id);
             size <= w.core().count() && NodeId::all(3).all(is_seen)
         })
     };

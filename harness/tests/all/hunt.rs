@@ -116,8 +116,11 @@ fn the_adversary_keeps_the_order_of_connections_and_reorder_windows() {
             let mut latest = BTreeMap::new();
             for item in &finding.case.plan.items {
                 assert!(!matches!(item.action, Action::Duplicate(_)));
-                if let Action::Deliver(own) = item.action {
-                    assert!(latest.insert((own.from, own.to), own.number) < Some(own.number));
+                if let Action::Deliver(address) = item.action {
+                    assert!(
+                        latest.insert((address.from, address.to), address.number)
+                            < Some(address.number)
+                    );
                 }
             }
         }

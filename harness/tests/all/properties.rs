@@ -65,7 +65,7 @@ impl Node for Office {
                 ctx.complete(id, ticket);
             }
             Operation::Return { ticket } => {
-                let place = self.out.iter().position(|own| *own == ticket);
+                let place = self.out.iter().position(|issued| *issued == ticket);
                 self.wrong += u32::from(place.is_none());
                 place.map(|place| self.out.swap_remove(place));
                 ctx.complete(id, ticket);
@@ -93,9 +93,9 @@ fn clients_give_back_what_they_got_and_nodes_have_their_own_configuration() {
         })
         .always("only own tickets come back", |w| w.up().all(|office| office.wrong == 0))
         .sometimes("a ticket of n2 came back", |w| {
-            w.history()
-                .answered()
-                .any(|own| matches!(own.operation, Operation::Return { ticket } if 2_000 < ticket))
+            w.history().answered().any(
+                |answer| matches!(answer.operation, Operation::Return { ticket } if 2_000 < ticket),
+            )
         });
     tidy.run(0..50);
     let untidy = offices(false)

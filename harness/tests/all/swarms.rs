@@ -208,7 +208,7 @@ fn split(case: &Case) -> (Vec<Target>, Vec<Target>) {
         match &item.action {
             Action::Restart(node) => core.push(node.clone()),
             Action::Crash { node, .. } => outside.push(node.clone()),
-            Action::Cut(Cut::Between(own, _)) => outside.extend(own.clone()),
+            Action::Cut(Cut::Between(side, _)) => outside.extend(side.clone()),
             _ => {}
         }
     }

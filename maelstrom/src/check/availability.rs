@@ -32,8 +32,10 @@ pub(super) fn share(test: &Test, history: &[Operation]) -> Checked {
 pub(super) fn of_echoes(test: &Test, history: &[Operation], healed_at: Option<u64>) -> Checked {
     let applies = test.workload == Workload::Echo && test.availability_ppb.is_none();
     let Some(healed_at) = healed_at.filter(|_| applies) else { return Ok(()) };
-    let is_missing = |own: &&Operation| {
-        !own.is_ok() && own.ended.is_some() && (healed_at == 0 || healed_at < own.invoked.time)
+    let is_missing = |operation: &&Operation| {
+        !operation.is_ok()
+            && operation.ended.is_some()
+            && (healed_at == 0 || healed_at < operation.invoked.time)
     };
     let Some(missing) = history.iter().find(is_missing) else { return Ok(()) };
     let what = format!("n{} returned no echo, although there was no fault", missing.node);

@@ -172,7 +172,7 @@ fn check_model(test: &Test, history: &[Operation], model: &str, level: &str) -> 
 /// If these reads follow all other transactions and agree, they are one read at the end of any order. Each part then
 /// gets its share of that read.
 fn generations_with_finals(test: &Test, history: &[Operation]) -> Option<Parts> {
-    let end = history.iter().take_while(|own| generation(test, own).is_some()).count();
+    let end = history.iter().take_while(|operation| generation(test, operation).is_some()).count();
     let (earlier, finals) = history.split_at(end);
     let mut parts = generations(test, earlier)?;
     if finals.iter().any(is_update) {
@@ -181,7 +181,7 @@ fn generations_with_finals(test: &Test, history: &[Operation]) -> Option<Parts> 
     let mut reads = finals.iter().filter(|read| read.is_ok());
     let Some(read) = reads.next() else { return Some(parts) };
     if reads.any(|other| other.reply() != read.reply())
-        || earlier.iter().any(|own| own.is_ok() && !own.precedes(read))
+        || earlier.iter().any(|operation| operation.is_ok() && !operation.precedes(read))
     {
         return None;
     }

@@ -123,8 +123,8 @@ impl LastWriteWins {
     ) -> Json {
         self.merge(below(2) as usize, below(2) as usize);
         let replica = &mut self.replicas[below(2) as usize];
-        let own = replica.unmerged.get(&request.key).map(|(_, value)| value.json());
-        let (reply, written) = request.apply(own.or_else(|| self.merged.get(&request.key)));
+        let unmerged = replica.unmerged.get(&request.key).map(|(_, value)| value.json());
+        let (reply, written) = request.apply(unmerged.or_else(|| self.merged.get(&request.key)));
         if let Some(value) = written {
             replica.unmerged.insert(request.key.clone(), (replica.clock, Stored::new(value)));
             replica.clock += 1;
@@ -136,7 +136,7 @@ impl LastWriteWins {
         let Ok([source, target]) = self.replicas.get_disjoint_mut([source, target]) else { return };
         target.clock = target.clock.max(source.clock);
         for (key, (timestamp, value)) in std::mem::take(&mut source.unmerged) {
-            if target.unmerged.get(&key).is_some_and(|(own, _)| *own <= timestamp) {
+            if target.unmerged.get(&key).is_some_and(|(written_at, _)| *written_at <= timestamp) {
                 target.unmerged.remove(&key);
             }
             self.merged.set(&key, value);

@@ -118,7 +118,7 @@ fn run(mut script: Script, states: usize, operations: usize) -> Script {
 fn scripts() -> Vec<Script> {
     let mut scripts = Workload::ALL.map(Script::new).to_vec();
     // These runs lose replies without a fault, which `echo` allows only with an availability of its own.
-    let echo = scripts.iter_mut().find(|own| own.test.workload == Workload::Echo).unwrap();
+    let echo = scripts.iter_mut().find(|script| script.test.workload == Workload::Echo).unwrap();
     echo.test.availability_ppb = Some(0);
     for model in ["read-uncommitted", "read-committed", "serializable"] {
         scripts.push(Script::new(Workload::TxnListAppend).model(model));

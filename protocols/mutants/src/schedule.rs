@@ -45,10 +45,16 @@ impl<'a> Schedule<'a> {
             let parts: Vec<_> = parts.collect();
             for set in if parts.is_empty() { vec![vec![]] } else { parts } {
                 // A part may name a protocol that has no mutants.
-                let own = scenario.case(&real, None, &set, &[]).map_err(|e| e.plain())?;
-                if own.protocol == protocol && own.expect == Verdict::Pass {
-                    let events = subject.run(&own, &RunOptions::default())?.events;
-                    sources.push(Source { scenario: scenario.clone(), set, own, events, runs: 0 });
+                let original = scenario.case(&real, None, &set, &[]).map_err(|e| e.plain())?;
+                if original.protocol == protocol && original.expect == Verdict::Pass {
+                    let events = subject.run(&original, &RunOptions::default())?.events;
+                    sources.push(Source {
+                        scenario: scenario.clone(),
+                        set,
+                        own: original,
+                        events,
+                        runs: 0,
+                    });
                 }
             }
         }

@@ -21,7 +21,7 @@ pub fn real_bug(name: &str) -> bool {
     static ON: std::sync::LazyLock<Vec<String>> = std::sync::LazyLock::new(|| {
         std::env::var("ORRERY_REAL_BUG").unwrap_or_default().split(',').map(String::from).collect()
     });
-    ON.iter().any(|own| own == name)
+    ON.iter().any(|bug| bug == name)
 }
 "#;
 

@@ -69,8 +69,9 @@ fn run(options: &Options) -> Result<ExitCode> {
     }
     duration(&options.time).ok_or("--time needs a value such as 30s or 5min")?;
     let limit = options.sweep.as_deref().map(duration);
-    let limit =
-        limit.map(|own| own.ok_or("--sweep needs a value such as 30s or 5min")).transpose()?;
+    let limit = limit
+        .map(|parsed| parsed.ok_or("--sweep needs a value such as 30s or 5min"))
+        .transpose()?;
     let is_chosen =
         |bug: &&Bug| bug.name.contains(&options.only) || bug.protocol.contains(&options.only);
     let chosen: Vec<&Bug> = bugs.iter().filter(is_chosen).collect();

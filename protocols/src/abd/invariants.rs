@@ -188,7 +188,7 @@ fn tag_at(world: WorldRef<'_, Process>, id: NodeId, key: &str) -> Tag {
         return process.copy(key).map_or(Tag::default(), |copy| copy.tag);
     }
     let mut tags = world.journal(id).records().filter_map(|record| match record {
-        Record::Stored { key: own, copy } if own == key => Some(copy.tag),
+        Record::Stored { key: stored, copy } if stored == key => Some(copy.tag),
         Record::Stored { .. } | Record::Issued { .. } => None,
     });
     tags.next_back().unwrap_or_default()

@@ -555,13 +555,13 @@ impl Process {
         ctx: &mut Context<'_, Abd>,
     ) {
         let tag = copy.tag;
-        let own = self.copies.entry(key.clone()).or_default();
-        if own.tag < tag {
-            own.clone_from(&copy);
+        let stored = self.copies.entry(key.clone()).or_default();
+        if stored.tag < tag {
+            stored.clone_from(&copy);
             ctx.append(Record::Stored { key: key.clone(), copy: copy.clone() });
             ctx.sync();
             ctx.note(Note::Adopted { key, copy });
-        } else if tag < own.tag {
+        } else if tag < stored.tag {
             ctx.probe("store-overtaken");
         }
         ctx.send(to, Message::Ack { operation, tag });

@@ -19,7 +19,7 @@ pub(super) fn sketch(station: &Station) -> Sketch {
 }
 
 fn believed(configuration: Option<&Configuration>) -> Sketch {
-    let chain = configuration.map(|own| Tone::Series(own.number.0).on(words(own)));
+    let chain = configuration.map(|known| Tone::Series(known.number.0).on(words(known)));
     Sketch::new().column("chain", Cell::or_dash(chain))
 }
 
@@ -39,7 +39,7 @@ fn words(configuration: &Configuration) -> String {
     in_order(
         configuration.number,
         configuration.servers(),
-        configuration.joining.map(|own| own.server),
+        configuration.joining.map(|joiner| joiner.server),
     )
 }
 

@@ -64,7 +64,7 @@ impl<K: Ord + Copy, V: Clone> Dotted<K, V> {
 
     /// Merges another copy (`sync`): keeps the versions that neither copy has overwritten.
     pub fn merge(&mut self, other: &Self) {
-        let (own, their) = (self.context(), other.context());
+        let (ours, their) = (self.context(), other.context());
         let is_in = |versions: &Self, dot: &Dot<K>| versions.versions.iter().any(|it| it.0 == *dot);
         let kept = self
             .versions
@@ -73,7 +73,7 @@ impl<K: Ord + Copy, V: Clone> Dotted<K, V> {
         let new = other
             .versions
             .iter()
-            .filter(|it| !is_in(self, &it.0) && own.get(it.0.server) < it.0.number);
+            .filter(|it| !is_in(self, &it.0) && ours.get(it.0.server) < it.0.number);
         let merged: Vec<_> = kept.chain(new).cloned().collect();
         self.versions = merged;
         self.sort();

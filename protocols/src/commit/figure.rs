@@ -28,9 +28,12 @@ pub(super) fn sketch(site: &Site) -> Sketch {
         .and_then(coordinating)
         .or_else(|| participant.and_then(participating))
         .or_else(|| {
-            participant?.finished.last_key_value().map(|(tx, own)| (*tx, ended(own.outcome)))
+            participant?
+                .finished
+                .last_key_value()
+                .map(|(tx, finished)| (*tx, ended(finished.outcome)))
         })
-        .or_else(|| coordinator?.known.last_key_value().map(|(tx, own)| (*tx, ended(*own))))
+        .or_else(|| coordinator?.known.last_key_value().map(|(tx, outcome)| (*tx, ended(*outcome))))
         .or_else(|| site.acceptor.as_ref().and_then(accepting))
         .map(|(tx, state)| (tx, unsynced(site, tx).unwrap_or(state)))
         .unzip();
@@ -87,12 +90,14 @@ fn participating(participant: &Participant) -> Standing {
         return Some((*tx, Tone::Warning.on(format!("{state}, {next}"))));
     }
     let active = participant.active.keys().next().map(|tx| (*tx, "has not voted".into()));
-    active.or_else(|| participant.waiting.front().map(|own| (own.tx, "waits for locks".into())))
+    active.or_else(|| {
+        participant.waiting.front().map(|waiting| (waiting.tx, "waits for locks".into()))
+    })
 }
 
 fn accepting(acceptor: &Acceptor) -> Standing {
-    let (tx, own) = acceptor.instances.last_key_value()?;
-    Some((*tx, format!("{} {}", number(own.promised), acceptances(&own.accepted)).into()))
+    let (tx, instance) = acceptor.instances.last_key_value()?;
+    Some((*tx, format!("{} {}", number(instance.promised), acceptances(&instance.accepted)).into()))
 }
 
 fn ended(outcome: Outcome) -> Cell {

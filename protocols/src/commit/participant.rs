@@ -87,10 +87,10 @@ impl Participant {
     /// again.
     pub(super) fn recover(start: &Start<'_, Commit>, door: &mut Door<'_, '_>) -> Self {
         let settings = door.settings;
-        let own = (0..settings.accounts)
+        let hosted = (0..settings.accounts)
             .filter(|account| home(*account, &settings.participants) == start.id);
         let mut participant = Self {
-            bank: Bank::new(own, settings.balance),
+            bank: Bank::new(hosted, settings.balance),
             restarts: NonZeroU32::new(start.incarnation),
             waiting: VecDeque::new(),
             active: BTreeMap::new(),
@@ -466,8 +466,8 @@ impl Participant {
         let (operation, peers) = (prepared.branch.operation, prepared.peers.clone());
         // After a crash, its own vote is the one on its disk. Without a crash, the vote counts when its sync completes.
         let (asked, has_crashed) = (prepared.asked, prepared.has_crashed);
-        let own = door.id();
-        let others = peers.iter().filter(|id| **id != own);
+        let me = door.id();
+        let others = peers.iter().filter(|id| **id != me);
         let request = Message::DecisionRequest { tx, operation };
         match door.settings.protocol {
             Form::TwoPhase
@@ -482,15 +482,15 @@ impl Participant {
             Form::Decentralised => {
                 door.send_all(others, &request);
                 if has_crashed {
-                    self.hear_vote(own, tx, true, door);
+                    self.hear_vote(me, tx, true, door);
                 }
             }
             Form::Linear => {
-                let place = peers.iter().position(|id| *id == own);
+                let place = peers.iter().position(|id| *id == me);
                 match place.and_then(|place| peers.get(place + 1)) {
                     Some(next) => door.send(*next, request),
                     None if has_crashed => {
-                        return self.told_in_chain(own, tx, Outcome::Commit, door);
+                        return self.told_in_chain(me, tx, Outcome::Commit, door);
                     }
                     None => {}
                 }

@@ -69,10 +69,10 @@ impl Participant {
             }
             TerminationRule::Elected => {
                 let operation = prepared.branch.operation;
-                let own = (prepared.state(), prepared.has_crashed);
+                let local = (prepared.state(), prepared.has_crashed);
                 door.note(Note::TookOver { tx, operation });
                 let others = prepared.others(tx, door);
-                let reports = BTreeMap::from([(door.id(), own)]);
+                let reports = BTreeMap::from([(door.id(), local)]);
                 self.terminations.insert(tx, Termination { reports, is_driving: false });
                 door.send_all(&others, &Message::StateRequest { tx, operation });
                 door.set_timer(Timer::Poll(tx), door.settings.round);
@@ -159,9 +159,9 @@ impl Participant {
         let uncertain: Vec<NodeId> = uncertain.map(|(id, _)| *id).collect();
         door.send_all(&uncertain, &Message::PreCommit { tx });
         door.set_timer(Timer::Poll(tx), door.settings.round);
-        let own = door.id();
-        if uncertain.contains(&own) {
-            self.pre_commit(own, tx, door);
+        let me = door.id();
+        if uncertain.contains(&me) {
+            self.pre_commit(me, tx, door);
         }
     }
 
@@ -181,8 +181,8 @@ impl Prepared {
 
     /// The other participants, and the coordinator.
     fn others(&self, tx: TxId, door: &Door<'_, '_>) -> Vec<NodeId> {
-        let own = door.ctx.id();
+        let me = door.ctx.id();
         let all = self.peers.iter().copied().chain([tx.coordinator]);
-        all.filter(|id| *id != own).collect()
+        all.filter(|id| *id != me).collect()
     }
 }

@@ -57,8 +57,8 @@ impl Participant {
 }
 
 /// The neighbours of a node in the chain from the coordinator to the last participant.
-fn neighbours(tx: TxId, peers: &[NodeId], own: NodeId) -> (NodeId, Option<NodeId>) {
-    let place = peers.iter().position(|id| *id == own).unwrap_or(0);
+fn neighbours(tx: TxId, peers: &[NodeId], me: NodeId) -> (NodeId, Option<NodeId>) {
+    let place = peers.iter().position(|id| *id == me).unwrap_or(0);
     let before = place.checked_sub(1).map_or(tx.coordinator, |before| peers[before]);
     (before, peers.get(place + 1).copied())
 }

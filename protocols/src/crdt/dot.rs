@@ -116,8 +116,8 @@ impl Versions {
     /// Adds all that `other` has.
     pub fn join(&mut self, other: &Self) {
         for (replica, count) in &other.0 {
-            let own = self.0.entry(*replica).or_default();
-            *own = (*own).max(*count);
+            let highest = self.0.entry(*replica).or_default();
+            *highest = (*highest).max(*count);
         }
     }
 }

@@ -48,7 +48,8 @@ fn content(state: &State) -> String {
     let counts = |counts: &BTreeMap<ReplicaId, u64>| {
         vector(counts.iter().map(|(id, count)| (name(*id), *count)))
     };
-    let less = |removed: Option<String>| or(removed.map(|own| format!(", removed {own}")), "");
+    let less =
+        |removed: Option<String>| or(removed.map(|elements| format!(", removed {elements}")), "");
     match state {
         State::Counter { up, down } if down.is_empty() => counts(up),
         State::Counter { up, down } => format!("{} - {}", counts(up), counts(down)),
@@ -61,7 +62,7 @@ fn content(state: &State) -> String {
         }
         State::Last(last) => few(last
             .iter()
-            .map(|own| format!("{} at {} by {}", own.value, own.time, name(own.replica)))),
+            .map(|write| format!("{} at {} by {}", write.value, write.time, name(write.replica)))),
         State::Multi(values) => {
             few(values.iter().map(|(dot, (value, _))| format!("{value}@{}", tag(dot))))
         }

@@ -53,9 +53,9 @@ impl Ops {
                 self.added.entry(element.clone()).or_default().insert(dot);
             }
             Update::Remove { element, dots } => {
-                let Some(own) = self.added.get_mut(element) else { return };
-                own.retain(|dot| !dots.contains(dot));
-                if own.is_empty() {
+                let Some(tags) = self.added.get_mut(element) else { return };
+                tags.retain(|dot| !dots.contains(dot));
+                if tags.is_empty() {
                     self.added.remove(element);
                 }
             }

@@ -96,18 +96,18 @@ impl State {
             ) => {
                 for (element, dots) in other_added {
                     match added.get_mut(element) {
-                        Some(own) => join_dots(own, dots),
+                        Some(known) => join_dots(known, dots),
                         None => drop(added.insert(element.clone(), dots.clone())),
                     }
                 }
                 join_dots(removed, other_removed);
             }
-            (Self::Last(own), Self::Last(other)) => {
-                if *own < *other {
-                    own.clone_from(other);
+            (Self::Last(this), Self::Last(other)) => {
+                if *this < *other {
+                    this.clone_from(other);
                 }
             }
-            (Self::Multi(own), Self::Multi(other)) => join_writes(own, other),
+            (Self::Multi(this), Self::Multi(other)) => join_writes(this, other),
             (
                 Self::Sequence { inserted, removed },
                 Self::Sequence { inserted: other_inserted, removed: other_removed },
@@ -115,7 +115,7 @@ impl State {
                 inserted.extend(other_inserted.iter().map(|(id, element)| (*id, *element)));
                 removed.extend(other_removed);
             }
-            (own, other) => panic!("{own:?} and {other:?} are of different types"),
+            (this, other) => panic!("{this:?} and {other:?} are of different types"),
         }
     }
 
@@ -127,7 +127,7 @@ impl State {
         ) = (self, other)
         {
             let has = |(element, dots): (&String, &BTreeSet<Dot>)| {
-                added.get(element).is_some_and(|own| dots.is_subset(own))
+                added.get(element).is_some_and(|known| dots.is_subset(known))
             };
             return adds.iter().all(has) && removals.is_subset(removed);
         }
@@ -180,7 +180,7 @@ impl State {
             (Self::Sequence { .. }, Update::Delete { id }) => {
                 Self::Sequence { inserted: BTreeMap::new(), removed: BTreeSet::from([*id]) }
             }
-            (own, update) => panic!("{own:?} knows no {update:?}"),
+            (this, update) => panic!("{this:?} knows no {update:?}"),
         }
     }
 
@@ -247,26 +247,26 @@ impl State {
 }
 
 /// Most dots that arrive are known, and one pass over both sets finds the others.
-fn join_dots(own: &mut BTreeSet<Dot>, other: &BTreeSet<Dot>) {
-    if own != other {
-        let new: Vec<Dot> = other.difference(own).copied().collect();
-        own.extend(new);
+fn join_dots(this: &mut BTreeSet<Dot>, other: &BTreeSet<Dot>) {
+    if this != other {
+        let new: Vec<Dot> = other.difference(this).copied().collect();
+        this.extend(new);
     }
 }
 
-fn join_counts(own: &mut BTreeMap<ReplicaId, u64>, other: &BTreeMap<ReplicaId, u64>) {
+fn join_counts(this: &mut BTreeMap<ReplicaId, u64>, other: &BTreeMap<ReplicaId, u64>) {
     for (replica, count) in other {
-        let mine = own.entry(*replica).or_default();
+        let mine = this.entry(*replica).or_default();
         *mine = (*mine).max(*count);
     }
 }
 
 /// Keeps the writes that no other write had seen.
 fn join_writes(
-    own: &mut BTreeMap<Dot, (String, Versions)>,
+    this: &mut BTreeMap<Dot, (String, Versions)>,
     other: &BTreeMap<Dot, (String, Versions)>,
 ) {
-    own.extend(other.iter().map(|(dot, write)| (*dot, write.clone())));
-    let known: Vec<Versions> = own.values().map(|(_, known)| known.clone()).collect();
-    own.retain(|dot, _| !known.iter().any(|known| known.has(*dot)));
+    this.extend(other.iter().map(|(dot, write)| (*dot, write.clone())));
+    let known: Vec<Versions> = this.values().map(|(_, known)| known.clone()).collect();
+    this.retain(|dot, _| !known.iter().any(|known| known.has(*dot)));
 }

@@ -3,11 +3,11 @@
 use super::state::State;
 
 /// G10: adds up what two replicas have counted.
-pub(super) fn add_counts(own: &mut State, other: &State) {
+pub(super) fn add_counts(this: &mut State, other: &State) {
     let (State::Counter { up, down }, State::Counter { up: other_up, down: other_down }) =
-        (&mut *own, other)
+        (&mut *this, other)
     else {
-        return own.join(other);
+        return this.join(other);
     };
     for (counts, others) in [(up, other_up), (down, other_down)] {
         for (replica, count) in others {
@@ -27,12 +27,12 @@ pub(super) fn remove_unseen(state: &mut State) {
 }
 
 /// G15: if two writes have the same tick, the local one stays.
-pub(super) fn keep_own_of_a_tie(own: &mut State, other: &State) {
-    let is_tie = match (&*own, other) {
+pub(super) fn keep_own_of_a_tie(this: &mut State, other: &State) {
+    let is_tie = match (&*this, other) {
         (State::Last(Some(mine)), State::Last(Some(theirs))) => mine.time == theirs.time,
         (_, _) => false,
     };
     if !is_tie {
-        own.join(other);
+        this.join(other);
     }
 }

@@ -158,6 +158,7 @@ fn phantom(step: &Step<Deadlock>, world: WorldRef<'_, Process>) -> Facts {
 
 /// Every cycle has a process that has declared the deadlock.
 fn missing(world: WorldRef<'_, Process>) -> Facts {
-    let unaware = world.up().filter(|(id, _)| is_on_cycle(*id, world, |own| !own.is_deadlocked));
+    let unaware =
+        world.up().filter(|(id, _)| is_on_cycle(*id, world, |process| !process.is_deadlocked));
     unaware.map(|(id, _)| (id, "is on a cycle that nobody has detected".into())).collect()
 }

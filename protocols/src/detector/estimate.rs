@@ -78,8 +78,8 @@ impl Estimate {
         match law {
             Law::Normal => {
                 let beyond = u128::from(silence.saturating_sub(self.mean).as_nanos());
-                let own = u128::from(self.deviation.as_nanos().max(1));
-                let scaled = beyond * u128::from(MILLION) / own;
+                let deviation = u128::from(self.deviation.as_nanos().max(1));
+                let scaled = beyond * u128::from(MILLION) / deviation;
                 let is_late = self.mean <= silence;
                 let level = tail::level(u64::try_from(scaled).unwrap_or(u64::MAX));
                 Level(if is_late { level } else { 0 })

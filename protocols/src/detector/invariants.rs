@@ -92,8 +92,8 @@ impl DueSuspicion {
         let mean = sum / count;
         let square = |interval: &Duration| u128::from(interval.as_nanos().abs_diff(mean)).pow(2);
         let variance = intervals.iter().map(square).sum::<u128>() / u128::from(count);
-        let own = Duration::from_nanos(u64::try_from(variance.isqrt()).unwrap_or(u64::MAX));
-        let deviation = own.max(self.settings.least_deviation);
+        let computed = Duration::from_nanos(u64::try_from(variance.isqrt()).unwrap_or(u64::MAX));
+        let deviation = computed.max(self.settings.least_deviation);
         Estimate { mean: Duration::from_nanos(mean), deviation }
     }
 

@@ -11,7 +11,8 @@ use super::store::{Actor, Name, Record, Siblings, Store};
 
 pub(super) fn sketch(server: &Server) -> Sketch {
     let Store { keys, hints, .. } = &server.store;
-    let most = keys.values().take(MOST).map(|own| own.versions().len()).max().unwrap_or(0);
+    let most =
+        keys.values().take(MOST).map(|siblings| siblings.versions().len()).max().unwrap_or(0);
     let stored = keys.iter().map(|(key, siblings)| format!("{key}={}", versions(siblings)));
     let hinted = hints.keys().map(|(owner, key)| format!("{key}>{owner}"));
     let quorum = server.pending.values().next().map(|pending| match &pending.phase {
@@ -31,7 +32,7 @@ pub(super) fn sketch(server: &Server) -> Sketch {
 fn versions(siblings: &Siblings) -> String {
     let each = siblings
         .versions()
-        .map(|(dot, own)| format!("{}@{}", or(own.value.as_ref(), "deleted"), tag(dot)));
+        .map(|(dot, version)| format!("{}@{}", or(version.value.as_ref(), "deleted"), tag(dot)));
     or(joined(each, " | "), "none")
 }
 
@@ -62,7 +63,7 @@ impl Facts for Message {
             Self::Root { root } | Self::Same { root } => root.to_string().chars().take(6).collect(),
             Self::Leaves { leaves } => format!("{} hashes", leaves.len()),
             Self::Keys { keys, .. } => {
-                few(keys.iter().map(|(key, own)| format!("{key}={}", versions(own))))
+                few(keys.iter().map(|(key, siblings)| format!("{key}={}", versions(siblings))))
             }
         }
     }

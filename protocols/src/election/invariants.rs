@@ -39,8 +39,8 @@ fn highest(world: World<'_>) -> Option<(u64, NodeId)> {
 fn highest_wins(step: &Step<Election>, world: World<'_>) -> Facts {
     let Some(winner) = winner(step) else { return vec![] };
     match (world.node(winner), highest(world)) {
-        (Some(own), Some((id, node))) if node != winner => vec![
-            (winner, format!("is elected with id {}", own.uid)),
+        (Some(claim), Some((id, node))) if node != winner => vec![
+            (winner, format!("is elected with id {}", claim.uid)),
             (node, format!("has the higher id {id}")),
         ],
         _ => vec![],
@@ -60,7 +60,7 @@ fn one_leader(
         return leaders.iter().map(fact).collect();
     }
     leaders.extend(winner(step).map(|id| (id, step.time)));
-    leaders.retain(|(id, _)| world.node(*id).is_some_and(|own| own.status == Role::Leader));
+    leaders.retain(|(id, _)| world.node(*id).is_some_and(|process| process.status == Role::Leader));
     vec![]
 }
 
@@ -87,5 +87,7 @@ fn settled(last_fault: Option<SimTime>, world: World<'_>) -> Facts {
 fn dissenters(world: World<'_>) -> Facts {
     let Some((id, node)) = highest(world) else { return vec![] };
     let others = world.up().filter(|(_, process)| process.elected != Some(id));
-    others.map(|(own, _)| (own, format!("has not elected {node}, whose id is highest"))).collect()
+    others
+        .map(|(other, _)| (other, format!("has not elected {node}, whose id is highest")))
+        .collect()
 }

@@ -14,7 +14,7 @@ use super::round::Round;
 
 pub(super) fn sketch(process: &Process) -> Sketch {
     let Acceptor { rnd, vote, any, .. } = &process.acceptor;
-    let is_free = any.is_some() && any == rnd && vote.as_ref().map(|own| own.round) != *any;
+    let is_free = any.is_some() && any == rnd && vote.as_ref().map(|vote| vote.round) != *any;
     let vote = if is_free {
         Tone::Warning.on("open to any")
     } else {

@@ -12,11 +12,11 @@ use super::server::{Note, Record, Server, Timer};
 
 pub(super) fn sketch(server: &Server) -> Sketch {
     let Server { acceptor, replica, .. } = server;
-    let promised = acceptor.ballot_num.map(|own| Tone::Series(own.round).on(number(own)));
+    let promised = acceptor.ballot_num.map(|ballot| Tone::Series(ballot.round).on(number(ballot)));
     let answers = match &server.role {
         Role::Follower { .. } => None,
         Role::Candidate(scout) => Some(format!("{} promised", scout.promises.len())),
-        Role::Leader(own) => own
+        Role::Leader(leadership) => leadership
             .commanders
             .first_key_value()
             .map(|(slot, oldest)| format!("{} for {slot}", oldest.accepted_by.len())),
@@ -32,20 +32,24 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     sketch
         .strip("slot", first.0..end.0, |slot| content(server, Number(slot)))
         .curve("slots performed", Combine::Highest, replica.slot_out.0.saturating_sub(1))
-        .curve("highest round", Combine::Highest, acceptor.ballot_num.map_or(0, |own| own.round))
+        .curve(
+            "highest round",
+            Combine::Highest,
+            acceptor.ballot_num.map_or(0, |ballot| ballot.round),
+        )
 }
 
 /// The decision if the server knows it. Otherwise what it accepted, with the round.
 fn content(server: &Server, slot: Number) -> Option<Slot> {
     let accepted = server.acceptor.accepted.get(slot);
-    let tone = |own: &PValue| Tone::Series(own.ballot.round);
+    let tone = |pvalue: &PValue| Tone::Series(pvalue.ballot.round);
     let Some(command) = server.replica.decisions.get(slot) else {
-        let own = accepted?;
-        let text = format!("{}:{}", own.ballot.round, boxed(&own.command));
-        return Some(Slot::new(text, tone(own), Stage::Accepted));
+        let pvalue = accepted?;
+        let text = format!("{}:{}", pvalue.ballot.round, boxed(&pvalue.command));
+        return Some(Slot::new(text, tone(pvalue), Stage::Accepted));
     };
     let stage = if slot < server.replica.slot_out { Stage::Applied } else { Stage::Committed };
-    let tone = accepted.filter(|own| own.command == *command).map_or(Tone::Plain, tone);
+    let tone = accepted.filter(|pvalue| pvalue.command == *command).map_or(Tone::Plain, tone);
     Some(Slot::new(boxed(command), tone, stage))
 }
 
@@ -85,8 +89,9 @@ impl Facts for Message {
                 format!("no to {}, promised {}", number(*ballot), number(*promised))
             }
             Self::P1b { ballot, accepted, snapshot, .. } => {
-                let pvalues =
-                    accepted.iter().map(|(slot, own)| format!("{slot} at {}", number(own.ballot)));
+                let pvalues = accepted
+                    .iter()
+                    .map(|(slot, pvalue)| format!("{slot} at {}", number(pvalue.ballot)));
                 let pvalues = or(joined(pvalues, ", "), "nothing");
                 format!(
                     "{}, {}accepted {pvalues}",

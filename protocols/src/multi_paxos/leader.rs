@@ -129,12 +129,12 @@ impl Server {
     }
 
     /// The acceptors of all configurations that govern `slot` or later slots, except `own`.
-    pub(super) fn acceptors_from(&self, slot: Slot, own: NodeId) -> Vec<NodeId> {
+    pub(super) fn acceptors_from(&self, slot: Slot, me: NodeId) -> Vec<NodeId> {
         let known = self.replica.configurations.governing_from(slot);
         let mut all: Vec<NodeId> = known.flat_map(|known| known.members.iter().copied()).collect();
         all.sort_unstable();
         all.dedup();
-        all.retain(|id| *id != own);
+        all.retain(|id| *id != me);
         all
     }
 
@@ -186,14 +186,14 @@ impl Server {
     }
 
     /// The acceptors that decide some slot from `first` to `last`, but for `own`.
-    fn acceptors_of(&self, first: Slot, last: Slot, own: NodeId) -> Vec<NodeId> {
+    fn acceptors_of(&self, first: Slot, last: Slot, me: NodeId) -> Vec<NodeId> {
         let configurations = &self.replica.configurations;
         let known = configurations.governing_from(first).filter(|known| known.from <= last);
         if known.clone().nth(1).is_some() {
-            return self.acceptors_from(first, own);
+            return self.acceptors_from(first, me);
         }
         let members = configurations.governing(first).iter().copied();
-        members.filter(|id| *id != own).collect()
+        members.filter(|id| *id != me).collect()
     }
 
     /// The command for the next slot. This is the command that a predecessor may have had chosen there. If the
@@ -375,7 +375,7 @@ impl Server {
         ballot: Ballot,
         ctx: &mut Context<'_, MultiPaxos>,
     ) -> bool {
-        let is_higher = self.own_ballot().is_some_and(|own| own < ballot);
+        let is_higher = self.own_ballot().is_some_and(|current| current < ballot);
         if is_higher {
             self.promise(ballot, ctx);
             self.step_down(ballot, None, ctx);

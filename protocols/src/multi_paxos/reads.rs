@@ -97,10 +97,10 @@ impl Server {
 
     /// Whether a quorum of phase 2 of each configuration that decides what comes next has answered `round`, we
     /// included.
-    fn is_confirmed(&self, leadership: &Leadership, round: Round, own: NodeId) -> bool {
+    fn is_confirmed(&self, leadership: &Leadership, round: Round, me: NodeId) -> bool {
         let answered = leadership.acknowledged.iter().filter(|(_, last)| round <= **last);
         let mut set: Vec<NodeId> = answered.map(|(id, _)| *id).collect();
-        set.push(own);
+        set.push(me);
         let mut configurations = self.replica.configurations.governing_from(self.replica.slot_out);
         configurations.all(|known| self.settings.quorums.is_phase_2(&known.members, &set))
     }

@@ -131,7 +131,11 @@ impl Server {
         if leadership.slot_in == slot {
             leadership.slot_in = slot.next();
             leadership.pvalues.remove(&slot);
-        } else if leadership.commanders.get(&slot).is_some_and(|own| own.command != *chosen) {
+        } else if leadership
+            .commanders
+            .get(&slot)
+            .is_some_and(|commander| commander.command != *chosen)
+        {
             self.follow_nobody_but(None, ctx);
         }
     }

@@ -542,7 +542,7 @@ impl Server {
         through: Position,
         ctx: &mut Context<'_, MultiPaxos>,
     ) {
-        let own = ctx.id();
+        let me = ctx.id();
         let Role::Leader(leadership) = &mut self.role else { return };
         let ballot = leadership.ballot;
         let mut durable = vec![];
@@ -550,7 +550,7 @@ impl Server {
             durable.push(slot);
         }
         for slot in durable {
-            self.p2b(own, (ballot, ballot), (slot, 1), ctx);
+            self.p2b(me, (ballot, ballot), (slot, 1), ctx);
         }
     }
 

@@ -15,11 +15,11 @@ use super::slots::Slots;
 /// itself.
 pub(super) fn trust_own_slots(
     pvalues: &mut BTreeMap<Slot, PValue>,
-    own: &Slots<PValue>,
+    accepted: &Slots<PValue>,
     slot_out: Slot,
 ) {
-    pvalues.retain(|slot, _| own.end() <= *slot);
-    pvalues.extend(own.range(slot_out).map(|(slot, pvalue)| (slot, pvalue.clone())));
+    pvalues.retain(|slot, _| accepted.end() <= *slot);
+    pvalues.extend(accepted.range(slot_out).map(|(slot, pvalue)| (slot, pvalue.clone())));
 }
 
 /// P12: the next slot with a decision, whatever lies before.

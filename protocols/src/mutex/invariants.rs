@@ -26,12 +26,12 @@ pub(super) fn of(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Process>>> {
 }
 
 fn mutual_exclusion(last: &mut Option<NodeId>, step: &Step<Mutex>, world: World<'_>) -> Facts {
-    let is_inside = |id| world.node(id).is_some_and(|own| own.phase == Phase::Critical);
+    let is_inside = |id| world.node(id).is_some_and(|process| process.phase == Phase::Critical);
     at_most_one(last, step, &is_inside, "is in the critical section")
 }
 
 fn one_token(last: &mut Option<NodeId>, step: &Step<Mutex>, world: World<'_>) -> Facts {
-    let has_token = |id| world.node(id).is_some_and(|own| own.rules().has_token());
+    let has_token = |id| world.node(id).is_some_and(|process| process.rules().has_token());
     at_most_one(last, step, &has_token, "has a token")
 }
 

@@ -74,7 +74,7 @@ impl Lamport {
         let (timestamp, _) = message.timestamp_and_number();
         let stamp = Stamp { timestamp, process: from };
         self.clock = self.clock.max(timestamp) + 1;
-        if self.request.is_some_and(|own| own < stamp) {
+        if self.request.is_some_and(|request| request < stamp) {
             self.missing.remove(&from);
         }
         match message {

@@ -29,13 +29,13 @@ const PLANES: [&[u32]; 8] = [
 /// Maekawa's quorum of `id`, which is one of `nodes` processes. For 3, 7, 13, 21, 31, 57, 73 and 91 processes it is a
 /// line of a projective plane. Otherwise it is the row and the column of `id` in a square grid.
 pub fn quorum(id: NodeId, nodes: u32) -> BTreeSet<NodeId> {
-    let own = id.0 - 1;
+    let place = id.0 - 1;
     if let Some(line) = PLANES.iter().find(|set| set.len() * (set.len() - 1) + 1 == nodes as usize)
     {
-        return line.iter().map(|offset| NodeId((own + offset) % nodes + 1)).collect();
+        return line.iter().map(|offset| NodeId((place + offset) % nodes + 1)).collect();
     }
     let width = (nodes - 1).isqrt() + 1;
-    let cross = (0..width).flat_map(|at| [own / width * width + at, at * width + own % width]);
+    let cross = (0..width).flat_map(|at| [place / width * width + at, at * width + place % width]);
     cross.filter(|index| *index < nodes).map(|index| NodeId(index + 1)).collect()
 }
 

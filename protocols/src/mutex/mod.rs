@@ -112,7 +112,7 @@ impl Parameters {
     /// The place of a process among the requesters; `None` if it makes no requests.
     fn place(&self, id: NodeId, nodes: u32) -> Option<u64> {
         if !self.requesters.is_empty() {
-            self.requesters.iter().position(|own| *own == id).map(|place| place as u64)
+            self.requesters.iter().position(|requester| *requester == id).map(|place| place as u64)
         } else if id == FIRST {
             (self.algorithm != Algorithm::Central).then_some(u64::from(nodes - 1))
         } else {

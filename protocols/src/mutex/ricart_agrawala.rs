@@ -36,8 +36,8 @@ impl RicartAgrawala {
 
     fn on_request(&mut self, other: Stamp, phase: Phase, ctx: &mut Ctx<'_>) {
         self.highest_sequence_number = self.highest_sequence_number.max(other.timestamp);
-        let has_priority = self.request.is_some_and(|own| {
-            if ctx.bug(&C1) { own.timestamp < other.timestamp } else { own < other }
+        let has_priority = self.request.is_some_and(|ours| {
+            if ctx.bug(&C1) { ours.timestamp < other.timestamp } else { ours < other }
         });
         if has_priority && !(ctx.bug(&C2) && phase == Phase::Critical) {
             self.reply_deferred.insert(other.process);

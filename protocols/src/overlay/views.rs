@@ -22,13 +22,13 @@ impl Views {
     /// Adds a name to the passive view. If there is no room, it replaces one of `first_out`, or the one at `place`.
     pub(super) fn remember(
         &mut self,
-        own: NodeId,
+        me: NodeId,
         name: NodeId,
         size: u32,
         first_out: &[NodeId],
         place: u64,
     ) {
-        let is_known = name == own
+        let is_known = name == me
             || self.active.contains_key(&name)
             || self.passive.contains(&name)
             || self.lost.contains(&name);

@@ -129,12 +129,12 @@ fn proposer(turn: &Turn<'_>) -> Check {
     require(is_armed == is_trying, "a proposer awaits a timeout while it tries, and only then")?;
     let old = turn.before.proposer.as_ref().map(|proposer| &proposer.phase);
     if let (
-        Some(Phase::Preparing { ballot: own, promises, .. }),
+        Some(Phase::Preparing { ballot: current, promises, .. }),
         Some((from, Message::Promise { ballot, .. })),
     ) = (old, turn.received())
     {
         implies(
-            own != ballot || promises.contains(&from),
+            current != ballot || promises.contains(&from),
             old == Some(&proposer.phase),
             "a promise counts once, and for its own ballot",
         )?;
@@ -152,8 +152,12 @@ fn proposer(turn: &Turn<'_>) -> Check {
 }
 
 fn giving_way(turn: &Turn<'_>) -> Check {
-    let own = turn.after.proposer.as_ref().and_then(|proposer| proposer.phase.ballot());
-    implies(own.is_some(), heard(turn) <= own, "a proposer abandons its ballot for a higher one")?;
+    let current = turn.after.proposer.as_ref().and_then(|proposer| proposer.phase.ballot());
+    implies(
+        current.is_some(),
+        heard(turn) <= current,
+        "a proposer abandons its ballot for a higher one",
+    )?;
     let gives_way = turn.noted(|note| matches!(note, Note::GaveWay { .. }));
     implies(gives_way, turn.sets(&Timer::Retry), "a proposer that gives way backs off")
 }

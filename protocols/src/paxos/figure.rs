@@ -14,7 +14,8 @@ pub(super) fn sketch(process: &Process) -> Sketch {
     let mut sketch = Sketch::new();
     if let Some(Acceptor { promised, accepted }) = &process.acceptor {
         let promise = promised.map(|ballot| author(ballot.proposer).on(number(ballot)));
-        let accepted = accepted.as_ref().map(|own| author(own.ballot.proposer).on(words(own)));
+        let accepted =
+            accepted.as_ref().map(|proposal| author(proposal.ballot.proposer).on(words(proposal)));
         sketch = sketch
             .column("promised", Cell::or_dash(promise))
             .column("accepted", Cell::or_dash(accepted))
@@ -57,7 +58,8 @@ fn progress(process: &Process, proposer: &Proposer) -> Cell {
         }
         Phase::Prepared { promises, .. } => Tone::Good.on(format!("{promises}/{quorum} promised")),
         Phase::Accepting { proposal, .. } => {
-            let votes = process.learner.as_ref().and_then(|own| own.votes.get(&proposal.ballot));
+            let votes =
+                process.learner.as_ref().and_then(|learner| learner.votes.get(&proposal.ballot));
             let count = votes.map_or(0, |votes| votes.by.len());
             Tone::Warning.on(format!("{count}/{quorum} accepted"))
         }

@@ -209,7 +209,9 @@ impl Process {
     pub(super) fn hear_of(&mut self, other: Ballot, ctx: &mut Context<'_, Paxos>) {
         let Some(proposer) = &mut self.proposer else { return };
         proposer.seen = proposer.seen.max(Some(other));
-        let Some(ballot) = proposer.phase.ballot().filter(|own| *own < other) else { return };
+        let Some(ballot) = proposer.phase.ballot().filter(|current| *current < other) else {
+            return;
+        };
         ctx.note(Note::GaveWay { ballot, to: other });
         proposer.phase = Phase::GivingWay;
         if ctx.bug(&P19) {

@@ -56,12 +56,12 @@ impl Facts for Message {
     fn facts(&self) -> String {
         match self {
             Self::Request(request) => request.words(),
-            Self::Update(own) => update(own),
+            Self::Update(message) => update(message),
             Self::Ack { epoch, matched } => format!("{epoch}, has {}", matched.0),
             Self::Refuse { epoch, retry_from } => format!("{epoch}, retry from {}", retry_from.0),
             Self::Reply { id, reply } => format!("{}, for {id}", reply.words()),
             Self::Elsewhere(view) | Self::View(view) | Self::Lease { view, .. } => words(view),
-            Self::Alive(own) => alive(own),
+            Self::Alive(message) => alive(message),
             Self::Locate { epoch } => format!("knows {epoch}"),
         }
     }

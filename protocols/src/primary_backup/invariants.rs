@@ -247,9 +247,9 @@ impl CommittedEntriesStay {
             let entry = server.log().epoch_at(place).unwrap_or_default();
             self.committed.push((entry, server.epoch()));
         }
-        let own = server.log().epoch_at(index);
-        if self.epoch_at(index) != own {
-            let fact = format!("{id} committed {index} of {} at {now}", own.unwrap_or_default());
+        let logged = server.log().epoch_at(index);
+        if self.epoch_at(index) != logged {
+            let fact = format!("{id} committed {index} of {} at {now}", logged.unwrap_or_default());
             return Err(self.violation(index, id, fact));
         }
         self.last = Some((id, now));

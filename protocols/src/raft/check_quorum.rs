@@ -39,10 +39,10 @@ impl Server {
         if !resigns && (!self.settings.check_quorum || ctx.bug(&R36)) {
             return true;
         }
-        let (own, now, contact) = (ctx.id(), ctx.now(), &leadership.contact);
+        let (me, now, contact) = (ctx.id(), ctx.now(), &leadership.contact);
         let is_heard = |id: NodeId| {
             let last = contact.heard.get(&id).copied().unwrap_or(contact.since);
-            id == own || now.since(last) < self.settings.election_timeout.max
+            id == me || now.since(last) < self.settings.election_timeout.max
         };
         if !resigns && self.is_quorum(is_heard, ctx) {
             return true;

@@ -96,9 +96,9 @@ impl Configuration {
         let reached = |voters: &Servers| {
             reached_by(majority(voters.len() as u32), voters.iter().filter_map(|id| value(*id)))
         };
-        let own = reached(&self.voters);
+        let of_voters = reached(&self.voters);
         // `None` is below any value: a part without a majority holds all up.
-        self.old_voters.as_ref().map_or(own, |old| own.min(reached(old)))
+        self.old_voters.as_ref().map_or(of_voters, |old| of_voters.min(reached(old)))
     }
 
     /// Adds a voter, which is then no longer a learner.

@@ -77,12 +77,12 @@ impl Server {
         ctx: &mut Context<'_, Raft>,
     ) {
         let candidates = (request.last_log_term, request.last_log_index);
-        let own = (self.log.last_term(), self.log.last_index());
+        let last = (self.log.last_term(), self.log.last_index());
         let is_free = self.voted_for.is_none_or(|candidate| candidate == from) || ctx.bug(&V1);
         let is_fit = match () {
-            () if ctx.bug(&R7) => own.1 <= candidates.1,
-            () if ctx.bug(&R8) => own.0 <= candidates.0,
-            () => is_up_to_date(candidates, own),
+            () if ctx.bug(&R7) => last.1 <= candidates.1,
+            () if ctx.bug(&R8) => last.0 <= candidates.0,
+            () => is_up_to_date(candidates, last),
         };
         let vote_granted = request.term == self.current_term && is_free && is_fit;
         if vote_granted && ctx.bug(&R4) {

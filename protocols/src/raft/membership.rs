@@ -57,13 +57,12 @@ impl Server {
 
     /// All other servers that get the log, in order.
     pub(super) fn peers(&self, ctx: &Context<'_, Raft>) -> Peers {
-        let own = ctx.id();
-        let mut peers: Peers =
-            self.governing(ctx).everybody().filter(|peer| *peer != own).collect();
+        let me = ctx.id();
+        let mut peers: Peers = self.governing(ctx).everybody().filter(|peer| *peer != me).collect();
         if let Role::Leader(leadership) = &self.role
             && let Some(catch_up) = &leadership.catch_up
         {
-            peers.extend(catch_up.servers.iter().copied().filter(|peer| *peer != own));
+            peers.extend(catch_up.servers.iter().copied().filter(|peer| *peer != me));
         }
         // While the configuration changes, some are there twice.
         if !peers.is_sorted_by(|one, next| one < next) {

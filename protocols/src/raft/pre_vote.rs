@@ -47,8 +47,8 @@ impl Server {
         if !is_new_term && ctx.bug(&R35) {
             return;
         }
-        let own = (self.log.last_term(), self.log.last_index());
-        let is_fit = is_up_to_date((request.last_log_term, request.last_log_index), own);
+        let last = (self.log.last_term(), self.log.last_index());
+        let is_fit = is_up_to_date((request.last_log_term, request.last_log_index), last);
         let has_leader = self.has_current_leader((from, request.last_log_term), ctx);
         let would_vote = is_new_term && is_fit && !has_leader;
         if !would_vote {

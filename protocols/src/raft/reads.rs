@@ -111,9 +111,9 @@ impl Server {
     /// The latest round that a quorum has answered, ourselves included.
     pub(super) fn confirmed_round(&self, ctx: &Context<'_, Raft>) -> Option<Round> {
         let Role::Leader(leadership) = &self.role else { return None };
-        let (own, latest) = (ctx.id(), leadership.round);
+        let (me, latest) = (ctx.id(), leadership.round);
         let round =
-            |id| if id == own { Some(latest) } else { leadership.acknowledged.get(id).copied() };
+            |id| if id == me { Some(latest) } else { leadership.acknowledged.get(id).copied() };
         self.reached_by_quorum(round, ctx)
     }
 
@@ -123,8 +123,8 @@ impl Server {
         let Role::Leader(leadership) = &self.role else { return };
         let Some(first) = leadership.reads.front() else { return };
         // After most answers it still waits.
-        let own = ctx.id();
-        let has_answered = |id| id == own || Some(&first.round) <= leadership.acknowledged.get(id);
+        let me = ctx.id();
+        let has_answered = |id| id == me || Some(&first.round) <= leadership.acknowledged.get(id);
         if !self.is_quorum(has_answered, ctx) && !ctx.bug(&R18) {
             return;
         }

@@ -329,13 +329,15 @@ impl Registration for Raft {
         let servers = world.up().map(|(_, server)| server);
         let best = servers.max_by_key(|server| (server.log.last_term(), server.log.last_index()));
         let configuration = best.map(Server::configuration);
-        Some(configuration.is_some_and(|own| {
+        Some(configuration.is_some_and(|configuration| {
             // A removed server that does not know it deposes every leader, unless a rule stops it (dissertation, §4.2.3).
             let disrupts = |(id, server): (NodeId, &Server)| {
                 let is_stopped = server.settings.pre_vote || server.settings.sticky;
-                !own.is_voter(id) && server.configuration().is_voter(id) && !is_stopped
+                !configuration.is_voter(id) && server.configuration().is_voter(id) && !is_stopped
             };
-            !own.is_empty() && own.is_quorum(is_able) && !world.up().any(disrupts)
+            !configuration.is_empty()
+                && configuration.is_quorum(is_able)
+                && !world.up().any(disrupts)
         }))
     }
 }

@@ -86,9 +86,9 @@ impl Server {
         ctx: &mut Context<'_, Raft>,
     ) {
         let Role::Leader(leadership) = &mut self.role else { return };
-        let own = leadership.match_index.get_or_insert(ctx.id(), Index(0));
+        let durable = leadership.match_index.get_or_insert(ctx.id(), Index(0));
         while let Some((_, index)) = leadership.unsynced.pop_front_if(|(at, _)| *at <= through) {
-            *own = index;
+            *durable = index;
         }
         self.advance_commit_index(ctx);
     }
@@ -148,7 +148,8 @@ impl Server {
         }
         self.acknowledge(from, response.round, ctx);
         if self.current_term < response.term {
-            return self.serve_reads(ctx); // Only R16 leads on.
+            // A correct leader has stepped down by now. With bug R16 it still leads.
+            return self.serve_reads(ctx);
         }
         let Role::Leader(leadership) = &mut self.role else { return };
         let matched = leadership.match_index.get(from).copied().unwrap_or_default();
@@ -159,7 +160,7 @@ impl Server {
                 leadership.matches(from, index);
                 leadership.next_index.get(from) <= Some(&self.log.last_index())
             }
-            // Overtaken by a response that said better.
+            // A later response has already confirmed this entry.
             Outcome::Refused { prev_log_index, .. } if prev_log_index <= matched => false,
             Outcome::Refused { prev_log_index, .. } if ctx.bug(&R39) => {
                 *next = prev_log_index.next();

@@ -113,12 +113,12 @@ impl Server {
 impl Server {
     /// `InstallSnapshot`: sends the next chunk to a follower that needs entries which the log has no more.
     pub(super) fn install_snapshot(&mut self, to: NodeId, ctx: &mut Context<'_, Raft>) {
-        let Some(own) = &self.snapshot else { return };
+        let Some(latest) = &self.snapshot else { return };
         let Role::Leader(leadership) = &mut self.role else { return };
         let sending = leadership
             .sending
             .entry(to)
-            .or_insert_with(|| Sending { snapshot: own.clone(), offset: 0 });
+            .or_insert_with(|| Sending { snapshot: latest.clone(), offset: 0 });
         let pieces = sending.snapshot.state.pieces();
         let start = (sending.offset as usize).min(pieces.len());
         let end = (start + self.settings.snapshot_chunk as usize).min(pieces.len());

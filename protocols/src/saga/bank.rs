@@ -35,9 +35,9 @@ impl Bank {
     /// Restores the state from the journal.
     pub(super) fn recover(start: &Start<'_, Saga>) -> Self {
         let settings = start.config;
-        let own =
+        let hosted =
             (0..settings.accounts).filter(|account| home(*account, &settings.banks) == start.id);
-        let balances = own.map(|account| (account, settings.balance)).collect();
+        let balances = hosted.map(|account| (account, settings.balance)).collect();
         let mut bank = Self { balances, steps: BTreeMap::new() };
         for record in start.journal.records() {
             if let Record::Step { step, progress, change } = record {

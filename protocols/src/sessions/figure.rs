@@ -12,16 +12,18 @@ use super::stamps::Stamps;
 pub(super) fn sketch(process: &Process) -> Sketch {
     let Stamps { event, lamport, vector: counts, hybrid } = &process.stamps;
     let (session, waiting) = match &process.role {
-        Role::Primary(own) => (own.log.last().map(|last| format!("has {}", time(last.time))), 0),
-        Role::Follower(own) => (
+        Role::Primary(primary) => {
+            (primary.log.last().map(|last| format!("has {}", time(last.time))), 0)
+        }
+        Role::Follower(follower) => (
             Some(format!(
                 "{} {}",
-                if own.waiting.is_empty() { "has" } else { "only" },
-                time(own.time)
+                if follower.waiting.is_empty() { "has" } else { "only" },
+                time(follower.time)
             )),
-            own.waiting.len(),
+            follower.waiting.len(),
         ),
-        Role::Client(own) => (Some(format!("needs {}", time(own.token))), 0),
+        Role::Client(client) => (Some(format!("needs {}", time(client.token))), 0),
     };
     let tone = |id| if id == event.node { Tone::Good } else { Tone::Plain };
     Sketch::new()

@@ -69,8 +69,8 @@ impl ClocksTellOrder {
             }
             booked.latest = booked.latest.max(known.latest);
             for (node, count) in &known.causes {
-                let own = booked.causes.entry(*node).or_default();
-                *own = (*own).max(*count);
+                let highest = booked.causes.entry(*node).or_default();
+                *highest = (*highest).max(*count);
             }
         }
         booked.causes.insert(event.node, event.number);
@@ -80,8 +80,9 @@ impl ClocksTellOrder {
             return Err(("Vectors Are Causes", fact));
         }
         if stamps.hybrid.time != booked.latest {
-            let (own, due) = (stamps.hybrid.time, booked.latest);
-            let fact = format!("{event:?} says {own} ns; the latest it can know of is {due} ns");
+            let (stamped, due) = (stamps.hybrid.time, booked.latest);
+            let fact =
+                format!("{event:?} says {stamped} ns; the latest it can know of is {due} ns");
             return Err(("Hybrid Time", fact));
         }
         self.events.insert(event, booked);

@@ -64,8 +64,8 @@ impl Stamps {
         self.vector.tick(self.event.node);
         self.hybrid = match sent {
             Some(sent) if ctx.bug(&X2) => {
-                let own = self.hybrid.time;
-                self.hybrid.receive(sent.hybrid, own)
+                let local = self.hybrid.time;
+                self.hybrid.receive(sent.hybrid, local)
             }
             Some(sent) if !ctx.bug(&Q18) => self.hybrid.receive(sent.hybrid, physical),
             Some(_) | None => self.hybrid.tick(physical),

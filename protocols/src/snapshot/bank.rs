@@ -169,7 +169,10 @@ impl Node for Bank {
         let sketch = Sketch::new()
             .column("balance", self.balance)
             .column("recorded", Cell::or_dash(self.recorded))
-            .beliefs("in transit from", self.channels.iter().map(|(id, own)| (*id, state(own))));
+            .beliefs(
+                "in transit from",
+                self.channels.iter().map(|(id, channel)| (*id, state(channel))),
+            );
         Some(sketch.curve("money in banks", Combine::Sum, self.balance))
     }
 
@@ -225,7 +228,11 @@ impl Bank {
         let Some(balance) = self.recorded else { return };
         if !self.has_reported && self.channels.values().all(|channel| channel.is_closed) {
             self.has_reported = true;
-            self.collect(balance, self.channels.values().map(|own| own.in_transit).sum(), ctx);
+            self.collect(
+                balance,
+                self.channels.values().map(|channel| channel.in_transit).sum(),
+                ctx,
+            );
         }
     }
 

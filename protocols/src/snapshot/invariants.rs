@@ -84,7 +84,7 @@ fn consistency(audit: &mut Audit, step: &Step<Snapshot>, _: World<'_>) -> Facts 
 
 fn missing(world: World<'_>) -> Facts {
     let (reports, banks) =
-        (world.node(INITIATOR).map_or(0, |own| own.sum.banks), world.node_count());
+        (world.node(INITIATOR).map_or(0, |initiator| initiator.sum.banks), world.node_count());
     if banks <= reports {
         return vec![];
     }

@@ -48,13 +48,13 @@ fn numbered(word: &str, Opinion { incarnation, .. }: Opinion) -> String {
 
 /// The piggybacked updates.
 fn news(updates: &[Update]) -> String {
-    let each = updates.iter().map(|own| {
-        let word = match own.opinion.status {
+    let each = updates.iter().map(|update| {
+        let word = match update.opinion.status {
             Status::Alive => "alive",
             Status::Suspect => "suspect",
             Status::Faulty => "dead",
         };
-        format!("{} {}", own.member, numbered(word, own.opinion))
+        format!("{} {}", update.member, numbered(word, update.opinion))
     });
     or(joined(each, ", ").map(|all| format!(", {all}")), "")
 }

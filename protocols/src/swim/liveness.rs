@@ -223,8 +223,8 @@ impl DenialsAreHeard {
                 (outcome.kind(), outcome.changed, outcome.node)
         {
             // It has forgotten what it held of others.
-            let own = self.doubts.range((id, NodeId(0))..=(id, NodeId(u32::MAX)));
-            for pair in own.map(|(pair, _)| *pair).collect::<Vec<_>>() {
+            let doubts = self.doubts.range((id, NodeId(0))..=(id, NodeId(u32::MAX)));
+            for pair in doubts.map(|(pair, _)| *pair).collect::<Vec<_>>() {
                 self.end(pair);
             }
         }

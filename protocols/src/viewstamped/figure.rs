@@ -38,12 +38,12 @@ pub(super) fn sketch(replica: &Replica) -> Sketch {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::Prepare(own) => format!(
+            Self::Prepare(message) => format!(
                 "{}, op {}: {}, commit {}",
-                own.view_number,
-                own.op_number.0,
-                own.command.boxed(),
-                own.commit_number.0
+                message.view_number,
+                message.op_number.0,
+                message.command.boxed(),
+                message.commit_number.0
             ),
             Self::PrepareOk { view_number, op_number } => {
                 format!("{view_number}, op {}", op_number.0)
@@ -52,29 +52,29 @@ impl Facts for Message {
                 format!("{view_number}, up to {}", commit_number.0)
             }
             Self::StartViewChange { view_number, .. } => view_number.to_string(),
-            Self::DoViewChange(own) => format!(
+            Self::DoViewChange(message) => format!(
                 "{}, last {} of {}, commit {}",
-                own.view_number,
-                own.log.len(),
-                own.last_normal,
-                own.commit_number.0
+                message.view_number,
+                message.log.len(),
+                message.last_normal,
+                message.commit_number.0
             ),
             Self::StartView { view_number, log, commit_number } => {
                 format!("{view_number}, last {}, commit {}", log.len(), commit_number.0)
             }
             Self::Recovery { nonce } => format!("nonce {nonce}"),
-            Self::RecoveryResponse(own) => {
-                let log = own.state.as_ref().map(|(log, _)| format!("last {}", log.len()));
-                format!("{}, {}, nonce {}", own.view_number, or(log, "no log"), own.nonce)
+            Self::RecoveryResponse(message) => {
+                let log = message.state.as_ref().map(|(log, _)| format!("last {}", log.len()));
+                format!("{}, {}, nonce {}", message.view_number, or(log, "no log"), message.nonce)
             }
             Self::GetState { view_number, op_number } => {
                 format!("{view_number}, after {}", op_number.0)
             }
-            Self::NewState(own) => format!(
+            Self::NewState(message) => format!(
                 "{}, op {}, commit {}",
-                own.view_number,
-                positions(own.after.0 + 1, own.log.len()),
-                own.commit_number.0
+                message.view_number,
+                positions(message.after.0 + 1, message.log.len()),
+                message.commit_number.0
             ),
         }
     }

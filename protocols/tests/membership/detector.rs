@@ -175,11 +175,11 @@ fn bugs_are_caught_in_chaos_and_correct_detectors_are_not() {
         for seed in 0..40 {
             assert_eq!(violation(seed, &[]), None, "{kind:?} seed {seed}");
         }
-        let own = match kind {
+        let bugs = match kind {
             Kind::Heartbeat => [D1, D3, D5],
             Kind::Phi => [D1, D3, D2],
         };
-        for bug in own {
+        for bug in bugs {
             let caught = (0..40).filter_map(|seed| violation(seed, &[bug]));
             let rules: Vec<&str> = caught.map(|violation| violation.rule).collect();
             assert!(!rules.is_empty(), "{} {kind:?}", bug.id);

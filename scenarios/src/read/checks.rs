@@ -30,7 +30,8 @@ pub(super) fn checks(
     if let Some(always) = fields.get("always")
         && always.as_text() != Some("all")
     {
-        let known = subject.map(|own| own.invariants_with(parameters, around.nodes.unwrap_or(1)));
+        let known =
+            subject.map(|subject| subject.invariants_with(parameters, around.nodes.unwrap_or(1)));
         checks.always = Some(names(always, "`always`", "invariant", known.as_deref(), problems));
     }
     if let Some(tree) = fields.get("conformance")
@@ -117,8 +118,8 @@ fn history_checks(
     let at_once = fields.get("at_once");
     let (model, consistency) = (fields.get("model"), fields.get("consistency"));
     fields.finish(problems);
-    let own = subject.map(Subject::models).unwrap_or_default();
-    let models: Vec<&str> = MODELS.into_iter().chain(own.iter().map(String::as_str)).collect();
+    let declared = subject.map(Subject::models).unwrap_or_default();
+    let models: Vec<&str> = MODELS.into_iter().chain(declared.iter().map(String::as_str)).collect();
     checks.linearizable = linearizable.and_then(|tree| known(tree, "model", &models, problems));
     checks.at_once = at_once.and_then(|tree| boolean(tree, problems)).unwrap_or(false);
     if let Some(tree) = at_once.filter(|_| checks.at_once && linearizable.is_none()) {
@@ -162,8 +163,8 @@ fn goal(
     let when = fields.get("when");
     let after = fields.get("after");
     let within = fields.get("within").and_then(|tree| duration(tree, problems));
-    let mut is_set = |own: &Lasting| {
-        fields.get(own.word()).and_then(|tree| boolean(tree, problems)) == Some(true)
+    let mut is_set = |lasting: &Lasting| {
+        fields.get(lasting.word()).and_then(|tree| boolean(tree, problems)) == Some(true)
     };
     let lasting: Vec<Lasting> = Lasting::ALL.into_iter().filter(&mut is_set).collect();
     fields.finish(problems);

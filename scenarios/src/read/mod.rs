@@ -254,14 +254,14 @@ pub(crate) fn case(
         others: if plan_file.is_some() && has_drawn { Others::Drawn } else { Others::None },
     };
     let mut written = plan::items(plans.own, &around, problems);
-    let own = written.len();
+    let count = written.len();
     let places = plan::places(&written, problems);
     let others = plan::items(plan_file.map(|file| &file.items), &around, problems);
     plan::no_places(&others, problems);
     written.extend(others);
     order::check(&written, stop_at, problems);
     let mut items: Vec<Item<Json>> = written.into_iter().map(|(item, _)| item).collect();
-    let interventions = items.split_off(own);
+    let interventions = items.split_off(count);
     items.extend(swarm::moments(fields.get("swarm"), &around, problems));
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
@@ -320,18 +320,18 @@ struct Plans<'t> {
 }
 
 fn plans<'t>(
-    own: Option<&'t Tree>,
+    inline: Option<&'t Tree>,
     plan_file: Option<&PlanFile>,
     has_drawn: bool,
     problems: &mut Problems,
 ) -> Plans<'t> {
     let file = plan_file.map(|file| &file.items);
     if !plan_file.is_some_and(|file| file.replaces) {
-        let names = names::item_names(&[own, file], has_drawn, problems);
-        return Plans { own, mentioned: names.clone(), names };
+        let names = names::item_names(&[inline, file], has_drawn, problems);
+        return Plans { own: inline, mentioned: names.clone(), names };
     }
     let names = names::item_names(&[file], false, problems);
-    let mut mentioned = names::item_names(&[own], has_drawn, &mut Problems::default());
+    let mut mentioned = names::item_names(&[inline], has_drawn, &mut Problems::default());
     mentioned.extend(names.clone());
     Plans { own: None, names, mentioned }
 }

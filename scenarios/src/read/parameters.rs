@@ -66,7 +66,7 @@ fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> 
         subject.complete_parameters(&Json::Object(pairs.collect()), nodes).err()
     };
     let of_defaults = error(&[]);
-    while let Some(message) = error(&left).filter(|own| Some(own) != of_defaults.as_ref())
+    while let Some(message) = error(&left).filter(|message| Some(message) != of_defaults.as_ref())
         && let Some(place) = left.iter().position(|one| error(&[*one]).as_ref() == Some(&message))
     {
         found.push(explained(culprit(&left.remove(place).value, &message).problem(""), &message));

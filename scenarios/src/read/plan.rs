@@ -86,11 +86,11 @@ fn item(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
 pub(super) fn places(written: &Written<'_>, problems: &mut Problems) -> Vec<u32> {
     let mut is_any = false;
     let mut places = Vec::new();
-    for (own, (_, tree)) in (0_u32..).zip(written) {
+    for (position, (_, tree)) in (0_u32..).zip(written) {
         let entry = tree.as_table().and_then(|table| table.get("place"));
         is_any |= entry.is_some();
         let place = entry.and_then(|entry| whole(&entry.value, 0, problems));
-        places.push(place.unwrap_or(own));
+        places.push(place.unwrap_or(position));
     }
     if is_any { places } else { vec![] }
 }

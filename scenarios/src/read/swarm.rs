@@ -51,9 +51,9 @@ pub(super) fn swarm(
     }
     let lengths =
         [("service", &mut swarm.service), ("delay", &mut swarm.delay), ("jump", &mut swarm.jump)];
-    for (key, own) in lengths {
+    for (key, range) in lengths {
         if let Some(length) = fields.get(key).and_then(|tree| duration(tree, problems)) {
-            *own = length;
+            *range = length;
         }
     }
     if let Some(outage) = fields.get("outage").and_then(|tree| outage(tree, problems)) {

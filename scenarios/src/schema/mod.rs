@@ -11,8 +11,8 @@ use orrery_sim::ledger::{Drawn, Family};
 
 /// The schema of a scenario file for the protocols of `registry`.
 pub fn schema(registry: &Registry) -> Json {
-    let own = registry.all().flat_map(|subject| subject.models());
-    let models: Vec<String> = MODELS.into_iter().map(String::from).chain(own).collect();
+    let declared = registry.all().flat_map(|subject| subject.models());
+    let models: Vec<String> = MODELS.into_iter().map(String::from).chain(declared).collect();
     let mut definitions = definitions(&models);
     let mut cases = Vec::new();
     for subject in registry.all() {
@@ -165,17 +165,17 @@ fn compared(protocols: &[&str]) -> Json {
 fn protocol_case(subject: &dyn Subject, definitions: &mut Map<String, Json>) -> Json {
     let mut parameters = subject.parameters_schema();
     let prefix = format!("{}_", subject.name());
-    if let Some(own) = parameters.as_object_mut() {
+    if let Some(object) = parameters.as_object_mut() {
         for key in ["$schema", "title"] {
-            own.remove(key);
+            object.remove(key);
         }
-        if let Some(Json::Object(inner)) = own.remove("$defs") {
+        if let Some(Json::Object(inner)) = object.remove("$defs") {
             for (name, mut schema) in inner {
                 rename_references(&mut schema, &prefix);
                 definitions.insert(format!("{prefix}{name}"), schema);
             }
         }
-        if let Some(properties) = own.get_mut("properties").and_then(Json::as_object_mut) {
+        if let Some(properties) = object.get_mut("properties").and_then(Json::as_object_mut) {
             for property in properties.values_mut() {
                 rename_references(property, &prefix);
                 let about = property.get("description").cloned();

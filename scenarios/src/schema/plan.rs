@@ -48,7 +48,7 @@ fn action(kind: ActionKind) -> Json {
             let required: Vec<&str> = needed.iter().map(|(text, _)| text.name).collect();
             let properties: Map<String, Json> = parts
                 .iter()
-                .map(|(text, own)| (text.name.into(), part(*own, &sentences(text.about))))
+                .map(|(text, value)| (text.name.into(), part(*value, &sentences(text.about))))
                 .collect();
             let all = table(&about, &required, Json::Object(properties));
             match needed.as_slice() {

@@ -42,7 +42,7 @@ pub(crate) fn action(action: &Action<Json>) -> (&'static str, String) {
         _ => {}
     }
     let names = action.kind().declaration().parts.iter().map(|text| text.name);
-    let parts = names.zip(action.parts()).filter_map(|(name, own)| Some((name, part(own)?)));
+    let parts = names.zip(action.parts()).filter_map(|(name, value)| Some((name, part(value)?)));
     let parts: Vec<_> = parts.collect();
     let value = match parts.as_slice() {
         [] => String::from("true"),
@@ -118,7 +118,7 @@ fn link_fault(fault: &LinkFault) -> (&'static str, String) {
         LinkFault::Corruption(share) => ("corruption", probability(*share)),
         LinkFault::Duplication(share) => ("duplicate", probability(*share)),
         LinkFault::Delay(extra) => ("delay", law(extra)),
-        LinkFault::Bandwidth(own) => ("bandwidth", bandwidth(*own)),
+        LinkFault::Bandwidth(limit) => ("bandwidth", bandwidth(*limit)),
     }
 }
 

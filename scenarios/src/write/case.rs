@@ -40,7 +40,7 @@ pub(crate) fn scenario(case: &Case, words: &Words<'_>) -> String {
     if case.event_budget != EVENT_BUDGET {
         lines.push(format!("event_budget = {}", case.event_budget));
     }
-    if case.parameters.as_object().is_some_and(|own| !own.is_empty()) {
+    if case.parameters.as_object().is_some_and(|parameters| !parameters.is_empty()) {
         lines.push(format!("parameters = {}", json(&case.parameters)));
     }
     if case.tie == TiePolicy::Shuffled {
@@ -84,16 +84,16 @@ fn world(case: &Case, lines: &mut Vec<String>) {
         Topology::Tree { arity } => lines.push(format!("topology = {{ tree = {arity} }}")),
         Topology::Grid { width } => lines.push(format!("topology = {{ grid = {width} }}")),
     }
-    if let Some(own) = &case.links.geography {
-        lines.push(format!("geography = {}", geography(own, case.nodes)));
+    if let Some(places) = &case.links.geography {
+        lines.push(format!("geography = {}", geography(places, case.nodes)));
     }
     let default = link(&case.links.default, &Link::default());
     if !default.is_empty() {
         lines.push(format!("link = {}", table(&default)));
     }
-    let overrides = case.links.overrides.iter().map(|((from, to), own)| {
+    let overrides = case.links.overrides.iter().map(|((from, to), special)| {
         let mut entries = vec![("from", node(*from)), ("to", node(*to))];
-        entries.extend(link(own, &base(case, *from, *to)));
+        entries.extend(link(special, &base(case, *from, *to)));
         table(&entries)
     });
     rows("links", &overrides.collect::<Vec<_>>(), lines);
@@ -124,63 +124,64 @@ fn node(id: NodeId) -> String {
     quoted(&id.to_string())
 }
 
-fn geography(own: &Geography, nodes: u32) -> String {
-    let place_of = |node: usize| match own.of_node.as_slice() {
-        [] => node % own.places.len(),
+fn geography(geography: &Geography, nodes: u32) -> String {
+    let place_of = |node: usize| match geography.of_node.as_slice() {
+        [] => node % geography.places.len(),
         of_node => of_node[node % of_node.len()] as usize,
     };
-    let places = (0..nodes as usize).map(|node| quoted(&own.places[place_of(node)]));
+    let places = (0..nodes as usize).map(|node| quoted(&geography.places[place_of(node)]));
     table(&[
-        ("places", list(own.places.iter().map(|place| quoted(place)))),
+        ("places", list(geography.places.iter().map(|place| quoted(place)))),
         ("nodes", list(places)),
-        ("latency", list(own.latency.iter().map(|row| list(row.iter().map(law))))),
+        ("latency", list(geography.latency.iter().map(|row| list(row.iter().map(law))))),
     ])
 }
 
 /// The keys of a link in which it differs from `base`.
-fn link(own: &Link, base: &Link) -> Vec<(&'static str, String)> {
+fn link(link: &Link, base: &Link) -> Vec<(&'static str, String)> {
     let mut entries = Vec::new();
-    if own.latency != base.latency {
-        entries.push(("latency", law(&own.latency)));
+    if link.latency != base.latency {
+        entries.push(("latency", law(&link.latency)));
     }
-    for (key, own, base) in [
-        ("loss", own.loss, base.loss),
-        ("corruption", own.corruption, base.corruption),
-        ("duplicate", own.duplicate, base.duplicate),
+    for (key, value, base) in [
+        ("loss", link.loss, base.loss),
+        ("corruption", link.corruption, base.corruption),
+        ("duplicate", link.duplicate, base.duplicate),
     ] {
-        if own != base {
-            entries.push((key, probability(own)));
+        if value != base {
+            entries.push((key, probability(value)));
         }
     }
-    entries.extend(own.burst.filter(|_| own.burst != base.burst).map(|own| ("burst", burst(own))));
-    if own.order != base.order {
-        entries.push(match own.order {
+    entries
+        .extend(link.burst.filter(|_| link.burst != base.burst).map(|law| ("burst", burst(law))));
+    if link.order != base.order {
+        entries.push(match link.order {
             Order::Free => ("fifo", String::from("false")),
             Order::Fifo => ("fifo", String::from("true")),
             Order::Window(window) => ("reorder", duration(window)),
             Order::Connection(timeout) => ("connection", duration(timeout)),
         });
     }
-    let bandwidth = own.bandwidth.filter(|_| own.bandwidth != base.bandwidth);
-    entries.extend(bandwidth.map(|own| ("bandwidth", self::bandwidth(own))));
+    let bandwidth = link.bandwidth.filter(|_| link.bandwidth != base.bandwidth);
+    entries.extend(bandwidth.map(|limit| ("bandwidth", self::bandwidth(limit))));
     entries
 }
 
-pub(super) fn bandwidth(own: Bandwidth) -> String {
-    let mut entries = vec![("rate", quoted(&format!("{}B/s", own.bytes_per_second)))];
-    entries.extend(own.queue.map(|queue| ("queue", quoted(&format!("{queue}B")))));
+pub(super) fn bandwidth(limit: Bandwidth) -> String {
+    let mut entries = vec![("rate", quoted(&format!("{}B/s", limit.bytes_per_second)))];
+    entries.extend(limit.queue.map(|queue| ("queue", quoted(&format!("{queue}B")))));
     table(&entries)
 }
 
 /// The clocks of a node, if they are not perfect.
 fn clock(case: &Case, id: NodeId) -> Option<String> {
-    let own = case.clocks.get(id.index()).copied().unwrap_or_default();
+    let clock = case.clocks.get(id.index()).copied().unwrap_or_default();
     let wall = case.wall_clocks.get(id.index()).copied().unwrap_or_default();
     let mut entries = vec![("node", node(id))];
-    let offset = own.read(SimTime::ZERO).as_nanos();
-    if own != Clock::default() {
+    let offset = clock.read(SimTime::ZERO).as_nanos();
+    if clock != Clock::default() {
         entries.push(("offset", signed_duration(offset)));
-        entries.push(("drift", drift(own.ppb())));
+        entries.push(("drift", drift(clock.ppb())));
     }
     if wall != WallClock::default() {
         let mut inner = vec![("offset", signed_duration(wall.offset))];
@@ -195,46 +196,46 @@ fn clock(case: &Case, id: NodeId) -> Option<String> {
     (1 < entries.len()).then(|| table(&entries))
 }
 
-fn disk(own: &Disk) -> String {
-    let mut entries = vec![("sync", law(&own.sync))];
-    for (key, share) in [("torn", own.torn), ("reordered", own.reordered)] {
+fn disk(disk: &Disk) -> String {
+    let mut entries = vec![("sync", law(&disk.sync))];
+    for (key, share) in [("torn", disk.torn), ("reordered", disk.reordered)] {
         if !share.is_never() {
             entries.push((key, probability(share)));
         }
     }
-    if let Some(budget) = own.budget {
+    if let Some(budget) = disk.budget {
         let inner = [("nodes", budget.nodes.to_string()), ("records", budget.records.to_string())];
         entries.push(("budget", table(&inner)));
     }
     table(&entries)
 }
 
-fn clients(own: &Clients) -> String {
+fn clients(clients: &Clients) -> String {
     let default = Clients::default();
-    let mut entries = vec![("count", own.count.to_string())];
-    if own.think != default.think {
-        entries.push(("think", law(&own.think)));
+    let mut entries = vec![("count", clients.count.to_string())];
+    if clients.think != default.think {
+        entries.push(("think", law(&clients.think)));
     }
-    for (key, own, default) in [
-        ("timeout", own.timeout, default.timeout),
-        ("patience", own.patience, default.patience),
-        ("retry", own.retry, default.retry),
+    for (key, value, default) in [
+        ("timeout", clients.timeout, default.timeout),
+        ("patience", clients.patience, default.patience),
+        ("retry", clients.retry, default.retry),
     ] {
-        if own != default {
-            entries.push((key, duration(own)));
+        if value != default {
+            entries.push((key, duration(value)));
         }
     }
-    if let Some(workload) = &own.workload {
+    if let Some(workload) = &clients.workload {
         entries.push(("keys", workload.keys.to_string()));
         let mix: Vec<(&str, String)> =
             workload.mix.iter().map(|(kind, share)| (kind.as_str(), share.to_string())).collect();
         entries.push(("mix", table(&mix)));
     }
-    if let Some(nodes) = &own.entries {
+    if let Some(nodes) = &clients.entries {
         entries.push(("entries", list(nodes.iter().copied().map(node))));
     }
-    if own.until != default.until {
-        entries.push(("until", time(own.until)));
+    if clients.until != default.until {
+        entries.push(("until", time(clients.until)));
     }
     table(&entries)
 }
@@ -268,40 +269,45 @@ pub(crate) fn item(item: &Item<Json>) -> Vec<(&'static str, String)> {
     entries
 }
 
-fn checks(own: &Checks) -> String {
+fn checks(checks: &Checks) -> String {
     let names = |names: &[String]| list(names.iter().map(|name| quoted(name)));
-    let always = own.invariants().map_or_else(|| quoted("all"), |always| names(&always));
+    let always = checks.invariants().map_or_else(|| quoted("all"), |always| names(&always));
     let mut lines = vec![String::from("\n[check]"), format!("always = {always}")];
-    lines.extend(own.has_conformance().then(|| String::from("conformance = true")));
+    lines.extend(checks.has_conformance().then(|| String::from("conformance = true")));
     let mut history = Vec::new();
-    history.extend(own.linearizable.iter().map(|model| ("linearizable", quoted(model))));
-    history.extend(own.at_once.then(|| ("at_once", String::from("true"))));
-    if let Some(HistoryCheck { model, consistency }) = &own.history {
+    history.extend(checks.linearizable.iter().map(|model| ("linearizable", quoted(model))));
+    history.extend(checks.at_once.then(|| ("at_once", String::from("true"))));
+    if let Some(HistoryCheck { model, consistency }) = &checks.history {
         history.push(("model", quoted(model)));
         history.extend(consistency.iter().map(|asked| ("consistency", quoted(asked))));
     }
     if !history.is_empty() {
         lines.push(format!("history = {}", table(&history)));
     }
-    rows("goals", &own.goals.iter().map(|each| goal(each, own)).collect::<Vec<_>>(), &mut lines);
-    if !own.sometimes.is_empty() {
-        lines.push(format!("sometimes = {}", names(&own.sometimes)));
+    rows(
+        "goals",
+        &checks.goals.iter().map(|each| goal(each, checks)).collect::<Vec<_>>(),
+        &mut lines,
+    );
+    if !checks.sometimes.is_empty() {
+        lines.push(format!("sometimes = {}", names(&checks.sometimes)));
     }
-    if !own.harmless.is_empty() {
-        let families = own.harmless.iter().map(|family| quoted(family.name()));
+    if !checks.harmless.is_empty() {
+        let families = checks.harmless.iter().map(|family| quoted(family.name()));
         lines.push(format!("harmless = {}", list(families)));
     }
-    if !own.statistics.is_empty() {
-        lines.push(format!("stats = {}", names(&own.statistics)));
+    if !checks.statistics.is_empty() {
+        lines.push(format!("stats = {}", names(&checks.statistics)));
     }
     lines.join("\n")
 }
 
-fn goal(own: &Goal, checks: &Checks) -> String {
-    let mut entries = vec![("name", quoted(&own.name))];
-    entries.extend(own.when.iter().map(|when| ("when", quoted(&when.to_string()))));
-    entries.extend(own.after.iter().map(|after| ("after", quoted(after))));
-    entries.extend(own.within.map(|within| ("within", duration(within))));
-    entries.extend(checks.lasting(&own.name).map(|lasting| (lasting.word(), String::from("true"))));
+fn goal(goal: &Goal, checks: &Checks) -> String {
+    let mut entries = vec![("name", quoted(&goal.name))];
+    entries.extend(goal.when.iter().map(|when| ("when", quoted(&when.to_string()))));
+    entries.extend(goal.after.iter().map(|after| ("after", quoted(after))));
+    entries.extend(goal.within.map(|within| ("within", duration(within))));
+    entries
+        .extend(checks.lasting(&goal.name).map(|lasting| (lasting.word(), String::from("true"))));
     table(&entries)
 }

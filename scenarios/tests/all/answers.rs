@@ -32,7 +32,10 @@ fn every_table_names_a_scenario_with_its_settings_and_statistics() {
                     case.unwrap_or_else(|error| panic!("{family}, {}: {error}", table.title));
                 let known = registry.get(&case.protocol).unwrap().statistics();
                 for column in &table.columns {
-                    assert!(known.iter().any(|own| own.name == column), "{family}: {column}");
+                    assert!(
+                        known.iter().any(|statistic| statistic.name == column),
+                        "{family}: {column}"
+                    );
                 }
             }
         }
@@ -45,20 +48,20 @@ fn an_answer_agrees_and_that_of_another_row_does_not() {
         for table in tables.iter().filter(|table| 1 < table.rows.len()) {
             // Runs of a thousand sites take long.
             let runs = table.runs.min(if family == "gossip" { 100 } else { 2_000 });
-            let own = measured(table, 0, runs);
+            let first = measured(table, 0, runs);
             let agrees = |text: &str| {
                 let answer = Answer::read(text).unwrap();
                 if table.is_proportion {
-                    own.agrees_as_proportion(answer.value, answer.rounding)
+                    first.agrees_as_proportion(answer.value, answer.rounding)
                 } else {
-                    own.agrees(answer.value, answer.rounding)
+                    first.agrees(answer.value, answer.rounding)
                 }
             };
             let others = table.rows.iter().map(|row| row.answers[0].as_str());
             let differ: Vec<&str> =
                 others.filter(|other| *other != table.rows[0].answers[0]).collect();
-            assert!(agrees(&table.rows[0].answers[0]), "{}: {own:?}", table.title);
-            assert!(differ.iter().any(|other| !agrees(other)), "{}: {own:?}", table.title);
+            assert!(agrees(&table.rows[0].answers[0]), "{}: {first:?}", table.title);
+            assert!(differ.iter().any(|other| !agrees(other)), "{}: {first:?}", table.title);
         }
     }
 }

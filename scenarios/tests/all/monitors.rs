@@ -16,12 +16,12 @@ const APART: u64 = 128;
 
 /// Makes the run of `case` with both kinds of monitors. Returns the rule that was violated.
 fn compare<N: Testable>(definition: &Arc<dyn Definition<N>>, case: &Case) -> Option<String> {
-    let own = definition.with(&case.parameters).expect("the parameters are right");
-    assert!(own.summarize().is_some(), "{} summarizes no node", own.name());
+    let configured = definition.with(&case.parameters).expect("the parameters are right");
+    assert!(configured.summarize().is_some(), "{} summarizes no node", configured.name());
     let run = format!("{} of seed {} with {:?}", case.scenario, case.seed, case.bugs);
     let known = definition::erased(Arc::clone(definition));
     let mut runner = Runner::new(&*known, case, &RunOptions::default()).expect("it can be run");
-    let mut always = erased::panel(own.monitors(runner.case().nodes), None);
+    let mut always = erased::panel(configured.monitors(runner.case().nodes), None);
     let mut notes = vec![];
     while runner.step() {
         let world = runner.world();
@@ -41,9 +41,9 @@ fn compare<N: Testable>(definition: &Arc<dyn Definition<N>>, case: &Case) -> Opt
         }
     }
     let world = WorldRef::from(runner.world()).known();
-    let mut measured = notes.iter().filter(|entry| own.is_measured(&entry.note)).cloned();
-    let values = own.measure(world, &mut measured);
-    assert_eq!(values, own.measure(world, &mut notes.iter().cloned()), "{run}");
+    let mut measured = notes.iter().filter(|entry| configured.is_measured(&entry.note)).cloned();
+    let values = configured.measure(world, &mut measured);
+    assert_eq!(values, configured.measure(world, &mut notes.iter().cloned()), "{run}");
     runner.failure().map(|failure| failure.rule.clone())
 }
 

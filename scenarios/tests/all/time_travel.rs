@@ -166,8 +166,9 @@ fn reseeding_keeps_what_was_and_changes_what_comes() {
     assert_ne!(rest(&*one), rest(&*other));
     assert_eq!(rows(&*one, 1, PLACE), rows(&*other, 1, PLACE));
     // With the original seed the run continues as before, one event later.
-    let own = fork(&*original, &Action::Reseed(7));
-    let (was, is) = (rows(&*original, PLACE + 1, PLACE + 60), rows(&*own, PLACE + 2, PLACE + 61));
+    let reseeded = fork(&*original, &Action::Reseed(7));
+    let (was, is) =
+        (rows(&*original, PLACE + 1, PLACE + 60), rows(&*reseeded, PLACE + 2, PLACE + 61));
     let told =
         |rows: &[Row]| rows.iter().map(|row| (row.time, row.title.clone())).collect::<Vec<_>>();
     assert_eq!(told(&was), told(&is));

@@ -11,15 +11,15 @@ const OWN: &str = r#"plan = [
 ]
 check = { goals = [{ name = "g", when = "note Elected", after = "crash" }] }"#;
 
-fn case(own: &str, file: &str) -> Result<Case, ScenarioErrors> {
+fn case(inline: &str, file: &str) -> Result<Case, ScenarioErrors> {
     let file = PlanFile::from_text("forks/a.toml", file)?;
-    let scenario = Scenario::from_text("raft/x", &scenario(own))?.with_plan(file);
+    let scenario = Scenario::from_text("raft/x", &scenario(inline))?.with_plan(file);
     scenario.case(&registry(), None, &[], &[])
 }
 
 #[track_caller]
-fn check(own: &str, file: &str, expected: &str) {
-    let found = case(own, file).map(|_| ()).expect_err(file).plain();
+fn check(inline: &str, file: &str, expected: &str) {
+    let found = case(inline, file).map(|_| ()).expect_err(file).plain();
     let found = without_actions(&found);
     assert_eq!(found.trim_end(), expected.trim(), "\n{found}");
 }

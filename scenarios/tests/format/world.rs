@@ -170,19 +170,19 @@ fn places_decide_how_far_nodes_lie_apart() {
     let racks = racks.links.geography.expect("there are places");
     assert_eq!((racks.places.len(), &racks.of_node[..]), (2, &[0, 1, 0, 1, 0][..]));
     assert_eq!(racks.latency[0], [Law::Constant(ms(1)), Law::Constant(ms(9))]);
-    let own = case(
+    let written = case(
         r#"[geography]
 places = ["here", "there"]
 nodes = ["here", "here", "there"]
 latency = [["1ms", "80ms"], [{ exponential = "90ms" }, "1ms"]]"#,
     );
-    let own = own.links.geography.expect("there are places");
-    assert_eq!(own.of_node, [0, 0, 1, 0, 0]);
-    assert_eq!(own.latency[1][0], Law::Exponential(ms(90)));
+    let written = written.links.geography.expect("there are places");
+    assert_eq!(written.of_node, [0, 0, 1, 0, 0]);
+    assert_eq!(written.latency[1][0], Law::Exponential(ms(90)));
     let cloud = case("geography = { cloud = [\"us-east\", \"eu-west\", \"ap-tokyo\"] }");
     let cloud = cloud.links.geography.expect("there are places");
-    let own = Geography::cloud().with_nodes_in(["us-east", "eu-west", "ap-tokyo"]).unwrap();
-    assert_eq!((&cloud.places, &cloud.latency), (&own.places, &own.latency));
+    let expected = Geography::cloud().with_nodes_in(["us-east", "eu-west", "ap-tokyo"]).unwrap();
+    assert_eq!((&cloud.places, &cloud.latency), (&expected.places, &expected.latency));
     assert_eq!(cloud.of_node, [0, 4, 10, 0, 4]);
 }
 

@@ -8,9 +8,9 @@ const RUNS: u64 = 40;
 const MESSAGES: u64 = 1_000;
 
 fn deliver(scenario: &str, loss: &str, others: &[&str], bug: Option<&str>) -> SweepReport {
-    let own = [&format!("loss={loss}"), &format!("messages={MESSAGES}")];
+    let given = [&format!("loss={loss}"), &format!("messages={MESSAGES}")];
     let settings: Vec<&str> =
-        own.into_iter().map(String::as_str).chain(others.iter().copied()).collect();
+        given.into_iter().map(String::as_str).chain(others.iter().copied()).collect();
     measure(scenario, &settings, bug, RUNS)
 }
 

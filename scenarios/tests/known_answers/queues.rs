@@ -25,13 +25,13 @@ const ERLANG: [(u32, &str, f64, f64); 10] = [
 
 /// A sweep of the queue.
 fn queue(servers: u32, utilisation: &str, others: &[&str]) -> SweepReport {
-    let own = [
+    let given = [
         &format!("servers={servers}"),
         &format!("utilisation={utilisation}"),
         &format!("jobs={JOBS}"),
     ];
     let settings: Vec<&str> =
-        own.into_iter().map(String::as_str).chain(others.iter().copied()).collect();
+        given.into_iter().map(String::as_str).chain(others.iter().copied()).collect();
     measure("engine/queue", &settings, None, RUNS)
 }
 

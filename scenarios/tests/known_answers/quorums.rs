@@ -16,15 +16,15 @@ const TABLE: [(u32, [f64; 3]); 4] = [
     (9, [0.745_635, 0.634_524, 2.828_968]),
 ];
 
-fn ask(nodes: u32, quorum: u32, own: u32, others: &[&str], bug: Option<&str>) -> SweepReport {
-    let own = [
+fn ask(nodes: u32, quorum: u32, local: u32, others: &[&str], bug: Option<&str>) -> SweepReport {
+    let given = [
         &format!("nodes={nodes}"),
         &format!("quorum={quorum}"),
-        &format!("own={own}"),
+        &format!("own={local}"),
         &format!("rounds={ROUNDS}"),
     ];
     let settings: Vec<&str> =
-        own.into_iter().map(String::as_str).chain(others.iter().copied()).collect();
+        given.into_iter().map(String::as_str).chain(others.iter().copied()).collect();
     measure("engine/quorum-wait", &settings, bug, RUNS)
 }
 
@@ -47,14 +47,18 @@ fn is_kth(report: &SweepReport, n: u32, k: u32) -> bool {
 fn a_quorum_is_as_slow_as_its_slowest_member() {
     for (servers, [remote, with_leader, all]) in TABLE {
         let majority = servers / 2 + 1;
-        for (quorum, own, expected) in
+        for (quorum, local, expected) in
             [(majority, 0, remote), (majority, 1, with_leader), (servers, 0, all)]
         {
             // A leader waits for one answer fewer, from one server fewer.
-            let (n, k) = (servers - own, quorum - own);
+            let (n, k) = (servers - local, quorum - local);
             assert!((order_statistic(n, k).0 - expected).abs() < 1e-6, "{n} {k}");
-            let report = ask(servers, quorum, own, &[], None);
-            assert!(is_kth(&report, n, k), "{quorum} of {servers}, own {own}: {:?}", report.stats);
+            let report = ask(servers, quorum, local, &[], None);
+            assert!(
+                is_kth(&report, n, k),
+                "{quorum} of {servers}, own {local}: {:?}",
+                report.stats
+            );
         }
     }
 }

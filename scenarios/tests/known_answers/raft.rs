@@ -18,8 +18,9 @@ fn order_statistic(n: u32, k: u32) -> (f64, f64) {
 }
 
 fn commits(servers: u32, others: &[&str], bug: Option<&str>) -> SweepReport {
-    let own = format!("servers={servers}");
-    let settings: Vec<&str> = std::iter::once(own.as_str()).chain(others.iter().copied()).collect();
+    let size = format!("servers={servers}");
+    let settings: Vec<&str> =
+        std::iter::once(size.as_str()).chain(others.iter().copied()).collect();
     measure("raft/commit-latency", &settings, bug, RUNS)
 }
 

@@ -28,13 +28,13 @@ const LATENCIES: [&str; 5] = ["0.01", "0.05", "0.1", "0.2", "0.3"];
 
 /// How many of `RUNS` first terms had no winner.
 fn splits(servers: u32, live: u32, latency: &str, others: &[&str], bug: Option<&str>) -> u64 {
-    let own = [
+    let given = [
         &format!("servers={servers}"),
         &format!("live={live}"),
         &format!("latency={latency}"),
         "stop_at=400ms",
     ];
-    let settings: Vec<&str> = own.into_iter().chain(others.iter().copied()).collect();
+    let settings: Vec<&str> = given.into_iter().chain(others.iter().copied()).collect();
     let split = measure("raft/split-vote", &settings, bug, RUNS).stats["split"];
     assert_eq!(split.n, RUNS, "every run has its first term");
     (split.mean * RUNS as f64).round() as u64

@@ -21,7 +21,7 @@ trait Taker {
         data: impl ExactSizeIterator<Item = &'d D>,
     ) -> Result<(), DigestError> {
         self.pair(data.len() as u64, 0);
-        data.into_iter().try_for_each(|own| self.data::<P>(own))
+        data.into_iter().try_for_each(|item| self.data::<P>(item))
     }
 }
 

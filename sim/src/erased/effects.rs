@@ -87,14 +87,14 @@ pub(super) fn within<P: Protocol, T>(
     timers: &mut Vec<AnyTimer>,
     run: impl FnOnce(&mut Context<'_, P>) -> T,
 ) -> T {
-    let mut own = ctx.rewired(None, |effects| {
+    let mut typed = ctx.rewired(None, |effects| {
         let Effects::Known(effects) = effects else {
             unreachable!("a world that knows no protocol takes effects of any")
         };
         Effects::Erased(Outlet { effects, timers })
     });
-    let result = run(&mut own);
-    let (written, counted) = own.results();
+    let result = run(&mut typed);
+    let (written, counted) = typed.results();
     ctx.take_results(written, counted);
     result
 }

@@ -53,7 +53,7 @@ const fn shrunk(value: u128, ratio: u64) -> u128 {
 /// and symmetric, and its relative error is at most 2^-17.
 pub(super) fn quantile(bits: u64) -> i64 {
     let tail = bits.min(!bits);
-    let beyond = TAIL.partition_point(|own| tail < *own);
+    let beyond = TAIL.partition_point(|bound| tail < *bound);
     // The first entry of the table exceeds every tail, so at least one cell is passed.
     let size = if beyond <= CELLS {
         let (near, far) = (TAIL[beyond - 1], TAIL[beyond]);
@@ -73,9 +73,12 @@ mod tests {
     /// Asserts that the quantile at `numerator / 10^9` is `millionths` of a standard deviation.
     fn assert_quantile(numerator: u64, millionths: i64) {
         let bits = (u128::from(u64::MAX) * u128::from(numerator) / 1_000_000_000) as u64;
-        let own = (i128::from(quantile(bits)) * 1_000_000) >> FRACTION;
+        let drawn = (i128::from(quantile(bits)) * 1_000_000) >> FRACTION;
         let bound = 2 + (millionths.unsigned_abs() >> 17);
-        assert!(own.abs_diff(i128::from(millionths)) <= u128::from(bound), "{numerator}: {own}");
+        assert!(
+            drawn.abs_diff(i128::from(millionths)) <= u128::from(bound),
+            "{numerator}: {drawn}"
+        );
     }
 
     #[test]

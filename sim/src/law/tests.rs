@@ -21,8 +21,8 @@ fn moments(sample: impl Fn(u64) -> Duration) -> (u128, u128) {
 
 /// Whether both moments are within four standard errors of the expected values. All numbers are in millionths.
 fn fits(sample: impl Fn(u64) -> Duration, first: (u128, u128), second: (u128, u128)) -> bool {
-    let own = moments(sample);
-    own.0.abs_diff(first.0) < 4 * first.1 && own.1.abs_diff(second.0) < 4 * second.1
+    let measured = moments(sample);
+    measured.0.abs_diff(first.0) < 4 * first.1 && measured.1.abs_diff(second.0) < 4 * second.1
 }
 
 fn of(law: Law) -> impl Fn(u64) -> Duration {
@@ -42,7 +42,7 @@ const fn pareto_of(shape: u64) -> Law {
 }
 
 fn empirical_of(micros: &[u64]) -> Law {
-    Law::Empirical(micros.iter().map(|own| Duration::from_micros(*own)).collect())
+    Law::Empirical(micros.iter().map(|time| Duration::from_micros(*time)).collect())
 }
 
 #[test]

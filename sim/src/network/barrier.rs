@@ -58,8 +58,8 @@ impl Barriers {
             return None;
         }
         let has = |barrier| {
-            let mut own = self.active.iter().filter(|active| active.barrier == barrier);
-            own.any(|active| active.pairs.binary_search(&(from, to)).is_ok())
+            let mut matching = self.active.iter().filter(|active| active.barrier == barrier);
+            matching.any(|active| active.pairs.binary_search(&(from, to)).is_ok())
         };
         [Barrier::Clog, Barrier::Cut].into_iter().find(|barrier| has(*barrier))
     }
@@ -124,8 +124,8 @@ impl Barriers {
 
     /// All directed pairs that are closed in this way now, in order.
     pub(crate) fn pairs(&self, barrier: Barrier) -> Vec<(NodeId, NodeId)> {
-        let own = self.active.iter().filter(|active| active.barrier == barrier);
-        let mut pairs: Vec<_> = own.flat_map(|active| active.pairs.iter().copied()).collect();
+        let matching = self.active.iter().filter(|active| active.barrier == barrier);
+        let mut pairs: Vec<_> = matching.flat_map(|active| active.pairs.iter().copied()).collect();
         pairs.sort_unstable();
         pairs.dedup();
         pairs

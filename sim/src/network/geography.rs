@@ -93,7 +93,7 @@ impl Geography {
         names: impl IntoIterator<Item = S>,
     ) -> Result<Self, String> {
         let place = |name: S| {
-            let place = self.places.iter().position(|own| own == name.as_ref());
+            let place = self.places.iter().position(|known| known == name.as_ref());
             place.map(|place| place as u32).ok_or_else(|| {
                 format!(
                     "there is no place `{}`: there are {}",

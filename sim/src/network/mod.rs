@@ -118,7 +118,7 @@ impl Network {
         self.states.push(LinkState::new(law, exists, stream));
         let cell = self.cell(from, to);
         match self.dense.get_mut(cell) {
-            Some(own) => *own = place,
+            Some(stored) => *stored = place,
             None => self.sparse.insert(from, to, place),
         }
         place

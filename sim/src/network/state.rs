@@ -121,7 +121,7 @@ impl LinkState {
             self.rough.get_or_insert_default();
         }
         let rough = self.rough.as_deref_mut().unwrap_or(&mut spare);
-        let bandwidth = rough.law.bandwidth.map(|own| own.tighter(extra.bandwidth));
+        let bandwidth = rough.law.bandwidth.map(|limit| limit.tighter(extra.bandwidth));
         let bandwidth = bandwidth.or(extra.bandwidth);
         let Some(departure) = rough.transmit(now, bytes, bandwidth) else {
             strike(ledger, Family::Bandwidth);
@@ -207,8 +207,9 @@ impl Rough {
         if self.law.loss.max(extra.loss).holds(word) {
             return Some(Family::Loss);
         }
-        let own = self.law.burst.filter(|_| self.is_bad).map_or(Probability::NEVER, |law| law.loss);
-        own.max(extra.burst).holds(word).then_some(Family::Burst)
+        let burst_loss =
+            self.law.burst.filter(|_| self.is_bad).map_or(Probability::NEVER, |law| law.loss);
+        burst_loss.max(extra.burst).holds(word).then_some(Family::Burst)
     }
 
     /// When a message arrives that would otherwise arrive at `arrival`, if it must not overtake earlier messages.

@@ -179,8 +179,8 @@ mod tests {
             for id in NodeId::all(count) {
                 let linked = NodeId::all(count).filter(|to| *to != id);
                 let linked = linked.filter(|to| shape.links(id, *to, count));
-                let own: Vec<NodeId> = shape.neighbours(id, count).collect();
-                assert_eq!(own, linked.collect::<Vec<_>>(), "{shape:?}, {id} of {count}");
+                let neighbours: Vec<NodeId> = shape.neighbours(id, count).collect();
+                assert_eq!(neighbours, linked.collect::<Vec<_>>(), "{shape:?}, {id} of {count}");
             }
         }
     }

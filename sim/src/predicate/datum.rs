@@ -141,7 +141,10 @@ fn step<'v>(value: &'v Value, step: &Step) -> Option<&'v Value> {
         }
         (Value::Map(pairs), Step::Index(key)) => {
             let key = Datum::of_literal(key);
-            pairs.iter().find(|(own, _)| Datum::of_value(own).equals(key)).map(|(_, value)| value)
+            pairs
+                .iter()
+                .find(|(candidate, _)| Datum::of_value(candidate).equals(key))
+                .map(|(_, value)| value)
         }
         (_, Step::Index(_)) => None,
     }

@@ -174,7 +174,7 @@ impl Who {
         scope: &dyn Scope,
     ) -> bool {
         match self {
-            Self::Client(own) => client == Some(*own),
+            Self::Client(wanted) => client == Some(*wanted),
             Self::Role(role) if role != LEADER => {
                 let node = node.filter(|node| is_in_run(*node, scope));
                 node.is_some_and(|node| role_of(node, Some(facts), scope) == role)

@@ -32,7 +32,7 @@ impl Expr {
     /// Whether `field` is the first step of some path in the expression.
     pub(super) fn starts_a_path_with(&self, field: &str) -> bool {
         let in_path =
-            |path: &Path| matches!(path.steps.first(), Some(Step::Field(own)) if own == field);
+            |path: &Path| matches!(path.steps.first(), Some(Step::Field(name)) if name == field);
         let in_part = |part: &Self| part.starts_a_path_with(field);
         match self {
             Self::Literal(_) => false,

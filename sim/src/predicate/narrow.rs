@@ -20,7 +20,7 @@ impl Predicate {
                 all.push(condition);
                 Expr::And(all)
             }
-            Some(own) => Expr::And(vec![own, condition]),
+            Some(present) => Expr::And(vec![present, condition]),
         };
         Self::of_parts(self.event, Some(condition), self.occurrence)
     }

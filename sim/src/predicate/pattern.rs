@@ -107,8 +107,8 @@ impl EventKind {
     /// All of them.
     pub fn all() -> impl Iterator<Item = Self> {
         let events = ActionKind::ALL.iter().filter_map(|kind| kind.traits().event);
-        let outcomes = events.filter(|event| matches!(event, Self::Deed(_)));
-        Self::ALL.iter().copied().chain(outcomes)
+        let actions = events.filter(|event| matches!(event, Self::Deed(_)));
+        Self::ALL.iter().copied().chain(actions)
     }
 
     /// The kind that `word` means.

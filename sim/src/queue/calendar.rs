@@ -156,7 +156,7 @@ impl Calendar {
         if TODAY_MAX <= self.keys.len() {
             return false;
         }
-        let place = self.keys.partition_point(|own| key < *own);
+        let place = self.keys.partition_point(|stored| key < *stored);
         self.keys.insert(place, key);
         self.habits.aside += 1;
         true
@@ -304,12 +304,12 @@ fn sink(keys: &mut [Key], key: Key) -> usize {
     let mut others = keys.iter_mut().rev();
     let Some(mut hole) = others.next() else { return 0 };
     let mut moves = 0;
-    for own in others {
-        if key < *own {
+    for stored in others {
+        if key < *stored {
             break;
         }
-        *hole = *own;
-        hole = own;
+        *hole = *stored;
+        hole = stored;
         moves += 1;
     }
     *hole = key;

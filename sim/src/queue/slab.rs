@@ -47,10 +47,10 @@ impl<T> Slab<T> {
     pub(super) fn put(
         &mut self,
         (time, order): (SimTime, u64),
-        (own, next): (u32, u32),
+        (index, next): (u32, u32),
         payload: T,
     ) {
-        let slot = &mut self.slots[own as usize];
+        let slot = &mut self.slots[index as usize];
         self.free = slot.link as u32 & NO_SLOT;
         slot.time = time;
         slot.link = order << SLOT_BITS | u64::from(next);
@@ -107,9 +107,9 @@ impl<T> Slab<T> {
     /// All payloads with their keys, in no particular order.
     pub(super) fn iter(&self) -> impl Iterator<Item = (Key, &T)> {
         let slots = (0..).zip(&self.slots);
-        slots.filter_map(|(own, slot)| {
+        slots.filter_map(|(index, slot)| {
             let payload = slot.payload.as_ref()?;
-            Some((Key::new(slot.time, slot.link >> SLOT_BITS, own), payload))
+            Some((Key::new(slot.time, slot.link >> SLOT_BITS, index), payload))
         })
     }
 

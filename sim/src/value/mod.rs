@@ -141,7 +141,7 @@ impl Value {
     }
 
     fn is_text(&self, text: &str) -> bool {
-        matches!(self, Self::Text(own) if own == text)
+        matches!(self, Self::Text(held) if held == text)
     }
 }
 

@@ -184,9 +184,9 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         id: NodeId,
     ) -> Result<bool, QueueError> {
-        let own = self.nodes[id.index()].incarnation;
+        let current = self.nodes[id.index()].incarnation;
         let taken = self.queue.take(|pending| {
-            matches!(pending.what, What::Synced { node, incarnation, .. } if node == id && incarnation == own)
+            matches!(pending.what, What::Synced { node, incarnation, .. } if node == id && incarnation == current)
         });
         let Some(Pending { cause, what }) = taken else { return Ok(false) };
         let order = self.order_forced(item, &what);

@@ -78,10 +78,10 @@ impl<N: Node> World<N> {
         let Some(generator) = &self.setup.generator else { return next };
         let stream = StreamId::new(Domain::Workload, id.0, OPERATIONS);
         let numbers = client.drawn + 1..;
-        let own =
+        let operations =
             numbers.map_while(|drawn| generator(id, drawn, &mut self.randomness.at(stream, drawn)));
         let missing = count - next.len();
-        next.extend(own.take(missing));
+        next.extend(operations.take(missing));
         next
     }
 

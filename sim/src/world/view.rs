@@ -175,7 +175,7 @@ impl<N: Node> World<N> {
         &self,
     ) -> impl Iterator<Item = (MessageAddress, &<N::Protocol as Protocol>::Message)> {
         self.stage_access.look_for("the messages on the wire");
-        self.kept_back.iter().filter_map(|own| own.pending.message())
+        self.kept_back.iter().filter_map(|held| held.pending.message())
     }
 
     /// The directed pairs that are cut, in order. Messages that arrive there are lost.

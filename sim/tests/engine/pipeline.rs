@@ -181,14 +181,14 @@ fn a_disturbance_makes_links_narrow_and_never_wider() {
         let fault = LinkFault::Bandwidth(Bandwidth { bytes_per_second: rate * size, queue: None });
         Action::Disturb(Disturbance { filter: MessageFilter::default(), fault })
     };
-    let heard = |own: Option<u64>, disturbed: u64| {
+    let heard = |base: Option<u64>, disturbed: u64| {
         let late = Script::new()
             .on(On::Start, [Act::Set(Timer::Election, 10)])
             .on(On::Rings(Timer::Election), pings(2, 3));
         let mut setup = lab([late, idle()]);
         setup.links.default.latency = Law::default();
         setup.links.default.bandwidth =
-            own.map(|rate| Bandwidth { bytes_per_second: rate * size, queue: None });
+            base.map(|rate| Bandwidth { bytes_per_second: rate * size, queue: None });
         setup.plan.items = vec![at_time(1, narrow(disturbed))];
         let world = after_a_second(setup);
         let last = diary(&world, N2).last().map(|line| (*line).to_string());

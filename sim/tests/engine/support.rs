@@ -130,7 +130,7 @@ impl Puppet {
     fn live(&mut self, when: &On, what: &str, ctx: &mut Ctx<'_>) {
         let time = ctx.now().since(orrery_sim::LocalTime::from_nanos(0));
         self.diary.push(format!("{time} {what}"));
-        let acts: Vec<Act> = (self.script.0.iter().filter(|(own, _)| own.covers(when)))
+        let acts: Vec<Act> = (self.script.0.iter().filter(|(trigger, _)| trigger.covers(when)))
             .flat_map(|(_, acts)| acts.clone())
             .collect();
         for act in acts {

@@ -52,9 +52,9 @@ fn messages_of_an_ordered_link_stay_in_order_among_shuffled_ones() {
         let lines = heard(at_once(seed, TiePolicy::Shuffled, Order::Fifo, 3));
         for sender in 2..2 + SENDERS {
             let of_it = format!("from n{sender}");
-            let own: Vec<&String> = lines.iter().filter(|line| line.contains(&of_it)).collect();
-            assert_eq!(own.len(), 3, "{lines:?}");
-            assert!(own.is_sorted(), "{lines:?}");
+            let at_node: Vec<&String> = lines.iter().filter(|line| line.contains(&of_it)).collect();
+            assert_eq!(at_node.len(), 3, "{lines:?}");
+            assert!(at_node.is_sorted(), "{lines:?}");
         }
         let firsts: BTreeSet<char> =
             lines.iter().take(2).filter_map(|l| l.chars().last()).collect();

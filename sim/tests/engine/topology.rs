@@ -98,8 +98,8 @@ fn places_decide_how_long_messages_travel() {
     assert_eq!(diary(&world, N3), ["1ms Ping(1) from n1"]);
     // A link with an override has its own latency. A link without one has the default loss.
     let mut setup = placed(racks);
-    let own = Link { latency: Law::Constant(ms(50)), ..Link::default() };
-    setup.links.overrides.insert((N1, N2), own);
+    let slow = Link { latency: Law::Constant(ms(50)), ..Link::default() };
+    setup.links.overrides.insert((N1, N2), slow);
     setup.links.default.loss = Probability::ALWAYS;
     let world = after_a_second(setup);
     assert_eq!(diary(&world, N2), ["50ms Ping(1) from n1"]);

@@ -245,14 +245,14 @@ impl Node for Host {
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
         match timer {
             Timer::Work(unit) => {
-                self.computing.retain(|own| *own != unit);
+                self.computing.retain(|other| *other != unit);
                 let value = square(unit) + u64::from(happens(self.parameters.wrong, ctx));
                 ctx.send(SERVER, Message::Result { unit, value });
             }
             Timer::Deadline(unit, host) => {
                 let Some(ballot) = self.open.get_mut(&unit) else { return };
                 ctx.note(Note::Overdue { unit, host });
-                ballot.awaited.retain(|own| *own != host);
+                ballot.awaited.retain(|other| *other != host);
                 ballot.issue(unit, &self.parameters, ctx);
             }
         }
@@ -299,7 +299,7 @@ impl Host {
             return;
         }
         ballot.votes.push((host, value));
-        ballot.awaited.retain(|own| *own != host);
+        ballot.awaited.retain(|other| *other != host);
         ctx.cancel_timer(Timer::Deadline(unit, host));
         let voters: Vec<NodeId> = ballot.voters(value).collect();
         if voters.len() < self.parameters.quorum as usize {

@@ -112,7 +112,8 @@ impl Registration for AllReduce {
     fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let workers = || world.up().map(|(_, worker)| worker);
         let sent: usize = workers().map(|worker| worker.values_sent).sum();
-        let is_done = workers().filter(|own| own.is_done()).count() == world.node_count() as usize;
+        let is_done =
+            workers().filter(|worker| worker.is_done()).count() == world.node_count() as usize;
         vec![
             workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),
             ratio(sent, workers().map(|worker| worker.values.len()).sum()),
@@ -243,8 +244,8 @@ impl Worker {
 
     fn merge(&mut self, step: usize, values: &[u64]) {
         let ((chunk, places), workers) = (self.chunk(step + 1), self.summands.len());
-        for (own, value) in self.values[places].iter_mut().zip(values) {
-            *own = if step < workers - 1 { *own + value } else { *value };
+        for (sum, value) in self.values[places].iter_mut().zip(values) {
+            *sum = if step < workers - 1 { *sum + value } else { *value };
         }
         self.summands[chunk] = workers.min(step + 2);
     }

@@ -322,7 +322,7 @@ impl Node for Learner {
 
 impl Learner {
     fn has_update_of(&self, client: NodeId) -> bool {
-        self.updates.iter().any(|(own, _)| *own == client)
+        self.updates.iter().any(|(sender, _)| *sender == client)
     }
 
     fn ask_clients(&self, ctx: &mut Ctx<'_>) {

@@ -54,17 +54,17 @@ impl Attack {
     }
 
     /// The attacker publishes when the merchant has accepted the purchase and the secret branch is longer (Rosenfeld 2014).
-    fn race(&mut self, own: usize, parameters: &Parameters, ctx: &mut Ctx<'_>) -> bool {
+    fn race(&mut self, ours: usize, parameters: &Parameters, ctx: &mut Ctx<'_>) -> bool {
         let honest = self.public_height;
         let confirmations = self.purchase_height.map_or(0, |height| honest + 1 - height);
-        if parameters.confirmations as usize <= confirmations && honest < own {
-            self.publish(own, ctx);
+        if parameters.confirmations as usize <= confirmations && honest < ours {
+            self.publish(ours, ctx);
             return true;
         }
-        let is_hopeless = |deficit| own + deficit <= honest + 1;
+        let is_hopeless = |deficit| ours + deficit <= honest + 1;
         let gives_up = parameters.hopeless_deficit().is_some_and(is_hopeless);
         if gives_up {
-            ctx.note(Note::Abandoned { behind: honest - own });
+            ctx.note(Note::Abandoned { behind: honest - ours });
         }
         gives_up
     }

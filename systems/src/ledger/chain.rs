@@ -133,7 +133,7 @@ impl Chain {
     pub(super) fn switch_to(&mut self, tip: &Arc<Block>) -> Vec<Arc<Block>> {
         let parent = |block: &&Arc<Block>| self.known.get(&block.parent?);
         let is_new = |block: &&Arc<Block>| {
-            self.blocks.get(block.height - 1).is_none_or(|own| own.hash != block.hash)
+            self.blocks.get(block.height - 1).is_none_or(|known| known.hash != block.hash)
         };
         let branch: Vec<_> = std::iter::successors(Some(tip), parent).take_while(is_new).collect();
         let undone = self.blocks.split_off(tip.height - branch.len());

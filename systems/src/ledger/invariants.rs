@@ -39,7 +39,7 @@ fn no_double_spend((): &mut (), step: &Step<Ledger>, world: World<'_>) -> Facts 
     }
     let mut accounts = Accounts::new(world.node_count());
     chain.blocks.iter().take(block.height - 1).for_each(|earlier| accounts.book(earlier, 1));
-    let Some(payment) = block.payments.iter().find(|own| !accounts.admit(own)) else {
+    let Some(payment) = block.payments.iter().find(|payment| !accounts.admit(payment)) else {
         return vec![];
     };
     let (payer, number) = (payment.payer.index(), payment.number);
@@ -56,7 +56,7 @@ fn no_double_spend((): &mut (), step: &Step<Ledger>, world: World<'_>) -> Facts 
 /// An honest miner knows no chain with more work than its own.
 fn most_work((): &mut (), step: &Step<Ledger>, world: World<'_>) -> Facts {
     let Some((id, chain)) = chain_of(step, world) else { return vec![] };
-    let (own, most) = (chain.work(), chain.most_work);
-    let fact = || format!("follows a chain with work {own}, and knows one with work {most}");
-    if own == most || world.config(id).is_attacker(id) { vec![] } else { vec![(id, fact())] }
+    let (followed, most) = (chain.work(), chain.most_work);
+    let fact = || format!("follows a chain with work {followed}, and knows one with work {most}");
+    if followed == most || world.config(id).is_attacker(id) { vec![] } else { vec![(id, fact())] }
 }

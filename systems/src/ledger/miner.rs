@@ -101,7 +101,10 @@ impl Node for Miner {
             .column("work", self.chain.work())
             .column("coins", accounts.balances[self.next.0.index()])
             .column("stale", known.len() - blocks.len())
-            .column("unsent", listed(Tone::Warning, self.spreading.iter().map(|own| own.height)))
+            .column(
+                "unsent",
+                listed(Tone::Warning, self.spreading.iter().map(|block| block.height)),
+            )
             .strip("by", 1..blocks.len() as u64 + 1, slot)
             .curve("height", Combine::Highest, blocks.len());
         Some(sketch)
@@ -250,7 +253,9 @@ impl Miner {
         let common = common.min(self.confirmed);
         let (accepted, branch) = (receipts(&undone[..self.confirmed - common]), &self.chain.blocks);
         let kept = receipts(&branch[common..]);
-        for &Payment { payer, amount, .. } in accepted.iter().filter(|own| !kept.contains(own)) {
+        for &Payment { payer, amount, .. } in
+            accepted.iter().filter(|payment| !kept.contains(payment))
+        {
             ctx.note(Note::Reversed { payer, amount });
         }
         let depth = self.parameters.confirmations.max(1) as usize;

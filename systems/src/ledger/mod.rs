@@ -108,7 +108,7 @@ impl Registration for Ledger {
         vec![
             under(Strategy::Honest).and_then(|_| ratio(forked, blocks)),
             under(Strategy::DoubleSpend)
-                .map(|own| (own.mined_by(ATTACKER, 0, 1) == Some(1)).into()),
+                .map(|chain| (chain.mined_by(ATTACKER, 0, 1) == Some(1)).into()),
             revenue.and_then(|revenue| ratio(revenue, blocks)),
             deepest.try_into().ok(),
             Some(reversed),

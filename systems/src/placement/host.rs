@@ -101,7 +101,7 @@ impl Node for Host {
                 ctx.send(from, Message::Stored(batch));
             }
             Message::Moved(batch) => {
-                let route = |own: &Batch| (own.epoch, own.from, own.to);
+                let route = |of: &Batch| (of.epoch, of.from, of.to);
                 let Ok(place) = self.open.binary_search_by_key(&route(&batch), route) else {
                     return;
                 };
@@ -140,17 +140,17 @@ impl Node for Host {
 
     fn label(data: Labelled<'_, Placement>) -> Option<String> {
         use Message::{Move, Moved, Store, Stored};
-        let (kind, own) = match data {
-            Labelled::Message(it @ (Move(own) | Store(own) | Stored(own) | Moved(own))) => {
-                (Kind::of(it), own)
+        let (kind, batch) = match data {
+            Labelled::Message(it @ (Move(batch) | Store(batch) | Stored(batch) | Moved(batch))) => {
+                (Kind::of(it), batch)
             }
-            Labelled::Record(it @ (Record::Stored(own) | Record::Dropped(own))) => {
-                (Kind::of(it), own)
+            Labelled::Record(it @ (Record::Stored(batch) | Record::Dropped(batch))) => {
+                (Kind::of(it), batch)
             }
             Labelled::Record(Record::Epoch { epoch, .. }) => return Some(format!("Epoch {epoch}")),
             _ => return None,
         };
-        Some(format!("{kind} {} keys, {} to {}", own.keys.len(), own.from, own.to))
+        Some(format!("{kind} {} keys, {} to {}", batch.keys.len(), batch.from, batch.to))
     }
 }
 

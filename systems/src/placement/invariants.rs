@@ -23,8 +23,7 @@ fn no_key_lost((): &mut (), step: &Step<Placement>, world: World<'_>) -> Facts {
     let (&[Note::Dropped { epoch, heir }], Some(id)) = (&step.notes[..], step.handled_by) else {
         return vec![];
     };
-    let is_it =
-        |own: &_| matches!(own, Record::Stored(own) if (own.epoch, own.from) == (epoch, id));
+    let is_it = |record: &_| matches!(record, Record::Stored(batch) if (batch.epoch, batch.from) == (epoch, id));
     let fact = (id, format!("deleted the keys that go to {heir}, which has not stored them"));
     if world.journal(heir).records().any(is_it) { vec![] } else { vec![fact] }
 }
@@ -38,12 +37,14 @@ fn minimal_movement((): &mut (), step: &Step<Placement>, world: World<'_>) -> Fa
 
 /// In the end, every server has exactly the keys that the scheme gives it.
 fn misplaced(world: World<'_>) -> Facts {
-    let Some(salt) = world.node(CONTROLLER).and_then(|own| own.salt) else { return vec![] };
-    let mut own = vec![vec![]; world.node_count() as usize];
+    let Some(salt) = world.node(CONTROLLER).and_then(|controller| controller.salt) else {
+        return vec![];
+    };
+    let mut expected = vec![vec![]; world.node_count() as usize];
     let homes = owners(world.config(CONTROLLER), salt, world.node_count() - 1);
-    homes.into_iter().zip(0..).for_each(|(home, key)| own[home.index()].push(key));
-    let wrong = world.up().filter(|(id, host)| !host.keys.iter().eq(&own[id.index()]));
+    homes.into_iter().zip(0..).for_each(|(home, key)| expected[home.index()].push(key));
+    let wrong = world.up().filter(|(id, host)| !host.keys.iter().eq(&expected[id.index()]));
     wrong
-        .map(|(id, _)| (id, format!("has other keys than its {}", own[id.index()].len())))
+        .map(|(id, _)| (id, format!("has other keys than its {}", expected[id.index()].len())))
         .collect()
 }

@@ -112,11 +112,14 @@ impl Registration for Placement {
 /// The statistics, from the keys that the servers received in each epoch. `None` until both epochs have ended.
 fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
     let parameters = world.config(CONTROLLER);
-    let controller = world.node(CONTROLLER).filter(|own| own.epoch == 2 && own.open.is_empty())?;
+    let controller = world
+        .node(CONTROLLER)
+        .filter(|controller| controller.epoch == 2 && controller.open.is_empty())?;
     let hosts = NodeId::all(world.node_count()).skip(1).map(|id| Some(world.node(id)?.received));
     let received: Vec<[u64; 2]> = hosts.collect::<Option<_>>()?;
     let (servers, keys) = (world.node_count() - 2, parameters.keys.into());
-    let mut shares: Vec<u64> = received.iter().take(servers as usize).map(|own| own[0]).collect();
+    let mut shares: Vec<u64> =
+        received.iter().take(servers as usize).map(|counts| counts[0]).collect();
     let peak = ratio(shares.iter().max()? * u64::from(servers), keys);
     if parameters.scheme == Scheme::Ring {
         shares = scheme::arcs(&scheme::ring(parameters, controller.salt?, servers), servers);
@@ -124,6 +127,6 @@ fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
     let sum = |power| shares.iter().map(|share| u128::from(*share).pow(power)).sum::<u128>();
     let (square, scale) = (sum(1).pow(2), u128::from(BILLION));
     let variance = ((u128::from(servers) * sum(2) - square) * scale).checked_div(square)?;
-    let moved = ratio(received.iter().map(|own| own[1]).sum(), keys);
+    let moved = ratio(received.iter().map(|counts| counts[1]).sum(), keys);
     Some([(variance * scale).isqrt().try_into().ok(), variance.try_into().ok(), peak, moved])
 }

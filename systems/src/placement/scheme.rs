@@ -37,8 +37,8 @@ pub(crate) const fn hash(salt: u64, value: u64) -> u64 {
 /// The points of the servers on the ring, in order. Servers are numbered from 0.
 pub(super) fn ring(parameters: &Parameters, salt: u64, servers: u32) -> Vec<(u64, u32)> {
     let points = |server| {
-        let own = hash(salt, u64::from(server) + 1);
-        (0..parameters.points).map(move |point| (hash(own, point.into()), server))
+        let seed = hash(salt, u64::from(server) + 1);
+        (0..parameters.points).map(move |point| (hash(seed, point.into()), server))
     };
     let mut ring: Vec<_> = (0..servers).flat_map(points).collect();
     ring.sort_unstable();

@@ -55,7 +55,7 @@ impl Agenda {
     }
 
     fn entries(&mut self, timer: Timer) -> &mut Entries {
-        let place = self.0.iter().position(|(own, _)| *own == timer).unwrap_or_else(|| {
+        let place = self.0.iter().position(|(known, _)| *known == timer).unwrap_or_else(|| {
             self.0.push((timer, Entries::new()));
             self.0.len() - 1
         });

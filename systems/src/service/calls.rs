@@ -85,8 +85,8 @@ impl Calls {
     }
 
     pub(super) fn start(&mut self, mut job: Job, target: Target, io: &mut Io<'_, '_>) {
-        let own = self.part.deadline.map(|deadline| job.arrived + deadline);
-        job.deadline = job.deadline.into_iter().chain(own).min();
+        let local = self.part.deadline.map(|deadline| job.arrived + deadline);
+        job.deadline = job.deadline.into_iter().chain(local).min();
         let rest = match target {
             Target::Calls => 0..self.part.calls.len(),
             Target::Authority => self.part.calls.len()..self.routes.len(),

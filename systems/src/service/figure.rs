@@ -80,10 +80,12 @@ fn link(route: &Route) -> Option<String> {
     match (route.circuit, &route.autoscaler) {
         (Circuit::Open { .. }, _) => Some("breaker open".into()),
         (Circuit::HalfOpen { .. }, _) => Some("breaker half-open".into()),
-        (_, Some(own)) if own.active < own.wanted => {
-            Some(format!("{} active, {} booting", own.active, own.wanted - own.active))
-        }
-        (_, Some(own)) => Some(format!("{} active", own.active)),
+        (_, Some(autoscaler)) if autoscaler.active < autoscaler.wanted => Some(format!(
+            "{} active, {} booting",
+            autoscaler.active,
+            autoscaler.wanted - autoscaler.active
+        )),
+        (_, Some(autoscaler)) => Some(format!("{} active", autoscaler.active)),
         _ if route.bytes() == 0 => None,
         _ => {
             let (megabytes, cents) = (route.bytes() / 1_000_000, route.cost() / 10_000_000);
@@ -117,9 +119,9 @@ const fn word(status: Status) -> &'static str {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::Request { request: own, left: None, .. } => request(own),
-            Self::Request { request: own, left: Some(left), .. } => {
-                format!("{}, {} left", request(own), short(*left))
+            Self::Request { request: id, left: None, .. } => request(id),
+            Self::Request { request: id, left: Some(left), .. } => {
+                format!("{}, {} left", request(id), short(*left))
             }
             Self::Reply { id, answer: Answer { status, version, is_hit, is_cold, .. }, .. } => {
                 let version = if *version == 0 { String::new() } else { format!(" v{version}") };
@@ -136,7 +138,7 @@ impl Facts for Timer {}
 impl Facts for Record {
     fn facts(&self) -> String {
         match self {
-            Self::Applied(own) | Self::Accepted(own) => request(own),
+            Self::Applied(id) | Self::Accepted(id) => request(id),
             Self::Delivered { sequence } => format!("message {sequence}"),
             Self::Revoked { token } => format!("token of {token}"),
         }

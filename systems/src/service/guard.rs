@@ -55,7 +55,9 @@ impl Guard {
     fn check_nonce(&mut self, request: &Request, io: &Io<'_, '_>) -> Result<(), Reason> {
         let Some(skew) = self.settings.skew else { return Ok(()) };
         let (now, signed) = (io.ctx.wall_clock(), request.signed);
-        while let Some(oldest) = self.nonces.first_entry().filter(|own| own.key().0 + skew < now) {
+        while let Some(oldest) =
+            self.nonces.first_entry().filter(|entry| entry.key().0 + skew < now)
+        {
             self.forgotten = self.forgotten.max(Some(oldest.remove_entry().0.0));
         }
         if signed + skew < now || now + skew < signed || Some(signed) <= self.forgotten {

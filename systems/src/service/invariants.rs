@@ -72,25 +72,27 @@ pub(super) fn of(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
     let has_deadline = any(&|part| part.deadline.is_some());
     local("Conservation", "Little 1961", conservation, &|_| true);
     local("Retry Limit", "Beyer et al. 2016, chapter 22", retry_limit, &|part| {
-        calls(part, |own| own.timeout.is_some() || 0 < own.retries.most || own.hedge.is_some())
+        calls(part, |policy| {
+            policy.timeout.is_some() || 0 < policy.retries.most || policy.hedge.is_some()
+        })
     });
     local("One Probe", "Nygard, Release It!", one_probe, &|part| {
-        calls(part, |own| own.breaker.is_some())
+        calls(part, |policy| policy.breaker.is_some())
     });
     local("No Late Work", "Beyer et al. 2016, chapter 22", late_work, &|part| {
-        has_deadline && server_of(part).is_some_and(|own| own.drops_late)
+        has_deadline && server_of(part).is_some_and(|server| server.drops_late)
     });
     local(
         "Rate Limit",
         "Turner 1986",
         rate_limit,
-        &|part| matches!(part.settings, Settings::Gate(own) if own.rate.is_some()),
+        &|part| matches!(part.settings, Settings::Gate(gate) if gate.rate.is_some()),
     );
     local("Effect Once", "Birrell and Nelson 1984", effect_once, &|part| {
         sizing::promises_once(parts, part.address.index)
     });
     local("Never Oversold", "O'Neil 1986", oversold, &|part| {
-        store_of(part).is_some_and(|own| own.stock != UNLIMITED)
+        store_of(part).is_some_and(|store| store.stock != UNLIMITED)
     });
     let has_store = any(&|part| part.address.kind == Kind::Store);
     local("Purged Stays Purged", "Nishtala et al. 2013", purged, &|part| {
@@ -99,14 +101,15 @@ pub(super) fn of(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
     local("Halt on Failure", "Beyer et al. 2016, chapter 27", halt, &|part| {
         part.address.kind == Kind::Rollout
     });
-    let has_ttl = any(&|part| matches!(&part.settings, Settings::Cache(own) if own.ttl.is_some()));
+    let has_ttl =
+        any(&|part| matches!(&part.settings, Settings::Cache(cache) if cache.ttl.is_some()));
     if parts.is_empty() || has_ttl && has_one_history(parts) {
         all.push(Invariant::always("Freshness", "RFC 9111, section 4.2", freshness));
     }
     if any(&|part| part.authority.is_some()) {
         all.push(Invariant::always("Revocation", "RFC 7662, section 4", revocation));
     }
-    if any(&|part| matches!(part.settings, Settings::Guard(own) if own.skew.is_some())) {
+    if any(&|part| matches!(part.settings, Settings::Guard(guard) if guard.skew.is_some())) {
         all.push(Invariant::always("No Replay", "RFC 4120, section 3.2.3", no_replay));
     }
     if any(&is_durable) {
@@ -122,7 +125,7 @@ pub(super) fn of(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
 }
 
 fn server_of(part: &Part) -> Option<&server::Settings> {
-    if let Settings::Server(own) = &part.settings { Some(own) } else { None }
+    if let Settings::Server(server) = &part.settings { Some(server) } else { None }
 }
 
 fn store_of(part: &Part) -> Option<&store::Settings> {
@@ -131,7 +134,7 @@ fn store_of(part: &Part) -> Option<&store::Settings> {
 
 fn is_durable(part: &Part) -> bool {
     match part.settings {
-        Settings::Broker(own) => own.guarantee != Guarantee::AtMostOnce,
+        Settings::Broker(broker) => broker.guarantee != Guarantee::AtMostOnce,
         _ => part.address.kind == Kind::Store,
     }
 }
@@ -139,33 +142,35 @@ fn is_durable(part: &Part) -> bool {
 /// Whether one node makes all versions of a key, so that versions can be compared.
 fn has_one_history(parts: &[Part]) -> bool {
     let mut calls =
-        parts.iter().flat_map(|part| &part.calls).filter(|own| own.to.kind == Kind::Store);
+        parts.iter().flat_map(|part| &part.calls).filter(|policy| policy.to.kind == Kind::Store);
     parts.iter().filter_map(store_of).count() == 1
-        && calls.all(|own| own.to.count == 1 || own.balance == Balance::Key && own.fan_out == 1)
+        && calls.all(|policy| {
+            policy.to.count == 1 || policy.balance == Balance::Key && policy.fan_out == 1
+        })
 }
 
 /// Each request is in exactly one place, no limit is exceeded, and no worker is idle while requests wait.
 fn conservation(member: &Member, _: &Step<Service>) -> Option<String> {
     let (calling, ended) = (member.calls.jobs(), member.common.ok + member.common.failed);
     match &member.state {
-        State::Source(own) if own.issued != ended + calling => Some(format!(
+        State::Source(source) if source.issued != ended + calling => Some(format!(
             "sent {} requests, of which {ended} have ended and {calling} are open",
-            own.issued
+            source.issued
         )),
-        State::Gate(own) if own.open != calling || own.settings.concurrency < calling => {
-            Some(format!("counts {} open requests and has {calling}", own.open))
+        State::Gate(gate) if gate.open != calling || gate.settings.concurrency < calling => {
+            Some(format!("counts {} open requests and has {calling}", gate.open))
         }
-        State::Cache(own) if own.contents.capacity < own.contents.len() => {
-            Some(format!("holds {} copies, more than its capacity", own.contents.len()))
+        State::Cache(cache) if cache.contents.capacity < cache.contents.len() => {
+            Some(format!("holds {} copies, more than its capacity", cache.contents.len()))
         }
-        State::Server(own) => {
-            let (queued, tasks, busy) = (own.queue.len() as u64, own.tasks(), own.busy);
-            let server::Settings { workers, queue, is_blocking, .. } = *own.settings;
+        State::Server(state) => {
+            let (queued, tasks, busy) = (state.queue.len() as u64, state.tasks(), state.busy);
+            let server::Settings { workers, queue, is_blocking, .. } = *state.settings;
             let working = if is_blocking { tasks } else { tasks - calling };
-            if own.received != ended + queued + tasks {
+            if state.received != ended + queued + tasks {
                 Some(format!(
                     "received {} requests, ended {ended} and has {}",
-                    own.received,
+                    state.received,
                     queued + tasks
                 ))
             } else if busy != working {
@@ -205,41 +210,42 @@ fn one_probe(member: &Member, _: &Step<Service>) -> Option<String> {
 }
 
 fn late_work(member: &Member, _: &Step<Service>) -> Option<String> {
-    let is_late = matches!(&member.state, State::Server(own) if 0 < own.begun_late);
+    let is_late = matches!(&member.state, State::Server(server) if 0 < server.begun_late);
     is_late.then(|| "began to work on a request after its deadline".into())
 }
 
 fn rate_limit(member: &Member, _: &Step<Service>) -> Option<String> {
-    let State::Gate(own) = &member.state else { return None };
-    let (most, worst, window) = (own.settings.allowance()?, own.worst_window, own.settings.window);
+    let State::Gate(gate) = &member.state else { return None };
+    let (most, worst, window) =
+        (gate.settings.allowance()?, gate.worst_window, gate.settings.window);
     (most < worst.into())
         .then(|| format!("admitted {worst} requests within {window}, and may admit {most}"))
 }
 
 fn effect_once(member: &Member, _: &Step<Service>) -> Option<String> {
-    let State::Server(own) = &member.state else { return None };
-    own.store.as_ref()?.duplicate.map(|id| format!("applied the request {id} twice"))
+    let State::Server(server) = &member.state else { return None };
+    server.store.as_ref()?.duplicate.map(|id| format!("applied the request {id} twice"))
 }
 
 fn oversold(member: &Member, _: &Step<Service>) -> Option<String> {
-    let State::Server(own) = &member.state else { return None };
-    let store = own.store.as_ref().filter(|store| store.settings.stock < store.writes)?;
+    let State::Server(server) = &member.state else { return None };
+    let store = server.store.as_ref().filter(|store| store.settings.stock < store.writes)?;
     Some(format!("sold {} items from a stock of {}", store.writes, store.settings.stock))
 }
 
 fn purged(member: &Member, step: &Step<Service>) -> Option<String> {
-    let State::Cache(own) = &member.state else { return None };
+    let State::Cache(cache) = &member.state else { return None };
     let Some(Note::Hit { key, version, .. }) = step.notes.first() else { return None };
-    let floor = own.floors.get(key).filter(|floor| version < *floor)?;
+    let floor = cache.floors.get(key).filter(|floor| version < *floor)?;
     Some(format!(
         "served version {version} of key {key} after a purge of all below version {floor}"
     ))
 }
 
 fn halt(member: &Member, step: &Step<Service>) -> Option<String> {
-    let State::Rollout(own) = &member.state else { return None };
+    let State::Rollout(rollout) = &member.state else { return None };
     let Some(&Note::Wave { devices, updated, healthy }) = step.notes.first() else { return None };
-    own.settings.is_too_many(updated - healthy, updated).then(|| {
+    rollout.settings.is_too_many(updated - healthy, updated).then(|| {
         format!("updates {devices} more devices, although only {healthy} of {updated} are healthy")
     })
 }
@@ -256,11 +262,12 @@ fn freshness(
             (&Note::Written { key, version }, _) => {
                 replaced.insert((key, version - 1), step.time);
             }
-            (&Note::Hit { key, version, .. }, State::Cache(own)) => {
-                let Some((ttl, since)) = own.settings.ttl.zip(replaced.get(&(key, version))) else {
+            (&Note::Hit { key, version, .. }, State::Cache(cache)) => {
+                let Some((ttl, since)) = cache.settings.ttl.zip(replaced.get(&(key, version)))
+                else {
                     continue;
                 };
-                let (stale, most) = (step.time.since(*since), ttl + own.settings.grace);
+                let (stale, most) = (step.time.since(*since), ttl + cache.settings.grace);
                 if most < stale {
                     let fact = format!(
                         "served version {version} of key {key} {stale} after it was replaced"
@@ -284,12 +291,12 @@ fn revocation(
     for note in &step.notes {
         match (note, &member.state, &member.part.0.authority) {
             (Note::Revoked { token }, ..) => _ = revoked.insert((id.0, token.0.into()), step.time),
-            (Note::Admitted { token, waited, .. }, State::Guard(own), Some(authority)) => {
+            (Note::Admitted { token, waited, .. }, State::Guard(guard), Some(authority)) => {
                 let ago = |node: NodeId| {
                     revoked.get(&(node.0, token.0.into())).map(|at| step.time.since(*at))
                 };
                 let ago = authority.to.nodes().map(ago).min().flatten().unwrap_or(Duration::ZERO);
-                let remember = own.settings.remember;
+                let remember = guard.settings.remember;
                 if remember + *waited < ago {
                     let fact = format!("admitted the token of {token} {ago} after its revocation");
                     return vec![(id, format!("{fact}, and may do so for {remember}"))];
@@ -308,7 +315,7 @@ fn no_replay(
     world: World<'_>,
 ) -> Facts {
     let Some((guard, member)) = handler(step, world) else { return vec![] };
-    if !matches!(&member.state, State::Guard(own) if own.settings.skew.is_some()) {
+    if !matches!(&member.state, State::Guard(guard) if guard.settings.skew.is_some()) {
         return vec![];
     }
     let replayed = step.notes.iter().filter_map(|note| match *note {
@@ -328,7 +335,8 @@ fn lost(world: World<'_>) -> Facts {
     for (id, member) in world.up() {
         let State::Source(source) = &member.state else { continue };
         let is_kept = |first: NodeId| is_durable(&world.config(first).0);
-        let Some(keeper) = source.settings.keeper.as_ref().filter(|own| is_kept(own.first)) else {
+        let Some(keeper) = source.settings.keeper.as_ref().filter(|keeper| is_kept(keeper.first))
+        else {
             continue;
         };
         let kept: BTreeSet<RequestId> =

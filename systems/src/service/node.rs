@@ -182,18 +182,18 @@ pub(super) enum State {
     Rollout(Rollout),
 }
 
-/// Evaluates `$then` with `$own` bound to the state of whichever kind.
+/// Evaluates `$then` with `$kind` bound to the state of whichever kind.
 macro_rules! with_kind {
-    ($state:expr, $own:ident => $then:expr) => {
+    ($state:expr, $kind:ident => $then:expr) => {
         match $state {
-            State::Source($own) => $then,
-            State::Gate($own) => $then,
-            State::Server($own) => $then,
-            State::Cache($own) => $then,
-            State::Broker($own) => $then,
-            State::Guard($own) => $then,
-            State::Replayer($own) => $then,
-            State::Rollout($own) => $then,
+            State::Source($kind) => $then,
+            State::Gate($kind) => $then,
+            State::Server($kind) => $then,
+            State::Cache($kind) => $then,
+            State::Broker($kind) => $then,
+            State::Guard($kind) => $then,
+            State::Replayer($kind) => $then,
+            State::Rollout($kind) => $then,
         }
     };
 }
@@ -223,7 +223,7 @@ impl Member {
             match handover {
                 Handover::Call(job, target) => self.calls.start(job, target, io),
                 Handover::Result(job, answer) => {
-                    with_kind!(&mut self.state, own => own.on_result(job, answer, io));
+                    with_kind!(&mut self.state, kind => kind.on_result(job, answer, io));
                 }
             }
         }
@@ -241,16 +241,16 @@ impl Node for Member {
         let is_restart = 0 < start.incarnation;
         let records = &mut start.journal.records();
         let state = match &part.settings {
-            Settings::Source(own) => {
-                State::Source(Source::new(own, &part.address, first, io).into())
+            Settings::Source(settings) => {
+                State::Source(Source::new(settings, &part.address, first, io).into())
             }
-            Settings::Gate(own) => State::Gate(Gate::new(*own, io.now())),
-            Settings::Server(own) => State::Server(Server::new(own, records, io).into()),
-            Settings::Cache(own) => State::Cache(Cache::new(own, is_restart, io).into()),
-            Settings::Broker(own) => State::Broker(Broker::new(*own, records, io)),
-            Settings::Guard(own) => State::Guard(Guard::new(*own, is_restart, io)),
-            Settings::Replayer(own) => State::Replayer(Replayer::new(own)),
-            Settings::Rollout(own) => State::Rollout(Rollout::new(own, first, io)),
+            Settings::Gate(settings) => State::Gate(Gate::new(*settings, io.now())),
+            Settings::Server(settings) => State::Server(Server::new(settings, records, io).into()),
+            Settings::Cache(settings) => State::Cache(Cache::new(settings, is_restart, io).into()),
+            Settings::Broker(settings) => State::Broker(Broker::new(*settings, records, io)),
+            Settings::Guard(settings) => State::Guard(Guard::new(*settings, is_restart, io)),
+            Settings::Replayer(settings) => State::Replayer(Replayer::new(settings)),
+            Settings::Rollout(settings) => State::Rollout(Rollout::new(settings, first, io)),
         };
         let (calls, is_in_crowd) = (Calls::new(part, first), figure::CROWD < ctx.node_count());
         let mut member = Self { part: start.config.clone(), state, calls, common, is_in_crowd };
@@ -266,7 +266,7 @@ impl Node for Member {
                     deadline: left.map(|left| io.now() + left),
                     ..Job::own(request, 0, io.now())
                 };
-                with_kind!(state, own => own.on_request(job, io));
+                with_kind!(state, kind => kind.on_request(job, io));
             }
             Message::Reply { answer, call, attempt, .. } => {
                 calls.on_reply(from, call, attempt, answer, io);
@@ -286,7 +286,7 @@ impl Node for Member {
             Timer::Retry => calls.attempt(number, io),
             Timer::Hedge => calls.hedge(number, io),
             Timer::Scale | Timer::Boot => calls.routes[number as usize].on_scale(timer, number, io),
-            _ => with_kind!(state, own => own.on_alarm(timer, number, io)),
+            _ => with_kind!(state, kind => kind.on_alarm(timer, number, io)),
         });
     }
 
@@ -302,7 +302,7 @@ impl Node for Member {
     }
 
     fn sketch(&self) -> Option<Sketch> {
-        Some(figure::sketch(self, with_kind!(&self.state, own => own.row())))
+        Some(figure::sketch(self, with_kind!(&self.state, kind => kind.row())))
     }
 
     fn label(data: Labelled<'_, Service>) -> Option<String> {

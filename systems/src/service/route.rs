@@ -87,7 +87,8 @@ impl Route {
 
     /// The server for an attempt. A hedge avoids the server of the first attempt, unless the key decides.
     pub(super) fn choose(&mut self, key: u32, avoid: Option<u32>, io: &mut Io<'_, '_>) -> u32 {
-        let active = self.autoscaler.as_ref().map_or(self.policy.to.count, |own| own.active);
+        let active =
+            self.autoscaler.as_ref().map_or(self.policy.to.count, |autoscaler| autoscaler.active);
         let server = match self.policy.balance {
             _ if active == 1 => return 0,
             Balance::Key => return (key - 1) % active,

@@ -128,8 +128,11 @@ impl Server {
             wasted: 0,
             begun_late: 0,
             instances: settings.function.as_ref().map(Instances::new),
-            store: settings.store.as_ref().map(|own| Store::new(own, records)),
-            authority: settings.authority.as_ref().map(|own| Authority::new(own, records, io)),
+            store: settings.store.as_ref().map(|store| Store::new(store, records)),
+            authority: settings
+                .authority
+                .as_ref()
+                .map(|authority| Authority::new(authority, records, io)),
         }
     }
 
@@ -150,7 +153,8 @@ impl Server {
         let (share, slow) = &self.settings.slow;
         let law = if io.chance(*share) { slow } else { &self.settings.service };
         let service = io.draw(law);
-        let placed = self.instances.as_mut().map(|own| own.place(io)).unwrap_or_default();
+        let placed =
+            self.instances.as_mut().map(|instances| instances.place(io)).unwrap_or_default();
         if self.instances.is_some() {
             io.measure(&job, placed.is_cold);
         }
@@ -195,7 +199,8 @@ impl Server {
         if let Some(store) = self.store.as_mut().filter(|_| answer.status == Status::Ok) {
             answer = store.execute(&job.request, saw_stock, io);
         }
-        if self.authority.as_ref().is_some_and(|own| own.has_revoked(job.request.token)) {
+        if self.authority.as_ref().is_some_and(|authority| authority.has_revoked(job.request.token))
+        {
             answer.status = Status::Denied;
         }
         answer.is_cold |= is_cold;

@@ -33,17 +33,17 @@ pub(super) fn complete(parts: &mut [Part]) -> Result<(), String> {
         settings.keeper = keeper(parts, index, &mut vec![false; parts.len()]);
         parts[index].settings = Settings::Source(Arc::new(settings));
     }
-    let counted = sources(parts).filter(|(_, own)| own.is_measured);
-    let counted = counted.map(|(Address { first, count, .. }, own)| {
-        (first.0..first.0 + count, own.warm_up.unwrap_or(0))
+    let counted = sources(parts).filter(|(_, source)| source.is_measured);
+    let counted = counted.map(|(Address { first, count, .. }, source)| {
+        (first.0..first.0 + count, source.warm_up.unwrap_or(0))
     });
     let measured: Measured = counted.collect();
     for index in 0..parts.len() {
         parts[index].measured = Arc::clone(&measured);
-        if matches!(&parts[index].settings, Settings::Cache(own) if own.is_warm) {
+        if matches!(&parts[index].settings, Settings::Cache(cache) if cache.is_warm) {
             let feeds = feeds(parts, index);
-            if let Settings::Cache(own) = &mut parts[index].settings {
-                own.feeds = feeds;
+            if let Settings::Cache(cache) = &mut parts[index].settings {
+                cache.feeds = feeds;
             }
         }
     }
@@ -52,20 +52,20 @@ pub(super) fn complete(parts: &mut [Part]) -> Result<(), String> {
 
 fn sources(parts: &[Part]) -> impl Iterator<Item = (&Address, &source::Settings)> {
     parts.iter().filter_map(|part| match &part.settings {
-        Settings::Source(own) => Some((&part.address, &**own)),
+        Settings::Source(source) => Some((&part.address, &**source)),
         _ => None,
     })
 }
 
 /// What a cache has seen of the sources that start no later than its first reader.
 fn feeds(parts: &[Part], cache: usize) -> Vec<warm::Feed> {
-    let readers = sources(parts).filter(|(from, own)| {
-        own.writes != Probability::ALWAYS && reached(parts, from.index)[cache]
+    let readers = sources(parts).filter(|(from, source)| {
+        source.writes != Probability::ALWAYS && reached(parts, from.index)[cache]
     });
-    let start = readers.map(|(_, own)| own.rates[0].0).min();
-    let running = sources(parts).filter(|(_, own)| Some(own.rates[0].0) <= start);
+    let start = readers.map(|(_, source)| source.rates[0].0).min();
+    let running = sources(parts).filter(|(_, source)| Some(source.rates[0].0) <= start);
     running
-        .flat_map(|(from, own)| warm::feeds(parts, from.index, cache, rate(parts, from, own)))
+        .flat_map(|(from, source)| warm::feeds(parts, from.index, cache, rate(parts, from, source)))
         .collect()
 }
 
@@ -179,11 +179,11 @@ fn keeper(parts: &[Part], index: usize, is_visited: &mut [bool]) -> Option<Addre
 /// Whether each write may take effect only once at this store: it is idempotent, and no broker removes the keys.
 pub(super) fn promises_once(parts: &[Part], store: usize) -> bool {
     let removes_keys = |part: &Part| {
-        matches!(&part.settings, Settings::Broker(own) if own.guarantee == Guarantee::AtLeastOnce)
+        matches!(&part.settings, Settings::Broker(broker) if broker.guarantee == Guarantee::AtLeastOnce)
             && reached(parts, part.address.index)[store]
     };
     let is_idempotent =
-        |own: &server::Settings| own.store.as_ref().is_some_and(|own| own.is_idempotent);
-    matches!(&parts[store].settings, Settings::Server(own) if is_idempotent(own))
+        |server: &server::Settings| server.store.as_ref().is_some_and(|store| store.is_idempotent);
+    matches!(&parts[store].settings, Settings::Server(server) if is_idempotent(server))
         && !parts.iter().any(removes_keys)
 }

@@ -90,30 +90,31 @@ fn open(world: World<'_>, id: NodeId, Source { settings, tally, .. }: &Source) -
 fn sampled(world: World<'_>, kind: Kind) -> Option<u128> {
     let members = world.up().filter(|(_, member)| member.part.0.address.kind == kind);
     let samples = members.map(|(_, member)| &member.common.sample);
-    let (marked, all) = samples.fold((0, 0), |sum, own| (sum.0 + own.marked, sum.1 + own.all));
+    let (marked, all) =
+        samples.fold((0, 0), |sum, sample| (sum.0 + sample.marked, sum.1 + sample.all));
     ratio(marked, all)
 }
 
 fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
-    let measured = sources(world).filter(|(_, own)| own.settings.is_measured);
-    let measured: Vec<_> = measured.map(|(id, own)| (own, open(world, id, own))).collect();
+    let measured = sources(world).filter(|(_, source)| source.settings.is_measured);
+    let measured: Vec<_> = measured.map(|(id, source)| (source, open(world, id, source))).collect();
     let tallies: Vec<&Tally> = measured.iter().map(|(source, _)| &source.tally).collect();
     let sum = |of: fn(&Tally) -> u128| tallies.iter().map(|tally| of(tally)).sum::<u128>();
-    let unanswered = |of: fn(&Open) -> u128| measured.iter().map(|own| of(&own.1)).sum::<u128>();
-    let requests = sum(|own| own.requests.into()) + unanswered(|own| own.requests);
-    let (ok, slow) = (sum(|own| own.ok.into()), sum(|own| own.slow.into()));
+    let unanswered = |of: fn(&Open) -> u128| measured.iter().map(|pair| of(&pair.1)).sum::<u128>();
+    let requests = sum(|tally| tally.requests.into()) + unanswered(|open| open.requests);
+    let (ok, slow) = (sum(|tally| tally.ok.into()), sum(|tally| tally.slow.into()));
     let has_limit = measured.iter().any(|(source, _)| source.settings.slow_after.is_some());
     let is_healthy = |(source, open): &(&Source, Open)| {
         if open.is_stuck { Some(false) } else { source.is_healthy }
     };
     [
-        sum(|own| own.latency).checked_div(ok),
+        sum(|tally| tally.latency).checked_div(ok),
         percentile(&tallies, 99).map(u128::from),
-        sum(|own| own.sojourn).checked_div(ok),
-        tallies.iter().filter_map(|own| own.elapsed()).max().map(|time| time.as_nanos().into()),
+        sum(|tally| tally.sojourn).checked_div(ok),
+        tallies.iter().filter_map(|tally| tally.elapsed()).max().map(|time| time.as_nanos().into()),
         ratio(ok, requests),
-        ratio(sum(|own| own.refused.into()), requests),
-        ratio(slow + unanswered(|own| own.slow), requests).filter(|_| has_limit),
+        ratio(sum(|tally| tally.refused.into()), requests),
+        ratio(slow + unanswered(|open| open.slow), requests).filter(|_| has_limit),
         sampled(world, Kind::Cache),
         sampled(world, Kind::Function),
         measured.iter().filter_map(is_healthy).min().map(u128::from),
@@ -125,8 +126,8 @@ fn of_routes(world: World<'_>) -> [Option<u128>; 4] {
     let sum = |of: fn(&Route) -> u128| routes().map(of).sum::<u128>();
     let bytes = Some(sum(Route::bytes)).filter(|bytes| 0 < *bytes);
     [
-        ratio(sum(|own| own.extra.into()), sum(|own| own.calls.into())),
-        routes().flat_map(|own| &own.autoscaler).map(|own| own.peak.into()).max(),
+        ratio(sum(|route| route.extra.into()), sum(|route| route.calls.into())),
+        routes().flat_map(|route| &route.autoscaler).map(|autoscaler| autoscaler.peak.into()).max(),
         bytes,
         bytes.map(|_| sum(Route::cost)),
     ]
@@ -165,25 +166,25 @@ fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
 }
 
 fn of_others(world: World<'_>) -> [Option<u128>; 5] {
-    let issued: u64 = sources(world).map(|(_, own)| own.issued).sum();
+    let issued: u64 = sources(world).map(|(_, source)| source.issued).sum();
     let (mut wasted, mut worked, mut jobs, mut updated, mut devices) = (0, 0, 0, 0, 0);
     let (mut worst_window, mut intrusions) = (None, None);
     for (_, member) in world.up() {
         match &member.state {
-            State::Server(own) => {
-                (wasted, worked) = (wasted + own.wasted, worked + own.worked);
-                jobs += if own.settings.has_calls { 0 } else { own.worked };
+            State::Server(server) => {
+                (wasted, worked) = (wasted + server.wasted, worked + server.worked);
+                jobs += if server.settings.has_calls { 0 } else { server.worked };
             }
-            State::Gate(own) if own.settings.rate.is_some() => {
-                worst_window = worst_window.max(Some(own.worst_window));
+            State::Gate(gate) if gate.settings.rate.is_some() => {
+                worst_window = worst_window.max(Some(gate.worst_window));
             }
-            State::Source(own) if own.settings.stolen.is_some() => {
+            State::Source(source) if source.settings.stolen.is_some() => {
                 *intrusions.get_or_insert(0) += member.common.ok;
             }
-            State::Replayer(own) => *intrusions.get_or_insert(0) += own.accepted,
-            State::Rollout(own) => {
-                updated += own.updated;
-                devices += own.settings.devices;
+            State::Replayer(replayer) => *intrusions.get_or_insert(0) += replayer.accepted,
+            State::Rollout(rollout) => {
+                updated += rollout.updated;
+                devices += rollout.settings.devices;
             }
             _ => {}
         }

@@ -54,8 +54,8 @@ pub(super) fn feeds(parts: &[Part], from: usize, to: usize, rate: u64) -> Vec<Fe
     let writes = scaled(rate, source.writes.as_ppb());
     let way = way(parts, from, to);
     let purges = |part: &Part| {
-        matches!(&part.settings, Settings::Server(own)
-            if own.store.iter().flat_map(|store| &store.purges).any(|cache| cache.index == to))
+        matches!(&part.settings, Settings::Server(server)
+            if server.store.iter().flat_map(|store| &store.purges).any(|cache| cache.index == to))
     };
     let mut stores = parts.iter().zip(reached(parts, from));
     let purged = stores.any(|(part, is_reached)| is_reached && purges(part));
@@ -82,9 +82,9 @@ fn scaled(rate: u64, billionths: u64) -> u64 {
 }
 
 fn tier(part: &Part, share: u64, fan_out: u32, is_by_key: bool) -> Option<Tier> {
-    let Settings::Cache(own) = &part.settings else { return None };
-    let (address, eviction, capacity) = (part.address.clone(), own.eviction, own.capacity);
-    Some(Tier { address, eviction, capacity, ttl: own.ttl, share, fan_out, is_by_key })
+    let Settings::Cache(cache) = &part.settings else { return None };
+    let (address, eviction, capacity) = (part.address.clone(), cache.eviction, cache.capacity);
+    Some(Tier { address, eviction, capacity, ttl: cache.ttl, share, fan_out, is_by_key })
 }
 
 /// The caches on the first way from one part to another.
@@ -118,7 +118,7 @@ pub(super) fn contents(feeds: &[Feed], ctx: &mut Ctx<'_>) -> Option<Contents> {
     let total = feeds.iter().fold(0_u64, |sum, feed| sum.saturating_add(feed.rate));
     let reads = || feeds.iter().filter(|feed| !feed.is_write);
     let read = reads().fold(0_u64, |sum, feed| sum.saturating_add(feed.rate));
-    let own = reads().next()?.tiers.last()?;
+    let last_tier = reads().next()?.tiers.last()?;
     // The requests in which each cache sees what `needs` says for so many places.
     let longest = |needs: &dyn Fn(&Popularity, u64) -> u64| {
         let of_feed = |feed: &Feed| {
@@ -143,11 +143,11 @@ pub(super) fn contents(feeds: &[Feed], ctx: &mut Ctx<'_>) -> Option<Contents> {
     let (node, start) = (ctx.id().0, ctx.now().as_nanos());
     let time = |left: u64| start.saturating_sub_unsigned(left.saturating_mul(gap));
     let mut replay = Replay { caches: BTreeMap::new(), now: time(history), is_filling: true, ctx };
-    if own.eviction == Eviction::Lfu {
+    if last_tier.eviction == Eviction::Lfu {
         let lessons = longest(&|keys, places| places.min(keys.keys.into()) * LESSONS);
-        replay.learn(feeds, total, own, lessons.clamp(history, HISTORY_MAX));
+        replay.learn(feeds, total, last_tier, lessons.clamp(history, HISTORY_MAX));
         let is_static = |feed: &Feed| !feed.is_write && feed.tiers.len() == 1;
-        if own.ttl.is_none() && feeds.iter().all(is_static) {
+        if last_tier.ttl.is_none() && feeds.iter().all(is_static) {
             return replay.caches.remove(&node);
         }
     }
@@ -170,7 +170,7 @@ impl Replay<'_, '_> {
 
     /// The nodes of a tier that a request reaches. Of the warm cache, only this node matters.
     fn nodes(&mut self, tier: &Tier, key: u32) -> impl Iterator<Item = u32> + use<> {
-        let (Address { first, count, .. }, own) = (&tier.address, self.ctx.id().0);
+        let (Address { first, count, .. }, me) = (&tier.address, self.ctx.id().0);
         let (first, count, fan_out) = (first.0, *count, tier.fan_out);
         let is_called = tier.share == BILLION || self.ctx.below(BILLION) < tier.share;
         let chosen = match (fan_out == count, tier.is_by_key) {
@@ -178,8 +178,8 @@ impl Replay<'_, '_> {
             (false, true) => (key - 1) % count,
             (false, false) => self.ctx.below(count.into()) as u32,
         };
-        let is_own = (first..first + count).contains(&own);
-        let places = if is_own { own - first..own - first + 1 } else { 0..count };
+        let is_own = (first..first + count).contains(&me);
+        let places = if is_own { me - first..me - first + 1 } else { 0..count };
         let is_reached = move |place: &u32| is_called && (place + count - chosen) % count < fan_out;
         places.filter(is_reached).map(move |place| first + place)
     }
@@ -216,8 +216,9 @@ impl Replay<'_, '_> {
     }
 
     /// Counts the reads that come straight to this node, and stores the keys that LFU ranks highest.
-    fn learn(&mut self, feeds: &[Feed], total: u64, own: &Tier, lessons: u64) {
-        let (node, mut contents) = (self.ctx.id().0, Contents::new(own.eviction, own.capacity));
+    fn learn(&mut self, feeds: &[Feed], total: u64, last_tier: &Tier, lessons: u64) {
+        let (node, mut contents) =
+            (self.ctx.id().0, Contents::new(last_tier.eviction, last_tier.capacity));
         for _ in 0..lessons {
             let feed = self.choose(feeds, total);
             let key = feed.popularity.draw(self.ctx);
@@ -226,7 +227,7 @@ impl Replay<'_, '_> {
             }
         }
         for key in contents.counted() {
-            contents.insert(key, self.fetched(own));
+            contents.insert(key, self.fetched(last_tier));
         }
         self.caches.insert(node, contents);
     }

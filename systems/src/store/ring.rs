@@ -95,8 +95,8 @@ fn stale(notes: &[NoteEntry<Dynamo>]) -> Option<i64> {
                 owed.extend(current.iter().filter(|it| it.0 == key).map(|it| (read, it.1)));
             }
             Note::Read { id, found, .. } => {
-                let own = owed.extract_if(.., |(read, _)| *read == (entry.node, *id));
-                let missed = own.filter(|(_, old)| !lineage.covers(found, *old)).count();
+                let due = owed.extract_if(.., |(read, _)| *read == (entry.node, *id));
+                let missed = due.filter(|(_, old)| !lineage.covers(found, *old)).count();
                 stale += usize::from(0 < missed);
                 reads += 1;
             }

@@ -24,8 +24,8 @@ pub(super) fn command() -> String {
         return format!("cargo run{profile} --");
     }
     // As typed, because a shell will find the same name again.
-    let own = std::env::args_os().next().filter(|own| !own.is_empty());
-    own.map_or_else(|| String::from("orrery"), shell_path)
+    let program = std::env::args_os().next().filter(|word| !word.is_empty());
+    program.map_or_else(|| String::from("orrery"), shell_path)
 }
 
 /// The folder in which the debugger saves its sessions: `orrery` in `XDG_STATE_HOME`, by default in `~/.local/state`,
@@ -37,6 +37,6 @@ pub(super) fn state_folder() -> Option<PathBuf> {
     let home =
         || if cfg!(windows) { of("LOCALAPPDATA") } else { Some(of("HOME")?.join(".local/state")) };
     // According to the XDG Base Directory Specification, a relative path must be ignored.
-    let own = of("XDG_STATE_HOME").filter(|folder| folder.is_absolute());
-    Some(own.or_else(home)?.join("orrery"))
+    let state_home = of("XDG_STATE_HOME").filter(|folder| folder.is_absolute());
+    Some(state_home.or_else(home)?.join("orrery"))
 }

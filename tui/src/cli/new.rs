@@ -28,7 +28,7 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
             write(&path, &orrery_scenarios::starter_lesson(name), output)?;
             output.line(format!("take it:  {command} lesson {}", shell_path(path)))?;
         }
-        NewWhat::Assignment(own) => return new_assignment(cli, own, output),
+        NewWhat::Assignment(arguments) => return new_assignment(cli, arguments, output),
         NewWhat::Node { name, language } => node(Path::new(name), *language, output)?,
         NewWhat::Protocol { name, git } => {
             let folder = Path::new(name);

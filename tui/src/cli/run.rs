@@ -230,7 +230,10 @@ fn tell(
     } else {
         output.line(format!("  again:    {command} replay {run}"))?;
         if report.verdict == Verdict::Fail
-            && report.violation.as_ref().is_some_and(|own| own.kind() != FailureKind::Purity)
+            && report
+                .violation
+                .as_ref()
+                .is_some_and(|failure| failure.kind() != FailureKind::Purity)
         {
             output.line(format!("  smaller:  {command} shrink {run}"))?;
         }
@@ -240,8 +243,8 @@ fn tell(
         story::next_lesson(header, &command, output)?;
     }
     if !report.as_expected {
-        let (own, other) = (report.verdict, report.expected);
-        let text = format!("  the verdict is {own}; this scenario expects {other}");
+        let (actual, other) = (report.verdict, report.expected);
+        let text = format!("  the verdict is {actual}; this scenario expects {other}");
         output.line(output.paint(Tone::Doubtful, &text))?;
     } else if report.verdict != Verdict::Pass {
         output.line(format!("  the verdict is {}, as this scenario expects", report.verdict))?;

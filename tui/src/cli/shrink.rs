@@ -104,7 +104,7 @@ pub(super) fn search(resolved: &Resolved, runs: u64, is_silent: bool) -> Result<
         && subject
             .run(&case, &RunOptions::default())?
             .violation
-            .is_some_and(|own| own.kind() != FailureKind::Purity);
+            .is_some_and(|failure| failure.kind() != FailureKind::Purity);
     let verify =
         is_verified.then(|| std::mem::replace(&mut case.parameters["verify"], false.into()));
     let shrunk = shrink::shrink(subject, &case, &options);

@@ -276,7 +276,7 @@ pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output)
 fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
     let known = resolved.subject.statistics();
     let shown = |name: &String| {
-        let unit = known.iter().find(|own| own.name == name)?.unit;
+        let unit = known.iter().find(|statistic| statistic.name == name)?.unit;
         let measured = report.stats.get(name)?;
         let value = super::digits::significant(super::run::in_unit(measured), 3, 0);
         Some(format!("{name} {value} {unit}").trim_end().to_string())

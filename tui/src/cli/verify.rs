@@ -96,18 +96,18 @@ fn one(resolved: &Resolved, arguments: &Verify) -> Result<Outcome, CliError> {
             return Ok(Outcome::Differs { event, facts, program: None });
         }
     };
-    let own = resolved.subject.trace(case, 0..0)?;
+    let first = resolved.subject.trace(case, 0..0)?;
     let mut checked = vec!["twice in this process"];
     if !arguments.in_process {
         let program = std::env::current_exe()
             .map_err(|error| CliError::Internal(format!("cannot find this program: {error}")))?;
-        if let Some(differs) = difference(&program, resolved, &own)? {
+        if let Some(differs) = difference(&program, resolved, &first)? {
             return Ok(differs);
         }
         checked.push("in a second process");
     }
     if let Some(other) = &arguments.against {
-        if let Some(differs) = difference(other, resolved, &own)? {
+        if let Some(differs) = difference(other, resolved, &first)? {
             return Ok(differs);
         }
         checked.push("in the other build");
@@ -119,11 +119,11 @@ fn one(resolved: &Resolved, arguments: &Verify) -> Result<Outcome, CliError> {
 fn difference(
     program: &Path,
     resolved: &Resolved,
-    own: &Trace,
+    first: &Trace,
 ) -> Result<Option<Outcome>, CliError> {
     let token = resolved.case.token.as_str();
     let there = trace_of(program, token, &(0..0))?;
-    if there == *own {
+    if there == *first {
         return Ok(None);
     }
     let here = |events: Range<u64>| -> Result<Trace, CliError> {
@@ -132,7 +132,7 @@ fn difference(
     let found = first_difference(here, |events| trace_of(program, token, &events))?;
     let (event, program) = (found.as_ref().map_or(0, |found| found.event), program.display());
     let mut facts =
-        vec![format!("here:  {}", own.digest), format!("there: {} ({program})", there.digest)];
+        vec![format!("here:  {}", first.digest), format!("there: {} ({program})", there.digest)];
     match found {
         Some(found) => facts.extend(found.facts),
         None => {

@@ -74,7 +74,7 @@ pub(super) fn slide(model: &mut Model, event: u64) -> Picture {
     let before = model.session().figure();
     model.go(event);
     let mut slide = Picture { width: MARGIN, ..Picture::default() };
-    for picture in pictures(model, Some(&before)).into_iter().filter(|own| 0 < own.width) {
+    for picture in pictures(model, Some(&before)).into_iter().filter(|picture| 0 < picture.width) {
         let (x, shapes) = (slide.width, picture.elements.join("\n"));
         slide.elements.push(format!("<g transform='translate({x} {MARGIN})'>{shapes}</g>"));
         slide.width += picture.width + MARGIN;

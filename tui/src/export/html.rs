@@ -66,11 +66,11 @@ fn moments(model: &Model, range: RangeInclusive<u64>) -> Vec<u64> {
     let is_told = |event: &u64| {
         let mark = model.mark(*event);
         model.note(*event).is_some()
-            || mark.is_some_and(|own| own.is_narrated() || own.is_violation())
+            || mark.is_some_and(|mark| mark.is_narrated() || mark.is_violation())
     };
     // Most changes of a crowd happen in a small part of its events.
     let is_new = |event: &u64| {
-        model.mark(*event).is_some_and(|own| own.has_new_role() && own.kind != MarkKind::Start)
+        model.mark(*event).is_some_and(|mark| mark.has_new_role() && mark.kind != MarkKind::Start)
     };
     let changes: Vec<u64> = range.clone().filter(is_new).collect();
     let changes = changes.iter().copied().step_by(changes.len() / MOMENTS as usize + 1);

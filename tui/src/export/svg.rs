@@ -177,7 +177,8 @@ fn messages(rows: &[std::rc::Rc<Row>], canvas: &mut Canvas, svg: &mut String) {
         line(svg, class, a, b, &format!("{message} {} {payload}", row.title));
         if arrivals <= LABELLED {
             let (x, y) = (u64::midpoint(a.0, b.0) + 3, u64::midpoint(a.1, b.1));
-            let label = payload.split([',', '{']).next().filter(|own| own.starts_with(&row.title));
+            let label =
+                payload.split([',', '{']).next().filter(|head| head.starts_with(&row.title));
             let title = super::cut(label.unwrap_or(&row.title).trim_end(), 28);
             svg.push_str(&canvas.label("l", (x, y + 8), &title));
         }

@@ -374,7 +374,7 @@ impl Model {
     /// The token that repeats the run; `None` if it has unsaved interventions.
     pub fn token(&self) -> Option<String> {
         let branch = self.branches.here();
-        let own = || branch.session.header().token.clone();
-        branch.saved.clone().or_else(|| branch.origin.is_none().then(own))
+        let original = || branch.session.header().token.clone();
+        branch.saved.clone().or_else(|| branch.origin.is_none().then(original))
     }
 }

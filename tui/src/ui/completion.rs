@@ -132,7 +132,7 @@ fn all(tokens: &[&str], known: &Known<'_>) -> Vec<Offer> {
         }
         Next::Name(kind) if kind.is_of_node() => nodes(known),
         Next::Name(kind) => {
-            let names = known.words.events.keys().filter(|(own, _)| *own == kind);
+            let names = known.words.events.keys().filter(|(event_kind, _)| *event_kind == kind);
             names.map(|(_, name)| offer(name, "")).chain(between(tokens, kind)).collect()
         }
         Next::Part(kind) => between(tokens, kind),
@@ -142,14 +142,14 @@ fn all(tokens: &[&str], known: &Known<'_>) -> Vec<Offer> {
         }
         Next::Who(_) => nodes(known),
         Next::Field => {
-            let own = [("role", "what it is"), ("up", "whether it runs"), ("id", "its number")];
+            let builtin = [("role", "what it is"), ("up", "whether it runs"), ("id", "its number")];
             let fields = known.fields.iter().map(|name| offer(*name, ""));
-            own.map(|(name, about)| offer(name, about)).into_iter().chain(fields).collect()
+            builtin.map(|(name, about)| offer(name, about)).into_iter().chain(fields).collect()
         }
         Next::Operand if is_in_fold(tokens) => {
-            let own = [("role", "what it is"), ("self", "the node itself")];
+            let builtin = [("role", "what it is"), ("self", "the node itself")];
             let fields = known.fields.iter().map(|name| offer(*name, "of each live node"));
-            own.map(|(name, about)| offer(name, about)).into_iter().chain(fields).collect()
+            builtin.map(|(name, about)| offer(name, about)).into_iter().chain(fields).collect()
         }
         Next::Operand => match event_of(tokens) {
             Some(kind) => of_payload(tokens, kind, known),
@@ -232,7 +232,7 @@ fn nodes(known: &Known<'_>) -> Vec<Offer> {
 
 /// The conditions that are possible for an event.
 fn of_payload(tokens: &[&str], kind: EventKind, known: &Known<'_>) -> Vec<Offer> {
-    let of_kind = known.words.events.iter().filter(|((own, _), _)| *own == kind);
+    let of_kind = known.words.events.iter().filter(|((event_kind, _), _)| *event_kind == kind);
     let named = of_kind.filter(|((_, name), _)| tokens.get(1) == Some(&name.as_str()));
     let fields = named.flat_map(|(_, fields)| fields).map(|field| offer(*field, "a field of it"));
     let ends: &[&str] = if kind.has_link() { &["from.", "to."] } else { &["node."] };

@@ -230,7 +230,7 @@ impl Branches {
     fn common(&self, one: u32, other: u32) -> u64 {
         let (one, other) = (self.way_back(one), self.way_back(other));
         let shared = one.iter().find_map(|(id, events)| {
-            let (_, others) = other.iter().find(|(own, _)| own == id)?;
+            let (_, others) = other.iter().find(|(node, _)| node == id)?;
             Some(*events.min(others))
         });
         shared.unwrap_or(0)

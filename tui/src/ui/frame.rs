@@ -44,15 +44,15 @@ pub fn draw(caption: &Caption, theme: &Theme, area: Rect, buffer: &mut Buffer) -
 
 /// The title of a pane, or the titles of all the panes that share one place, as far as they fit.
 pub fn title(pane: Pane, shared: &[Pane], is_focused: bool, width: usize) -> Line {
-    let own = if is_focused { Tone::Focus } else { Tone::Title };
+    let title_tone = if is_focused { Tone::Focus } else { Tone::Title };
     if shared.is_empty() {
-        return Line::of(own, format!("{} {} ", pane.index() + 1, pane.title()));
+        return Line::of(title_tone, format!("{} {} ", pane.index() + 1, pane.title()));
     }
     let mut line = Line::default();
     for &other in shared {
         let text = format!("{} {}", other.index() + 1, other.title());
         if other == pane {
-            line.add(own, format!("[{text}] "));
+            line.add(title_tone, format!("[{text}] "));
         } else {
             line.add(Tone::Faint, format!("{text} "));
         }
@@ -61,7 +61,7 @@ pub fn title(pane: Pane, shared: &[Pane], is_focused: bool, width: usize) -> Lin
         return line;
     }
     let own_name = format!("{} {} ", pane.index() + 1, pane.title());
-    Line::of(own, own_name).then(Tone::Faint, "(Tab: the others) ")
+    Line::of(title_tone, own_name).then(Tone::Faint, "(Tab: the others) ")
 }
 
 /// The pane whose tab is below the mouse, if several share `area`.

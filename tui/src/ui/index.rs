@@ -63,7 +63,9 @@ impl Index {
 
     /// The last narrated event up to `event`.
     pub fn narrated_by(&self, event: u64) -> Option<u64> {
-        self.narrated[..self.narrated.partition_point(|own| *own <= event)].last().copied()
+        self.narrated[..self.narrated.partition_point(|narrated| *narrated <= event)]
+            .last()
+            .copied()
     }
 
     /// Adds the marks of new events.

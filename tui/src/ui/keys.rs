@@ -483,8 +483,9 @@ pub static KEYS: &[Binding] = &[
 /// The lines of the table that apply in a context, the most specific first.
 fn lines(context: Context) -> impl Iterator<Item = &'static Binding> {
     let of = |context| KEYS.iter().filter(move |line| Some(line.context) == context);
-    let is_new =
-        move |line: &&Binding| !of(Some(context)).any(|own| own.keys.first() == line.keys.first());
+    let is_new = move |line: &&Binding| {
+        !of(Some(context)).any(|binding| binding.keys.first() == line.keys.first())
+    };
     of(Some(context)).chain(of(context.outer()).filter(is_new))
 }
 
@@ -512,13 +513,13 @@ pub fn hints(context: Context) -> Vec<(String, &'static str)> {
     let mut ranked = Vec::new();
     let lines: Vec<&Binding> = lines(context).collect();
     for (position, line) in lines.iter().enumerate() {
-        let own = line.keys.first().map(Key::to_string).unwrap_or_default();
+        let first_key = line.keys.first().map(Key::to_string).unwrap_or_default();
         match line.hint {
             Hint::None => {}
-            Alone(rank, words) => ranked.push((rank, own, words)),
+            Alone(rank, words) => ranked.push((rank, first_key, words)),
             WithNext(rank, words) => {
                 let next = lines.get(position + 1).and_then(|next| next.keys.first());
-                let both = next.map_or(own.clone(), |next| format!("{own}/{next}"));
+                let both = next.map_or(first_key.clone(), |next| format!("{first_key}/{next}"));
                 ranked.push((rank, both, words));
             }
         }

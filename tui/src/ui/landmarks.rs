@@ -81,7 +81,10 @@ impl Model {
     /// Stops at landmarks of this kind from now on.
     pub fn stop_at_landmarks(&mut self, kind: Landmarks) {
         self.landmarks = kind;
-        let words = Landmarks::KINDS.iter().find(|(own, _)| *own == kind).map(|(_, words)| *words);
+        let words = Landmarks::KINDS
+            .iter()
+            .find(|(candidate, _)| *candidate == kind)
+            .map(|(_, words)| *words);
         self.say(format!("] and [ stop at {}", words.unwrap_or_default()));
     }
 }

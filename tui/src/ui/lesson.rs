@@ -186,9 +186,9 @@ impl LessonApp {
     /// Returns from runs with interventions to the run of the lesson.
     fn return_to_run(&mut self) {
         let done = |model: &Model| model.session().header().interventions.len();
-        let own = self.lesson.case.interventions.len();
+        let given = self.lesson.case.interventions.len();
         let mut before = usize::MAX;
-        while own < done(&self.model) && done(&self.model) < before {
+        while given < done(&self.model) && done(&self.model) < before {
             before = done(&self.model);
             self.model.undo();
         }
@@ -230,12 +230,12 @@ impl LessonApp {
     fn scroll(&mut self, action: &Action) -> bool {
         let (seen, all) = lesson_pane::extent(self, self.size);
         let (most, page) = (all.saturating_sub(seen), seen.saturating_sub(1).max(1));
-        let (_, own) = lesson_pane::places(Rect::new(0, 0, self.size.0, self.size.1));
+        let (_, pane) = lesson_pane::places(Rect::new(0, 0, self.size.0, self.size.1));
         let top = self.top.min(most);
         self.top = match action {
             Action::PageDown if 0 < most => top + page,
             Action::PageUp if 0 < most => top.saturating_sub(page),
-            Action::Point(mouse) if own.contains((mouse.x, mouse.y).into()) => {
+            Action::Point(mouse) if pane.contains((mouse.x, mouse.y).into()) => {
                 match mouse.gesture {
                     Gesture::WheelDown => top + 1,
                     Gesture::WheelUp => top.saturating_sub(1),
@@ -445,9 +445,9 @@ impl App for LessonApp {
     }
 
     fn paint(&self, area: Rect, buffer: &mut Buffer) {
-        let (run, own) = lesson_pane::places(area);
+        let (run, pane) = lesson_pane::places(area);
         self.model.paint(run, buffer);
-        lesson_pane::draw(self, own, buffer);
+        lesson_pane::draw(self, pane, buffer);
     }
 
     fn is_playing(&self) -> bool {

@@ -157,7 +157,7 @@ impl<'t> Text<'t> {
     fn choices(&mut self, app: &LessonApp, choices: &[Choice], given: Option<Given>, stop: &Stop) {
         let signs = &self.theme.signs;
         for (place, choice) in choices.iter().enumerate() {
-            let own = Some(Answer::Choice(place));
+            let this_answer = Some(Answer::Choice(place));
             let is_chosen = app.open.as_ref().is_some_and(|open| open.chosen == place);
             if is_chosen {
                 self.news = self.lines.len();
@@ -165,8 +165,10 @@ impl<'t> Text<'t> {
             let (sign, tone) = match given {
                 None if is_chosen => (signs.cursor, Tone::Selected),
                 None => (" ", Tone::Plain),
-                Some(_) if stop.answer == own => (signs.good, Tone::Good),
-                Some(Given::Answer(answer)) if Some(answer) == own => (signs.bad, Tone::Bad),
+                Some(_) if stop.answer == this_answer => (signs.good, Tone::Good),
+                Some(Given::Answer(answer)) if Some(answer) == this_answer => {
+                    (signs.bad, Tone::Bad)
+                }
                 Some(_) => (" ", Tone::Faint),
             };
             self.add_close(tone, &format!("{sign} {} {}", place + 1, choice.text), 4);

@@ -295,7 +295,7 @@ impl Model {
             Err(problem) if text.starts_with(char::is_alphabetic) => {
                 let watch = self
                     .checked_watch(text)
-                    .map_err(|own| if is_predicate(text) { own } else { problem })?;
+                    .map_err(|error| if is_predicate(text) { error } else { problem })?;
                 self.go_to_match(watch);
                 return Ok(());
             }

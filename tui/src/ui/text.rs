@@ -65,8 +65,8 @@ impl Line {
                 line.add(tone, text);
                 continue;
             }
-            let own = room.saturating_sub(ellipsis.width());
-            let part = if own == 0 { "" } else { split_at_width(&text, own).0 };
+            let width = room.saturating_sub(ellipsis.width());
+            let part = if width == 0 { "" } else { split_at_width(&text, width).0 };
             line.add(tone, if room == 0 { String::new() } else { format!("{part}{ellipsis}") });
             break;
         }

@@ -128,8 +128,8 @@ const fn fixed(pane: Pane) -> usize {
 
 /// The first visible line of a pane with `total` lines, of which `height` fit.
 fn offset(model: &Model, pane: Pane, height: usize, total: usize) -> usize {
-    let own = model.scroll[pane.index()];
-    let wanted = if own == 0 { anchor(model, pane, height) } else { own };
+    let scrolled = model.scroll[pane.index()];
+    let wanted = if scrolled == 0 { anchor(model, pane, height) } else { scrolled };
     wanted.min(total.saturating_sub(height))
 }
 

@@ -80,7 +80,10 @@ fn the_projector_and_the_page_show_a_note_at_its_event() {
     assert!(page.contains("\"note\":\"ask the class\"") && page.len() < 1_000_000);
     let slide = export(&mut model, Format::Figure, Some(1..=107)).unwrap();
     let slide = roxmltree::Document::parse(&slide).unwrap();
-    assert_eq!(slide.descendants().filter(|own| own.attribute("class") == Some("open")).count(), 9);
+    assert_eq!(
+        slide.descendants().filter(|element| element.attribute("class") == Some("open")).count(),
+        9
+    );
 }
 
 #[test]

@@ -13,7 +13,7 @@ const EVENTS: u64 = 400;
 /// A run with labels, made up to this event.
 fn run(scenario: &str, settings: &[&str], bugs: &[String], events: u64) -> Box<dyn Session> {
     let registry = registry();
-    let settings: Vec<Override> = settings.iter().map(|own| own.parse().unwrap()).collect();
+    let settings: Vec<Override> = settings.iter().map(|setting| setting.parse().unwrap()).collect();
     let scenario = Catalogue::builtin().load(scenario).unwrap();
     let case = scenario.case(&registry, None, &settings, bugs).unwrap();
     let mut session = registry.get(&case.protocol).unwrap().begin(&case).unwrap();
@@ -99,10 +99,10 @@ fn figure_defect(session: &dyn Session) -> Option<String> {
     let (figure, lines) = (session.figure(), drawn(session));
     let text = lines.join("\n");
     let mut headings =
-        figure.nodes.iter().flat_map(|node| &node.sketch.columns).map(|(own, _)| own);
+        figure.nodes.iter().flat_map(|node| &node.sketch.columns).map(|(heading, _)| heading);
     let has_table = figure.nodes.len() <= 16;
-    let lost =
-        headings.find(|own| *own == "sketch panicked" || has_table && !lines[0].contains(*own));
+    let lost = headings
+        .find(|heading| *heading == "sketch panicked" || has_table && !lines[0].contains(*heading));
     let is_wide = lines.iter().any(|line| WIDTH < line.chars().count());
     (lost.is_some() || is_wide).then(|| format!("too wide, or column {lost:?} failed:\n{text}"))
 }
@@ -122,7 +122,10 @@ fn every_protocol_has_labels_a_curve_and_a_figure_that_fits() {
         let curve = (!is_declared).then(|| String::from("no sketch with a curve"));
         let label = label_defects(&mut *session).into_iter().next();
         defects.extend(
-            [figure, curve, label].into_iter().flatten().map(|own| format!("{name}: {own}")),
+            [figure, curve, label]
+                .into_iter()
+                .flatten()
+                .map(|problem| format!("{name}: {problem}")),
         );
     }
     assert!(defects.is_empty(), "{}", defects.join("\n"));
@@ -130,7 +133,7 @@ fn every_protocol_has_labels_a_curve_and_a_figure_that_fits() {
 
 fn assert_label(session: &dyn Session, label: &str) {
     let labels: Vec<String> = session.rows().filter_map(|row| row.payload.clone()).collect();
-    assert!(labels.iter().any(|own| own == label), "no `{label}` in {labels:?}");
+    assert!(labels.iter().any(|shown| shown == label), "no `{label}` in {labels:?}");
 }
 
 #[test]

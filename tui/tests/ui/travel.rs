@@ -115,8 +115,8 @@ fn a_changed_run_has_a_token_once_it_is_written() {
     assert_eq!(keys(&mut model, "y"), Some(Command::Copy(token)));
     // The parent run has its own token.
     keys(&mut model, "u");
-    let Some(Command::Copy(own)) = keys(&mut model, "y") else { panic!("it has a token") };
-    assert!(own.starts_with("raft/leader-crash@7~"), "{own}");
+    let Some(Command::Copy(copied)) = keys(&mut model, "y") else { panic!("it has a token") };
+    assert!(copied.starts_with("raft/leader-crash@7~"), "{copied}");
 }
 
 /// A deposed leader answers reads. In the run itself this also happens, but much later.

@@ -121,8 +121,8 @@ fn windows(steps: &[Step]) -> Result<Vec<Window>, Vec<usize>> {
         }
         let next = &mut windows[place + usize::from(!step.is_add)];
         next.from = next.from.max((step.invoked + 1, Some(at)));
-        let own = &mut windows[place];
-        own.until = own.until.min((step.returned, Some(at)));
+        let window = &mut windows[place];
+        window.until = window.until.min((step.returned, Some(at)));
     }
     for place in 1..windows.len() {
         windows[place].from = windows[place].from.max(windows[place - 1].from);

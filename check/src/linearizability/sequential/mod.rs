@@ -88,8 +88,8 @@ pub fn recheck<M: Model>(
         if operation.is_failed() || !seen.insert(id) {
             return Err(format!("{id} failed, or takes effect twice"));
         }
-        let own = latest_of.insert(operation.process, operation.invoked.position);
-        if own > Some(operation.invoked.position) {
+        let previous = latest_of.insert(operation.process, operation.invoked.position);
+        if previous > Some(operation.invoked.position) {
             return Err(format!("{id} comes after a later one of its process"));
         }
         let key = model.key(&operation.input).filter(|_| is_by_key);

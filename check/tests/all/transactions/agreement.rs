@@ -44,14 +44,14 @@ fn history(seed: u64, lists: bool) -> Small {
             1 => End::Info,
             _ => End::Ok,
         };
-        let mut own: Vec<Option<Vec<u32>>> = vec![None; keys];
+        let mut written: Vec<Option<Vec<u32>>> = vec![None; keys];
         let lag = dice.roll(stale);
         let mut steps = Vec::new();
         for _ in 0..=dice.roll(3) {
             let key = dice.roll(keys);
             let lag = if dice.roll(3) == 0 { dice.roll(stale) } else { lag };
             let latest = versions[key].len() - 1;
-            let shown = own[key]
+            let shown = written[key]
                 .clone()
                 .unwrap_or_else(|| versions[key][latest.saturating_sub(lag)].clone());
             if dice.roll(2) == 0 {
@@ -65,7 +65,7 @@ fn history(seed: u64, lists: bool) -> Small {
                 mine.clear();
             }
             mine.push(value);
-            own[key] = Some(mine);
+            written[key] = Some(mine);
         }
         if end != End::Fail || dice.roll(4) == 0 {
             for step in &steps {
@@ -284,12 +284,12 @@ fn is_uncontradicted(small: &Small, order: &[usize], level: &str) -> bool {
     };
     // Whether the transaction had seen `writer` at the read with this index.
     let sees = |at: usize, writer: usize| {
-        let (reader, own) = (reads[at].0, |read: &&(usize, u32, &[u32])| read.0 == reads[at].0);
+        let (reader, is_own) = (reads[at].0, |read: &&(usize, u32, &[u32])| read.0 == reads[at].0);
         let is_earlier = |txn: usize| small.precedes(writer, txn, before);
         match rule {
-            "read-committed" => reads[..at].iter().filter(own).any(|read| shows(read, writer)),
+            "read-committed" => reads[..at].iter().filter(is_own).any(|read| shows(read, writer)),
             "read-atomic" => {
-                is_earlier(reader) || reads.iter().filter(own).any(|read| shows(read, writer))
+                is_earlier(reader) || reads.iter().filter(is_own).any(|read| shows(read, writer))
             }
             "causal" => {
                 let mut seen = vec![reader];

@@ -146,9 +146,9 @@ impl Small {
             || self.txns[txn].end != End::Ok
             || (0..steps.len()).all(|index| {
                 let Step::Read(key, shown) = &steps[index] else { return true };
-                let own = self.own(txn, index, *key);
+                let written = self.own(txn, index, *key);
                 let held = state.get(key).map_or(&[][..], Vec::as_slice);
-                own.is_empty() || [held, &own].concat() == *shown
+                written.is_empty() || [held, &written].concat() == *shown
             })
     }
 
@@ -323,13 +323,14 @@ impl Small {
     /// Returns the same reads, without what the reader itself had written to the key.
     pub(crate) fn reads_of_others(&self) -> impl Iterator<Item = (usize, u32, &[u32])> {
         self.shown().filter_map(|(txn, key, index, shown)| {
-            let own = self.own(txn, index, key);
+            let written = self.own(txn, index, key);
             // A register shows only its last write, which here is the reader's own.
-            if !self.lists && !own.is_empty() && own == *shown {
+            if !self.lists && !written.is_empty() && written == *shown {
                 return None;
             }
-            let others = shown.strip_suffix(&*own);
-            let others = others.filter(|others| !own.iter().any(|value| others.contains(value)));
+            let others = shown.strip_suffix(&*written);
+            let others =
+                others.filter(|others| !written.iter().any(|value| others.contains(value)));
             Some((txn, key, others.unwrap_or(shown)))
         })
     }
@@ -384,11 +385,11 @@ impl Small {
         self.txns[txn].end != End::Ok
             || (0..steps.len()).all(|index| {
                 let Step::Read(key, shown) = &steps[index] else { return true };
-                let own = self.own(txn, index, *key);
-                if !self.lists && !own.is_empty() {
-                    return *shown == own;
+                let written = self.own(txn, index, *key);
+                if !self.lists && !written.is_empty() {
+                    return *shown == written;
                 }
-                let Some(others) = shown.strip_suffix(&*own) else { return false };
+                let Some(others) = shown.strip_suffix(&*written) else { return false };
                 let held = |state: &State| state.get(key).map_or(&[][..], Vec::as_slice) == others;
                 // Of several states in which the key looks like this, the latest counts: the
                 // transactions between them wrote nothing to the key.
@@ -435,17 +436,17 @@ impl Small {
         }
         let place = |txn: usize| order.iter().position(|&other| other == txn);
         // The last write of each key by this transaction, and the transactions that its reads have seen.
-        let (mut own, mut seen) = (BTreeMap::new(), Vec::new());
+        let (mut written, mut seen) = (BTreeMap::new(), Vec::new());
         for step in &self.txns[txn].steps {
             let (key, shown) = match step {
                 Step::Write(key, value) => {
-                    own.insert(*key, *value);
+                    written.insert(*key, *value);
                     continue;
                 }
                 Step::Read(key, shown) => (*key, shown),
             };
-            if let Some(own) = own.get(&key) {
-                if *shown != [*own] {
+            if let Some(last) = written.get(&key) {
+                if *shown != [*last] {
                     return false;
                 }
                 continue;

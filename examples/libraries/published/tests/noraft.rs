@@ -170,8 +170,8 @@ impl Node for Server {
         let (mut log, mut commands) = (LogEntries::new(LogPosition::ZERO), BTreeMap::new());
         for record in start.journal.records() {
             match record {
-                Record::Vote(own, given) => {
-                    (term, vote) = (Term::new(*own), given.map(noraft::NodeId::new));
+                Record::Vote(number, given) => {
+                    (term, vote) = (Term::new(*number), given.map(noraft::NodeId::new));
                 }
                 Record::Entries(kept, entries) => {
                     log.truncate(*kept);

@@ -40,7 +40,7 @@ pub(super) fn delay(case: &mut Case, run: u64, model: &FaultModel) {
     // Delays matter only in relation to timeouts, which differ by protocol.
     let mean = Duration::from_millis(dice.scaled(1, 6) as u64);
     let period =
-        case.swarm.as_ref().map_or((SimTime::ZERO, None), |own| (own.from, Some(own.until)));
+        case.swarm.as_ref().map_or((SimTime::ZERO, None), |swarm| (swarm.from, Some(swarm.until)));
     disturb(case, Disturbance { filter, fault: LinkFault::Delay(Law::Exponential(mean)) }, period);
 }
 

@@ -31,14 +31,14 @@ pub(super) fn run(
     while campaign.goes_on() {
         let seed = case.seed.wrapping_add(campaign.episodes);
         campaign.episodes += 1;
-        let mut own = Case { seed, ..aimed.clone() };
-        noise::add(&mut own, seed, &model);
-        noise::delay(&mut own, seed, &model);
+        let mut seeded = Case { seed, ..aimed.clone() };
+        noise::add(&mut seeded, seed, &model);
+        noise::delay(&mut seeded, seed, &model);
         // One run in six has no noise and keeps its clients, so that its goals count.
         if !seed.is_multiple_of(6) {
-            crowd::gather(&mut own);
+            crowd::gather(&mut seeded);
         }
-        let mut runner = Runner::new(definition, &own, &RunOptions::default())?;
+        let mut runner = Runner::new(definition, &seeded, &RunOptions::default())?;
         // Tracing is slow, so only the first run is observed in detail.
         if campaign.episodes == 1 {
             runner.trace();
@@ -50,18 +50,19 @@ pub(super) fn run(
         let report = runner.finish();
         campaign.events += report.events.max(1);
         campaign.novelty.note_report(&report);
-        let has_same_faults = own.swarm == case.swarm && own.interventions == case.interventions;
+        let has_same_faults =
+            seeded.swarm == case.swarm && seeded.interventions == case.interventions;
         let is_fair = |goal: &Goal| {
             let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
-            own.clients == case.clients && (follows_faults || has_same_faults)
+            seeded.clients == case.clients && (follows_faults || has_same_faults)
         };
         if !is_finding(&report, case, is_fair) {
             continue;
         }
         if !report.violation.as_ref().is_some_and(Failure::is_goal) {
-            return Ok(Some(Find::Run(Box::new((own, report)))));
+            return Ok(Some(Find::Run(Box::new((seeded, report)))));
         }
-        let patient = with_slack(own.clone());
+        let patient = with_slack(seeded.clone());
         let report = Runner::new(definition, &patient, &RunOptions::default())?.finish();
         if is_finding(&report, case, is_fair) {
             return Ok(Some(Find::Run(Box::new((patient, report)))));

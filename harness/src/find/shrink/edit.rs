@@ -153,7 +153,7 @@ fn ends(begin: &Item<Json>, later: &Item<Json>) -> bool {
 pub(super) fn lasting(plan: &Plan<Json>, time: SimTime) -> BTreeSet<u32> {
     let is_over = |place: usize, begin: &Item<Json>| {
         let Some(end) = begin.action.kind().traits().ended_by else {
-            return time_of(begin).is_none_or(|own| own < time);
+            return time_of(begin).is_none_or(|begun| begun < time);
         };
         let ends_all = |later: &Item<Json>| match &later.action {
             Action::Heal(None) | Action::Release(None) => later.action.kind() == end,
@@ -221,9 +221,9 @@ pub(super) fn with_nodes(case: &Case, count: u32) -> Case {
     }
     smaller.links.overrides.retain(|(from, to), _| is_there(from) && is_there(to));
     if let Some(geography) = &mut smaller.links.geography {
-        let mut own = geography.as_ref().clone();
-        own.of_node.truncate(count as usize);
-        *geography = own.into();
+        let mut smaller = geography.as_ref().clone();
+        smaller.of_node.truncate(count as usize);
+        *geography = smaller.into();
     }
     smaller
 }

@@ -178,10 +178,10 @@ fn cut_with(cut: Cut, resolve: &impl Fn(&Target) -> Target) -> Cut {
     let all = |targets: Vec<Target>| targets.iter().map(resolve).collect::<Vec<_>>();
     // The node of another item may turn out to be on both sides. It stays on the side that names the item.
     let sides = |one: Vec<Target>, other: Vec<Target>| {
-        let apart = |own: &[Target], opposite: &[Target]| {
+        let apart = |side: &[Target], opposite: &[Target]| {
             let items = opposite.iter().filter(|target| matches!(target, Target::Item(_)));
             let taken: Vec<Target> = items.map(resolve).collect();
-            own.iter().filter(|target| !taken.contains(target)).map(resolve).collect()
+            side.iter().filter(|target| !taken.contains(target)).map(resolve).collect()
         };
         (apart(&one, &other), apart(&other, &one))
     };

@@ -29,7 +29,7 @@ impl Heal {
     /// `None` if the goal counts from the start of the run, from a fault or from an operation.
     pub(super) fn before(goal: &str, witness: &Witness) -> Option<Self> {
         let (plan, goals) = (&witness.case.plan, &witness.case.checks.goals);
-        let name = goals.iter().find(|own| own.name == goal)?.after.as_ref()?;
+        let name = goals.iter().find(|candidate| candidate.name == goal)?.after.as_ref()?;
         let last = plan.items.iter().position(|item| item.name.as_ref() == Some(name))?;
         let awaited = &plan.items[last];
         if is_fault(awaited) || is_operation(awaited) {
@@ -67,9 +67,9 @@ impl Heal {
         for (place, item) in healed.plan.items.iter_mut().enumerate() {
             let node = shut_out_by(&item.action).filter(|_| self.has(case.plan.address(place)));
             let Some(node) = node else { continue };
-            let pauses = |own: &Item<Json>| {
-                matches!(own.action, Action::Pause(_))
-                    && nodes_of(&own.action).iter().all(|id| *id == node)
+            let pauses = |candidate: &Item<Json>| {
+                matches!(candidate.action, Action::Pause(_))
+                    && nodes_of(&candidate.action).iter().all(|id| *id == node)
             };
             if case.plan.items.iter().any(pauses) {
                 return None;

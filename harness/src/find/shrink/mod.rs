@@ -169,8 +169,8 @@ pub fn shrink(
 
 /// The size of the original run, including the operations that clients invoked.
 fn size_before(witness: &Witness) -> Size {
-    let own = Size::of(&witness.case, &witness.report);
-    Size { operations: own.operations + witness.asked.len(), ..own }
+    let size = Size::of(&witness.case, &witness.report);
+    Size { operations: size.operations + witness.asked.len(), ..size }
 }
 
 /// Whether the planted bugs cause the failure: without them, the run does not fail in this way. Smaller runs must then

@@ -114,14 +114,14 @@ impl<'a> Search<'a> {
     /// prevent the goal.
     fn is_harsher(&self, candidate: &Case) -> bool {
         let Some(down_at_most) = self.down_at_most else { return false };
-        let (own, best) = (&candidate.plan, &self.best.plan);
+        let (plan, best) = (&candidate.plan, &self.best.plan);
         down_at_most < down_at_once(candidate)
             || (self.is_cautious()
-                && !lasting(own, SimTime::MAX).is_subset(&lasting(best, SimTime::MAX)))
+                && !lasting(plan, SimTime::MAX).is_subset(&lasting(best, SimTime::MAX)))
             || self
                 .heal
                 .as_ref()
-                .is_some_and(|heal| !heal.outliving(own).is_subset(&heal.outliving(best)))
+                .is_some_and(|heal| !heal.outliving(plan).is_subset(&heal.outliving(best)))
     }
 
     /// Whether the run of `case`, which has this digest, stays the same under the crash limit of the swarm. A plan does
@@ -136,7 +136,9 @@ impl<'a> Search<'a> {
         self.runs += 1;
         let mut limited = case.clone();
         limited.plan.crash_limit = Some(CrashLimit { items: 0..case.plan.items.len(), nodes });
-        self.subject.run(&limited, &RunOptions::default()).is_ok_and(|own| own.digest == digest)
+        self.subject
+            .run(&limited, &RunOptions::default())
+            .is_ok_and(|report| report.digest == digest)
     }
 
     /// Runs a case. Returns its report if it fails in the same way as the first run.

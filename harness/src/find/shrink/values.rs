@@ -188,8 +188,8 @@ fn halve<O>(action: &mut Action<O>) -> Option<()> {
     };
     action.parts_mut().into_iter().find_map(|part| match part {
         PartMut::Disturbance(disturbance) => match &mut disturbance.fault {
-            LinkFault::Loss(own) | LinkFault::Corruption(own) | LinkFault::Duplication(own) => {
-                share(own)
+            LinkFault::Loss(rate) | LinkFault::Corruption(rate) | LinkFault::Duplication(rate) => {
+                share(rate)
             }
             LinkFault::Burst(burst) => share(&mut burst.loss),
             LinkFault::Delay(law) => halve_law(law),
@@ -228,8 +228,8 @@ fn plain<O>(action: &mut Action<O>) -> Option<()> {
     };
     action.parts_mut().into_iter().find_map(|part| match part {
         PartMut::Disturbance(disturbance) => match &mut disturbance.fault {
-            LinkFault::Loss(own) | LinkFault::Corruption(own) | LinkFault::Duplication(own) => {
-                percent(own)
+            LinkFault::Loss(rate) | LinkFault::Corruption(rate) | LinkFault::Duplication(rate) => {
+                percent(rate)
             }
             LinkFault::Burst(burst) => percent(&mut burst.loss),
             LinkFault::Delay(law) => plain_law(law),

@@ -47,8 +47,8 @@ pub fn two_sided(hits: u64, runs: u64, probability: f64) -> f64 {
         log += ln((runs - k) as f64 / (k + 1) as f64 * odds);
         logs.push(log);
     }
-    let own = logs.get(hits as usize).copied().unwrap_or(f64::NEG_INFINITY) + 1e-7;
-    logs.iter().filter(|log| **log <= own).map(|log| exp(*log)).sum()
+    let observed = logs.get(hits as usize).copied().unwrap_or(f64::NEG_INFINITY) + 1e-7;
+    logs.iter().filter(|log| **log <= observed).map(|log| exp(*log)).sum()
 }
 
 /// The natural logarithm, computed with the series of artanh, so that it is the same on all platforms.

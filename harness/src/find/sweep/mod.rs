@@ -92,8 +92,8 @@ impl<'a> Sweep<'a> {
         what: String,
         text: String,
     ) -> Result<Self, ProgressError> {
-        let own = self.subject.run(self.case, &RunOptions::default());
-        self.header.digest = own.map_err(|error| ProgressError(error.0))?.digest;
+        let default_run = self.subject.run(self.case, &RunOptions::default());
+        self.header.digest = default_run.map_err(|error| ProgressError(error.0))?.digest;
         self.header.what = what;
         self.header.text = text;
         let (header, totals) = (&self.header, &mut self.totals);
@@ -175,7 +175,8 @@ impl<'a> Sweep<'a> {
         // The end of the whole range, unless the sweep stopped early.
         let end =
             if runs < header.runs() { header.shard.seed(&seeds, runs - 1) + 1 } else { seeds.end };
-        let column = header.statistics.iter().position(|own| Some(own.name.as_str()) == statistic);
+        let column =
+            header.statistics.iter().position(|column| Some(column.name.as_str()) == statistic);
         let counts = column.map(|column| order.totals.values[column].counts()).unwrap_or_default();
         Ok((order.totals.finish(&header, end), counts))
     }

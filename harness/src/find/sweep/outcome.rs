@@ -114,9 +114,9 @@ impl SweepHeader {
     /// Why the runs of both headers cannot be added up; `None` if they can. It says what this one has, and after `not`
     /// what the other has.
     pub(super) fn differs_from(&self, other: &Self) -> Option<String> {
-        let (own, others) = (&self.engine, &other.engine);
-        if own != others {
-            return Some(format!("was made by version {own} of the engine, not by {others}"));
+        let (ours, others) = (&self.engine, &other.engine);
+        if ours != others {
+            return Some(format!("was made by version {ours} of the engine, not by {others}"));
         }
         if self.what != other.what {
             return Some(format!("is a sweep of `{}`, not of `{}`", self.what, other.what));
@@ -191,7 +191,10 @@ impl Outcome {
             verdict: report.verdict,
             failure: (!report.as_expected).then(|| Unexpected {
                 token: token(report.seed),
-                found_by: failure.as_ref().map(|own| own.found_by.clone()).unwrap_or_default(),
+                found_by: failure
+                    .as_ref()
+                    .map(|failure| failure.found_by.clone())
+                    .unwrap_or_default(),
                 fact: failure.as_ref().map(first_fact).unwrap_or_default(),
                 event: failure.as_ref().map_or(0, |failure| failure.event),
             }),

@@ -85,7 +85,7 @@ impl Reader {
         // A longer first line belongs to some other kind of file.
         let most = 1 << 24;
         file.by_ref().take(most).read_until(b'\n', &mut line).map_err(failed)?;
-        let is_ours = line.iter().zip(MAGIC).all(|(own, known)| own == known);
+        let is_ours = line.iter().zip(MAGIC).all(|(byte, known)| byte == known);
         let Some(text) = checked(&line) else {
             let is_torn = is_ours && line.last() != Some(&b'\n');
             return if is_torn { Ok(None) } else { Err(no_progress(path)) };

@@ -97,9 +97,9 @@ mod tests {
     fn every_seed_is_in_one_part() {
         for (seeds, count) in [(5..18, 4), (0..3, 7), (9..10, 1), (0..12, 3)] {
             let parts = (1..=count).map(|number| Shard::new(number, count).unwrap());
-            let own = |part: Shard| (0..part.len(&seeds)).map(move |place| (part, place));
+            let seeds_of = |part: Shard| (0..part.len(&seeds)).map(move |place| (part, place));
             let mut all: Vec<u64> =
-                parts.flat_map(own).map(|(part, place)| part.seed(&seeds, place)).collect();
+                parts.flat_map(seeds_of).map(|(part, place)| part.seed(&seeds, place)).collect();
             all.sort_unstable();
             assert_eq!(all, seeds.collect::<Vec<_>>());
         }

@@ -66,9 +66,10 @@ impl Tape {
         if self.cancelled.is_some_and(|last| last <= events) {
             return Err(format!("the run was interrupted at {}", world.now()));
         }
-        let later = &self.interrupts[self.interrupts.partition_point(|own| own.after < events)..];
-        let mut due = later.iter().take_while(|own| own.after == events);
-        due.try_for_each(|own| own.queue(world)).map_err(|error| error.to_string())
+        let later = &self.interrupts
+            [self.interrupts.partition_point(|interrupt| interrupt.after < events)..];
+        let mut due = later.iter().take_while(|interrupt| interrupt.after == events);
+        due.try_for_each(|interrupt| interrupt.queue(world)).map_err(|error| error.to_string())
     }
 }
 

@@ -365,7 +365,7 @@ impl Runner {
                 continue;
             }
             let mut is_reached =
-                state.watch.as_mut().is_some_and(|own| own.sees(world.into(), since));
+                state.watch.as_mut().is_some_and(|watch| watch.sees(world.into(), since));
             match &goal.when {
                 Some(when) if when.event.is_none() => {
                     is_reached = state.occurrences.after_event(when, world);

@@ -86,7 +86,8 @@ struct Reach {
 impl Faults<'_> {
     /// Draws the aimed faults.
     pub(super) fn aim(&mut self, moments: &Moments) {
-        let families: Vec<Family> = FAMILIES.into_iter().filter(|own| self.bears(*own)).collect();
+        let families: Vec<Family> =
+            FAMILIES.into_iter().filter(|candidate| self.bears(*candidate)).collect();
         let draw = &mut self.stream(Family::Moment);
         let most = u64::from(self.swarm.aimed());
         let rounds = most.div_ceil(ROUND);

@@ -58,12 +58,12 @@ pub(crate) fn outside(case: &Case) -> Vec<NodeId> {
 
 /// The node that an action keeps out of a core, if it is a crash or the cut of one node in both directions.
 pub(crate) fn shut_out_by(action: &Action<Json>) -> Option<NodeId> {
-    let own = match action {
+    let targets = match action {
         Action::Crash { node, .. } => std::slice::from_ref(node),
-        Action::Cut(Cut::Between(own, _)) => own.as_slice(),
+        Action::Cut(Cut::Between(side, _)) => side.as_slice(),
         _ => return None,
     };
-    if let [Target::Node(node)] = own { Some(*node) } else { None }
+    if let [Target::Node(node)] = targets { Some(*node) } else { None }
 }
 
 /// A random set of nodes that can make progress alone, and all other nodes. In half of the runs it is as small as
@@ -102,15 +102,15 @@ fn shut_out(
 ) -> Action<Json> {
     let (is_cut, shape, few) =
         (draw.below(2) == 0, draw.below(4), draw.below(core.len() as u64) as usize);
-    let own = vec![Target::Node(node)];
+    let alone = vec![Target::Node(node)];
     let all: Vec<Target> = core.iter().map(|id| Target::Node(*id)).collect();
     if !is_cut || !bears_cuts {
         return Action::Crash { node: Target::Node(node), after_effects: None };
     }
     Action::Cut(match shape {
-        0 if is_harsh => Cut::OneWay(own, all),
-        1 if is_harsh => Cut::OneWay(all, own),
-        2 if is_harsh => Cut::Between(own, all[..few].to_vec()),
-        _ => Cut::Between(own, all),
+        0 if is_harsh => Cut::OneWay(alone, all),
+        1 if is_harsh => Cut::OneWay(all, alone),
+        2 if is_harsh => Cut::Between(alone, all[..few].to_vec()),
+        _ => Cut::Between(alone, all),
     })
 }

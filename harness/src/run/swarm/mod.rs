@@ -159,8 +159,8 @@ impl Faults<'_> {
     /// more such faults at that time. The engine limits all families together during the run ([`CrashLimit`]), because
     /// only the run shows which node a fault hits, and for how long.
     fn reserve(&mut self, family: Family, start: SimTime, end: SimTime) -> bool {
-        let overlaps = |(own, from, to): &&(Family, SimTime, SimTime)| {
-            *own == family && *from <= end && start <= *to
+        let overlaps = |(other, from, to): &&(Family, SimTime, SimTime)| {
+            *other == family && *from <= end && start <= *to
         };
         let is_free = self.away.iter().filter(overlaps).count() < self.model.down_at_most as usize;
         if is_free {
@@ -226,9 +226,9 @@ impl Faults<'_> {
         let draw = &mut self.stream(Family::Clock);
         let most = self.swarm.drift_ppb.min(self.model.drift_ppb);
         // The drawn drift and offset are added to the scenario's own.
-        let own = &mut self.case.clocks;
-        own.resize_with(self.case.nodes as usize, Clock::default);
-        for clock in own {
+        let clocks = &mut self.case.clocks;
+        clocks.resize_with(self.case.nodes as usize, Clock::default);
+        for clock in clocks {
             let drift = draw.below(2 * most + 1).cast_signed() - most.cast_signed();
             let offset = draw.below(1_000_000_000).cast_signed();
             let shown = clock.read(SimTime::ZERO).as_nanos();
@@ -249,8 +249,8 @@ impl Faults<'_> {
             workload.mix.values().map(|most| draw.below(2 * u64::from(*most) + 1) as u32).collect();
         let is_any = weights.iter().any(|weight| 0 < *weight);
         // If no kind of operation is left, the scenario's own mix is used.
-        for (own, drawn) in workload.mix.values_mut().zip(weights).filter(|_| is_any) {
-            *own = drawn;
+        for (weight, drawn) in workload.mix.values_mut().zip(weights).filter(|_| is_any) {
+            *weight = drawn;
         }
     }
 

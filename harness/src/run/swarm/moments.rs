@@ -117,7 +117,7 @@ impl Moments {
         let events = self.listed.iter().filter_map(|moment| moment.event.as_ref());
         let messages = events.filter(|event| event.kind.has_link());
         let listed: Vec<&str> = messages.filter_map(|event| event.name.as_deref()).collect();
-        let declared = self.vocabulary.map(|own| own.messages).unwrap_or_default();
+        let declared = self.vocabulary.map(|vocabulary| vocabulary.messages).unwrap_or_default();
         any_of(if listed.is_empty() { declared } else { &listed }, draw).map(ToString::to_string)
     }
 }

@@ -116,8 +116,8 @@ impl Faults<'_> {
         let mut action = kind.example();
         for part in action.parts_mut() {
             match part {
-                PartMut::Node(own) => *own = node.clone(),
-                PartMut::Cut(own) => *own = self.cut(draw, node.clone()),
+                PartMut::Node(target) => *target = node.clone(),
+                PartMut::Cut(links) => *links = self.cut(draw, node.clone()),
                 _ => {}
             }
         }

@@ -285,16 +285,16 @@ fn pairs(pairs: &[(NodeId, NodeId)]) -> String {
     let mut left: Vec<NodeId> = pairs.iter().map(|(from, _)| *from).collect();
     left.dedup();
     let of = |from: NodeId| -> Vec<NodeId> {
-        pairs.iter().filter(|(own, _)| *own == from).map(|(_, to)| *to).collect()
+        pairs.iter().filter(|(sender, _)| *sender == from).map(|(_, to)| *to).collect()
     };
     let is_both_ways = pairs.iter().all(|(from, to)| pairs.contains(&(*to, *from)));
     let names =
         |nodes: &[NodeId]| nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
     if let (true, Some(first)) = (is_both_ways, left.first()) {
         let other = of(*first);
-        let own: Vec<NodeId> = left.iter().copied().filter(|id| !other.contains(id)).collect();
-        if own.iter().all(|id| of(*id) == other) {
-            return format!("{} | {}", names(&own), names(&other));
+        let side: Vec<NodeId> = left.iter().copied().filter(|id| !other.contains(id)).collect();
+        if side.iter().all(|id| of(*id) == other) {
+            return format!("{} | {}", names(&side), names(&other));
         }
     }
     let one = |from: &NodeId| format!("{from}>{}", names(&of(*from)).replace(' ', ","));

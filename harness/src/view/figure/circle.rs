@@ -49,14 +49,16 @@ impl<'a> Circle<'a> {
         let mut places = vec![];
         for (node, index) in nodes.iter().zip(0..) {
             let even = [index * TURN / nodes.len() as u32];
-            let own: &[u32] = if is_ring { &node.sketch.positions } else { &even };
-            places.extend(own.iter().map(|at| (*at, node.id, crowd::state(node).tone)));
+            let positions: &[u32] = if is_ring { &node.sketch.positions } else { &even };
+            places.extend(positions.iter().map(|at| (*at, node.id, crowd::state(node).tone)));
         }
-        let place = |id| places.iter().find(|(_, own, _)| *own == id).map(|(at, ..)| *at);
+        let place = |id| places.iter().find(|(_, placed, _)| *placed == id).map(|(at, ..)| *at);
         let mut edges = vec![];
         for node in nodes.iter().filter(|node| !node.is_down) {
-            let own = node.sketch.edges.iter().filter(|(to, _)| *to != node.id);
-            edges.extend(own.filter_map(|(to, label)| Some((place(node.id)?, place(*to)?, label))));
+            let outgoing = node.sketch.edges.iter().filter(|(to, _)| *to != node.id);
+            edges.extend(
+                outgoing.filter_map(|(to, label)| Some((place(node.id)?, place(*to)?, label))),
+            );
         }
         places
             .retain(|(at, ..)| is_ring || edges.iter().any(|(from, to, _)| at == from || at == to));

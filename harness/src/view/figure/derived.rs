@@ -37,8 +37,8 @@ fn field(sketch: Sketch, name: &str, value: &Value, depth: usize) -> Sketch {
         // The table shows id and role anyway, and settings never change.
         _ if matches!(name, "id" | "role" | "config" | "parameters") => sketch,
         Value::Struct(_, fields) if depth < DEPTH => {
-            fields.iter().fold(sketch, |sketch, (own, value)| {
-                let name = if depth == 0 { String::from(*own) } else { format!("{name}.{own}") };
+            fields.iter().fold(sketch, |sketch, (key, value)| {
+                let name = if depth == 0 { String::from(*key) } else { format!("{name}.{key}") };
                 field(sketch, &name, value, depth + 1)
             })
         }
@@ -66,7 +66,8 @@ fn strip(sketch: Sketch, name: &str, items: &[Value]) -> Sketch {
     let first = left_out.unwrap_or(0).saturating_add(1);
     sketch.strip(name, first..first.saturating_add(items.len() as u64), |number| {
         let item = &items[(number - first) as usize];
-        let tone = Tone::Series(first_number(item).map_or(0, |own| own.unsigned_abs() as u64));
+        let tone =
+            Tone::Series(first_number(item).map_or(0, |number| number.unsigned_abs() as u64));
         // A box has no room for the keys of a JSON object.
         let text = match item {
             Value::Map(pairs) => Cell::list(pairs.iter().map(|(_, value)| brief(value))).text,

@@ -99,14 +99,14 @@ impl Table<'_> {
         let cells = self.rows.iter().flat_map(|node| &node.sketch.columns);
         for heading in distinct(cells.map(|(heading, _)| heading)) {
             columns.push(self.column(heading, |node| {
-                let (_, cell) = node.sketch.columns.iter().find(|(own, _)| own == heading)?;
+                let (_, cell) = node.sketch.columns.iter().find(|(title, _)| title == heading)?;
                 Some(if node.is_down { Tone::Faint.on(&cell.text) } else { cell.clone() })
             }));
         }
         let edges = self.rows.iter().flat_map(|node| &node.sketch.edges);
         for label in distinct(edges.map(|(_, label)| label)) {
             columns.push(self.column(&label.text, |node| {
-                let ends = node.sketch.edges.iter().filter(|(_, own)| own == label);
+                let ends = node.sketch.edges.iter().filter(|(_, edge_label)| edge_label == label);
                 Some(label.tone.on(Cell::list(ends.map(|(to, _)| to)).text))
             }));
         }
@@ -118,9 +118,9 @@ impl Table<'_> {
         let mut grid = Grid::default();
         grid.put(0, Span::heading(0, clipped(heading, width)));
         for (node, y) in self.rows.iter().zip(1..) {
-            let Some(own) = cell(node) else { continue };
+            let Some(content) = cell(node) else { continue };
             let text = |node: &NodeFigure| cell(node).map(|cell| cell.text);
-            grid.put(y, self.placed(Span::of(0, &own, width), node, heading, text));
+            grid.put(y, self.placed(Span::of(0, &content, width), node, heading, text));
         }
         grid
     }
@@ -174,7 +174,8 @@ impl Table<'_> {
         grid.put(0, heading);
         for (node, y) in self.rows.iter().zip(1..) {
             // The last box that is compacted or has no room.
-            let hidden = strip(node, name).map_or(0, |own| own.first.max(first.min(end_of(own))));
+            let hidden =
+                strip(node, name).map_or(0, |shown| shown.first.max(first.min(end_of(shown))));
             if 1 < hidden {
                 grid.put(y, Span::new(0, Tone::Faint, format!("..{}", hidden - 1)));
             }
@@ -182,9 +183,9 @@ impl Table<'_> {
         for (number, inner) in shown.into_iter().rev() {
             grid.put(0, Span::new(x + 1, Tone::Faint, number.to_string()));
             for (node, y) in self.rows.iter().zip(1..) {
-                let Some(own) = slot(node, name, number) else { continue };
+                let Some(filled) = slot(node, name, number) else { continue };
                 let content = |node: &NodeFigure| slot(node, name, number).cloned();
-                grid.put(y, self.placed(boxed(x, own, inner), node, name, content));
+                grid.put(y, self.placed(boxed(x, filled, inner), node, name, content));
             }
             x += inner + 2;
         }

@@ -104,10 +104,10 @@ impl<M: Moment> Checkpoints<M> {
 
     /// The checkpoints up to `event`, for a run that continues differently from there.
     pub(super) fn up_to(&self, event: u64) -> Self {
-        let mut own = self.clone();
-        own.along.retain(|kept| kept.event() <= event);
-        own.near.retain(|at, _| *at <= event);
-        own
+        let mut copy = self.clone();
+        copy.along.retain(|kept| kept.event() <= event);
+        copy.near.retain(|at, _| *at <= event);
+        copy
     }
 
     /// Removes the checkpoints that are not `wanted`.

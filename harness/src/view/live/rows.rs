@@ -54,8 +54,8 @@ impl Rows {
 
     /// The windows that end at or before `event`.
     pub(super) fn up_to(&self, event: u64) -> Self {
-        let mut own = self.clone();
-        own.windows.retain(|before, _| before + WINDOW <= event);
-        own
+        let mut copy = self.clone();
+        copy.windows.retain(|before, _| before + WINDOW <= event);
+        copy
     }
 }

@@ -112,8 +112,8 @@ const fn same(is_same: bool) -> Result<(), Differs> {
 }
 
 /// Whether two names are equal. Usually both are the same constant, so that their texts need not be compared.
-fn is_name(own: &str, name: &str) -> bool {
-    std::ptr::eq(own, name) || own == name
+fn is_name(known: &str, name: &str) -> bool {
+    std::ptr::eq(known, name) || known == name
 }
 
 /// A serializer that updates the tree to the data. It fails if the two are too different to be compared part by part.
@@ -128,19 +128,21 @@ impl<'a> Follower<'a> {
     }
 
     fn text(self, text: &str) -> Result<(), Differs> {
-        same(matches!(self.tree, Value::Text(own) if own == text))
+        same(matches!(self.tree, Value::Text(known) if known == text))
     }
 
     fn unit(self, name: &str) -> Result<(), Differs> {
         same(
-            matches!(self.tree, Value::Variant(own, inner) if is_name(own, name) && **inner == Value::Null),
+            matches!(self.tree, Value::Variant(variant, inner) if is_name(variant, name) && **inner == Value::Null),
         )
     }
 
     /// The content of the variant with this name.
     fn inner(self, name: &str) -> Result<(&'a mut Value, &'a mut Notes), Differs> {
         match self.tree {
-            Value::Variant(own, inner) if is_name(own, name) => Ok((&mut **inner, self.notes)),
+            Value::Variant(variant, inner) if is_name(variant, name) => {
+                Ok((&mut **inner, self.notes))
+            }
             _ => Err(Differs),
         }
     }
@@ -164,7 +166,7 @@ impl<'a> Follower<'a> {
 
     fn fields(self, leaves: usize, name: &str) -> Result<Fields<'a>, Differs> {
         match self.tree {
-            Value::Struct(own, fields) if is_name(own, name) => {
+            Value::Struct(type_name, fields) if is_name(type_name, name) => {
                 Ok(Fields { known: fields, place: 0, leaves, notes: self.notes })
             }
             _ => Err(Differs),
@@ -248,7 +250,7 @@ impl<'a> Serializer for Follower<'a> {
         inner: &T,
     ) -> Result<(), Differs> {
         match self.tree {
-            Value::Id(own, number) if is_name(own, name) => {
+            Value::Id(type_name, number) if is_name(type_name, name) => {
                 let mut plain = Value::Int(*number);
                 inner.serialize(Follower { tree: &mut plain, notes: self.notes })
             }
@@ -475,7 +477,7 @@ macro_rules! structs {
                 key: &'static str,
                 value: &T,
             ) -> Result<(), Differs> {
-                let known = self.known.get_mut(self.place).filter(|(own, _)| is_name(own, key));
+                let known = self.known.get_mut(self.place).filter(|(field, _)| is_name(field, key));
                 let Some((_, known)) = known else { return Err(Differs) };
                 self.place += 1;
                 self.notes.follow_at(Step::name(key), known, value)

@@ -168,9 +168,11 @@ fn entry(tree: &Tree) -> Result<(Value, Value), String> {
 fn go<'a>(tree: &'a mut Value, step: &Step) -> Result<&'a mut Value, String> {
     let found = match (tree, step) {
         (Value::Struct(_, fields), Step::Name(name)) => {
-            fields.iter_mut().find(|(own, _)| own == name).map(|(_, value)| value)
+            fields.iter_mut().find(|(field, _)| field == name).map(|(_, value)| value)
         }
-        (Value::Variant(own, inner), Step::Name(name)) => (own == name).then_some(&mut **inner),
+        (Value::Variant(variant, inner), Step::Name(name)) => {
+            (variant == name).then_some(&mut **inner)
+        }
         (Value::List(items), Step::Place(place)) => items.get_mut(*place),
         (Value::Map(pairs), Step::Place(place)) => pairs.get_mut(*place).map(|(_, value)| value),
         _ => None,

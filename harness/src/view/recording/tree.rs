@@ -72,7 +72,7 @@ fn write<S: Serializer>(value: &Value, serializer: S) -> Result<S::Ok, S::Error>
         Value::Struct(name, fields) => write_fields((STRUCT, name), fields, serializer),
         Value::Variant(name, inner) => match &**inner {
             Value::Null => write_fields((VARIANT, name), &[], serializer),
-            Value::Struct(own, fields) if own == name && !fields.is_empty() => {
+            Value::Struct(type_name, fields) if type_name == name && !fields.is_empty() => {
                 write_fields((VARIANT, name), fields, serializer)
             }
             other => {

@@ -216,8 +216,9 @@ impl Registration for Bft {
             }
         }
         let counters = world.counters();
-        let own = counters.messages().filter(|(kind, _)| !["Request", "Reply"].contains(kind));
-        let messages: u64 = own.map(|(_, count)| count.sent).sum();
+        let between_replicas =
+            counters.messages().filter(|(kind, _)| !["Request", "Reply"].contains(kind));
+        let messages: u64 = between_replicas.map(|(_, count)| count.sent).sum();
         let per_request = (messages * 1_000).checked_div(counters.completed);
         let time = took.values().sum::<u64>().checked_div(took.len() as u64);
         [per_request, time, Some(highest)].map(|value| value.map(u64::cast_signed)).to_vec()

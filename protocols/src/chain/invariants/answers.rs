@@ -102,7 +102,7 @@ impl QueriesAtTail {
         place: Place,
         number: Epoch,
     ) -> Result<(), Violation> {
-        let own = format!("{id} answered a query from {place} in {number} at {now}");
+        let answered = format!("{id} answered a query from {place} in {number} at {now}");
         let conflict = match (self.ghost.tail(number), self.latest, self.furthest) {
             (Some(tail), _, _) if tail != id => {
                 Some((format!("the tail of {number} is {tail}"), tail))
@@ -120,7 +120,7 @@ impl QueriesAtTail {
         Err(Violation {
             rule: Self::NAME,
             source: "van Renesse & Schneider 2004, §2: queries are processed atomically at the tail",
-            facts: vec![fact, own],
+            facts: vec![fact, answered],
             nodes: vec![other, id],
         })
     }

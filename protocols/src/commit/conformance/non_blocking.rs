@@ -82,10 +82,10 @@ pub(super) fn termination(turn: &Turn<'_>) -> Check {
     };
     let outcome = new.finished.get(&tx).map(|finished| finished.outcome);
     if turn.config.termination == TerminationRule::Naive {
-        let own = if prepared.is_committable { Outcome::Commit } else { Outcome::Abort };
+        let local = if prepared.is_committable { Outcome::Commit } else { Outcome::Abort };
         return implies(
             turn.fired(&Timer::Outcome(tx)),
-            outcome == Some(own),
+            outcome == Some(local),
             "a naive timeout decides by the own state",
         );
     }

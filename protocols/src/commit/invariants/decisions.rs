@@ -121,7 +121,7 @@ impl Decisions {
             return Ok(());
         }
         let other = ghost.decisions.iter().find(|old| old.outcome != new.outcome).copied();
-        let own = ghost.by_node.get(&new.by).filter(|old| old.outcome != new.outcome).copied();
+        let earlier = ghost.by_node.get(&new.by).filter(|old| old.outcome != new.outcome).copied();
         if ghost.decisions.iter().all(|old| old.outcome != new.outcome) {
             ghost.decisions.push(new);
         }
@@ -130,7 +130,7 @@ impl Decisions {
         let is_known = !ghost.participants.is_empty();
         let conflict = match self.rule {
             Rule::Agreement => other.filter(|old| old.by != new.by),
-            Rule::Irrevocable => own,
+            Rule::Irrevocable => earlier,
             Rule::Unanimity => {
                 let Some(missing) = missing.filter(|_| new.outcome == Outcome::Commit) else {
                     return Ok(());

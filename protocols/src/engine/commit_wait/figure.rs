@@ -7,7 +7,7 @@ use crate::figure::{Facts, listed};
 use super::{Message, Note, Server};
 
 pub(super) fn sketch(server: &Server) -> Sketch {
-    let timestamp = server.waiting.as_ref().map(|own| format!("{:?}", own.timestamp));
+    let timestamp = server.waiting.as_ref().map(|waiting| format!("{:?}", waiting.timestamp));
     Sketch::new()
         .column("transaction", Cell::or_dash((0 < server.last).then_some(server.last)))
         .column("commits when surely past", listed(Tone::Warning, timestamp))

@@ -290,9 +290,9 @@ impl Dispatcher {
         if self.arrived == self.settings.jobs {
             return;
         }
-        let (wanted, own) = self.settings.stretch;
+        let (wanted, natural) = self.settings.stretch;
         let drawn = ctx.draw(&self.settings.arrival);
-        let after = drawn.checked_mul_ratio(wanted.as_nanos(), own.as_nanos());
+        let after = drawn.checked_mul_ratio(wanted.as_nanos(), natural.as_nanos());
         ctx.set_timer(Timer::Arrival, after.unwrap_or(Duration::MAX));
     }
 
@@ -464,7 +464,7 @@ fn settings(parameters: &Parameters, servers: u32) -> Result<(Settings, Law), St
     }
     let (arrival, service) = (parameters.arrival.law(), parameters.service.law());
     let positive = |law: &Law| law.mean().filter(|mean| *mean != Duration::ZERO);
-    let (Some(own), Some(served)) = (positive(&arrival), positive(&service)) else {
+    let (Some(gap), Some(served)) = (positive(&arrival), positive(&service)) else {
         return Err(String::from(
             "`arrival` or `service` has no mean above 0s: without one there is no utilisation",
         ));
@@ -475,7 +475,7 @@ fn settings(parameters: &Parameters, servers: u32) -> Result<(Settings, Law), St
     let settings = Settings {
         jobs,
         arrival,
-        stretch: (wanted, own),
+        stretch: (wanted, gap),
         warm_up: u64::try_from(left_out).unwrap_or(jobs),
         threshold,
     };

@@ -307,13 +307,13 @@ impl Registration for QuorumWait {
     }];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
-        let Parameters { quorum, own, rounds } = *parameters;
-        if 1 < own {
+        let Parameters { quorum, own: local, rounds } = *parameters;
+        if 1 < local {
             return Err(format!(
-                "`own` is {own}: the coordinator is one of the replicas (1) or none (0)"
+                "`own` is {local}: the coordinator is one of the replicas (1) or none (0)"
             ));
         }
-        let all = nodes - 1 + own;
+        let all = nodes - 1 + local;
         if quorum == 0 || all < quorum {
             return Err(format!(
                 "`quorum` is {quorum}: with {all} answers it must be from 1 to {all}"

@@ -13,7 +13,7 @@ use super::site::Site;
 pub(super) fn sketch(site: &Site) -> Sketch {
     let Mass { sum, weight } = site.mass;
     let estimate = thousandths(sum, weight);
-    let state = match estimate.map(|own| Some(own).cmp(&thousandths(site.initial, ONE))) {
+    let state = match estimate.map(|estimate| Some(estimate).cmp(&thousandths(site.initial, ONE))) {
         Some(Ordering::Greater) => Tone::Good.on("rose"),
         Some(Ordering::Less) => Tone::Warning.on("fell"),
         Some(Ordering::Equal) => Tone::Faint.on("unchanged"),
@@ -36,7 +36,11 @@ fn thousandths(dividend: u64, divisor: u64) -> Option<u128> {
 }
 
 fn quotient(dividend: u64, divisor: u64) -> String {
-    or(thousandths(dividend, divisor).map(|own| format!("{}.{:03}", own / 1_000, own % 1_000)), "-")
+    or(
+        thousandths(dividend, divisor)
+            .map(|value| format!("{}.{:03}", value / 1_000, value % 1_000)),
+        "-",
+    )
 }
 
 impl Facts for Message {

@@ -223,10 +223,10 @@ impl Monitor<Site> for Convergence {
                     return Err(Violation { rule, source, facts, nodes: vec![id] });
                 }
             }
-            let own = values(world, id);
-            if own != first {
+            let held = values(world, id);
+            if held != first {
                 let facts = vec![
-                    format!("n1 has {first:?}, {id} has {own:?}"),
+                    format!("n1 has {first:?}, {id} has {held:?}"),
                     format!("nothing happened from {} to {}", self.disturbed, world.now()),
                 ];
                 let nodes = vec![NodeId(1), id];

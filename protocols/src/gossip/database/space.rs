@@ -50,12 +50,12 @@ impl Space {
 
     /// A partner.
     pub fn partner(self, exponent: u32, ctx: &mut Context<'_, Database>) -> NodeId {
-        let (own, nodes) = (ctx.id(), ctx.node_count());
+        let (me, nodes) = (ctx.id(), ctx.node_count());
         if self == Self::Uniform {
             let drawn = ctx.below(u64::from(nodes) - 1) as u32 + 1;
-            return NodeId(if drawn < own.0 { drawn } else { drawn + 1 });
+            return NodeId(if drawn < me.0 { drawn } else { drawn + 1 });
         }
-        let weight = |other| Self::weight(self.distance(own, other, nodes), exponent);
+        let weight = |other| Self::weight(self.distance(me, other, nodes), exponent);
         let total = ctx.others().map(weight).sum();
         let mut rest = ctx.below(total);
         let is_it = |other: &NodeId| {

@@ -66,11 +66,11 @@ pub(super) fn counting(turn: &Turn<'_>) -> Check {
         return Ok(());
     };
     match own_ballot(before) {
-        Some(own) if own < *promised => require(
+        Some(current) if current < *promised => require(
             own_ballot(after).is_none() && Some(*promised) <= after.acceptor.ballot_num,
             "a higher ballot preempts a leader, which remembers it",
         ),
-        Some(own) if own == *ballot => Ok(()),
+        Some(current) if current == *ballot => Ok(()),
         _ => require(
             before.role == after.role && before.replica.slot_out == after.replica.slot_out,
             "an answer to another ballot does not count",

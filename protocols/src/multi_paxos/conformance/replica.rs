@@ -46,7 +46,9 @@ pub(super) fn recorded(journal: &[Record]) -> Slot {
 /// were chosen without it as an acceptor.
 fn is_gap(journal: &[Record], slot: Slot) -> bool {
     let first = journal.iter().find_map(|record| match record {
-        Record::Accepted { slot: own, .. } | Record::Chosen { slot: own, .. } if *own == slot => {
+        Record::Accepted { slot: recorded, .. } | Record::Chosen { slot: recorded, .. }
+            if *recorded == slot =>
+        {
             Some(false)
         }
         Record::Decided { slot_out } if slot < *slot_out => Some(true),
@@ -242,9 +244,10 @@ pub(super) fn clients(turn: &Turn<'_>) -> Check {
         "a reconfiguration fails if its members cannot form quorums, and only then",
     )?;
     let commands = new.commanders.values().map(|it| &it.command).chain(&new.requests);
-    let mut own = commands.filter(|command| command.operation() == Some(*id));
+    let mut matching = commands.filter(|command| command.operation() == Some(*id));
     require(
-        own.all(|it| matches!(it, Command::Reconfigure { members: set, .. } if *set == members)),
+        matching
+            .all(|it| matches!(it, Command::Reconfigure { members: set, .. } if *set == members)),
         "a configuration is a set",
     )
 }

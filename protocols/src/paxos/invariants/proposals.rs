@@ -101,11 +101,11 @@ impl Monitor<Process> for P2c {
         };
         let highest = self.ghost.highest_below(proposal);
         let facts = highest.iter().map(|(id, accepted)| format!("{id} had accepted {accepted}"));
-        let own = format!("{id} proposed {proposal} at {}", step.time);
+        let fact = format!("{id} proposed {proposal} at {}", step.time);
         Err(Violation {
             rule: "P2c",
             source: "Paxos Made Simple, §2.2, P2c",
-            facts: [own].into_iter().chain(facts).collect(),
+            facts: [fact].into_iter().chain(facts).collect(),
             nodes: vec![id],
         })
     }

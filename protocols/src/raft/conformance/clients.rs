@@ -20,8 +20,8 @@ fn pending(server: &Server) -> Vec<OperationId> {
         pending.extend(leadership.changes.iter().map(|(id, _)| *id));
     }
     // A follower that was told to stand keeps its reads, and may be asked again as a leader.
-    let own = server.own_reads.iter().map(|read| read.id);
-    pending.extend(own.filter(|id| !pending.contains(id)).collect::<Vec<_>>());
+    let local = server.own_reads.iter().map(|read| read.id);
+    pending.extend(local.filter(|id| !pending.contains(id)).collect::<Vec<_>>());
     if let Some(transfer) = &server.transfer {
         pending.extend(transfer.held.iter().map(|request| request.id).chain([transfer.id]));
     }

@@ -133,8 +133,11 @@ pub(super) fn commitment(turn: &Turn<'_>) -> Check {
         return Ok(());
     }
     let stored = after.configuration().reached_by(|id| new.match_index.get(id).copied());
-    let own = stored.filter(|index| after.log.term_at(*index) == Some(after.current_term));
-    require(own <= Some(after.commit_index), "a leader commits its entry once a quorum stores it")
+    let of_term = stored.filter(|index| after.log.term_at(*index) == Some(after.current_term));
+    require(
+        of_term <= Some(after.commit_index),
+        "a leader commits its entry once a quorum stores it",
+    )
 }
 
 pub(super) fn sending_snapshots(turn: &Turn<'_>) -> Check {

@@ -117,7 +117,7 @@ fn confines_root() -> bool {
 /// Whether the mode of `path` grants this right to the group. A missing path is no obstacle.
 fn allows(path: &Path, right: u32) -> bool {
     let shift = |group| if group == GROUP { 3 } else { 0 };
-    path.metadata().map_or(true, |own| (own.mode() >> shift(own.gid())) & right != 0)
+    path.metadata().map_or(true, |metadata| (metadata.mode() >> shift(metadata.gid())) & right != 0)
 }
 
 fn is_open(path: &Path, right: u32) -> bool {

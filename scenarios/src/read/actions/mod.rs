@@ -116,10 +116,10 @@ fn ended(
     if !around.check_item(name, problems, |message| tree.problem(message)) {
         return None;
     }
-    let own = around.items.get(name).map(|named| named.word.as_str());
-    if let Some(own) = own.filter(|own| !words.contains(own)) {
+    let action = around.items.get(name).map(|named| named.word.as_str());
+    if let Some(action) = action.filter(|word| !words.contains(word)) {
         let wanted = either(&words);
-        let message = format!("the item `{name}` is a `{own}`, not {wanted}");
+        let message = format!("the item `{name}` is a `{action}`, not {wanted}");
         let help = format!("name an item that is {wanted}, or write `all`");
         problems.push(tree.problem(message).help(help));
         return None;

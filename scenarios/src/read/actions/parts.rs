@@ -111,7 +111,9 @@ fn read(
         PartMut::Entry(node) => *node = Some(target(tree, around, problems)?),
         PartMut::Cut(cut) => *cut = reach::cut(tree, what, around, problems)?,
         PartMut::Flapping(flapping) => *flapping = reach::flap(tree, around, problems)?,
-        PartMut::Disturbance(own) => *own = messages::disturb(tree, around, problems)?,
+        PartMut::Disturbance(disturbance) => {
+            *disturbance = messages::disturb(tree, around, problems)?
+        }
         PartMut::Filter(filter) => *filter = messages::filtered(tree, what, around, problems)?,
         PartMut::Message(message) => *message = messages::message(tree, around, problems)?,
         PartMut::Ended(item) => *item = ended(tree, what, around, problems)?.into_name(),

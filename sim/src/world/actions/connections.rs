@@ -86,14 +86,14 @@ impl Connections {
     /// Whether the two nodes have a connection, and it is up.
     pub(in crate::world) fn is_up(&self, from: NodeId, to: NodeId) -> bool {
         let ends = [from.min(to), from.max(to)];
-        let place = self.all.binary_search_by_key(&ends, |own| own.ends);
+        let place = self.all.binary_search_by_key(&ends, |connection| connection.ends);
         place.is_ok_and(|place| self.all[place].up.is_some())
     }
 
     /// Whether the two nodes have a connection, and it is broken.
     pub(in crate::world) fn is_broken(&self, from: NodeId, to: NodeId) -> bool {
         let ends = [from.min(to), from.max(to)];
-        let place = self.all.binary_search_by_key(&ends, |own| own.ends);
+        let place = self.all.binary_search_by_key(&ends, |connection| connection.ends);
         place.is_ok_and(|place| self.all[place].up.is_none())
     }
 }
@@ -115,28 +115,27 @@ impl<N: Node> World<N> {
     ) -> Result<(), QueueError> {
         let mut reopened = false;
         for place in 0..self.connections.all.len() {
-            let own = &self.connections.all[place];
-            let ends = own.ends;
+            let known = &self.connections.all[place];
+            let ends = known.ends;
             let is_up =
                 ends.map(|id| self.nodes[id.index()].node.is_some() || starting == Some(id));
             let crashes = ends.map(|id| self.nodes[id.index()].incarnation);
             let is_open = self.network.barriers.are_joined(ends);
             let is_reached = is_open && is_up == [true; 2];
-            let is_old =
-                |known: [u32; 2]| (0..2).any(|end| is_up[end] && known[end] != crashes[end]);
-            if own.up.is_some_and(is_old) {
+            let is_old = |then: [u32; 2]| (0..2).any(|end| is_up[end] && then[end] != crashes[end]);
+            if known.up.is_some_and(is_old) {
                 self.break_connection(place)?;
             }
-            let own = &mut self.connections.all[place];
+            let known = &mut self.connections.all[place];
             if is_reached {
-                reopened |= own.apart_since.take().is_some();
-                if own.up.is_none() || !own.is_told {
-                    (own.up, own.is_told) = (Some(crashes), true);
+                reopened |= known.apart_since.take().is_some();
+                if known.up.is_none() || !known.is_told {
+                    (known.up, known.is_told) = (Some(crashes), true);
                     self.tell(ends, crashes, true);
                 }
-            } else if own.up.is_some() && own.is_told && own.apart_since.is_none() {
-                let (since, timeout) = (self.step.number, own.timeout);
-                own.apart_since = Some(since);
+            } else if known.up.is_some() && known.is_told && known.apart_since.is_none() {
+                let (since, timeout) = (self.step.number, known.timeout);
+                known.apart_since = Some(since);
                 self.push(self.after(timeout), What::Timeout { connection: place, since })?;
             }
         }
@@ -153,11 +152,11 @@ impl<N: Node> World<N> {
         place: usize,
         since: u64,
     ) -> Result<bool, QueueError> {
-        let own = &self.connections.all[place];
-        if own.up.is_none() || own.apart_since != Some(since) {
+        let connection = &self.connections.all[place];
+        if connection.up.is_none() || connection.apart_since != Some(since) {
             return Ok(false);
         }
-        let ([one, other], timeout) = (own.ends, own.timeout);
+        let ([one, other], timeout) = (connection.ends, connection.timeout);
         self.begin(Some(since));
         self.break_connection(place)?;
         let (pairs, detail) =
@@ -176,11 +175,11 @@ impl<N: Node> World<N> {
         pairs.sort_unstable();
         let mut broken = 0_u32;
         for place in 0..self.connections.all.len() {
-            let own = &self.connections.all[place];
-            let [one, other] = own.ends;
+            let connection = &self.connections.all[place];
+            let [one, other] = connection.ends;
             let is_meant =
                 [(one, other), (other, one)].iter().any(|pair| pairs.binary_search(pair).is_ok());
-            if own.up.is_some() && is_meant {
+            if connection.up.is_some() && is_meant {
                 self.break_connection(place)?;
                 broken += 1;
             }
@@ -203,10 +202,10 @@ impl<N: Node> World<N> {
 
     /// Breaks a connection. Messages in transit are lost, and the ends that are up are told.
     fn break_connection(&mut self, place: usize) -> Result<(), QueueError> {
-        let own = &mut self.connections.all[place];
-        let (ends, crashes) = (own.ends, own.up.take());
-        let was_told = std::mem::replace(&mut own.is_told, false);
-        own.apart_since = None;
+        let connection = &mut self.connections.all[place];
+        let (ends, crashes) = (connection.ends, connection.up.take());
+        let was_told = std::mem::replace(&mut connection.is_told, false);
+        connection.apart_since = None;
         let [one, other] = ends;
         for (from, to) in [(one, other), (other, one)] {
             let sent = self.network.link(from, to).sent;

@@ -203,9 +203,9 @@ impl<N: Node> World<N> {
     /// event.
     fn damage_draw(&self, item: Option<usize>, id: NodeId) -> Draw<'static> {
         let items = self.plan.items();
-        let own = item.filter(|place| !matches!(items[*place].trigger, Trigger::Behind(_)));
+        let aimed = item.filter(|place| !matches!(items[*place].trigger, Trigger::Behind(_)));
         let (address, position) =
-            own.map_or((NO_ITEM, self.step.number), |place| (self.plan.address(place), 0));
+            aimed.map_or((NO_ITEM, self.step.number), |place| (self.plan.address(place), 0));
         self.randomness.at(StreamId::new(Domain::Fault, address, id.0), position)
     }
 

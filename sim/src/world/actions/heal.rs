@@ -43,7 +43,7 @@ impl<N: Node> World<N> {
     fn end_lasting_faults(&mut self, item: Option<usize>) -> bool {
         let before = self.flaps.len() + self.disturbances.len();
         self.flaps.retain(|flap| item.is_some() && flap.item != item);
-        self.disturbances.retain(|own| item.is_some() && own.item != item);
+        self.disturbances.retain(|disturbance| item.is_some() && disturbance.item != item);
         self.note_tampering();
         let after = self.flaps.len() + self.disturbances.len();
         let was_healed = self.network.barriers.heal(item);
@@ -93,7 +93,8 @@ impl<N: Node> World<N> {
         };
         let links: std::collections::BTreeSet<_> = free.iter().filter_map(link).collect();
         let due = self.queue.entries().into_iter().filter(|(time, _)| *time == self.now);
-        let due = due.filter(|(_, pending)| link(pending).is_some_and(|own| links.contains(&own)));
+        let due =
+            due.filter(|(_, pending)| link(pending).is_some_and(|pair| links.contains(&pair)));
         let names: Vec<_> = due.filter_map(|(_, pending)| pending.name()).collect();
         let take = |name| self.queue.take(|pending| pending.name() == Some(name));
         names.into_iter().filter_map(take).collect()

@@ -34,10 +34,11 @@ impl Filter {
         kind: Kind,
         role: impl Fn(NodeId) -> &'a str,
     ) -> bool {
-        let has = |own: &Option<String>, id| own.as_deref().is_none_or(|own| own == role(id));
-        self.from.is_none_or(|own| own == from)
-            && self.to.is_none_or(|own| own == to)
-            && self.kind.as_deref().is_none_or(|own| own == kind.name)
+        let has =
+            |wanted: &Option<String>, id| wanted.as_deref().is_none_or(|wanted| wanted == role(id));
+        self.from.is_none_or(|wanted| wanted == from)
+            && self.to.is_none_or(|wanted| wanted == to)
+            && self.kind.as_deref().is_none_or(|wanted| wanted == kind.name)
             && has(&self.from_role, from)
             && has(&self.to_role, to)
     }
@@ -150,11 +151,11 @@ impl<N: Node> World<N> {
         let mut extra = Extra::default();
         let (from, to) = (message.from, message.to);
         let role = |id: NodeId| self.nodes[id.index()].node.as_ref().map_or("", Node::role);
-        for own in &mut self.disturbances {
-            if !own.filter.matches(from, to, kind, role) {
+        for active in &mut self.disturbances {
+            if !active.filter.matches(from, to, kind, role) {
                 continue;
             }
-            match &own.fault {
+            match &active.fault {
                 LinkFault::Bandwidth(law) => {
                     extra.bandwidth = Some(law.tighter(extra.bandwidth));
                 }
@@ -162,17 +163,17 @@ impl<N: Node> World<N> {
                 LinkFault::Corruption(share) => extra.corruption = extra.corruption.max(*share),
                 LinkFault::Duplication(share) => extra.duplicate = extra.duplicate.max(*share),
                 LinkFault::Burst(burst) => {
-                    if burst.is_bad_next(own.bad.contains(&(from, to)), word) {
-                        own.bad.insert((from, to));
+                    if burst.is_bad_next(active.bad.contains(&(from, to)), word) {
+                        active.bad.insert((from, to));
                         extra.burst = extra.burst.max(burst.loss);
                     } else {
-                        own.bad.remove(&(from, to));
+                        active.bad.remove(&(from, to));
                     }
                 }
                 LinkFault::Delay(law) => {
                     // This draw has its own address: the item, the sender, the receiver and the message's number. If it
                     // used the message's words from its link, two distributions would share a word and be correlated.
-                    let stream = StreamId::new(Domain::Fault, own.address, from.0);
+                    let stream = StreamId::new(Domain::Fault, active.address, from.0);
                     let number = message.number & ((1 << NUMBER_BITS) - 1);
                     let position = u64::from(to.0) << NUMBER_BITS | number;
                     let bits = self.randomness.bits_at(stream, position);

@@ -44,8 +44,8 @@ impl<N: Node> World<N> {
         kept: &mut Vec<KeptBack<N::Protocol>>,
         are_free: impl Fn(Keeper, MessageAddress) -> bool,
     ) -> Vec<Pending<N::Protocol>> {
-        let free = kept.extract_if(.., |own| are_free(own.keeper, own.address));
-        free.map(|own| Arc::unwrap_or_clone(own.pending)).collect()
+        let free = kept.extract_if(.., |held| are_free(held.keeper, held.address));
+        free.map(|held| Arc::unwrap_or_clone(held.pending)).collect()
     }
 
     pub(in crate::world) fn do_hold(
@@ -83,7 +83,7 @@ impl<N: Node> World<N> {
         self.held.retain(|hold| item.is_some() && hold.item != item);
         self.note_tampering();
         let released = Self::take_kept(&mut self.kept_back, |keeper, _| match keeper {
-            Keeper::Hold(own) => item.is_none() || own == item,
+            Keeper::Hold(holder) => item.is_none() || holder == item,
             Keeper::Clog => false,
         });
         let count = released.len();
@@ -97,9 +97,9 @@ impl<N: Node> World<N> {
     /// Removes a message from the queue or from those kept back.
     fn take_message(&mut self, address: MessageAddress) -> Option<Pending<N::Protocol>> {
         let is_it = |pending: &Pending<N::Protocol>| {
-            pending.message().is_some_and(|(own, _)| own == address)
+            pending.message().is_some_and(|(other, _)| other == address)
         };
-        if let Some(place) = self.kept_back.iter().position(|own| own.address == address) {
+        if let Some(place) = self.kept_back.iter().position(|held| held.address == address) {
             return Some(Arc::unwrap_or_clone(self.kept_back.remove(place).pending));
         }
         self.queue.take(is_it)
@@ -147,7 +147,7 @@ impl<N: Node> World<N> {
     ) -> Result<ActionOutcome, QueueError> {
         let entries = self.queue.entries();
         let is_it = |pending: &Pending<N::Protocol>| {
-            pending.message().is_some_and(|(own, _)| own == address)
+            pending.message().is_some_and(|(other, _)| other == address)
         };
         let due = entries.into_iter().find(|(_, pending)| is_it(pending)).map(|(due, _)| due);
         let taken = due.and_then(|due| Some((due, self.queue.take(is_it)?)));
@@ -171,10 +171,10 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         address: MessageAddress,
     ) -> Result<ActionOutcome, QueueError> {
-        let kept = self.kept_back.iter().find(|own| own.address == address);
-        let found = kept.and_then(|own| own.pending.message()).or_else(|| {
+        let kept = self.kept_back.iter().find(|held| held.address == address);
+        let found = kept.and_then(|held| held.pending.message()).or_else(|| {
             let queued = self.queue.entries().into_iter();
-            queued.filter_map(|(_, pending)| pending.message()).find(|(own, _)| *own == address)
+            queued.filter_map(|(_, pending)| pending.message()).find(|(other, _)| *other == address)
         });
         let message = found.map(|(_, message)| message.clone());
         let changed = message.is_some();

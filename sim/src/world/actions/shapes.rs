@@ -130,7 +130,7 @@ mod tests {
         for mut draw in draws() {
             let pairs = halves(5, &mut draw);
             let reached = reached(&pairs, 5);
-            let mut sizes: Vec<usize> = reached.iter().map(|own| own.len() + 1).collect();
+            let mut sizes: Vec<usize> = reached.iter().map(|peers| peers.len() + 1).collect();
             sizes.sort_unstable();
             assert_eq!(sizes, [2, 2, 3, 3, 3]);
             assert_eq!(pairs.len(), 12);
@@ -144,7 +144,8 @@ mod tests {
         let mut sizes = std::collections::BTreeSet::new();
         for mut draw in draws() {
             let pairs = minority(5, &mut draw);
-            let groups: Vec<usize> = reached(&pairs, 5).iter().map(|own| own.len() + 1).collect();
+            let groups: Vec<usize> =
+                reached(&pairs, 5).iter().map(|peers| peers.len() + 1).collect();
             let small = *groups.iter().min().unwrap();
             assert_eq!(groups.iter().filter(|size| **size == small).count(), small);
             sizes.insert(small);
@@ -160,8 +161,8 @@ mod tests {
         for mut draw in draws() {
             let reached = reached(&bridge(NodeId(2), 5, &mut draw), 5);
             assert_eq!(reached[1], [1, 3, 4, 5]);
-            for own in [0, 2, 3, 4].map(|place| &reached[place]) {
-                assert!(own.len() == 2 && own.contains(&2), "{own:?}");
+            for peers in [0, 2, 3, 4].map(|place| &reached[place]) {
+                assert!(peers.len() == 2 && peers.contains(&2), "{peers:?}");
             }
         }
     }
@@ -172,7 +173,7 @@ mod tests {
         for mut draw in draws() {
             let pairs = ring(5, &mut draw);
             let reached = reached(&pairs, 5);
-            assert!(reached.iter().all(|own| own.len() == 2), "{reached:?}");
+            assert!(reached.iter().all(|peers| peers.len() == 2), "{reached:?}");
             let (mut before, mut at, mut length) = (0, 1, 1);
             loop {
                 let next = reached[at as usize - 1].iter().find(|to| **to != before).unwrap();

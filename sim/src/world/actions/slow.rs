@@ -98,7 +98,7 @@ impl<N: Node> Slot<N> {
     /// must not fire.
     #[cold]
     pub(in crate::world) fn withdraw(&mut self, timer: &<N::Protocol as Protocol>::Timer) {
-        let is_it = |what: &What<N::Protocol>| matches!(what, What::Fire { timer: own, .. } if own == timer);
+        let is_it = |what: &What<N::Protocol>| matches!(what, What::Fire { timer: due, .. } if due == timer);
         self.inbox.retain(|pending| !is_it(&pending.what));
     }
 }

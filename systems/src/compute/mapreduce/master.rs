@@ -86,7 +86,7 @@ impl Master {
             if MISSED_PINGS < self.missed[worker.index()] {
                 self.rerun_maps(worker, &[], ctx);
                 for entry in self.maps.iter_mut().chain(&mut self.reduces) {
-                    entry.running_on.retain(|own| *own != worker);
+                    entry.running_on.retain(|other| *other != worker);
                 }
             }
         }

@@ -271,7 +271,7 @@ fn sequential_output((): &mut (), step: &Step<MapReduce>, world: WorldRef<'_, Ma
         })
     };
     let wrong = |word: usize| {
-        let right = (0..parameters.maps).flat_map(split).filter(|own| *own == word).count();
+        let right = (0..parameters.maps).flat_map(split).filter(|read| *read == word).count();
         let (name, found) = (WORDS[word], master.output[word] as usize);
         let fact =
             || format!("has `{name}` {found} times in the output; one machine counts {right}");

@@ -49,7 +49,7 @@ impl Worker {
                 ctx.cancel_timer(Timer::Work(task));
             }
             Message::Ping => {
-                let computing = self.running.iter().filter(|own| own.missing.is_empty());
+                let computing = self.running.iter().filter(|task| task.missing.is_empty());
                 let computing = computing.map(|execution| execution.task).collect();
                 let holds = self.holds.iter().map(|(map, _)| *map).collect();
                 ctx.send(from, Message::Pong { computing, holds });
@@ -112,7 +112,7 @@ impl Worker {
     }
 
     fn output_of(&self, map: u32) -> Option<&Counts> {
-        self.holds.iter().find(|(own, _)| *own == map).map(|(_, counts)| counts)
+        self.holds.iter().find(|(held, _)| *held == map).map(|(_, counts)| counts)
     }
 
     pub(super) fn sketch(&self) -> Sketch {

@@ -131,7 +131,7 @@ fn effect_once((): &mut (), step: &Step<WorkQueue>, world: WorldRef<'_, Member>)
 fn no_job_lost((): &mut (), step: &Step<WorkQueue>, world: WorldRef<'_, Member>) -> Facts {
     let Some(&Note::Done { job }) = step.notes.first() else { return vec![] };
     let mut records = world.journal(STORE).records().rev();
-    if records.any(|record| matches!(*record, Record::Applied(own, _) if own == job)) {
+    if records.any(|record| matches!(*record, Record::Applied(applied, _) if applied == job)) {
         return vec![];
     }
     vec![(QUEUE, format!("removed job {job}")), (STORE, "has no result of it".into())]

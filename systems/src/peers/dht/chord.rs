@@ -73,7 +73,8 @@ impl Rules for Chord {
 
     fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
         if let Some(&successor) = self.successors.first() {
-            let nearer = self.known().filter(|own| self.gap(own.id) <= self.gap(successor.id));
+            let nearer =
+                self.known().filter(|contact| self.gap(contact.id) <= self.gap(successor.id));
             for node in nearer.collect::<Vec<_>>() {
                 self.stabilise(node, ctx);
             }
@@ -98,7 +99,10 @@ impl Rules for Chord {
                 let Some(Purpose::Stabilise(asked)) = self.calls.answered(call, ctx) else {
                     return;
                 };
-                if self.successors.first().is_some_and(|own| self.gap(own.id) < self.gap(asked.id))
+                if self
+                    .successors
+                    .first()
+                    .is_some_and(|successor| self.gap(successor.id) < self.gap(asked.id))
                 {
                     return; // A nearer node has answered first.
                 }
@@ -115,7 +119,7 @@ impl Rules for Chord {
                 let (next, is_owner) = self.route(key, &avoid, ctx);
                 let passed = self.gap(key).saturating_add(1)..self.gap(next.id);
                 let skipped =
-                    self.known().filter(|own| passed.contains(&self.gap(own.id))).collect();
+                    self.known().filter(|contact| passed.contains(&self.gap(contact.id))).collect();
                 ctx.send(from, Message::Hop { call, next, is_owner, skipped });
             }
             Message::Stabilise { call } => {
@@ -133,7 +137,9 @@ impl Rules for Chord {
 
     fn expired(&mut self, call: u64, ctx: &mut Ctx<'_>) {
         let Some(call) = self.calls.expired(call, ctx) else { return };
-        self.fingers.iter_mut().for_each(|finger| _ = finger.take_if(|own| own.node == call.to));
+        self.fingers
+            .iter_mut()
+            .for_each(|finger| _ = finger.take_if(|contact| contact.node == call.to));
         match (call.purpose, self.successors.as_slice()) {
             (Purpose::Lookup(mut lookup), [_, ..]) => {
                 lookup.avoid.push(call.to);
@@ -157,16 +163,17 @@ impl Chord {
     pub(super) fn new(
         me: Contact,
         known: Option<Vec<Contact>>,
-        own: &Parameters,
+        parameters: &Parameters,
         nodes: u32,
     ) -> Self {
-        let (mask, mut known) = (own.mask(nodes), known.unwrap_or_default());
-        known.sort_unstable_by_key(|own| gap(me.id, own.id, mask));
-        let finger = |bit: u32| known.iter().find(|own| (1 << bit) - 1 <= gap(me.id, own.id, mask));
+        let (mask, mut known) = (parameters.mask(nodes), known.unwrap_or_default());
+        known.sort_unstable_by_key(|contact| gap(me.id, contact.id, mask));
+        let finger =
+            |bit: u32| known.iter().find(|contact| (1 << bit) - 1 <= gap(me.id, contact.id, mask));
         let fingers = (0..mask.count_ones()).map(|bit| finger(bit).copied()).collect();
-        let predecessor = *known.iter().rfind(|own| **own != me).unwrap_or(&me);
+        let predecessor = *known.iter().rfind(|contact| **contact != me).unwrap_or(&me);
         known.truncate(SUCCESSORS);
-        let calls = Calls::new(own.timeout);
+        let calls = Calls::new(parameters.timeout);
         Self {
             me,
             predecessor,
@@ -180,12 +187,12 @@ impl Chord {
     }
 
     pub(super) fn sketch(&self) -> Sketch {
-        let mut fingers: Vec<_> = self.fingers.iter().flatten().map(|own| own.node).collect();
+        let mut fingers: Vec<_> = self.fingers.iter().flatten().map(|finger| finger.node).collect();
         fingers.dedup();
         let before = Some(self.predecessor.node).filter(|node| *node != self.me.node);
         let sketch = Sketch::new().column("id", self.me.id).column("pred", Cell::or_dash(before));
         let sketch = sketch.curve("fingers", Combine::Sum, fingers.len());
-        let after = listed(Tone::Plain, self.successors.iter().map(|own| own.node));
+        let after = listed(Tone::Plain, self.successors.iter().map(|contact| contact.node));
         let sketch =
             sketch.column("successors", after).column("fingers", listed(Tone::Plain, fingers));
         sketch.on_ring(self.me.id, u128::from(self.mask) + 1)
@@ -202,14 +209,14 @@ impl Chord {
 
     /// The successor and `true` if it owns `key`. Otherwise the closest finger that precedes `key` (Stoica et al., 4.3).
     fn route(&self, key: u64, avoid: &[NodeId], ctx: &Ctx<'_>) -> (Contact, bool) {
-        let is_usable = |own: &&Contact| !avoid.contains(&own.node);
+        let is_usable = |contact: &&Contact| !avoid.contains(&contact.node);
         let successor = self.successors.iter().find(is_usable).unwrap_or(&self.successors[0]);
         if self.gap(key) <= self.gap(successor.id) || ctx.bug(&Y81) && key < self.me.id {
             return (*successor, true);
         }
         let fingers = self.fingers.iter().flatten().filter(is_usable).chain([successor]);
-        let preceding = fingers.filter(|own| self.gap(own.id) < self.gap(key));
-        (*preceding.max_by_key(|own| self.gap(own.id)).unwrap_or(successor), false)
+        let preceding = fingers.filter(|contact| self.gap(contact.id) < self.gap(key));
+        (*preceding.max_by_key(|contact| self.gap(contact.id)).unwrap_or(successor), false)
     }
 
     fn begin(&mut self, lookup: Lookup, ctx: &mut Ctx<'_>) {
@@ -274,8 +281,8 @@ impl Chord {
         list.truncate(SUCCESSORS);
         let end = self.gap(list[list.len() - 1].id);
         skipped.extend(self.known());
-        skipped.retain(|own| self.gap(own.id) < end && !list.contains(own));
-        skipped.sort_unstable_by_key(|own| self.gap(own.id));
+        skipped.retain(|contact| self.gap(contact.id) < end && !list.contains(contact));
+        skipped.sort_unstable_by_key(|contact| self.gap(contact.id));
         skipped.dedup();
         (self.successors, self.skipped) = (list, skipped);
         ctx.send(successor.node, Message::Notify { id: self.me.id });

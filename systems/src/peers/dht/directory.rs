@@ -40,17 +40,17 @@ impl Directory {
         let contacts = ids.iter().zip(NodeId::all(nodes)).map(|(&id, node)| Contact { id, node });
         let mut all: Vec<Contact> = contacts.collect();
         all.sort_unstable();
-        let is_founder = |own: &Contact| own.node.0 <= nodes - parameters.joiners;
+        let is_founder = |contact: &Contact| contact.node.0 <= nodes - parameters.joiners;
         let founders = all.iter().copied().filter(is_founder).collect();
         Self { ids, all, founders, bits: parameters.bits(nodes) }
     }
 
     /// The predecessor, the successors and the fingers of `id`.
     pub(super) fn ring_contacts(&self, id: u64) -> Vec<Contact> {
-        let place = |key| self.founders.partition_point(|own| own.id < key);
-        let (own, count, mask) = (place(id), self.founders.len(), u64::MAX >> (64 - self.bits));
+        let place = |key| self.founders.partition_point(|contact| contact.id < key);
+        let (index, count, mask) = (place(id), self.founders.len(), u64::MAX >> (64 - self.bits));
         let fingers = (0..self.bits).map(|bit| place(id.wrapping_add(1 << bit) & mask));
-        let places = (own + 1..=own + SUCCESSORS).chain(fingers).chain([own + count - 1]);
+        let places = (index + 1..=index + SUCCESSORS).chain(fingers).chain([index + count - 1]);
         let places: BTreeSet<u64> = places.map(|place| (place % count) as u64).collect();
         places.into_iter().map(|place| self.founders[place as usize]).collect()
     }
@@ -74,6 +74,7 @@ impl Directory {
 
 /// Splits sorted contacts that agree above `bit`: first those that agree with `key` at `bit`, then the others.
 pub(super) fn halves(contacts: &[Contact], key: u64, bit: u32) -> (&[Contact], &[Contact]) {
-    let (zeros, ones) = contacts.split_at(contacts.partition_point(|own| own.id >> bit & 1 == 0));
+    let (zeros, ones) =
+        contacts.split_at(contacts.partition_point(|contact| contact.id >> bit & 1 == 0));
     if key >> bit & 1 == 0 { (zeros, ones) } else { (ones, zeros) }
 }

@@ -62,8 +62,8 @@ impl Churn {
 
     /// The directory, if the nodes have had time to repair their tables.
     fn settled(&self, world: World<'_>) -> Option<&Directory> {
-        let own = world.config(KEEPER);
-        let needed = own.period.max(own.timeout * ATTEMPTS) * ROUNDS;
+        let parameters = world.config(KEEPER);
+        let needed = parameters.period.max(parameters.timeout * ATTEMPTS) * ROUNDS;
         self.0.as_deref().filter(|_| self.1.is_none_or(|last| needed < world.now().since(last)))
     }
 }
@@ -81,8 +81,8 @@ fn correct_answer(churn: &mut Churn, step: &Step<Dht>, world: World<'_>) -> Fact
     };
     let mut truth = vec![];
     if world.config(id).algorithm == Algorithm::Chord {
-        let (before, after) = all.split_at(all.partition_point(|own| own.id < *key));
-        let mut clockwise = after.iter().chain(before).map(|own| own.node);
+        let (before, after) = all.split_at(all.partition_point(|contact| contact.id < *key));
+        let mut clockwise = after.iter().chain(before).map(|contact| contact.node);
         truth.extend(clockwise.find(|node| is_member(world, *node)));
     } else {
         closest(all, *key, *bits, world, &mut truth);
@@ -134,10 +134,10 @@ fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
     }
     let (members, mut wraps) = (members(world), vec![]);
     let mut links = vec![None; world.node_count() as usize];
-    for own @ Chord { me, successors, .. } in &members {
-        let live = own.known().filter(|next| is_member(world, next.node));
-        let Some(best) = live.min_by_key(|next| own.gap(next.id)) else {
-            let list = few(successors.iter().map(|own| own.node));
+    for chord @ Chord { me, successors, .. } in &members {
+        let live = chord.known().filter(|next| is_member(world, next.node));
+        let Some(best) = live.min_by_key(|next| chord.gap(next.id)) else {
+            let list = few(successors.iter().map(|contact| contact.node));
             return vec![(
                 me.node,
                 format!("has lost the ring: all its successors are down ({list})"),
@@ -146,8 +146,8 @@ fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
         links[me.node.index()] = Some((*me, best));
     }
     // Each walk ends at a node that an earlier walk has visited, or closes a new cycle.
-    for own in &members {
-        let (mut path, mut at) = (vec![], own.me);
+    for member in &members {
+        let (mut path, mut at) = (vec![], member.me);
         while let Some(link) = links[at.node.index()].take() {
             path.push(link);
             at = link.1;
@@ -164,10 +164,10 @@ fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
 /// At the end of a settled run, all first successors and predecessors are the true ones.
 fn ideal_ring(churn: &Churn, world: World<'_>) -> Facts {
     let mut ring = if churn.settled(world).is_some() { members(world) } else { vec![] };
-    ring.sort_unstable_by_key(|own| own.me);
+    ring.sort_unstable_by_key(|member| member.me);
     let pairs = ring.iter().zip(ring.iter().cycle().skip(1));
-    let wrong =
-        pairs.filter(|(own, next)| (own.successors[0], next.predecessor) != (next.me, own.me));
+    let wrong = pairs
+        .filter(|(member, next)| (member.successors[0], next.predecessor) != (next.me, member.me));
     let fact = |next| format!("and {next} are neighbours on the ring, but not linked both ways");
-    wrong.map(|(own, next)| (own.me.node, fact(next.me.node))).collect()
+    wrong.map(|(member, next)| (member.me.node, fact(next.me.node))).collect()
 }

@@ -55,13 +55,15 @@ impl Rules for Kademlia {
 
     /// Pings all contacts, and refreshes the buckets. The calls to `entry` reunite the sides of a healed partition.
     fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
-        let nodes = self.contacts.iter().map(|own| own.node).chain([entry]);
+        let nodes = self.contacts.iter().map(|known| known.node).chain([entry]);
         for node in nodes.filter(|node| *node != self.me.node).collect::<Vec<_>>() {
             self.ping(node, None, ctx);
         }
         // The node looks up its own identifier, and a random key in each bucket that has room and is beyond its closest
         // contact.
-        let Some(near) = self.contacts.iter().map(|own| self.bucket_of(own)).min() else { return };
+        let Some(near) = self.contacts.iter().map(|known| self.bucket_of(known)).min() else {
+            return;
+        };
         self.begin(self.me.id, false, ctx);
         if self.has_joined {
             self.rejoin(entry, ctx);
@@ -89,7 +91,7 @@ impl Rules for Kademlia {
             }
             Message::FindNode { call, id, key } => {
                 let mut contacts = self.contacts.clone();
-                contacts.sort_unstable_by_key(|own| own.id ^ key);
+                contacts.sort_unstable_by_key(|known| known.id ^ key);
                 contacts.truncate(self.k);
                 ctx.send(from, Message::Nodes { call, id: self.me.id, contacts });
                 self.seen(sender(id), ctx);
@@ -109,10 +111,10 @@ impl Rules for Kademlia {
         self.evict(call.to, ctx);
         match call.purpose {
             Purpose::Lookup(mut lookup) => {
-                lookup.shortlist.retain(|(own, _)| own.node != call.to);
+                lookup.shortlist.retain(|(known, _)| known.node != call.to);
                 self.advance(lookup, call.to, &[], ctx);
             }
-            Purpose::Ping(newcomer) => _ = newcomer.map(|own| self.insert(own)),
+            Purpose::Ping(newcomer) => _ = newcomer.map(|newcomer| self.insert(newcomer)),
         }
     }
 }
@@ -122,10 +124,11 @@ impl Kademlia {
     pub(super) fn new(
         me: Contact,
         known: Option<Vec<Contact>>,
-        own: &Parameters,
+        parameters: &Parameters,
         nodes: u32,
     ) -> Self {
-        let (calls, bits, k) = (Calls::new(own.timeout), own.bits(nodes), own.bucket as usize);
+        let (calls, bits, k) =
+            (Calls::new(parameters.timeout), parameters.bits(nodes), parameters.bucket as usize);
         Self {
             me,
             has_joined: known.is_some(),
@@ -141,8 +144,8 @@ impl Kademlia {
         let columns = ["far half", "quarter", "eighth", "nearer"].into_iter().zip(1..);
         let sketch = Sketch::new().curve("contacts", Combine::Sum, self.contacts.len());
         columns.fold(sketch.column("id", format!("{id:.8}")), |sketch, (heading, depth)| {
-            let is_in = |own: &&Contact| (self.bits - self.bucket_of(own)).min(4) == depth;
-            let nodes = self.contacts.iter().filter(is_in).map(|own| own.node);
+            let is_in = |known: &&Contact| (self.bits - self.bucket_of(known)).min(4) == depth;
+            let nodes = self.contacts.iter().filter(is_in).map(|known| known.node);
             sketch.column(heading, listed(Tone::Plain, nodes))
         })
     }
@@ -153,13 +156,14 @@ impl Kademlia {
     }
 
     fn bucket(&self, number: u32) -> impl Iterator<Item = &Contact> {
-        self.contacts.iter().filter(move |own| self.bucket_of(own) == number)
+        self.contacts.iter().filter(move |known| self.bucket_of(known) == number)
     }
 
     /// Makes `contact` the most recently seen of its bucket. If there is no room, it returns the least recently seen.
     fn insert(&mut self, contact: Contact) -> Option<NodeId> {
-        self.contacts.retain(|own| *own != contact);
-        let bucket = self.bucket(self.bucket_of(&contact)).map(|own| own.node).collect::<Vec<_>>();
+        self.contacts.retain(|known| *known != contact);
+        let bucket =
+            self.bucket(self.bucket_of(&contact)).map(|known| known.node).collect::<Vec<_>>();
         self.contacts.extend((bucket.len() < self.k).then_some(contact));
         (bucket.len() == self.k).then(|| bucket[0])
     }
@@ -176,7 +180,7 @@ impl Kademlia {
     }
 
     fn evict(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
-        if self.contacts.extract_if(.., |own| own.node == peer).next().is_some() {
+        if self.contacts.extract_if(.., |known| known.node == peer).next().is_some() {
             ctx.note(Note::Evicted { peer });
         }
     }
@@ -216,18 +220,19 @@ impl Kademlia {
     fn advance(&mut self, mut lookup: Lookup, from: NodeId, named: &[Contact], ctx: &mut Ctx<'_>) {
         let (key, id, list) = (lookup.key, self.me.id, &mut lookup.shortlist);
         lookup.asked.push(from);
-        let hops = list.iter().find(|(own, _)| own.node == from).map_or(0, |(_, hops)| hops + 1);
-        let is_new = |own: &&Contact| !lookup.asked.contains(&own.node);
-        list.extend(named.iter().filter(is_new).map(|own| (*own, hops)));
-        list.sort_by_key(|(own, _)| own.id ^ key);
-        list.dedup_by_key(|(own, _)| *own);
-        let closest = || list.iter().map(|(own, _)| own).take(self.k);
+        let hops =
+            list.iter().find(|(known, _)| known.node == from).map_or(0, |(_, hops)| hops + 1);
+        let is_new = |known: &&Contact| !lookup.asked.contains(&known.node);
+        list.extend(named.iter().filter(is_new).map(|known| (*known, hops)));
+        list.sort_by_key(|(known, _)| known.id ^ key);
+        list.dedup_by_key(|(known, _)| *known);
+        let closest = || list.iter().map(|(known, _)| known).take(self.k);
         let awaited = if ctx.bug(&Y82) { 1 } else { self.k };
         if let Some(&Contact { node, .. }) = closest().take(awaited).find(is_new) {
             let request = |call| Message::FindNode { call, id, key };
             self.calls.send(node, Purpose::Lookup(lookup), request, ctx);
         } else if lookup.is_workload {
-            let owners = closest().map(|own| own.node).collect();
+            let owners = closest().map(|known| known.node).collect();
             ctx.note(Note::Found { key, owners, hops: list[0].1 });
         } else if !std::mem::replace(&mut self.has_joined, true) {
             ctx.note(Note::Joined);

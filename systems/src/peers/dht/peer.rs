@@ -184,14 +184,15 @@ impl Node for Peer {
     fn sketch(&self) -> Option<Sketch> {
         // Curves sketch every node hundreds of times, so only the first nodes of a large network show their tables.
         let is_shown = |me: Contact| me.node.0 <= 256;
-        let ring = self.chord.as_ref().filter(|own| is_shown(own.me)).map(Chord::sketch);
-        let tree = self.kademlia.as_ref().filter(|own| is_shown(own.me)).map(Kademlia::sketch);
+        let ring = self.chord.as_ref().filter(|chord| is_shown(chord.me)).map(Chord::sketch);
+        let tree =
+            self.kademlia.as_ref().filter(|kademlia| is_shown(kademlia.me)).map(Kademlia::sketch);
         Some(ring.or(tree).unwrap_or_default())
     }
 
     fn label(data: Labelled<'_, Dht>) -> Option<String> {
         let Labelled::Message(message) = data else { return None };
-        let nodes = |contacts: &[Contact]| few(contacts.iter().map(|own| own.node));
+        let nodes = |contacts: &[Contact]| few(contacts.iter().map(|contact| contact.node));
         Some(match message {
             Message::Route { key, .. } => format!("Route {key}"),
             Message::Hop { next, is_owner: true, .. } => format!("Hop owner {}", next.node),
@@ -206,12 +207,12 @@ impl Node for Peer {
 
 impl Peer {
     fn rules(&mut self) -> Option<&mut dyn Rules> {
-        Some(if let Some(own) = &mut self.chord { own } else { self.kademlia.as_mut()? })
+        Some(if let Some(chord) = &mut self.chord { chord } else { self.kademlia.as_mut()? })
     }
 
     pub(super) fn is_member(&self) -> bool {
-        self.chord.as_ref().is_some_and(|own| !own.successors.is_empty())
-            || self.kademlia.as_ref().is_some_and(|own| own.has_joined)
+        self.chord.as_ref().is_some_and(|chord| !chord.successors.is_empty())
+            || self.kademlia.as_ref().is_some_and(|kademlia| kademlia.has_joined)
     }
 
     /// The time in which all nodes together begin this many look-ups.
@@ -233,15 +234,18 @@ impl Peer {
 
     fn take_place(&mut self, id: u64, contacts: Vec<Contact>, ctx: &mut Ctx<'_>) {
         let (me, contacts) = (Contact { id, node: ctx.id() }, (!self.joins).then_some(contacts));
-        let (own, nodes) = (&self.parameters, ctx.node_count());
-        match own.algorithm {
-            Algorithm::Chord => self.chord = Some(Chord::new(me, contacts, own, nodes)),
-            Algorithm::Kademlia => self.kademlia = Some(Kademlia::new(me, contacts, own, nodes)),
+        let (parameters, nodes) = (&self.parameters, ctx.node_count());
+        match parameters.algorithm {
+            Algorithm::Chord => self.chord = Some(Chord::new(me, contacts, parameters, nodes)),
+            Algorithm::Kademlia => {
+                self.kademlia = Some(Kademlia::new(me, contacts, parameters, nodes))
+            }
         }
         ctx.cancel_timer(Timer::Hello);
         // After one timeout, the other nodes have their places too.
-        ctx.set_timer(Timer::Lookup, own.timeout + self.pause(self.turn));
-        let first = if self.joins { Duration::ZERO } else { own.timeout + own.period };
+        ctx.set_timer(Timer::Lookup, parameters.timeout + self.pause(self.turn));
+        let first =
+            if self.joins { Duration::ZERO } else { parameters.timeout + parameters.period };
         ctx.set_timer_between(Timer::Maintain, DurationRange::new(first, first * 2));
     }
 }

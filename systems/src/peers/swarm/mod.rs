@@ -78,10 +78,13 @@ impl Registration for Swarm {
     const STATISTICS: &'static [Statistic] =
         &[decimal("completion", "time until all peers have the file, in uploads of the file")];
 
-    fn set_up(own: &Parameters, nodes: u32) -> Result<Vec<(Parameters, plan::Uploads)>, String> {
+    fn set_up(
+        parameters: &Parameters,
+        nodes: u32,
+    ) -> Result<Vec<(Parameters, plan::Uploads)>, String> {
         check_range("peers", nodes.saturating_sub(1), 1..=1 << 16)?;
-        check_range("pieces", own.pieces, 1..=64)?;
-        Ok(plan::of(*own, nodes).into_iter().map(|uploads| (*own, uploads)).collect())
+        check_range("pieces", parameters.pieces, 1..=64)?;
+        Ok(plan::of(*parameters, nodes).into_iter().map(|uploads| (*parameters, uploads)).collect())
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {

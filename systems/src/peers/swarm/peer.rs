@@ -55,8 +55,8 @@ impl Node for Peer {
     fn on_start(start: Start<'_, Swarm>, ctx: &mut Ctx<'_>) -> Self {
         let (Parameters { strategy, pieces }, plan) = start.config.clone();
         let mut data: Vec<_> =
-            (0..pieces).map(|own| (start.id.0 == 1).then_some(own.into())).collect();
-        start.journal.records().for_each(|(piece, own)| data[*piece as usize] = Some(*own));
+            (0..pieces).map(|piece| (start.id.0 == 1).then_some(piece.into())).collect();
+        start.journal.records().for_each(|(piece, content)| data[*piece as usize] = Some(*content));
         let mut peer = Self { data, upload: None, neighbours: vec![], plan };
         if strategy == Strategy::Rarest {
             peer.announce(3, ctx);
@@ -67,7 +67,7 @@ impl Node for Peer {
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         let coming = self.upload.filter(|(to, _)| *to == from).map_or(0, |(_, piece)| 1 << piece);
-        match (message, self.neighbours.iter_mut().find(|(own, _)| *own == from)) {
+        match (message, self.neighbours.iter_mut().find(|(neighbour, _)| *neighbour == from)) {
             (Message::Have { pieces }, Some((_, known))) => *known = pieces | coming,
             (Message::Have { pieces }, None) => {
                 self.neighbours.push((from, pieces));
@@ -146,17 +146,22 @@ impl Peer {
         if self.upload.is_some() {
             return;
         }
-        let lacking =
-            |piece: u32| self.neighbours.iter().filter(move |own| own.1 >> piece & 1 == 0);
+        let lacking = |piece: u32| {
+            self.neighbours.iter().filter(move |neighbour| neighbour.1 >> piece & 1 == 0)
+        };
         let most = self.pieces().map(|piece| lacking(piece).count()).max();
         let rarest = self.pieces().filter(|piece| Some(lacking(*piece).count()) == most);
         let choices: Uploads =
-            rarest.flat_map(|at| lacking(at).map(move |own| (own.0, at))).collect();
+            rarest.flat_map(|at| lacking(at).map(move |neighbour| (neighbour.0, at))).collect();
         let drawn =
             (!choices.is_empty()).then(|| choices[ctx.below(choices.len() as u64) as usize]);
-        self.upload = drawn.or_else(|| self.plan.pop_if(|own| self.data[own.1 as usize].is_some()));
+        self.upload =
+            drawn.or_else(|| self.plan.pop_if(|upload| self.data[upload.1 as usize].is_some()));
         let Some((to, piece)) = self.upload else { return };
-        self.neighbours.iter_mut().filter(|own| own.0 == to).for_each(|own| own.1 |= 1 << piece);
+        self.neighbours
+            .iter_mut()
+            .filter(|neighbour| neighbour.0 == to)
+            .for_each(|neighbour| neighbour.1 |= 1 << piece);
         ctx.set_timer(Timer::Uploaded, UPLOAD);
     }
 

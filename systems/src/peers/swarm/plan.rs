@@ -19,7 +19,7 @@ pub(super) fn of(parameters: Parameters, nodes: u32) -> Vec<Uploads> {
         plans[0] = NodeId::all(nodes).skip(1).flat_map(file).collect();
     } else if parameters.strategy == Strategy::Optimal {
         let (mut have, mut round) = (vec![0_u64; nodes as usize], 0);
-        while have.iter().any(|own| own.count_ones() < parameters.pieces) {
+        while have.iter().any(|pieces| pieces.count_ones() < parameters.pieces) {
             have[0] |= 1 << round.min(parameters.pieces - 1);
             for (from, to, piece) in transfers(&have, round % nodes.ilog2()) {
                 have[to] |= 1 << piece;

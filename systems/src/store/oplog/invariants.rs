@@ -31,8 +31,8 @@ fn check<N: Replica>(
     let committed = &mut ghost[group.members[0].index()].0;
     for index in compared.min(group.commit).max(1)..=group.commit {
         match (group.entry(index), committed.get(index - 1)) {
-            (Some(own), None) => committed.push((own.clone(), group.term)),
-            (Some(own), Some((known, _))) if own == known => {}
+            (Some(entry), None) => committed.push((entry.clone(), group.term)),
+            (Some(entry), Some((known, _))) if entry == known => {}
             _ => return vec![(id, format!("has replaced or removed the committed entry {index}"))],
         }
     }

@@ -182,8 +182,8 @@ impl<H: Host> Group<H> {
     }
 
     fn send_to_others(&self, message: &Message<H::Command>, ctx: &mut Ctx<'_, H>) {
-        let own = ctx.id();
-        for member in self.members.iter().filter(|member| **member != own) {
+        let me = ctx.id();
+        for member in self.members.iter().filter(|member| **member != me) {
             ctx.send(*member, H::message(message.clone()));
         }
     }

@@ -13,10 +13,10 @@ const BATCH: usize = 64;
 impl<H: Host> Group<H> {
     /// Appends a command, if this member is primary.
     pub(in crate::store) fn propose(&mut self, command: H::Command, ctx: &mut Ctx<'_, H>) {
-        let (own, index) = (self.place(ctx.id()), self.log.len() + 1);
+        let (my_place, index) = (self.place(ctx.id()), self.log.len() + 1);
         let Role::Primary { positions, .. } = &mut self.role else { return };
         // The primary may count its own copy at once, because all later messages and answers wait for the sync.
-        positions[own] = index;
+        positions[my_place] = index;
         self.record(Record::Entry(Entry { term: self.term, command }), ctx);
         ctx.sync();
         self.serve_pulls(ctx);
@@ -104,7 +104,7 @@ impl<H: Host> Group<H> {
     /// Removes the entries after the last one that the source has too. The source's log ends in a later term, so it has
     /// every entry of this log that is or can become committed.
     pub(super) fn roll_back(&mut self, ends: &[OpTime], ctx: &mut Ctx<'_, H>) {
-        let is_common = |own: OpTime| ends.iter().any(|end| end.term == own.term && own <= *end);
+        let is_common = |time: OpTime| ends.iter().any(|end| end.term == time.term && time <= *end);
         let keep = (1..=self.log.len()).rfind(|index| is_common(self.at(*index))).unwrap_or(0);
         ctx.note(H::note(Note::RolledBack { entries: self.log.len() - keep, keep }));
         self.record(Record::Rollback { keep }, ctx);

@@ -152,8 +152,8 @@ impl Registration for ReplicaSet {
                 _ => {}
             }
         }
-        let own = [lost(world), rolled_back.try_into().ok(), Some((primaries - 1).max(0))];
-        own.into_iter().chain(service::of_service(world)).collect()
+        let values = [lost(world), rolled_back.try_into().ok(), Some((primaries - 1).max(0))];
+        values.into_iter().chain(service::of_service(world)).collect()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -94,8 +94,8 @@ impl Server {
         let groups: Vec<usize> = transaction.steps.iter().map(route).collect();
         let (missing, timestamp) = (distinct(&groups), ctx.wall_interval().latest);
         let request = |group: &usize| {
-            let own = transaction.steps.iter().zip(&groups).filter(|(_, own)| *own == group);
-            let steps = own.map(|(step, _)| step.clone()).collect();
+            let of_group = transaction.steps.iter().zip(&groups).filter(|(_, home)| *home == group);
+            let steps = of_group.map(|(step, _)| step.clone()).collect();
             if transaction.steps.iter().any(Step::is_write) {
                 (*group, Message::Prepare { attempt, steps })
             } else {
@@ -120,8 +120,8 @@ impl Server {
         if *attempt != answer.attempt {
             return;
         }
-        let own = steps.iter_mut().zip(&*groups).filter(|(_, own)| **own == group);
-        for ((step, _), result) in own.zip(answer.results) {
+        let of_group = steps.iter_mut().zip(&*groups).filter(|(_, home)| **home == group);
+        for ((step, _), result) in of_group.zip(answer.results) {
             *step = result;
         }
         *timestamp = answer.timestamp.max(*timestamp);

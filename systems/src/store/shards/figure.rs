@@ -17,11 +17,12 @@ pub(super) fn sketch(server: &Server) -> Sketch {
         Phase::Copying { to, .. } => Some(format!("s{number}>g{to}")),
         Phase::Frozen { .. } => Some(format!("s{number} frozen")),
     };
-    let coordinated = server.leader.transactions.iter().map(|(id, own)| match own.stage {
-        Stage::Pausing => format!("{id} pauses"),
-        Stage::Asking { .. } => format!("{id} asks"),
-        Stage::Committing { .. } => format!("{id} waits"),
-    });
+    let coordinated =
+        server.leader.transactions.iter().map(|(id, transaction)| match transaction.stage {
+            Stage::Pausing => format!("{id} pauses"),
+            Stage::Asking { .. } => format!("{id} asks"),
+            Stage::Committing { .. } => format!("{id} waits"),
+        });
     let tablet = &server.tablet;
     Sketch::new()
         .column("group", Tone::Series(server.number as u64).on(format!("g{}", server.number)))

@@ -240,12 +240,12 @@ fn one_history(
     let Some(server) = world.node(id) else { return vec![] };
     histories.resize_with(server.tablet.shards.len(), Sequence::new);
     for (number, (shard, history)) in (1..).zip(server.tablet.shards.iter().zip(histories)) {
-        let (own, common) = (&shard.versions, shard.versions.len().min(history.len()));
-        if 0 < common && own[common - 1] != history[common - 1] {
+        let (versions, common) = (&shard.versions, shard.versions.len().min(history.len()));
+        if 0 < common && versions[common - 1] != history[common - 1] {
             let fact = format!("differs from another server in write {common} of shard {number}");
             return vec![(id, fact)];
         }
-        history.extend(own.range(common..own.len()).cloned());
+        history.extend(versions.range(common..versions.len()).cloned());
     }
     vec![]
 }

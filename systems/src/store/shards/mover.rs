@@ -91,15 +91,15 @@ impl Server {
         length: Option<usize>,
         ctx: &mut Ctx<'_>,
     ) {
-        let own = &self.tablet.shards[shard - 1];
-        if own.epoch + 1 != epoch {
+        let held = &self.tablet.shards[shard - 1];
+        if held.epoch + 1 != epoch {
             return;
         }
         let Some(length) = length else {
             return self.group.propose(Command::Release { shard, epoch }, ctx);
         };
         let is_news = std::mem::replace(&mut self.copied[shard - 1], length) != length;
-        if matches!(own.phase, Phase::Copying { bulk, .. } if bulk <= length) {
+        if matches!(held.phase, Phase::Copying { bulk, .. } if bulk <= length) {
             self.group.propose(Command::Freeze { shard, epoch }, ctx);
         } else if is_news {
             self.send_batch(shard, ctx);
@@ -107,11 +107,11 @@ impl Server {
     }
 
     pub(super) fn freeze(&mut self, shard: usize, epoch: u64, ctx: &mut Ctx<'_>) {
-        let own = &mut self.tablet.shards[shard - 1];
-        if let Phase::Copying { to, .. } = own.phase
-            && own.epoch + 1 == epoch
+        let held = &mut self.tablet.shards[shard - 1];
+        if let Phase::Copying { to, .. } = held.phase
+            && held.epoch + 1 == epoch
         {
-            own.phase = Phase::Frozen { to };
+            held.phase = Phase::Frozen { to };
             if self.is_proposer() {
                 ctx.note(Note::Frozen { shard });
                 self.send_batch(shard, ctx);
@@ -121,13 +121,13 @@ impl Server {
 
     /// Deletes a shard that the other group has installed, and remembers where it went.
     pub(super) fn release(&mut self, shard: usize, epoch: u64, ctx: &mut Ctx<'_>) {
-        let own = &mut self.tablet.shards[shard - 1];
-        let Phase::Frozen { to: owner } = own.phase else { return };
-        if own.epoch + 1 != epoch {
+        let held = &mut self.tablet.shards[shard - 1];
+        let Phase::Frozen { to: owner } = held.phase else { return };
+        if held.epoch + 1 != epoch {
             return;
         }
-        (own.phase, own.epoch) = (Phase::Away { owner }, epoch);
-        own.versions.truncate(0);
+        (held.phase, held.epoch) = (Phase::Away { owner }, epoch);
+        held.versions.truncate(0);
         self.routes[shard - 1] = owner;
         for (id, _, to) in self.leader.moves.extract_if(.., |(_, moved, _)| *moved == shard) {
             if to == owner { ctx.complete(id, Output::Moved) } else { ctx.hand_over(id, None) }

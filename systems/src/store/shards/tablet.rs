@@ -172,11 +172,11 @@ impl Tablet {
             let stored = (self.shards[self.shard_of(key) - 1].versions.iter())
                 .filter(|it| it.key == *key && up_to.is_none_or(|limit| it.timestamp <= limit))
                 .map(|version| version.value);
-            let own = steps[..place].iter().filter_map(|earlier| match earlier {
+            let written = steps[..place].iter().filter_map(|earlier| match earlier {
                 Step::Append(_, written, value) if written == key => Some(*value),
                 _ => None,
             });
-            Step::Read(Read::Word, key.clone(), Some(stored.chain(own).collect()))
+            Step::Read(Read::Word, key.clone(), Some(stored.chain(written).collect()))
         };
         steps.iter().enumerate().map(result).collect()
     }

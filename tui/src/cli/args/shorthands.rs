@@ -58,13 +58,13 @@ impl Shorthands {
     /// The options as overrides, followed by those of `--set`.
     pub(in crate::cli) fn and(&self, set: &[Override]) -> Vec<Override> {
         let switch = |is_on: bool| is_on.then(|| is_on.to_string());
-        let own = [
+        let switches = [
             ("check.conformance", switch(self.conformance)),
             ("command", self.command.as_deref().map(as_text)),
             ("turns", switch(self.turns)),
             ("as_maelstrom", switch(self.as_maelstrom)),
         ];
-        let all = own.into_iter().chain(self.settings());
+        let all = switches.into_iter().chain(self.settings());
         let given =
             all.filter_map(|(key, value)| Some(Override { key: key.into(), value: value? }));
         given.chain(set.iter().cloned()).collect()

@@ -49,8 +49,8 @@ fn once(workload: Workload, arguments: &Bench, output: &mut Output) -> Result<()
 fn in_turns<const N: usize>(messages: u64, runs: [&dyn Fn() -> Prepared; N]) -> [Reading; N] {
     let mut fastest = runs.map(|run| measure(run(), messages));
     for _ in 1..TURNS {
-        for (own, run) in fastest.iter_mut().zip(runs) {
-            *own = own.faster(measure(run(), messages));
+        for (best, run) in fastest.iter_mut().zip(runs) {
+            *best = best.faster(measure(run(), messages));
         }
     }
     fastest

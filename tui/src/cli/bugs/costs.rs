@@ -111,8 +111,8 @@ fn seconds(millis: u64, old: &str) -> String {
         Some(("", tenths)) => tenths.parse().ok().map(|tenths: u64| tenths * 100),
         _ => old.replace(',', "").parse().ok().map(|seconds: u64| seconds * 1_000),
     };
-    let own = millis.max(LEAST);
-    if known.is_some_and(|known| known <= 2 * own && own <= 2 * known) {
+    let measured = millis.max(LEAST);
+    if known.is_some_and(|known| known <= 2 * measured && measured <= 2 * known) {
         return old.to_string();
     }
     if millis < LEAST {

@@ -81,16 +81,17 @@ pub(super) fn compare(
         };
         let token = |seed: u64| resolved.token(seed);
         let sweep = Sweep::new(&*resolved.subject, &case, seeds.clone(), Shard::WHOLE, &options);
-        let (report, counts) = sweep.run_counting(&token, plotted.map(|own| own.name))?;
+        let (report, counts) =
+            sweep.run_counting(&token, plotted.map(|statistic| statistic.name))?;
         let name = match &arguments.vary {
             None => entry.clone(),
             Some(vary) if is_alone => format!("{}={}", vary.key, values[place]),
             Some(_) => format!("{entry} {}", values[place % values.len()]),
         };
         counted.push((entry, counts));
-        let own = sweep_command::exit(&report);
-        if own != Exit::AsExpected && exit != Exit::NotAsExpected {
-            exit = own;
+        let this_exit = sweep_command::exit(&report);
+        if this_exit != Exit::AsExpected && exit != Exit::NotAsExpected {
+            exit = this_exit;
         }
         rows.push(row(name, &resolved, &chosen, seeds.start, report));
     }

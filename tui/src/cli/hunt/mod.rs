@@ -155,7 +155,7 @@ fn shrink(
     let bar = bar(1, "{msg}", arguments.json || arguments.quiet);
     bar.set_message(format!(
         "found: {}. Shrinking it",
-        found.failure().map_or("a failure", |own| &own.rule)
+        found.failure().map_or("a failure", |failure| &failure.rule)
     ));
     let finding = found.shrink(&*ground.subject);
     bar.finish_and_clear();
@@ -171,9 +171,9 @@ fn shrink(
     let path = arguments.out.clone().unwrap_or_else(default);
     let name = path.display().to_string();
     let failure = finding.report.violation.as_ref();
-    let title = format!("A hunt broke {}", failure.map_or("a rule", |own| &own.rule));
+    let title = format!("A hunt broke {}", failure.map_or("a rule", |failure| &failure.rule));
     let mut about = vec![format!("Found in a world of {}.", case.scenario), String::new()];
-    about.extend(failure.iter().flat_map(|own| &own.facts).map(|fact| format!("- {fact}")));
+    about.extend(failure.iter().flat_map(|failure| &failure.facts).map(|fact| format!("- {fact}")));
     about.push(String::new());
     about.extend(finding.story.iter().cloned());
     let text = write_case(case, &name, &title, &about, &cli.registry);

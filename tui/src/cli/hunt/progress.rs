@@ -41,20 +41,25 @@ impl<'a> Progress<'a> {
     ) -> Result<Self, CliError> {
         let which = &arguments.which;
         let set = which.shorthands.and(&which.set);
-        let tokens =
-            ground.worlds.scenarios().map(|own| Token::of(own, ground.seed, &set, &which.bugs));
+        let tokens = ground
+            .worlds
+            .scenarios()
+            .map(|scenario| Token::of(scenario, ground.seed, &set, &which.bugs));
         let mut hunt: Vec<String> = tokens.map(|token| token.to_string()).collect();
         hunt.extend(arguments.vary.iter().map(ToString::to_string));
         hunt.push(format!("shard {}/{}", shard.number(), shard.count()));
         let mut file = File { orrery_hunt: FORMAT, hunt, coverage: Coverage::default() };
         let path = arguments.progress.as_deref();
-        if let Some(path) = path.filter(|path| path.metadata().is_ok_and(|own| 0 < own.len())) {
+        if let Some(path) =
+            path.filter(|path| path.metadata().is_ok_and(|metadata| 0 < metadata.len()))
+        {
             let refuse =
                 |why: &str| CliError::Input(format!("{} {why}. Name another file", path.display()));
             let text =
                 std::fs::read(path).map_err(|error| refuse(&format!("cannot be read: {error}")))?;
-            let saved =
-                serde_json::from_slice::<File>(&text).ok().filter(|own| own.orrery_hunt == FORMAT);
+            let saved = serde_json::from_slice::<File>(&text)
+                .ok()
+                .filter(|file| file.orrery_hunt == FORMAT);
             let saved = saved.ok_or_else(|| refuse("is not the progress file of a hunt"))?;
             if saved.hunt != file.hunt {
                 return Err(refuse(

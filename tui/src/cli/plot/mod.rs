@@ -50,8 +50,10 @@ impl Options {
     ) -> Result<Option<Statistic>, CliError> {
         let Some(name) = &self.plot else { return Ok(None) };
         let all = runs.into_iter().flat_map(|run| run.subject.statistics());
-        let known: BTreeMap<&str, Statistic> = all.map(|own| (own.name, own)).collect();
-        let found = known.values().find(|own| own.name.eq_ignore_ascii_case(name)).copied();
+        let known: BTreeMap<&str, Statistic> =
+            all.map(|statistic| (statistic.name, statistic)).collect();
+        let found =
+            known.values().find(|statistic| statistic.name.eq_ignore_ascii_case(name)).copied();
         found.map(Some).ok_or_else(|| {
             let names = known.into_keys().collect::<Vec<_>>().join(", ");
             CliError::Input(format!(
@@ -93,7 +95,7 @@ impl Plot {
     /// One histogram for each entry, all with the same bins, and then their cumulative distributions.
     pub(super) fn distributions(statistic: &Statistic, entries: &[(&str, &Counts)]) -> Vec<Self> {
         let values =
-            || entries.iter().flat_map(|(_, runs)| runs.keys()).map(|own| i128::from(*own));
+            || entries.iter().flat_map(|(_, runs)| runs.keys()).map(|value| i128::from(*value));
         let Some((low, high)) = values().min().zip(values().max()) else { return vec![] };
         let mut round = (0..20).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_i128.pow(power)));
         let fits = |width: &i128| high.div_euclid(*width) - low.div_euclid(*width) < BINS;
@@ -112,7 +114,7 @@ impl Plot {
         for (name, counts) in entries {
             let up_to = |bin: i128| -> i64 {
                 let below =
-                    counts.iter().take_while(|(own, _)| i128::from(**own) < (bin + 1) * width);
+                    counts.iter().take_while(|(value, _)| i128::from(**value) < (bin + 1) * width);
                 below.map(|(_, runs)| runs.cast_signed()).sum()
             };
             let bars = bins.clone().map(|bin| Some(up_to(bin) - up_to(bin - 1))).collect();
@@ -134,10 +136,12 @@ impl Plot {
         // In thousandths, so that a mean of small counts keeps its decimals.
         let mean = |(_, counts): &(&str, &Counts)| {
             let sum: i128 =
-                counts.iter().map(|(own, runs)| i128::from(*own) * i128::from(*runs)).sum();
+                counts.iter().map(|(value, runs)| i128::from(*value) * i128::from(*runs)).sum();
             (1_000 * sum).checked_div(counts.values().sum::<u64>().into())?.try_into().ok()
         };
-        let line = |own: &[(&str, &Counts)]| (own[0].0.to_string(), own.iter().map(mean).collect());
+        let line = |points: &[(&str, &Counts)]| {
+            (points[0].0.to_string(), points.iter().map(mean).collect())
+        };
         let plot = Self {
             title: format!("mean of {} by {key}", title(statistic)),
             has_bars: false,

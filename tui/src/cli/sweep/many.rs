@@ -100,7 +100,7 @@ fn select(cli: &Cli, arguments: &Sweep) -> Result<Vec<(String, Resolved)>, CliEr
 /// The override that selects each part of a comparison. Any other scenario is one part without an override.
 fn parts(scenario: &Scenario, set: &[Override]) -> Vec<Option<Override>> {
     let names = scenario.compared();
-    if names.is_empty() || set.iter().any(|own| own.key == COMPARE) {
+    if names.is_empty() || set.iter().any(|setting| setting.key == COMPARE) {
         return vec![None];
     }
     names.into_iter().map(|value| Some(Override { key: COMPARE.into(), value })).collect()
@@ -124,8 +124,12 @@ fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepR
 
 /// The seeds for a scenario. One that is about one seed gets only that seed.
 fn seeds(scenario: &Scenario, asked: &Range<u64>) -> Range<u64> {
-    let own = scenario.default_seed();
-    if scenario.is_about_one_seed() { own..own.saturating_add(1) } else { asked.clone() }
+    let default_seed = scenario.default_seed();
+    if scenario.is_about_one_seed() {
+        default_seed..default_seed.saturating_add(1)
+    } else {
+        asked.clone()
+    }
 }
 
 #[cfg(test)]

@@ -44,22 +44,22 @@ pub(super) fn shard(variable: Variable<'_>) -> Result<(Shard, String), String> {
         return Ok((shard, format!("ORRERY_SHARD={text}")));
     }
     for names in ARRAYS {
-        if let Some(own) = of(names[0]) {
+        if let Some(number) = of(names[0]) {
             return match of(SHARDS) {
-                Some(count) => counted((names[0], &own), 1, (SHARDS, &count)),
+                Some(count) => counted((names[0], &number), 1, (SHARDS, &count)),
                 None => in_array(names, &of),
             };
         }
     }
     for (name, first, total) in COUNTED {
-        let Some(own) = of(name) else { continue };
+        let Some(number) = of(name) else { continue };
         let Some(count) = of(total) else {
             return Err(format!(
-                "{name}={own} names this shard, but the number of shards is unknown: set {total} too, as in \
+                "{name}={number} names this shard, but the number of shards is unknown: set {total} too, as in \
                  {total}=8, or write `--shard I/N`"
             ));
         };
-        return counted((name, &own), first, (total, &count));
+        return counted((name, &number), first, (total, &count));
     }
     Err(String::from(
         "`--shard auto` finds no variable of Slurm, PBS, Grid Engine, a Kubernetes Indexed Job or a CI matrix: write \
@@ -72,10 +72,14 @@ fn number((name, text): (&str, &str)) -> Result<u64, String> {
 }
 
 /// The shard of a number that counts from `first` on.
-fn counted(own: (&str, &str), first: u64, total: (&str, &str)) -> Result<(Shard, String), String> {
-    let (place, count) = (number(own)?, number(total)?);
+fn counted(
+    index: (&str, &str),
+    first: u64,
+    total: (&str, &str),
+) -> Result<(Shard, String), String> {
+    let (place, count) = (number(index)?, number(total)?);
     let shard = (place + 1).checked_sub(first).and_then(|number| Shard::new(number, count));
-    let read = format!("{}={}, {}={}", own.0, own.1, total.0, total.1);
+    let read = format!("{}={}, {}={}", index.0, index.1, total.0, total.1);
     let last = (count + first).saturating_sub(1);
     let shard =
         shard.ok_or_else(|| format!("{read}: the tasks must be numbered {first} to {last}"));
@@ -97,14 +101,14 @@ fn in_array(
         read.push(format!("{name}={text}"));
     }
     let read = read.join(", ");
-    let [own, first, last, step] = numbers;
+    let [task, first, last, step] = numbers;
     if first == last {
         return Err(format!(
             "{read}: the array has one task. If it is one of several that is repeated alone, say how many there are, as in \
              {SHARDS}=8, and number them from 1"
         ));
     }
-    let place = own.checked_sub(first).filter(|_| 0 < step && own <= last);
+    let place = task.checked_sub(first).filter(|_| 0 < step && task <= last);
     let shard = place
         .filter(|place| place % step == 0)
         .and_then(|place| Shard::new(place / step + 1, (last - first) / step + 1));
@@ -128,7 +132,7 @@ mod tests {
     fn read(variables: &str) -> Result<String, String> {
         let of = |name: &str| {
             let mut pairs = variables.split(' ').filter_map(|pair| pair.split_once('='));
-            pairs.find(|(own, _)| *own == name).map(|(_, value)| value.to_string())
+            pairs.find(|(key, _)| *key == name).map(|(_, value)| value.to_string())
         };
         shard(&of).map(|(shard, _)| shard.to_string())
     }

@@ -90,8 +90,8 @@ fn draw_figures(branches: [&Branch; 2], theme: &Theme, area: Rect, buffer: &mut 
     let (width, height) = (area.width.saturating_sub(3) / 2, area.height / 3 + 1);
     let [left, right] = branches.map(|branch| branch.session.figure());
     let mut used = 0;
-    for (x, own, other) in [(area.x, &left, &right), (area.x + width + 3, &right, &left)] {
-        let grid = own.grid(&Layout {
+    for (x, side, other) in [(area.x, &left, &right), (area.x + width + 3, &right, &left)] {
+        let grid = side.grid(&Layout {
             width: width.into(),
             height: height.into(),
             is_ascii: theme.is_ascii(),

@@ -52,8 +52,10 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         lines.push(Line::of(Tone::Violation, text));
         let printed = row.effects.iter().filter_map(|effect| effect.strip_prefix("print "));
         let printed = printed.collect::<Vec<_>>().join("\n");
-        lines
-            .extend(orrery_process::traces::exception(&printed).map(|own| labelled("raised", own)));
+        lines.extend(
+            orrery_process::traces::exception(&printed)
+                .map(|exception| labelled("raised", exception)),
+        );
     }
     lines.push(cause(model, row));
     let says = if matches!(row.kind, RowKind::Ask { .. }) { "wants" } else { "says" };

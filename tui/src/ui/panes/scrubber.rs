@@ -107,14 +107,14 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
             pen.put(at + slices.of(mark.time), 1, tone, sign);
         }
     }
-    let own = |event: &u64| model.mark(*event).map_or(SimTime::ZERO, |mark| mark.time);
+    let is_of_node = |event: &u64| model.mark(*event).map_or(SimTime::ZERO, |mark| mark.time);
     // If a breakpoint matches almost everywhere, its symbols would hide the run.
     let stops = model.watches.stops.iter().filter(|stop| stop.is_on && stop.hits().len() <= count);
     for event in stops.flat_map(super::super::watches::Watch::hits) {
-        pen.put(at + slices.of(own(event)), 1, Tone::Key, "b");
+        pen.put(at + slices.of(is_of_node(event)), 1, Tone::Key, "b");
     }
     for event in model.branches.here().marks.keys() {
-        pen.put(at + slices.of(own(event)), 1, Tone::Key, "m");
+        pen.put(at + slices.of(is_of_node(event)), 1, Tone::Key, "m");
     }
     if let Some(mark) = model.index().violation().and_then(|event| model.mark(event)) {
         pen.put(at + slices.of(mark.time), 1, Tone::Violation, "!");

@@ -191,9 +191,9 @@ fn draw_line(
     }
     if !line.is_lost {
         let is_marked = model.branches.here().marks.contains_key(&line.event);
-        let own = if is_marked { "m" } else { "b" };
+        let letter = if is_marked { "m" } else { "b" };
         if is_marked || model.watches.is_stop(line.event) {
-            pen.put(2, y, Tone::Key, own);
+            pen.put(2, y, Tone::Key, letter);
         }
     }
     if is_future {

@@ -77,7 +77,7 @@ impl Player {
         let place = place.or_else(|| self.dice.any(game.episode.fresh.iter().copied()));
         let letter = place.map(|place| game.episode.letters[place]);
         let last = game.world().last().event.node().unwrap_or(self.actor);
-        let ends = letter.map_or([last, self.actor], |own| [own.address.from, own.address.to]);
+        let ends = letter.map_or([last, self.actor], |sent| [sent.address.from, sent.address.to]);
         let node = self
             .dice
             .pick(&[self.actor, ends[0], ends[0], ends[1]])
@@ -90,7 +90,7 @@ impl Player {
             0..3 => {
                 game.play(Choice::Fault(Fault::Crash, node));
                 if self.dice.percent(80) {
-                    hold(game, &|own| own.address.from == node || own.address.to == node);
+                    hold(game, &|sent| sent.address.from == node || sent.address.to == node);
                 }
                 if self.dice.percent(40) {
                     game.play(Choice::Fault(Fault::Restart, node));
@@ -107,7 +107,7 @@ impl Player {
             }
             // Only this letter is late.
             4 | 5 if let Some(letter) = letter => {
-                hold(game, &|own| own.address == letter.address);
+                hold(game, &|sent| sent.address == letter.address);
                 return self.dice.pick(&ends).min(NodeId(game.arena.case.nodes));
             }
             _ => {}

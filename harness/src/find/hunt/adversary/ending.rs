@@ -195,8 +195,9 @@ impl Game<'_> {
             let (world, is_first) = (self.world(), batches == BATCHES);
             let (is_idle, entries) = (world.are_clients_idle(), world.history().len());
             let new = world.history().range(std::mem::replace(&mut counted, entries)..entries);
-            let own = new.filter(|entry| entry.operation.client == client);
-            let successes = own.filter(|entry| matches!(entry.what, HistoryKind::Ok(_))).count();
+            let of_client = new.filter(|entry| entry.operation.client == client);
+            let successes =
+                of_client.filter(|entry| matches!(entry.what, HistoryKind::Ok(_))).count();
             missing = missing.saturating_sub(successes as u64);
             let has_lost_core =
                 || world.events().is_multiple_of(64) && self.has_core() == Some(false);

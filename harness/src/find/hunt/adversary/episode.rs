@@ -241,7 +241,7 @@ impl<'a> Game<'a> {
     fn like(&self, from: NodeId, to: NodeId, kind: &str) -> impl Iterator<Item = usize> {
         let letters = self.episode.letters.iter().enumerate().rev();
         let on_link =
-            letters.filter(move |(_, own)| (own.address.from, own.address.to) == (from, to));
+            letters.filter(move |(_, sent)| (sent.address.from, sent.address.to) == (from, to));
         on_link.filter(move |(_, letter)| letter.kind == kind).map(|(place, _)| place)
     }
 
@@ -256,7 +256,7 @@ impl<'a> Game<'a> {
 
     pub(super) fn is_pending(&self, due: Due) -> bool {
         match due {
-            Due::Timer(node, kind) => self.timers(node).any(|(_, own)| own == kind),
+            Due::Timer(node, kind) => self.timers(node).any(|(_, armed)| armed == kind),
             Due::Sync(node) => {
                 0 < self.episode.syncs[node.index()]
                     && !self.world().is_paused(node)

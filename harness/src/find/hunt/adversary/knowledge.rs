@@ -36,8 +36,9 @@ impl Knowledge {
 
     /// A node hears all that the sender of a message had heard.
     pub(super) fn hear(&mut self, id: NodeId, heard: Heard) {
-        let own = &mut self.nodes[id.index()];
-        (own.begun, own.succeeded) = (own.begun | heard.begun, own.succeeded | heard.succeeded);
+        let knowledge = &mut self.nodes[id.index()];
+        (knowledge.begun, knowledge.succeeded) =
+            (knowledge.begun | heard.begun, knowledge.succeeded | heard.succeeded);
     }
 
     /// Adds the operations that began or succeeded in the last event.
@@ -66,7 +67,7 @@ impl Knowledge {
 
     /// The bit of an operation. Operations after the first 32 have none.
     fn bit(&mut self, operation: OperationId) -> u32 {
-        let place = self.operations.iter().position(|own| *own == operation);
+        let place = self.operations.iter().position(|known| *known == operation);
         let place = place.unwrap_or_else(|| {
             self.operations.push(operation);
             self.operations.len() - 1
@@ -76,12 +77,12 @@ impl Knowledge {
 
     /// A small number that says what a node has missed, and whether it knows of operations that are still open.
     pub(super) fn class(&self, id: NodeId) -> u64 {
-        let (own, open) = (self.of(id), self.all.begun & !self.all.succeeded);
+        let (knowledge, open) = (self.of(id), self.all.begun & !self.all.succeeded);
         let flags = [
-            self.all.succeeded & !own.begun != 0,
-            self.all.succeeded & !own.succeeded != 0,
-            open & own.begun != 0,
-            open & !own.begun != 0,
+            self.all.succeeded & !knowledge.begun != 0,
+            self.all.succeeded & !knowledge.succeeded != 0,
+            open & knowledge.begun != 0,
+            open & !knowledge.begun != 0,
         ];
         flags.into_iter().fold(0, |all, flag| all << 1 | u64::from(flag))
     }

@@ -167,7 +167,7 @@ impl Player {
         };
         if self.dice.percent(50) {
             let due =
-                |id| game.timers(id).filter(|(_, own)| *own == kind).min().map(|due| (due, id));
+                |id| game.timers(id).filter(|(_, armed)| *armed == kind).min().map(|due| (due, id));
             self.actor = game.nodes().filter_map(due).min().map_or(self.actor, |(_, id)| id);
         }
         game.play(Choice::Await(Due::Timer(self.actor, kind)));
@@ -294,8 +294,11 @@ impl Player {
     /// the actor.
     fn stops(&mut self, game: &Game<'_>) -> bool {
         let step = game.world().last();
-        let is_new =
-            game.novelty.as_ref().zip(game.rarest).is_some_and(|(all, own)| all.count(own) <= 1);
+        let is_new = game
+            .novelty
+            .as_ref()
+            .zip(game.rarest)
+            .is_some_and(|(all, rarest)| all.count(rarest) <= 1);
         let is_milestone = !step.notes.is_empty() || matches!(step.event, Event::GiveUp { .. });
         let stops = is_new && self.dice.percent(30)
             || is_milestone && self.dice.percent(self.habits.interrupts);

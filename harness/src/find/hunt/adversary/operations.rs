@@ -37,7 +37,7 @@ impl Operations {
             let few = workload.keys.min(dice.pick(&[1, 1, 1, 2]));
             let with = |keys| Workload { keys, ..workload.clone() };
             let mut fewer = (few..workload.keys.min(few + 2)).map(with);
-            if let Some(fewer) = fewer.find(|own| definition.generator(own).is_ok()) {
+            if let Some(fewer) = fewer.find(|workload| definition.generator(workload).is_ok()) {
                 *workload = fewer;
             }
         }
@@ -63,7 +63,7 @@ impl Operations {
             administrative: variants.flat_map(|request| definition.operation(&request)).collect(),
             scripted: scripted
                 .into_iter()
-                .filter_map(|(own, to)| Some((definition.operation(own).ok()?, to)))
+                .filter_map(|(json, to)| Some((definition.operation(json).ok()?, to)))
                 .collect(),
         })
     }

@@ -39,8 +39,8 @@ impl Rarity {
             let has_restarted = 0 < world.incarnation(id);
             let disk = u64::from(has_restarted) | u64::from(game.is_pending(Due::Sync(id))) << 1;
             let [last, rarest] = trail.steps(id);
-            let own = [disk, last, mix(rarest, 1)].map(|detail| mix(mix(1, detail), role));
-            details.extend(own.into_iter().min_by_key(|detail| self.count(place(*detail))));
+            let features = [disk, last, mix(rarest, 1)].map(|detail| mix(mix(1, detail), role));
+            details.extend(features.into_iter().min_by_key(|detail| self.count(place(*detail))));
         }
         let mut pairs = vec![];
         for (index, standing) in standings.iter().enumerate() {

@@ -83,11 +83,11 @@ impl Reach {
     /// Cuts off `node`, alone or with another one, or its messages of one direction, or those like `letter`.
     pub(super) fn cut_off(&mut self, node: NodeId, letter: Option<Letter>, dice: &mut Dice) {
         let other = dice.below(self.sides.len());
-        let (own, peer) = (Some(node), Some(NodeId::from_index(other)));
+        let (this, peer) = (Some(node), Some(NodeId::from_index(other)));
         let (from, to, kind) = match (dice.below(10), letter) {
             (0 | 1, Some(letter)) => (Some(letter.address.from), Some(letter.address.to), None),
             (2, Some(letter)) => (None, Some(letter.address.to), Some(letter.kind)),
-            (3, _) => dice.pick(&[(own, None, None), (None, own, None), (own, peer, None)]),
+            (3, _) => dice.pick(&[(this, None, None), (None, this, None), (this, peer, None)]),
             (way, _) => {
                 self.isolate(node);
                 if way < 7 && 3 < self.sides.len() {

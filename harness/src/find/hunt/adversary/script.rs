@@ -45,7 +45,7 @@ impl Script {
         };
         let is_same = |report: &Report| {
             report.verdict == Verdict::Fail
-                && report.violation.as_ref().is_some_and(|own| self.is_same(own))
+                && report.violation.as_ref().is_some_and(|failure| self.is_same(failure))
         };
         let mut report = run(&case)?;
         // Monitors that judge the end of a run expect a fair one.

@@ -68,8 +68,10 @@ pub(in crate::find::hunt) fn story(session: &mut dyn Session, report: &Report) -
     let mut causes: BTreeSet<u64> = chain.into_iter().rev().take(END_LINES).collect();
     // The order of the last messages at the failing node can be the cause too.
     let node = rows.last().and_then(|row| row.node).filter(|_| !is_goal);
-    let inputs =
-        end.iter().rev().filter(|row| arrival(row).is_some_and(|(own, _)| Some(own.to) == node));
+    let inputs = end
+        .iter()
+        .rev()
+        .filter(|row| arrival(row).is_some_and(|(message, _)| Some(message.to) == node));
     causes.extend(inputs.take(END_LINES / 2).map(|row| row.number));
     let is_needed = |row: &Row| {
         cited.contains(&row.number)
