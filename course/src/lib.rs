@@ -10,6 +10,7 @@ mod build;
 mod calibrate;
 mod error;
 mod evaluate;
+#[doc(hidden)]
 pub mod files;
 pub mod grading;
 mod language;
@@ -17,6 +18,7 @@ mod results;
 mod skeleton;
 mod submission;
 mod working_folder;
+#[doc(hidden)]
 pub mod zip;
 
 pub use assignment::{Assignment, Requirement};

@@ -105,6 +105,8 @@ pub mod workloads;
 pub use find::{determinism, hunt, inevitable, search, shrink, sweep};
 pub use run::{case, definition, history, host, report, runner, service, statistics, swarm};
 pub use support::text;
+#[doc(hidden)]
+pub use support::traceback;
 pub use view::{
     describe, figure, live, marks, motif, recording, scan, scan as lookout, session, why,
 };

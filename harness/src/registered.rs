@@ -40,7 +40,7 @@ pub fn registered<R: Registration>() -> Arc<dyn Subject> {
 /// [`MODELS`](crate::history::MODELS), and property tests use the same value.
 ///
 /// ```text
-/// Cli::builtin().with(registered_with::<Tickets>(model::own("tickets", Office, input, output)))
+/// Cli::new().with(registered_with::<Tickets>(model::own("tickets", Office, input, output)))
 /// ```
 pub fn registered_with<R: Registration>(
     model: impl Judge<<R::Node as Node>::Protocol> + 'static,

@@ -13,6 +13,7 @@
 
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
 pub mod bench;
 mod body;
 mod breach;
@@ -23,6 +24,7 @@ mod definition;
 mod effects;
 mod figure;
 mod host;
+#[doc(hidden)]
 pub mod libraries;
 mod member;
 mod monitors;
@@ -36,7 +38,9 @@ mod program;
 mod real_time;
 mod silence;
 mod slips;
+#[doc(hidden)]
 pub mod starter;
+#[doc(hidden)]
 pub mod traces;
 mod wire;
 

@@ -1,15 +1,11 @@
 //! Quotes stack traces, without what differs between two processes.
 
+use orrery_harness::traceback::{PYTHON, exception};
+
 /// The lines of standard error that a verdict quotes if they have no trace.
 const QUOTED: usize = 12;
 /// The most lines of a trace. A longer one loses its middle.
 const TRACE: usize = 80;
-const PYTHON: &str = "Traceback (most recent call last):";
-
-/// The exception that ends the last trace of Python. Go, Java and Rust print theirs before the trace.
-pub fn exception(printed: &str) -> Option<&str> {
-    printed.rsplit_once(PYTHON)?.1.lines().find(|line| !line.is_empty() && !line.starts_with(' '))
-}
 
 /// The lines of standard error that say why a program ended: the exception, and then its trace.
 pub(crate) fn excerpt(printed: &str) -> impl Iterator<Item = String> {

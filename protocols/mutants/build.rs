@@ -85,6 +85,9 @@ impl Copy {
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=../src");
     let mut copy = Copy { to: std::env::var("OUT_DIR")?.into(), mutants: vec![] };
+    // An earlier build may have left a file that has moved since.
+    fs::remove_dir_all(&copy.to)?;
+    fs::create_dir(&copy.to)?;
     let mut modules = String::from("use crate::switch;\n");
     for module in MUTATED.iter().chain(USED) {
         copy.copy(module, MUTATED.contains(module))?;

@@ -401,6 +401,11 @@ impl Catalogue {
         Self { entries: entries.collect() }
     }
 
+    /// No scenarios, for a program without the built-in protocols.
+    pub const fn empty() -> Self {
+        Self { entries: Vec::new() }
+    }
+
     /// Adds a scenario. It replaces an earlier one with the same name.
     #[must_use]
     pub fn with(

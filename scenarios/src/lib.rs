@@ -49,4 +49,5 @@ pub use written::{WriteError, write_case};
 pub use orrery_harness as harness;
 pub use orrery_harness::text::shell_word;
 
+#[cfg(feature = "builtin")]
 pub use orrery_registry::registry;

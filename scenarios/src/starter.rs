@@ -56,7 +56,11 @@ pub fn starter_protocol_from(name: &str, address: &str) -> Vec<(String, String)>
     } else {
         "The address that Orrery is cloned from."
     };
-    let orrery = format!("# {hint}\norrery = {{ git = {} }}", toml_text(address));
+    let orrery = format!(
+        "# {hint}\n# The feature `builtin` and `Cli::builtin()` would add the protocols that come with Orrery.\n\
+         orrery = {{ git = {}, default-features = false, features = [\"cli\"] }}",
+        toml_text(address)
+    );
     let filled = |text: &str| text.replace(NAME, &name).replace(ORRERY, &orrery);
     let files = files.into_iter().map(|(path, text)| (path.to_string(), filled(text)));
     files.chain(lock(&name).map(|text| (String::from("Cargo.lock"), text))).collect()
@@ -99,7 +103,9 @@ mod tests {
         assert_eq!(crate_name(""), "protocol");
         let files = starter_protocol_from("chord", "https://git.example/orrery.git");
         assert!(files[0].1.contains("name = \"chord\""));
-        assert!(files[0].1.contains("orrery = { git = \"https://git.example/orrery.git\" }"));
+        assert!(
+            files[0].1.contains("orrery = { git = \"https://git.example/orrery.git\", default-")
+        );
         assert!(files.iter().all(|(_, text)| !text.contains(NAME) && !text.contains(ORRERY)));
         assert!(starter_protocol_from("chord", PLACEHOLDER)[0].1.contains("# Enter the address"));
     }

@@ -82,9 +82,22 @@
 //!
 //! [`harness::property`] has all claims, faults and environments. [`Cli::with`] adds your protocol to Orrery's command
 //! line and debugger.
+//!
+//! # Features
+//!
+//! All are on by default. Property tests and the debugger need none, and build much faster with
+//! `default-features = false`.
+//!
+//! | feature | what it adds |
+//! |---|---|
+//! | `cli` | [`Cli`], the command line |
+//! | `builtin` | the protocols that come with Orrery, and programs as nodes |
+//! | `course` | the commands for students and lecturers |
+//! | `allocator` | mimalloc, for the program `orrery` alone |
 
 #![forbid(unsafe_code)]
 
+#[cfg(feature = "cli")]
 pub mod cli;
 pub mod export;
 mod terminal;
@@ -95,6 +108,7 @@ use std::sync::Arc;
 use orrery_harness::definition::{ConfigOf, Testable};
 use orrery_harness::property::PropertyTest;
 
+#[cfg(feature = "cli")]
 pub use cli::Cli;
 pub use orrery_harness as harness;
 pub use orrery_scenarios as scenarios;

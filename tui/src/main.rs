@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 /// Worlds consist of many small allocations, and a sweep creates thousands of worlds.
+#[cfg(feature = "allocator")]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

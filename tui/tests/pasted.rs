@@ -149,10 +149,13 @@ fn a_starter_protocol_is_built_from_the_sources_that_are_here() {
     let command = said.lines().find_map(|line| line.strip_prefix("run it:")).expect(&said);
     // This shows what cargo would build, without building it.
     let command = command.replace("cargo run", "cargo tree --offline --depth 1");
-    let tree = shell(&folder, command.strip_suffix(" -- list").expect(&said));
+    let tree = shell(&folder, command.strip_suffix(" -- run scenarios/first.toml").expect(&said));
     assert!(texts(&tree)[0].contains("orrery v"), "{command}: {:?}", texts(&tree));
     let manifest = std::fs::read_to_string(folder.join("my chord/Cargo.toml")).unwrap();
-    assert!(manifest.contains(r#"orrery = { git = "https://git.invalid/it.git" }"#), "{manifest}");
+    assert!(
+        manifest.contains(r#"orrery = { git = "https://git.invalid/it.git", default-"#),
+        "{manifest}"
+    );
     let sources = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_str().unwrap();
     assert!(!manifest.contains(sources), "{manifest}");
 }

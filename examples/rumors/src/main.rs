@@ -1,7 +1,7 @@
-//! The `orrery` program with one more protocol: `cargo run -- run scenarios/first.toml`.
+//! The command line of Orrery for this protocol: `cargo run -- run scenarios/first.toml`.
 
 mod protocol;
 
 fn main() -> std::process::ExitCode {
-    orrery::Cli::builtin().with(orrery::harness::registered::<protocol::Rumors>()).main()
+    orrery::Cli::new().with(orrery::harness::registered::<protocol::Rumors>()).main()
 }

@@ -2,3 +2,4 @@
 
 pub(crate) mod atomic_file;
 pub mod text;
+pub mod traceback;

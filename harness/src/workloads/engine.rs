@@ -5,32 +5,17 @@ use orrery_sim::{DurationRange, Law, Node, Protocol, Setup, SimTime, World};
 
 use super::{Prepared, Work};
 
-/// How nodes run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Engine {
-    /// Behind [`AnyNode`], as every protocol of a scenario or a property test does.
-    Shared,
-    /// On a [`World`] that is compiled for their type.
-    Typed,
-}
-
-/// Prepares nodes of type `N`, and counts the messages that they receive.
-pub(super) fn prepare<N: Node + Clone + Send + Sync>(
-    engine: Engine,
+/// Prepares nodes of type `N` behind [`AnyNode`], as every scenario and property test runs them.
+pub(super) fn shared<N: Node + Clone + Send + Sync>(
     configs: Vec<<N::Protocol as Protocol>::Config>,
     latency: DurationRange,
     seed: u64,
 ) -> Prepared {
-    match engine {
-        Engine::Typed => prepared::<N>(configs, latency, seed),
-        Engine::Shared => {
-            let configs = configs.into_iter().map(AnyConfig::new::<N>).collect();
-            prepared::<AnyNode>(configs, latency, seed)
-        }
-    }
+    typed::<AnyNode>(configs.into_iter().map(AnyConfig::new::<N>).collect(), latency, seed)
 }
 
-fn prepared<N: Node>(
+/// Prepares nodes on a [`World`] that is compiled for their type, and counts the messages that they receive.
+pub(super) fn typed<N: Node>(
     configs: Vec<<N::Protocol as Protocol>::Config>,
     latency: DurationRange,
     seed: u64,

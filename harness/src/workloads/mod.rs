@@ -11,8 +11,6 @@ mod ring;
 
 use orrery_sim::{Digest, Duration, DurationRange};
 
-use engine::Engine;
-
 /// A request in [`Workload::Flood`], which a node sends on its own.
 const REQUEST: u64 = 0;
 /// The answer to a request.
@@ -79,26 +77,33 @@ impl Workload {
     }
 
     /// Prepares the workload as Orrery runs every protocol, with this seed.
+    #[inline]
     pub fn engine(self, seed: u64) -> Prepared {
-        self.on(Engine::Shared, seed)
+        let (nodes, latency) = (self.nodes(), self.latency());
+        match self {
+            Self::Ring => engine::shared::<ring::Member>(vec![(); nodes as usize], latency, seed),
+            Self::Flood => {
+                engine::shared::<flood::Asker>(choice::one_each(nodes, seed), latency, seed)
+            }
+            Self::Echo => {
+                engine::shared::<echo::Beater>(choice::one_each(nodes, seed), latency, seed)
+            }
+        }
     }
 
     /// Prepares the workload on an engine that is compiled for its nodes alone. Tests of single nodes can do that with
     /// [`World`](orrery_sim::World).
+    #[inline] // So only its callers compile these engines.
     pub fn typed(self, seed: u64) -> Prepared {
-        self.on(Engine::Typed, seed)
-    }
-
-    fn on(self, engine: Engine, seed: u64) -> Prepared {
         let (nodes, latency) = (self.nodes(), self.latency());
-        let choices = || choice::one_each(nodes, seed);
         match self {
-            Self::Ring => {
-                let configs = vec![(); nodes as usize];
-                engine::prepare::<ring::Member>(engine, configs, latency, seed)
+            Self::Ring => engine::typed::<ring::Member>(vec![(); nodes as usize], latency, seed),
+            Self::Flood => {
+                engine::typed::<flood::Asker>(choice::one_each(nodes, seed), latency, seed)
             }
-            Self::Flood => engine::prepare::<flood::Asker>(engine, choices(), latency, seed),
-            Self::Echo => engine::prepare::<echo::Beater>(engine, choices(), latency, seed),
+            Self::Echo => {
+                engine::typed::<echo::Beater>(choice::one_each(nodes, seed), latency, seed)
+            }
         }
     }
 
@@ -110,9 +115,10 @@ impl Workload {
 
 /// Prepares five nodes that send messages and `nodes - 5` that do not, on the engine. This measures the cost of idle
 /// nodes.
+#[inline]
 pub fn idle(nodes: u32, seed: u64) -> Prepared {
     let configs = choice::one_each(nodes, seed);
-    engine::prepare::<idle::Talker>(Engine::Shared, configs, Workload::Echo.latency(), seed)
+    engine::shared::<idle::Talker>(configs, Workload::Echo.latency(), seed)
 }
 
 /// The range from `min` up to but not including `max`, in milliseconds.

@@ -48,8 +48,10 @@ use crate::wall::Wall;
 
 pub use calls::{CallWatcher, Handling, Impurity};
 pub use disks::DiskCondition;
+#[doc(hidden)]
 pub use parts::{ClientState, ClientState as Asker, Unsettled, WorldParts, WorldParts as Apart};
 pub use setup::{DamageBudget, Disk, Setup, SetupError};
+#[doc(hidden)]
 pub use stage::Stage;
 pub use triggers::{facts, may_match};
 

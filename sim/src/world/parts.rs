@@ -43,14 +43,6 @@ pub struct ClientState {
 pub struct Unsettled(String);
 
 impl<N: Node> World<N> {
-    /// The earlier name of [`split`](Self::split).
-    ///
-    /// # Errors
-    /// As there.
-    pub fn apart(&self) -> Result<WorldParts<N>, Unsettled> {
-        self.split()
-    }
-
     /// The data that all its nodes share.
     pub fn surroundings(&self) -> Surroundings {
         Surroundings::new(self.node_count(), self.network.topology(), self.bugs.clone())
@@ -92,6 +84,14 @@ impl<N: Node> World<N> {
 }
 
 impl<N: Node + Clone> World<N> {
+    /// The earlier name of [`split`](Self::split).
+    ///
+    /// # Errors
+    /// As there.
+    pub fn apart(&self) -> Result<WorldParts<N>, Unsettled> {
+        self.split()
+    }
+
     /// Copies the world and splits the copy.
     ///
     /// # Errors

@@ -29,6 +29,9 @@ pub(super) fn answers(
     arguments: &args::Answers,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
+    if arguments.what.is_empty() {
+        cli.require_builtin("tables")?;
+    }
     output.text_or_json(arguments.json, "tables", |output| {
         output.line(HEAD)?;
         let (mut exit, mut measured) = (Exit::AsExpected, Vec::new());

@@ -33,7 +33,10 @@ pub(super) fn lesson(
     arguments: &Arguments,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    let Some(what) = &arguments.what else { return list(arguments.json, output) };
+    let Some(what) = &arguments.what else {
+        cli.require_builtin("lessons")?;
+        return list(arguments.json, output);
+    };
     let prepared = prepare(cli, what)?;
     if arguments.check {
         return output

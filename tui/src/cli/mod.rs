@@ -2,6 +2,7 @@
 
 mod answers;
 mod args;
+#[cfg(feature = "builtin")]
 mod bench;
 mod bugs;
 mod check;
@@ -10,9 +11,11 @@ mod digits;
 mod environment;
 mod explore;
 mod export;
+mod help;
 mod hunt;
 mod inevitable;
 mod kept;
+#[cfg(feature = "course")]
 mod lecturer;
 mod lesson;
 mod lesson_text;
@@ -26,6 +29,7 @@ mod resolve;
 mod run;
 mod shrink;
 mod story;
+#[cfg(feature = "course")]
 mod student;
 mod sweep;
 mod tui;
@@ -35,7 +39,7 @@ mod why;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use clap::{CommandFactory, FromArgMatches};
+use clap::FromArgMatches;
 use orrery_harness::text::shown;
 use orrery_harness::{Registry, Subject, Verdict};
 use orrery_scenarios::Catalogue;
@@ -133,18 +137,35 @@ impl From<orrery_harness::CaseError> for CliError {
 ///
 /// ```no_run
 /// fn main() -> std::process::ExitCode {
-///     orrery::Cli::builtin().main()
+///     orrery::Cli::new().main()
 /// }
 /// ```
 pub struct Cli {
     registry: Registry,
     catalogue: Catalogue,
+    is_builtin: bool,
+}
+
+impl Default for Cli {
+    fn default() -> Self {
+        Self::new()
+    }
 }
 
 impl Cli {
-    /// With the protocols and scenarios that come with Orrery.
+    /// Without protocols and scenarios. [`with`](Self::with) adds yours.
+    pub fn new() -> Self {
+        Self { registry: Registry::default(), catalogue: Catalogue::empty(), is_builtin: false }
+    }
+
+    /// With the protocols and scenarios that come with Orrery. Needs the feature `builtin`.
+    #[cfg(feature = "builtin")]
     pub fn builtin() -> Self {
-        Self { registry: orrery_scenarios::registry(), catalogue: Catalogue::builtin() }
+        Self {
+            registry: orrery_scenarios::registry(),
+            catalogue: Catalogue::builtin(),
+            is_builtin: true,
+        }
     }
 
     /// Adds a protocol, made by [`orrery_harness::registered`].
@@ -157,13 +178,28 @@ impl Cli {
     /// Parses the command line, executes the command, and returns the exit code.
     pub fn main(self) -> ExitCode {
         let mut output = Output::standard();
-        let matches = Arguments::command().try_get_matches();
+        let matches = self.command().try_get_matches();
         let arguments = matches.and_then(|matches| Arguments::from_arg_matches(&matches));
         let result = match arguments {
             Ok(arguments) => self.execute(arguments, &mut output),
-            Err(error) => usage(&error, &mut output),
+            Err(error) => usage(self.command(), &error, &mut output),
         };
         finish(result, &mut output).into()
+    }
+
+    fn command(&self) -> clap::Command {
+        help::command(self.is_builtin)
+    }
+
+    /// Refuses a command that is about all built-in `things`, if this program has none.
+    fn require_builtin(&self, things: &str) -> Result<(), CliError> {
+        if self.is_builtin {
+            return Ok(());
+        }
+        Err(CliError::Input(format!(
+            "this program has no built-in {things}, so commands need a file. The program `orrery` has them, and so has \
+             one that starts from `Cli::builtin()`, with the feature `builtin`"
+        )))
     }
 
     fn execute(&self, arguments: Arguments, output: &mut Output) -> Result<Exit, CliError> {
@@ -183,13 +219,16 @@ impl Cli {
             Some(Command::Explore(which)) => explore::explore(self, &which, output),
             Some(Command::Check(check)) => check::check(&check, output),
             Some(Command::VerifyDeterminism(verify)) => verify::verify(self, &verify, output),
+            #[cfg(feature = "builtin")]
             Some(Command::Bench(bench)) => bench::bench(self, &bench, output),
             Some(Command::Export(export)) => export::export(self, &export, output),
             Some(Command::Why(why)) => why::why(self, &why, output),
             Some(Command::Inevitable(which)) => inevitable::inevitable(self, &which, output),
             Some(Command::Tui(tui)) => tui::tui(self, &tui, output),
             Some(Command::Lesson(lesson)) => lesson::lesson(self, &lesson, output),
+            #[cfg(feature = "course")]
             Some(Command::Student(command)) => student::execute(self, &command, output),
+            #[cfg(feature = "course")]
             Some(Command::Lecturer(command)) => lecturer::execute(self, &command, output),
             Some(Command::Schema { of }) => {
                 let schema = match of {
@@ -202,12 +241,12 @@ impl Cli {
             Some(Command::Completions { shell }) => {
                 // It panics if it cannot write.
                 let mut script = Vec::new();
-                clap_complete::generate(shell, &mut Arguments::command(), "orrery", &mut script);
+                clap_complete::generate(shell, &mut self.command(), "orrery", &mut script);
                 output.writer().write_all(&script)?;
                 Ok(Exit::AsExpected)
             }
             Some(Command::Man) => {
-                clap_mangen::Man::new(Arguments::command()).render(output.writer())?;
+                clap_mangen::Man::new(self.command()).render(output.writer())?;
                 Ok(Exit::AsExpected)
             }
         }
@@ -236,14 +275,18 @@ fn finish(result: Result<Exit, CliError>, output: &mut Output) -> Exit {
 }
 
 /// Clap's own message: help and version are no errors.
-fn usage(error: &clap::Error, output: &mut Output) -> Result<Exit, CliError> {
+fn usage(
+    command: clap::Command,
+    error: &clap::Error,
+    output: &mut Output,
+) -> Result<Exit, CliError> {
     if !error.use_stderr() {
         output.message(&error.render())?;
         return Ok(Exit::AsExpected);
     }
     // The message repeats what was typed. So it is created again from arguments that are safe for a terminal.
     let typed = std::env::args_os().map(|word| shown(&word.to_string_lossy()).into_owned());
-    match Arguments::command().try_get_matches_from(typed) {
+    match command.try_get_matches_from(typed) {
         Err(error) => Output::refuse(&error.render()),
         Ok(_) => Output::aside(&error.to_string()),
     }

@@ -4,14 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use orrery_harness::text::{shell_path, shell_word};
-use orrery_process::starter::Starter;
 use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 
-use super::args::{Language, New, NewWhat};
+use super::args::{New, NewWhat};
 use super::output::Output;
-use super::student::author::new_assignment;
 use super::{Cli, CliError, Exit, environment};
 
+#[cfg_attr(
+    not(feature = "course"),
+    expect(unused_variables, reason = "only assignments need `cli`")
+)]
 pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exit, CliError> {
     let command = environment::command();
     match &arguments.what {
@@ -28,7 +30,11 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
             write(&path, &orrery_scenarios::starter_lesson(name), output)?;
             output.line(format!("take it:  {command} lesson {}", shell_path(path)))?;
         }
-        NewWhat::Assignment(arguments) => return new_assignment(cli, arguments, output),
+        #[cfg(feature = "course")]
+        NewWhat::Assignment(arguments) => {
+            return super::student::author::new_assignment(cli, arguments, output);
+        }
+        #[cfg(feature = "builtin")]
         NewWhat::Node { name, language } => node(Path::new(name), *language, output)?,
         NewWhat::Protocol { name, git } => {
             let folder = Path::new(name);
@@ -41,13 +47,24 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
                 write(&folder.join(path), &text, output)?;
             }
             let (folder, local) = (shell_path(folder), with_local_sources(&address));
-            output.line(format!("run it:  cd {folder} && cargo run{local} -- list"))?;
+            output.line(format!(
+                "run it:  cd {folder} && cargo run{local} -- run scenarios/first.toml"
+            ))?;
         }
     }
     Ok(Exit::AsExpected)
 }
 
-fn node(folder: &Path, language: Language, output: &mut Output) -> Result<(), CliError> {
+#[cfg(feature = "builtin")]
+fn node(
+    folder: &Path,
+    language: super::args::Language,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    use orrery_process::starter::Starter;
+
+    use super::args::Language;
+
     let starter = match language {
         Language::Python => Starter::PYTHON,
         Language::Java => Starter::JAVA,

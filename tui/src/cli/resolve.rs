@@ -225,6 +225,7 @@ fn complete(
     let Some(subject) = subject else {
         return Err(CliError::Internal(format!("`{}` lost its protocol", case.scenario)));
     };
+    #[cfg(feature = "course")]
     super::student::build_for(&case)?;
     let hosting = subject.hosting(&case)?;
     Ok(Resolved { scenario, subject, case, overrides, bugs, hosting })

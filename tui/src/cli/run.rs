@@ -109,8 +109,12 @@ pub(super) fn execute(
 }
 
 /// Makes Ctrl-C end a run in real time, which is then recorded and judged. A second Ctrl-C ends the program.
+#[cfg_attr(
+    not(all(unix, feature = "builtin")),
+    expect(clippy::unnecessary_wraps, reason = "it does nothing here")
+)]
 fn cancel_on_interrupt() -> std::io::Result<()> {
-    #[cfg(unix)]
+    #[cfg(all(unix, feature = "builtin"))]
     {
         use signal_hook::{consts::SIGINT, flag};
         flag::register_conditional_default(SIGINT, orrery_process::cancellation())?;

@@ -25,6 +25,10 @@ const FILES_MOST: u32 = 999;
 
 /// Runs without a command: shows the picker in a terminal, and the catalogue otherwise.
 pub(super) fn bare(cli: &Cli, output: &mut Output) -> Result<Exit, CliError> {
+    if !cli.is_builtin {
+        output.message(&cli.command().render_help())?;
+        return Ok(Exit::AsExpected);
+    }
     if terminal::has_screen() && std::io::stdin().is_terminal() {
         let arguments = Tui {
             what: None,
@@ -85,7 +89,9 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         return Ok(Exit::AsExpected);
     }
     let mut entries = sweeps();
-    entries.extend(lesson::entries()?);
+    if cli.is_builtin {
+        entries.extend(lesson::entries()?);
+    }
     for name in cli.catalogue.names() {
         let scenario = cli.catalogue.load(name)?;
         entries.push(ui::PickerEntry {

@@ -14,6 +14,9 @@ use super::story::grouped;
 use super::{Cli, CliError, Exit};
 
 pub(super) fn verify(cli: &Cli, arguments: &Verify, output: &mut Output) -> Result<Exit, CliError> {
+    if arguments.what.is_empty() {
+        cli.require_builtin("scenarios")?;
+    }
     let all = || cli.catalogue.names().map(ToString::to_string).collect();
     let names: Vec<String> = if arguments.what.is_empty() { all() } else { arguments.what.clone() };
     let resolved = |name: String| -> Result<Resolved, CliError> {

@@ -34,7 +34,7 @@ pub(crate) use figure::SERIES;
 pub use screen::text as screen_text;
 
 /// A kind of file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
     /// JSON Lines: a header, each event, then the verdict
     Jsonl,
@@ -62,7 +62,56 @@ pub enum Format {
     Figure,
 }
 
+#[cfg(feature = "cli")]
+impl clap::ValueEnum for Format {
+    fn value_variants<'a>() -> &'a [Self] {
+        &Self::ALL
+    }
+
+    fn to_possible_value(&self) -> Option<clap::builder::PossibleValue> {
+        let (name, summary) = self.name_and_summary();
+        Some(clap::builder::PossibleValue::new(name).help(summary))
+    }
+}
+
 impl Format {
+    pub(crate) const ALL: [Self; 12] = [
+        Self::Jsonl,
+        Self::Shiviz,
+        Self::Mermaid,
+        Self::Svg,
+        Self::Perfetto,
+        Self::Dot,
+        Self::Edn,
+        Self::Asciicast,
+        Self::Screen,
+        Self::Rust,
+        Self::Html,
+        Self::Figure,
+    ];
+
+    /// How the command line and the debugger's menu offer it.
+    pub(crate) const fn name_and_summary(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Jsonl => ("jsonl", "JSON Lines: a header, each event, then the verdict"),
+            Self::Shiviz => ("shiviz", "A log with vector clocks, for ShiViz"),
+            Self::Mermaid => ("mermaid", "A Mermaid sequence diagram, for Markdown"),
+            Self::Svg => ("svg", "The figure and the space-time diagram as a picture"),
+            Self::Perfetto => ("perfetto", "A trace for Perfetto or chrome://tracing"),
+            Self::Dot => ("dot", "The happened-before graph, for Graphviz"),
+            Self::Edn => {
+                ("edn", "What clients asked and got, in Jepsen's EDN, for checkers of histories")
+            }
+            Self::Asciicast => ("asciicast", "The debugger's screens as a recording for asciinema"),
+            Self::Screen => ("screen", "The debugger's screen after the last event, as text"),
+            Self::Rust => ("rust", "A Rust test that repeats the run and asserts its result"),
+            Self::Html => {
+                ("html", "One page that plays the figure and the diagram, for any browser")
+            }
+            Self::Figure => ("figure", "The figure after the last event as SVG, for slides"),
+        }
+    }
+
     /// The file extension of the format.
     pub const fn extension(self) -> &'static str {
         match self {

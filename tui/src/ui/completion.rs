@@ -277,7 +277,7 @@ fn about(kind: EventKind) -> &'static str {
         EventKind::Clock => "a clock changes its rate, or jumps",
         EventKind::Write => "a node writes to its journal",
         EventKind::Become => "a node changes its role",
-        EventKind::Intervention(kind) => kind.declaration().about[0].trim(),
+        EventKind::Deed(kind) => kind.declaration().about[0].trim(),
     }
 }
 

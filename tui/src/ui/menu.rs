@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use clap::ValueEnum as _;
 use orrery_harness::explore::Faults;
 use orrery_sim::plan::Action as Intervention;
 use orrery_sim::{ClientId, NodeId};
@@ -93,12 +92,11 @@ impl Menu {
 
     /// The kinds of files that a run can be written as.
     pub fn of_exports() -> Self {
-        let entry = |format: &Format| {
-            let value = format.to_possible_value()?;
-            let text = format!("{:<10} {}", value.get_name(), value.get_help()?);
-            Some(Entry { text, then: Then::Export(*format) })
+        let entry = |format: Format| {
+            let (name, summary) = format.name_and_summary();
+            Entry { text: format!("{name:<10} {summary}"), then: Then::Export(format) }
         };
-        let entries = Format::value_variants().iter().filter_map(entry).collect();
+        let entries = Format::ALL.map(entry).into();
         Self::new("write the run as", entries)
     }
 

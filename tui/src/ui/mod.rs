@@ -1,47 +1,81 @@
 //! The debugger in the terminal: a cursor over a run, and panes that show the world at the cursor.
-//!
-//! One table ([`keys::KEYS`]) maps keys to [`action::Action`]s, [`update::update`] applies them to the
-//! [`model::Model`], and [`view::draw`] draws the model into a buffer. Only [`screen`] and [`signals`] use a terminal.
-//! Everything else works in the same way in a test, in a script and on a screen.
 
+// One table (`keys::KEYS`) maps keys to actions, `update` applies them to the `Model`, and `view` draws the model into a
+// buffer. Only `screen` and `signals` use a terminal, so everything else works alike in a test and on a screen.
+// The modules are public because they were released, and for the tests.
+
+#[doc(hidden)]
 pub mod action;
+#[doc(hidden)]
 pub mod app;
+#[doc(hidden)]
 pub mod branches;
+#[doc(hidden)]
 pub mod choose;
+#[doc(hidden)]
 pub mod completion;
+#[doc(hidden)]
 pub mod dashboard;
+#[doc(hidden)]
 pub mod difference;
 mod drawing;
+#[doc(hidden)]
 pub mod endings;
+#[doc(hidden)]
 pub mod exploration;
+#[doc(hidden)]
 pub mod find;
+#[doc(hidden)]
 pub mod frame;
+#[doc(hidden)]
 pub mod index;
+#[doc(hidden)]
 pub mod interventions;
+#[doc(hidden)]
 pub mod keep;
+#[doc(hidden)]
 pub mod key;
+#[doc(hidden)]
 pub mod keys;
+#[doc(hidden)]
 pub mod landmarks;
+#[doc(hidden)]
 pub mod layout;
+#[doc(hidden)]
 pub mod lesson;
 mod lesson_pane;
 mod limited_session;
+#[doc(hidden)]
 pub mod menu;
+#[doc(hidden)]
 pub mod model;
+#[doc(hidden)]
 pub mod mouse;
+#[doc(hidden)]
 pub mod panes;
 mod phrase;
+#[doc(hidden)]
 pub mod picker;
+#[doc(hidden)]
 pub mod place;
 mod predict;
+#[doc(hidden)]
 pub mod prompt;
+#[doc(hidden)]
 pub mod screen;
+#[doc(hidden)]
 pub mod signals;
+#[doc(hidden)]
 pub mod signs;
+#[doc(hidden)]
 pub mod text;
+#[doc(hidden)]
 pub mod theme;
+#[doc(hidden)]
 pub mod update;
+#[doc(hidden)]
 pub mod view;
+#[doc(hidden)]
 pub mod watches;
 
 use std::io::{self, IsTerminal as _};
@@ -60,9 +94,10 @@ use lesson::LessonApp;
 use model::{Model, Settings};
 use picker::Picker;
 use screen::{Screen, guarded};
-use theme::{ThemeName, Tone};
+use theme::Tone;
 use update::Command;
 
+#[doc(inline)]
 pub use model::{Exporter, Saved, Saver};
 
 /// The functions with which the debugger accesses files. By default, it has none.
@@ -80,9 +115,14 @@ pub struct Files {
 
 /// Finds the lesson with this name, or returns its errors.
 pub type Lessons = Rc<dyn Fn(&str) -> Result<Prepared, String>>;
+#[doc(inline)]
 pub use keep::Keeper;
+#[doc(inline)]
 pub use picker::PickerEntry;
+#[doc(inline)]
 pub use place::Place;
+#[doc(inline)]
+pub use theme::ThemeName;
 
 /// The number of events to make at a time before the start position is reached.
 const BIT: u64 = 4_096;

@@ -112,7 +112,7 @@ fn read(
         PartMut::Cut(cut) => *cut = reach::cut(tree, what, around, problems)?,
         PartMut::Flapping(flapping) => *flapping = reach::flap(tree, around, problems)?,
         PartMut::Disturbance(disturbance) => {
-            *disturbance = messages::disturb(tree, around, problems)?
+            *disturbance = messages::disturb(tree, around, problems)?;
         }
         PartMut::Filter(filter) => *filter = messages::filtered(tree, what, around, problems)?,
         PartMut::Message(message) => *message = messages::message(tree, around, problems)?,

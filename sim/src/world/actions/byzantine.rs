@@ -12,7 +12,7 @@ use crate::queue::QueueError;
 use crate::random::{Domain, Draw, StreamId};
 use crate::step::{ActionOutcome, Outcome};
 
-use crate::world::actions::performed;
+use crate::world::actions::outcome;
 use crate::world::{Impurity, World, tag};
 
 /// How many of its last messages a replaying node keeps.
@@ -51,7 +51,7 @@ impl<N: Node> World<N> {
             let (was_effective, recent) = (false, VecDeque::new());
             self.byzantine.insert(id, Byzantine { behaviour, was_effective, recent });
         }
-        ActionOutcome { detail: detail.into(), changed, ..performed("byzantine", Some(id)) }
+        ActionOutcome { detail: detail.into(), changed, ..outcome("byzantine", Some(id)) }
     }
 
     /// How a node deviates from its protocol.

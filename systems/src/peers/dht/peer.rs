@@ -238,7 +238,7 @@ impl Peer {
         match parameters.algorithm {
             Algorithm::Chord => self.chord = Some(Chord::new(me, contacts, parameters, nodes)),
             Algorithm::Kademlia => {
-                self.kademlia = Some(Kademlia::new(me, contacts, parameters, nodes))
+                self.kademlia = Some(Kademlia::new(me, contacts, parameters, nodes));
             }
         }
         ctx.cancel_timer(Timer::Hello);

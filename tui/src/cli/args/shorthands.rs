@@ -3,8 +3,8 @@
 use clap::Args;
 use orrery_scenarios::Override;
 
-const PROGRAM: &str = "Nodes in any language";
-const MAELSTROM: &str = "Maelstrom's settings, for the scenarios maelstrom/*";
+pub(in crate::cli) const PROGRAM: &str = "Nodes in any language";
+pub(in crate::cli) const MAELSTROM: &str = "Maelstrom's settings, for the scenarios maelstrom/*";
 
 /// Declares the options, with Maelstrom's settings as `field "VALUE" "help"`.
 macro_rules! shorthands {

@@ -53,7 +53,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         let printed = row.effects.iter().filter_map(|effect| effect.strip_prefix("print "));
         let printed = printed.collect::<Vec<_>>().join("\n");
         lines.extend(
-            orrery_process::traces::exception(&printed)
+            orrery_harness::traceback::exception(&printed)
                 .map(|exception| labelled("raised", exception)),
         );
     }
@@ -144,7 +144,7 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
 fn cause(model: &Model, row: &Row) -> Line {
     let key = key_of(&Action::Cause);
     let text = match (row.cause, &row.kind) {
-        (Some(cause), _) => format!("{} (key {key})", words::reference(model, cause)),
+        (Some(cause), _) => format!("{} [press {key}]", words::reference(model, cause)),
         (None, RowKind::Start) => String::from("the run starts"),
         (None, RowKind::Fault { .. }) if model.is_by_hand(row.number) => {
             String::from("an intervention in this run")
@@ -197,7 +197,7 @@ fn consequences(model: &Model, row: &Row) -> Option<Line> {
     let rest = if more == 0 { String::new() } else { format!(" and {more} more") };
     let key = key_of(&Action::Effect);
     (!named.is_empty())
-        .then(|| labelled("causes", &format!("{}{rest} (key {key})", named.join(", "))))
+        .then(|| labelled("causes", &format!("{}{rest} [press {key}]", named.join(", "))))
 }
 
 /// The state of the selected node.

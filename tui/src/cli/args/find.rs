@@ -1,0 +1,271 @@
+//! The options of the commands that find bugs.
+
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum};
+use orrery_scenarios::Override;
+
+use super::{Seeds, ShardChoice, Shorthands, Which, count};
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Shrink {
+    #[command(flatten)]
+    pub which: Which,
+    /// The file for the scenario of the smaller run [default: named after scenario, seed and bugs, in this folder]
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// The maximum number of runs
+    #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(1..))]
+    pub max_runs: u64,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print only the name of the file
+    #[arg(long, short)]
+    pub quiet: bool,
+}
+
+/// Where a failing run is searched for, and for how long.
+#[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
+#[command(
+    mut_arg("what", |what| what.value_name("PROTOCOL|SCENARIO|FILE").help(
+        "A protocol's name, to search many drawn worlds; or a scenario, its file or a token, to stay within its world"
+    )),
+    after_help = "Exit codes: 1 a run fails, 2 wrong usage or input, 3 nothing was found.\n\n\
+    Example: orrery hunt raft --bug R13 --time 5min"
+)]
+pub(in crate::cli) struct Hunt {
+    #[command(flatten)]
+    pub which: Which,
+    /// Stop after this long, such as 30s or 5min
+    #[arg(long, value_name = "DURATION")]
+    pub time: Option<orrery_sim::Duration>,
+    /// Stop after this many events; the result is the same on any number of cores [default without --time: 10000000]
+    #[arg(long, value_name = "N", value_parser = count)]
+    pub events: Option<u64>,
+    /// Give each world one of these values, such as nodes=3,4,5 (repeatable)
+    #[arg(long, value_name = "KEY=A,B,..")]
+    pub vary: Vec<Override>,
+    /// The number of threads [default: one per core]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(0..=4_096))]
+    pub jobs: usize,
+    /// Save the progress in a file, so that the same command resumes the hunt
+    #[arg(long, value_name = "FILE")]
+    pub progress: Option<PathBuf>,
+    /// Make one part of the hunt, such as 1/4. `auto` reads the part from the environment, as for a sweep
+    #[arg(long, value_name = "I/N|auto")]
+    pub shard: Option<ShardChoice>,
+    /// Has no effect
+    #[arg(long, hide = true, value_name = "DEPTH", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=100))]
+    pub priorities: u32,
+    /// Has no effect
+    #[arg(long, hide = true)]
+    pub guided: bool,
+    /// Has no effect
+    #[arg(long, hide = true)]
+    pub random: bool,
+    /// The scenario file for the failing run [default: named after the protocol, in this folder]
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print only the verdict
+    #[arg(long, short)]
+    pub quiet: bool,
+}
+
+/// What is explored, and the bounds.
+///
+/// Any message may arrive next, any timer may expire, a disk may answer at any time, and the allowed faults may happen at any time.
+/// Without --from, exploring starts when all nodes have started, and the scenario's own plan does not happen.
+#[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
+#[command(
+    after_help = "Exit codes: 0 no rule is broken within the bounds, 1 a rule is broken, 2 wrong usage or input, 3 there were more states than --states.\n\n\
+    Example: orrery explore raft/election --set servers=3 --freeze-time --crashes 1 --timers 2 --bug R2"
+)]
+pub(in crate::cli) struct Explore {
+    #[command(flatten)]
+    pub which: Which,
+    /// Start after this event of the run, with everything that is pending there
+    #[arg(long, value_name = "EVENT")]
+    pub from: Option<u64>,
+    /// The maximum number of steps in a sequence [default: no limit]
+    #[arg(long, value_name = "N")]
+    pub depth: Option<u32>,
+    /// The maximum number of states
+    #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = clap::value_parser!(u32).range(1..))]
+    pub states: u32,
+    /// How many messages may be lost
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub drops: u32,
+    /// How many messages may be duplicated
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub duplicates: u32,
+    /// How many crashes may happen; a node restarts at any time, with any prefix of its unsynced changes
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub crashes: u32,
+    /// How many timers may expire in total [default: any number]
+    #[arg(long, value_name = "N")]
+    pub timers: Option<u32>,
+    /// How many operations clients ask in total
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    pub operations: usize,
+    /// Stop every clock; required by protocols that read clocks
+    #[arg(long)]
+    pub freeze_time: bool,
+    /// Treat states as equal that differ only in which of several equal nodes is which
+    #[arg(long)]
+    pub symmetry: bool,
+    /// Explore the newest state first, which needs less memory and finds longer sequences
+    #[arg(long)]
+    pub depth_first: bool,
+    /// The plan file for the run that breaks a rule [default: named after scenario and seed, in this folder]
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print only the verdict
+    #[arg(long, short)]
+    pub quiet: bool,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Sweep {
+    /// A scenario's name, a path to a .toml file, or a pattern for many scenarios such as 'raft/*'
+    #[arg(value_name = "SCENARIO|FILE|PATTERN")]
+    pub what: String,
+    /// The seeds from A up to, but not including, B
+    #[arg(long, value_name = "A..B")]
+    pub seeds: Seeds,
+    /// Set a knob, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
+    #[arg(long = "set", value_name = "KEY=VALUE")]
+    pub set: Vec<Override>,
+    #[command(flatten)]
+    pub shorthands: Shorthands,
+    /// Switch a planted bug on (repeatable)
+    #[arg(long = "bug", value_name = "ID")]
+    pub bugs: Vec<String>,
+    /// How many runs to make at a time [default: one per core]
+    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    pub jobs: usize,
+    /// Stop at the first seed whose run is not as expected
+    #[arg(long)]
+    pub stop_at_failure: bool,
+    /// How many of the runs that are not as expected to show [default: 10; with a pattern, 1 for each scenario]
+    #[arg(long, value_name = "N")]
+    pub failures: Option<usize>,
+    /// Save every run in a file, so that the same command resumes the sweep; `tui FILE` shows its progress
+    #[arg(long, value_name = "FILE")]
+    pub progress: Option<PathBuf>,
+    /// Run one part of the seeds, such as 1/4. `auto` reads from the environment which part this is: Slurm, PBS, Grid
+    /// Engine, Kubernetes and CI services set it. `merge` combines the progress files of all parts
+    #[arg(long, value_name = "I/N|auto")]
+    pub shard: Option<ShardChoice>,
+    /// Run nothing, and print the sweep as a batch job for this system: shards, and a step that merges them
+    #[arg(long, value_name = "SYSTEM", value_enum, conflicts_with_all = ["shard", "progress", "jobs", "stop_at_failure", "failures", "json", "quiet", "plot"])]
+    pub emit: Option<System>,
+    /// With --emit: the number of shards
+    #[arg(long, value_name = "N", default_value_t = 8, requires = "emit", value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    pub shards: u64,
+    /// With --emit k8s: an image that contains this program as `orrery`
+    #[arg(long, value_name = "IMAGE", requires = "emit")]
+    pub image: Option<String>,
+    #[command(flatten)]
+    pub plot: crate::cli::plot::Options,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print only the verdict
+    #[arg(long, short)]
+    pub quiet: bool,
+}
+
+/// A system that runs batch jobs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum System {
+    /// A shell script that submits a job array to Slurm
+    Slurm,
+    /// A manifest with an Indexed Job of Kubernetes
+    K8s,
+    /// A GitHub workflow with a matrix
+    Github,
+}
+
+/// The parts of a sweep, in any order.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Merge {
+    /// The progress files of all shards, or of adjacent ranges of seeds
+    #[arg(value_name = "FILE", required = true)]
+    pub files: Vec<PathBuf>,
+    /// Write the progress file of the whole sweep, the same as that of a single sweep
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// How many of the runs that are not as expected to show
+    #[arg(long, value_name = "N", default_value_t = 10)]
+    pub failures: usize,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print only the verdict
+    #[arg(long, short)]
+    pub quiet: bool,
+}
+
+/// Which history is checked, and how.
+///
+/// The answer is `holds`, `violated` with the few operations that contradict each other, or `unknown`.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Exit codes: 0 as expected, 1 not as expected, 2 wrong usage or input, 3 unknown.\n\n\
+    Example: orrery check history.edn --model cas-register --init 0"
+)]
+pub(in crate::cli) struct Check {
+    /// The recorded history; `-` reads standard input
+    pub file: Option<PathBuf>,
+    /// The model that the history must satisfy; `list` shows all models
+    #[arg(long, value_name = "MODEL")]
+    pub model: String,
+    /// The state before the first operation, if the model does not define it
+    #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
+    pub init: Option<String>,
+    /// The consistency to check [default: the first that `--model list` shows]
+    #[arg(long, value_name = "NAME")]
+    pub consistency: Option<String>,
+    /// The format of the file: jsonl, edn, etcd-log, kv-log, elle-json, awdit, plume [default: detected]
+    #[arg(long, value_name = "NAME")]
+    pub format: Option<String>,
+    /// Another setting of the model (repeatable); `--model list` shows all settings
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = pair)]
+    pub set: Vec<(String, String)>,
+    /// The answer that counts as success
+    #[arg(long, value_enum, default_value_t = ExpectedFinding::Holds)]
+    pub expect: ExpectedFinding,
+    /// Write the answer as a web page that needs no other file
+    #[arg(long, value_name = "FILE")]
+    pub html: Option<PathBuf>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print only the verdict
+    #[arg(long, short)]
+    pub quiet: bool,
+}
+
+/// The answer that a check is expected to give.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum ExpectedFinding {
+    /// The history satisfies the model
+    Holds,
+    /// The history violates the model
+    Violated,
+}
+
+/// A name and its value.
+fn pair(text: &str) -> Result<(String, String), String> {
+    let pair = text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
+    pair.ok_or_else(|| String::from("write a name and a value, as in total=100"))
+}

@@ -1,0 +1,112 @@
+//! The options of the commands that inspect one run.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use orrery_scenarios::Override;
+
+use super::{Shorthands, Which};
+use crate::export::Format;
+use crate::ui::Place;
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Export {
+    /// The format to write
+    #[arg(value_enum)]
+    pub format: Format,
+    #[command(flatten)]
+    pub which: Which,
+    /// The file to write [default: standard output]
+    #[arg(long, short, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// The first event: its number, a time such as 1.2s, `violation`, or `start`
+    #[arg(long, value_name = "PLACE", value_parser = place)]
+    pub from: Option<Place>,
+    /// The last event: its number, a time such as 1.2s, `violation`, or `end`
+    #[arg(long, value_name = "PLACE", value_parser = place)]
+    pub to: Option<Place>,
+    /// With `screen`: the keys to press in the debugger at the last event, such as `i<Enter>`
+    #[arg(long, value_name = "KEYS")]
+    pub keys: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Why {
+    #[command(flatten)]
+    pub which: Which,
+    /// The event: its number, a time such as 1.2s, `violation`, or `end` [default: the violation, or else the last event]
+    #[arg(long, value_name = "PLACE", value_parser = place)]
+    pub event: Option<Place>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Inevitable {
+    #[command(flatten)]
+    pub which: Which,
+    /// How many other endings to draw after each event that is tested
+    #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    pub runs: u64,
+    /// How many events to test, evenly spread over the run; then as many again, close to the decisive one
+    #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u64).range(2..=1_000))]
+    pub points: u64,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+}
+
+fn place(text: &str) -> Result<Place, String> {
+    text.parse()
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Tui {
+    /// A scenario's name, the token of a run, or a path to a .toml file, a recording or the progress file of a sweep
+    /// [default: a list to choose from]
+    #[arg(value_name = "SCENARIO|FILE|TOKEN")]
+    pub what: Option<String>,
+    /// The seed of all random values [default: the scenario's]
+    #[arg(long)]
+    pub seed: Option<u64>,
+    /// Set a knob, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
+    #[arg(long = "set", value_name = "KEY=VALUE")]
+    pub set: Vec<Override>,
+    #[command(flatten)]
+    pub shorthands: Shorthands,
+    /// Switch a planted bug on (repeatable)
+    #[arg(long = "bug", value_name = "ID")]
+    pub bugs: Vec<String>,
+    /// A plan file, which adds faults and requests to those of the scenario or replaces them
+    #[arg(long, value_name = "FILE")]
+    pub plan: Option<String>,
+    /// Where to start: an event's number, a time such as 1.2s, `violation`, `end` or `start`
+    #[arg(long, value_name = "PLACE")]
+    pub at: Option<String>,
+    /// The colours: dark, light, colour-blind, high-contrast or mono [default: dark, or mono if the environment asks for no colours]
+    #[arg(long)]
+    pub theme: Option<String>,
+    /// Draw with ASCII characters only
+    #[arg(long)]
+    pub ascii: bool,
+    /// Open this run too, to compare it with the first one by `=` (repeatable)
+    #[arg(long, value_name = "SCENARIO|FILE|TOKEN", requires = "what")]
+    pub beside: Vec<String>,
+    /// Neither restore nor save the cursor, breakpoints, marks and notes of this run
+    #[arg(long)]
+    pub fresh: bool,
+    #[command(flatten)]
+    pub class: Class,
+}
+
+// The options of `tui` for a lecture.
+#[derive(Debug, Default, Args)]
+pub(in crate::cli) struct Class {
+    /// Hide later events, goals and the verdict until the cursor reaches them
+    #[arg(long, requires = "what")]
+    pub predict: bool,
+    /// Start in the projector view: one large figure with its narration
+    #[arg(long, requires = "what")]
+    pub projector: bool,
+}

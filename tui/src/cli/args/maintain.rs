@@ -1,0 +1,64 @@
+//! The options of the commands that check Orrery itself.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::Seeds;
+
+#[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
+pub(in crate::cli) struct Bugs {
+    /// Print one JSON array; with --verify or --table, one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Replay the committed token of each bug, and fail if a bug is not caught
+    #[arg(long)]
+    pub verify: bool,
+    /// Shrink the run of each bug's committed token, and print its size before and after (Markdown)
+    #[arg(long, conflicts_with_all = ["json", "verify", "table"])]
+    pub shrink: bool,
+    /// Measure how fast each bug is found, and write a table to a file (Markdown)
+    ///
+    /// Every search is saved in FILE.searches.jsonl. The same command resumes where it was interrupted, and repeats only
+    /// searches whose runs have changed.
+    #[arg(long, value_name = "FILE")]
+    pub table: Option<PathBuf>,
+    /// With --table: write the tokens of the runs that were found to a file
+    #[arg(long, value_name = "FILE", requires = "table")]
+    pub tokens: Option<PathBuf>,
+    /// With --verify, --table or --shrink: take only this bug (repeatable); the files keep their entries for other bugs
+    #[arg(long, value_name = "ID")]
+    pub only: Vec<String>,
+    /// With --table: keep the results of the searches, and measure again their time and the size of their shrunk runs
+    #[arg(long, requires = "table", conflicts_with_all = ["fresh", "tokens"])]
+    pub costs: bool,
+    /// With --table: discard the saved searches, and repeat all
+    #[arg(long, requires = "table")]
+    pub fresh: bool,
+    /// With --table: the number of searches; search b starts at seed b million
+    #[arg(long, default_value_t = 20, requires = "table", value_parser = clap::value_parser!(u64).range(1..))]
+    pub bases: u64,
+    /// With --table: how many seeds a search tries before it gives up
+    #[arg(long, default_value_t = 100_000, requires = "table", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    pub limit: u64,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Verify {
+    /// Scenarios, files or tokens [default: the whole catalogue]
+    #[arg(value_name = "SCENARIO|FILE|TOKEN")]
+    pub what: Vec<String>,
+    /// Another build of this program to compare with
+    #[arg(long, value_name = "BINARY")]
+    pub against: Option<PathBuf>,
+    /// Skip the run in a second process
+    #[arg(long)]
+    pub in_process: bool,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+    /// Print what identifies the run, and its events from A up to, but not including, B, for a second process
+    #[arg(long, value_name = "A..B", hide = true)]
+    pub print: Option<Seeds>,
+}

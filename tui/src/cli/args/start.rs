@@ -1,0 +1,98 @@
+//! The options of the commands with which one starts: `list`, `new` and `lesson`.
+
+use clap::{Args, Subcommand};
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct List {
+    /// List only the scenarios with all these words in their name, protocol or title
+    #[arg(value_name = "WORD")]
+    pub words: Vec<String>,
+    /// Print one JSON array
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct New {
+    #[command(subcommand)]
+    pub what: NewWhat,
+}
+
+#[derive(Debug, Subcommand)]
+pub(in crate::cli) enum NewWhat {
+    /// Write a scenario file that runs without changes
+    Scenario {
+        /// The name; the file is NAME.toml
+        name: String,
+    },
+    /// Write a lesson on a scenario, with every kind of step
+    Lesson {
+        /// The name; the file is NAME.toml
+        name: String,
+    },
+    /// Write a small assignment with tests and solutions, or check one
+    #[cfg(feature = "course")]
+    Assignment(crate::cli::student::args::NewAssignment),
+    /// Write a crate with a protocol of your own that runs without changes
+    Protocol {
+        /// The name of the protocol and its folder
+        name: String,
+        /// The git repository from which the crate gets Orrery [default: the one that this program was cloned from]
+        #[arg(long, value_name = "URL")]
+        git: Option<String>,
+    },
+    /// Write a node in another language, with its library and a scenario
+    #[cfg(feature = "builtin")]
+    Node {
+        /// The name of its folder
+        name: String,
+        /// The language
+        #[arg(long = "in", value_enum, ignore_case = true, default_value_t = Language::Python)]
+        language: Language,
+    },
+}
+
+/// The languages that have a library for nodes.
+#[cfg(feature = "builtin")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(in crate::cli) enum Language {
+    Python,
+    Java,
+    Go,
+    Rust,
+}
+
+/// Without a terminal, a lesson is printed as with `--text`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Lesson {
+    /// A lesson's name or a path to its .toml file [default: list all lessons]
+    #[arg(value_name = "LESSON|FILE")]
+    pub what: Option<String>,
+    /// Print the lesson as Markdown, with the answers folded away
+    #[arg(long)]
+    pub text: bool,
+    /// Check that the lesson's run has all its places and answers, and that its task can be solved
+    #[arg(long, conflicts_with = "text")]
+    pub check: bool,
+    /// Say whether the run of this token solves the task
+    #[arg(long, value_name = "TOKEN", conflicts_with_all = ["text", "check"])]
+    pub did: Option<String>,
+    /// Print the screen after these keys, such as `<Enter>jj`
+    #[arg(long, value_name = "KEYS", conflicts_with_all = ["text", "check", "did"])]
+    pub keys: Option<String>,
+    /// With --keys: the width and height of the screen
+    #[arg(long, value_name = "WxH", default_value = "120x36", value_parser = size)]
+    pub size: (u16, u16),
+    /// Print the list as one JSON array, or the result of --check or --did as one JSON object
+    #[arg(long, conflicts_with_all = ["text", "keys"])]
+    pub json: bool,
+}
+
+/// A width and a height that a terminal may have.
+fn size(text: &str) -> Result<(u16, u16), String> {
+    let size = text.split_once('x').and_then(|(w, h)| Some((w.parse().ok()?, h.parse().ok()?)));
+    let fits =
+        |(width, height): &(u16, u16)| (1..=500).contains(width) && (1..=500).contains(height);
+    size.filter(fits)
+        .ok_or_else(|| String::from("write a width and a height up to 500, as in 80x24"))
+}

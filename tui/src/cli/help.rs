@@ -1,0 +1,111 @@
+//! Arranges the help: examples first, the commands in groups, and options only where they are of use.
+
+use std::fmt::Write as _;
+
+use clap::{Arg, Command, CommandFactory as _};
+
+use super::args::{Arguments, MAELSTROM, PROGRAM};
+
+/// The headings, each with its commands.
+const GROUPS: [(&str, &[&str]); 6] = [
+    ("Learn", &["list", "lesson", "assignment", "test", "hint", "hand-in"]),
+    ("Run", &["run", "replay", "compare", "answers", "new"]),
+    ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check"]),
+    ("Inspect", &["tui", "why", "inevitable", "export"]),
+    ("Teach", &["course", "grade"]),
+    ("Maintain", &["verify-determinism", "bugs", "bench", "schema", "completions", "man"]),
+];
+
+/// Arguments, each with what it does.
+type Examples = [(&'static str, &'static str); 3];
+
+const BUILTIN_EXAMPLES: Examples = [
+    ("run raft/leader-crash", "run a scenario"),
+    ("tui raft/figure-8 --bug R1", "step through a run that fails"),
+    ("hunt raft --bug R13", "search for a bug, and tell its story"),
+];
+const FILE_EXAMPLES: Examples = [
+    ("run FILE.toml", "run a scenario"),
+    ("tui FILE.toml", "step through it"),
+    ("hunt FILE.toml", "search for a bug, and tell its story"),
+];
+
+/// The commands that need the built-in protocols.
+const NEED_BUILTIN: [&str; 7] =
+    ["answers", "assignment", "test", "hint", "hand-in", "course", "grade"];
+
+/// The commands that start a test of Maelstrom. The others take its settings too, but usually from a token.
+const START_TESTS: [&str; 4] = ["run", "sweep", "hunt", "tui"];
+
+/// The command line of a program with or without the built-in protocols.
+pub(super) fn command(is_builtin: bool) -> Command {
+    let command = Arguments::command().mut_subcommands(|command| {
+        let name = command.get_name();
+        let is_hidden = !is_builtin && NEED_BUILTIN.contains(&name);
+        let starts_tests = is_builtin && START_TESTS.contains(&name);
+        let is_useless = |option: &Arg| match option.get_help_heading() {
+            Some(MAELSTROM) => !starts_tests,
+            Some(PROGRAM) => !is_builtin,
+            _ => false,
+        };
+        command
+            .hide(is_hidden)
+            .mut_args(|option| if is_useless(&option) { option.hide(true) } else { option })
+    });
+    let template = template(&command, if is_builtin { &BUILTIN_EXAMPLES } else { &FILE_EXAMPLES });
+    command.help_template(template)
+}
+
+fn template(command: &Command, examples: &Examples) -> String {
+    let (header, literal) = (command.get_styles().get_header(), command.get_styles().get_literal());
+    let width = examples.iter().map(|(arguments, _)| arguments.len()).max().unwrap_or(0);
+    let mut text = format!("{header}Examples:{header:#}\n");
+    for (arguments, about) in examples {
+        let _ = writeln!(text, "  {literal}orrery {arguments:width$}{literal:#}  {about}");
+    }
+    text.push_str("\n{about-with-newline}\n{usage-heading} {usage}\n");
+    for (heading, names) in GROUPS {
+        let summary = |name: &&'static str| {
+            let member = command.find_subcommand(name).filter(|member| !member.is_hide_set())?;
+            Some(Command::new(name).about(member.get_about()?.clone()))
+        };
+        let members: Vec<Command> = names.iter().filter_map(summary).collect();
+        if !members.is_empty() {
+            let _ = write!(text, "\n{header}{heading}:{header:#}\n{}", table(members));
+        }
+    }
+    let _ = write!(text, "\n{header}Options:{header:#}\n{{options}}{{after-help}}");
+    text
+}
+
+/// The names and summaries of `commands`, wrapped for the terminal.
+fn table(commands: Vec<Command>) -> String {
+    let group = Command::new("group").subcommands(commands);
+    let mut group = group.disable_help_subcommand(true).help_template("{subcommands}");
+    group.render_help().ansi().to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_command_is_in_one_group() {
+        let command = command(true);
+        for name in command.get_subcommands().map(Command::get_name) {
+            let groups = GROUPS.iter().filter(|(_, names)| names.contains(&name));
+            assert_eq!(groups.count(), 1, "{name}");
+        }
+    }
+
+    #[test]
+    fn maelstrom_is_offered_where_a_test_starts_and_accepted_everywhere() {
+        let offers = |is_builtin, name| {
+            let help = command(is_builtin).find_subcommand_mut(name).unwrap().render_long_help();
+            help.to_string().contains("--nemesis-interval")
+        };
+        assert!(offers(true, "run") && !offers(true, "why") && !offers(false, "run"));
+        let typed = ["orrery", "why", "maelstrom/echo", "--node-count", "3"];
+        assert!(command(true).try_get_matches_from(typed).is_ok());
+    }
+}
