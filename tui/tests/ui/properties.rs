@@ -12,7 +12,7 @@ use orrery::ui::update::update;
 use proptest::prelude::*;
 
 #[derive(Clone, Debug)]
-enum Gesture {
+enum UserInput {
     Press(Key),
     Point(Mouse),
     Tick,
@@ -38,13 +38,13 @@ fn any_key() -> impl Strategy<Value = Key> {
     ]
 }
 
-fn any_gesture() -> impl Strategy<Value = Gesture> {
+fn any_user_input() -> impl Strategy<Value = UserInput> {
     prop_oneof![
-        10 => any_key().prop_map(Gesture::Press),
-        3 => any_mouse().prop_map(Gesture::Point),
-        1 => Just(Gesture::Tick),
-        1 => (0_u16..200, 0_u16..200).prop_map(|(width, height)| Gesture::Draw(width, height)),
-        1 => (30_u16..130, 8_u16..45).prop_map(|(width, height)| Gesture::Draw(width, height)),
+        10 => any_key().prop_map(UserInput::Press),
+        3 => any_mouse().prop_map(UserInput::Point),
+        1 => Just(UserInput::Tick),
+        1 => (0_u16..200, 0_u16..200).prop_map(|(width, height)| UserInput::Draw(width, height)),
+        1 => (30_u16..130, 8_u16..45).prop_map(|(width, height)| UserInput::Draw(width, height)),
     ]
 }
 
@@ -64,15 +64,15 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
 
     #[test]
-    fn nothing_panics(which in any_session(), is_ascii: bool, gestures in proptest::collection::vec(any_gesture(), 1..60)) {
+    fn nothing_panics(which in any_session(), is_ascii: bool, user_inputs in proptest::collection::vec(any_user_input(), 1..60)) {
         let settings = Settings { is_ascii, has_picker: true, ..Settings::default() };
         let mut model = Model::new(Box::new(session(which)), settings);
-        for gesture in gestures {
-            match gesture {
-                Gesture::Press(key) => drop(orrery::ui::app::press(&mut model, key)),
-                Gesture::Point(mouse) => drop(update(&mut model, Action::Point(mouse))),
-                Gesture::Tick => drop(update(&mut model, Action::Tick)),
-                Gesture::Draw(width, height) => drop(draw(&mut model, (width, height))),
+        for user_input in user_inputs {
+            match user_input {
+                UserInput::Press(key) => drop(orrery::ui::app::press(&mut model, key)),
+                UserInput::Point(mouse) => drop(update(&mut model, Action::Point(mouse))),
+                UserInput::Tick => drop(update(&mut model, Action::Tick)),
+                UserInput::Draw(width, height) => drop(draw(&mut model, (width, height))),
             }
             prop_assert!(model.cursor() <= model.last());
             prop_assert!((1..=model.session().header().nodes).contains(&model.selected.0));

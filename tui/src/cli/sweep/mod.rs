@@ -78,8 +78,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     bar.reset_eta();
     let (header, before) = (sweep.header().clone(), sweep.done());
     let started = std::time::Instant::now();
-    let result =
-        sweep.run_counting(&|seed| resolved.token(seed), plotted.map(|statistic| statistic.name));
+    let result = sweep.run_counting(&|seed| resolved.token(seed), plotted.map(|curve| curve.name));
     bar.finish_and_clear();
     let (mut report, counts) = result?;
     report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
