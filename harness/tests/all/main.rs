@@ -14,6 +14,7 @@ mod runs;
 mod sessions;
 mod shrinking;
 mod shrinking_faults;
+mod shrinking_orders;
 mod support;
 mod swarms;
 mod sweeps;

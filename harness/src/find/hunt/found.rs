@@ -28,11 +28,8 @@ impl Finding {
     /// The sentence before the story.
     pub fn setting(&self) -> String {
         let nodes = self.case.nodes;
-        let rest = if self.is_episode {
-            " Only these messages arrive; the others are lost or late."
-        } else {
-            ""
-        };
+        let rest =
+            if self.is_episode { format!(" {}", adversary::ONLY_THESE) } else { String::new() };
         format!("The run has {nodes} node{}.{rest}", if nodes == 1 { "" } else { "s" })
     }
 }
@@ -59,18 +56,19 @@ impl Found {
     /// # Errors
     /// If the failure does not repeat, because the nodes are not deterministic.
     pub fn shrink(self, subject: &dyn Subject) -> Result<Finding, CaseError> {
-        match self.0 {
-            Find::Script(mut script) => {
-                script.shrink()?;
-                let (case, report) = script.written()?;
-                let story = adversary::story(subject.open(&case)?.as_mut(), &report);
-                Ok(Finding { case, report, story, is_episode: true })
-            }
+        let (case, report) = match self.0 {
+            Find::Script(script) => script.shrunk()?,
             Find::Run(run) => {
                 let shrunk = shrink::shrink(subject, &run.0, &ShrinkOptions::default())?;
-                let story = shrink::story(subject, &shrunk.case, &shrunk.report)?;
-                Ok(Finding { case: shrunk.case, report: shrunk.report, story, is_episode: false })
+                (shrunk.case, shrunk.report)
             }
-        }
+        };
+        let is_episode = adversary::is_episode(&case);
+        let story = if is_episode {
+            adversary::story(subject.open(&case)?.as_mut(), &report)
+        } else {
+            shrink::story(subject, &case, &report)?
+        };
+        Ok(Finding { case, report, story, is_episode })
     }
 }

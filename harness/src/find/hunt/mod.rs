@@ -4,7 +4,7 @@
 //! decides when each message arrives, which node crashes, and what clients ask. The others make whole runs with aimed
 //! faults. So do all campaigns of a protocol that needs bounded delays.
 
-mod adversary;
+pub(super) mod adversary;
 mod campaign;
 mod coverage;
 mod crowd;

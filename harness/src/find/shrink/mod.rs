@@ -19,6 +19,7 @@ mod witness;
 use orrery_sim::SimTime;
 use serde::Serialize;
 
+use crate::find::hunt::adversary;
 use crate::run::case::{Case, CaseError, Lasting, RunOptions};
 use crate::run::report::{FailureKind, Report, Verdict};
 use crate::subject::Subject;
@@ -153,12 +154,15 @@ pub fn shrink(
     let is_explicit = start(&mut search, &witness)?;
     let before = size_before(&witness);
     search.shrink(witness.case.plan.crash_limit.as_ref().map(|limit| limit.nodes));
+    if is_explicit && !is_goal && RUNS <= options.runs {
+        search.as_episode()?;
+    }
     let after = Size::of(&search.best, &search.report);
     Ok(Shrunk {
         before,
         after,
         runs: search.runs,
-        is_spent: search.is_spent(),
+        is_spent: search.is_spent() && !adversary::is_episode(&search.best),
         has_control: search.control,
         is_explicit,
         fingerprint: search.wanted,

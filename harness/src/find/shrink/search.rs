@@ -6,7 +6,8 @@ use orrery_sim::plan::{CrashLimit, Item};
 use orrery_sim::{Digest, SimTime};
 use serde_json::Value as Json;
 
-use crate::run::case::{Case, RunOptions};
+use crate::find::hunt::adversary;
+use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::report::{Report, Verdict};
 use crate::subject::Subject;
 use crate::view::why;
@@ -181,6 +182,28 @@ impl<'a> Search<'a> {
         self.rounder_values();
         self.few_clients();
         self.fewer_repairs();
+    }
+
+    /// Shrinks a run that is still large as an episode of the adversary.
+    pub(super) fn as_episode(&mut self) -> Result<(), CaseError> {
+        const LARGE: usize = 30;
+        let is_large = LARGE < self.best.plan.items.len() && !adversary::is_episode(&self.best);
+        let definition = self.subject.definition().filter(|_| is_large);
+        let Some((definition, failure)) = definition.zip(self.report.violation.as_ref()) else {
+            return Ok(());
+        };
+        let Some((case, report)) = adversary::shrunk_as_episode(&*definition, &self.best, failure)?
+        else {
+            return Ok(());
+        };
+        let needs_bugs = || self.fails(&Case { bugs: vec![], ..case.clone() }).is_none();
+        if report.events < self.report.events
+            && self.fails(&case).is_some()
+            && (!self.control || needs_bugs())
+        {
+            (self.best, self.report) = (case, report);
+        }
+        Ok(())
     }
 
     /// Whether the item with this address must stay as it is.

@@ -7,6 +7,7 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::predicate::EventKind;
 use orrery_sim::step::Arrival;
 
+use crate::find::hunt::adversary;
 use crate::run::case::{Case, CaseError};
 use crate::run::report::Report;
 use crate::subject::Subject;
@@ -31,7 +32,7 @@ enum Rank {
     Failure,
     /// An event that the facts of the failure name.
     Cited,
-    /// A message that can have contributed, and that arrived again or after a later one of its link.
+    /// An event that can have contributed, and whose message was lost, or arrived again or after a later one of its link.
     Late,
     /// What the plan did, and what clients asked.
     Input,
@@ -56,6 +57,10 @@ pub fn story(
     report: &Report,
 ) -> Result<Vec<String>, CaseError> {
     let mut session = subject.open(case)?;
+    if adversary::is_episode(case) {
+        let lines = adversary::story(session.as_mut(), report);
+        return Ok([vec![format!("  {}", adversary::ONLY_THESE)], lines].concat());
+    }
     session.use_labels(true);
     let failed = report.violation.as_ref().map_or(0, |failure| failure.event);
     let last = if failed == 0 { session.events() } else { failed };
@@ -84,6 +89,9 @@ pub fn story(
                 rank = rank.map(|rank| rank.min(Rank::Late));
             }
         }
+        if has_loss(&row) && cone.events.contains(&number) {
+            rank = Some(rank.map_or(Rank::Late, |rank| rank.min(Rank::Late)));
+        }
         if cited.contains(&number) {
             rank = Some(Rank::Cited);
         }
@@ -106,7 +114,8 @@ pub fn story(
     let told = |number| {
         let sent = late.get(&number).and_then(|sent| session.marks().get(*sent as usize - 1));
         let remark = sent.map(|sent| format!(" [late: sent at {}]", sent.time)).unwrap_or_default();
-        Some(line(&*session.row(number)?) + &remark)
+        let row = session.row(number)?;
+        Some(line(&row) + &remark + &losses(&row))
     };
     Ok(shown.into_iter().filter_map(told).collect())
 }
@@ -121,6 +130,18 @@ fn overtaken(row: &Row, latest: &mut BTreeMap<(NodeId, NodeId), u64>) -> Option<
     let is_late = message.number <= *highest;
     *highest = message.number.max(*highest);
     Some(sent_at).filter(|_| is_late && 0 < sent_at)
+}
+
+fn has_loss(row: &Row) -> bool {
+    row.sent.iter().any(|sent| sent.is_lost)
+}
+
+/// A remark on the messages of an event that their links lost.
+fn losses(row: &Row) -> String {
+    let lost = row.sent.iter().filter(|sent| sent.is_lost);
+    let lost: Vec<String> =
+        lost.map(|sent| format!("{} to {}", sent.kind, sent.message.to)).collect();
+    if lost.is_empty() { String::new() } else { format!(" [lost: {}]", lost.join(", ")) }
 }
 
 fn has_effect(row: &Row) -> bool {

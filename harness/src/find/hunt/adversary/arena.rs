@@ -120,6 +120,14 @@ impl Arena {
         }))
     }
 
+    /// The same rules, for episodes that repeat the run of `case`. They have no goals and no end.
+    pub(super) fn repeating(mut self, case: &Case) -> Self {
+        self.case.clients = case.clients.clone();
+        self.case.disk = case.disk.clone();
+        self.case.checks.goals.clear();
+        Self { horizon: case.stop_at, end_share: None, ..self }
+    }
+
     pub(super) fn allows(&self, family: Family) -> bool {
         self.families.contains(&family)
     }

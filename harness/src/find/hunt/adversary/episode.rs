@@ -14,7 +14,7 @@ use super::ending::Ending;
 use super::faults::Fault;
 use super::knowledge::{Heard, Knowledge};
 use crate::find::hunt::novelty::{Feature, Novelty, Trail, hash};
-use crate::run::case::{CaseError, RunOptions};
+use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::runner::Runner;
 
 /// The most events that happen while the adversary waits for one.
@@ -33,6 +33,8 @@ pub(super) enum Choice {
     },
     /// Time passes until this happens.
     Await(Due),
+    /// Time passes until this moment. Only a [timed](Game::timed) game can stop there.
+    Until(SimTime),
     Ask {
         client: ClientId,
         operation: AnyData,
@@ -114,9 +116,32 @@ impl<'a> Game<'a> {
     pub(super) fn start(
         arena: &'a Arena,
         novelty: Option<&'a mut Novelty>,
+    ) -> Result<Self, CaseError> {
+        Self::begin(arena, &arena.case, novelty, false)
+    }
+
+    /// Starts all nodes, in a world that has an event at each moment that `choices` wait for.
+    pub(super) fn timed(
+        arena: &'a Arena,
+        choices: &[Choice],
         is_recorded: bool,
     ) -> Result<Self, CaseError> {
-        let case = &arena.case;
+        let moment = |choice: &Choice| {
+            let Choice::Until(time) = choice else { return None };
+            let trigger = Trigger::At(*time);
+            Some(Item { name: None, trigger, within: None, action: Action::Moment })
+        };
+        let mut case = arena.case.clone();
+        case.plan.items = choices.iter().filter_map(moment).collect();
+        Self::begin(arena, &case, None, is_recorded)
+    }
+
+    fn begin(
+        arena: &'a Arena,
+        case: &Case,
+        novelty: Option<&'a mut Novelty>,
+        is_recorded: bool,
+    ) -> Result<Self, CaseError> {
         let mut runner = Runner::new(&*arena.definition, case, &RunOptions::default())?;
         runner.trace();
         let nodes = runner.world().node_count();
@@ -134,7 +159,7 @@ impl<'a> Game<'a> {
             knowledge: Knowledge::new(nodes),
             lateness: 0,
             deadline: None,
-            plan: is_recorded.then(Vec::new),
+            plan: is_recorded.then(|| case.plan.items.clone()),
         };
         let mut game = Self::resume(arena, episode, novelty);
         game.act(&Action::Hold(MessageFilter::default()));
@@ -197,12 +222,13 @@ impl<'a> Game<'a> {
                     }
                 }
             }
+            Choice::Until(time) => while self.world().now() < *time && self.step() {},
             Choice::Ask { client, operation, to } => self.ask(*client, operation.clone(), *to),
             Choice::Fault(fault, node) => self.strike(*fault, *node),
             Choice::Reseed(seed) => self.act(&Action::Reseed(*seed)),
             Choice::End(ending) => self.end(ending),
         }
-        if events < self.world().events() {
+        if events < self.world().events() || matches!(choice, Choice::Until(_)) {
             self.episode.choices.push(choice);
         }
     }

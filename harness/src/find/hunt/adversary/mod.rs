@@ -15,6 +15,7 @@ mod rarity;
 mod reach;
 mod script;
 mod story;
+mod transcript;
 mod work;
 
 use super::campaign::{Campaign, Find};
@@ -28,7 +29,8 @@ use episode::{Choice, Game};
 use habits::Habits;
 use moves::Player;
 pub(super) use script::Script;
-pub(super) use story::story;
+pub(in crate::find) use story::{ONLY_THESE, is_episode, story};
+pub(in crate::find) use transcript::shrunk_as_episode;
 
 /// The share of the episodes that continue from a kept state, in percent.
 const CONTINUED: u32 = 90;
@@ -46,7 +48,7 @@ fn failing_episode(
     arena: &Arena,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<(Vec<Choice>, Failure)>, CaseError> {
-    let start = Game::start(arena, Some(&mut campaign.novelty), false)?.episode;
+    let start = Game::start(arena, Some(&mut campaign.novelty))?.episode;
     // A program returns to a state by repeating its turns, so its states are early ones, and its episodes longer.
     let (depth, length) = if arena.runs_programs { (200, 2) } else { (1_000, 1) };
     let mut archive = Archive::new(depth);

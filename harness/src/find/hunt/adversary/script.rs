@@ -7,6 +7,7 @@ use orrery_sim::{Duration, NodeId};
 use super::arena::Arena;
 use super::episode::{Choice, Due, Game};
 use super::failing_episode;
+use super::transcript::shrunk_in;
 use crate::find::hunt::campaign::Campaign;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::report::{Failure, Report, Verdict};
@@ -31,7 +32,7 @@ pub(in crate::find::hunt) struct Script {
 impl Script {
     /// The ordinary case whose plan has the decisions, and the report of its failing run.
     pub(in crate::find::hunt) fn written(&self) -> Result<(Case, Report), CaseError> {
-        let mut game = Game::start(&self.arena, None, true)?;
+        let mut game = Game::timed(&self.arena, &self.choices, true)?;
         play(&mut game, &self.choices);
         let mut case = self.arena.case.clone();
         case.plan.items = game.episode.plan.take().unwrap_or_default();
@@ -67,9 +68,22 @@ impl Script {
         (&other.found_by, &other.rule) == (&self.failure.found_by, &self.failure.rule)
     }
 
+    /// The smallest case and its report. In a fair end the network decides, so such a run is shrunk once more, with a decision
+    /// for each message.
+    pub(in crate::find::hunt) fn shrunk(mut self) -> Result<(Case, Report), CaseError> {
+        self.shrink()?;
+        let (case, report) = self.written()?;
+        let has_end = matches!(self.choices.last(), Some(Choice::End(_)));
+        let failure = report.violation.as_ref().filter(|failure| has_end && !failure.is_goal());
+        let again = failure.map(|failure| shrunk_in(self.arena, &case, failure));
+        let smaller =
+            again.transpose()?.flatten().filter(|(_, other)| other.events < report.events);
+        Ok(smaller.unwrap_or((case, report)))
+    }
+
     /// Makes the script short. Each decision of a detour can be needed, so a long script is compared with other episodes
     /// that break the same rule.
-    pub(in crate::find::hunt) fn shrink(&mut self) -> Result<(), CaseError> {
+    pub(super) fn shrink(&mut self) -> Result<(), CaseError> {
         self.choices = self.reduced(self.choices.clone())?;
         // Absences make long episodes.
         self.arena.absences = 0;
@@ -97,7 +111,7 @@ impl Script {
 
     /// Removes decisions until each of the rest is needed.
     fn reduced(&self, choices: Vec<Choice>) -> Result<Vec<Choice>, CaseError> {
-        let start = Game::start(&self.arena, None, false)?.episode;
+        let start = Game::start(&self.arena, None)?.episode;
         let mut shrinker = Shrinker { best: choices, script: self, start, events: 0 };
         loop {
             let before = shrinker.best.clone();
@@ -113,6 +127,10 @@ impl Script {
         }
         Ok(shrinker.best)
     }
+}
+
+const fn is_until(choice: &Choice) -> bool {
+    matches!(choice, Choice::Until(_))
 }
 
 fn play(game: &mut Game<'_>, choices: &[Choice]) {
@@ -136,15 +154,29 @@ impl Shrinker<'_> {
         if limit <= self.events || candidate == self.best {
             return false;
         }
-        let mut game = Game::resume(&self.script.arena, self.start.clone(), None);
+        let arena = &self.script.arena;
+        let mut game = if candidate.iter().any(is_until) {
+            let Ok(game) = Game::timed(arena, candidate, false) else { return false };
+            game
+        } else {
+            Game::resume(arena, self.start.clone(), None)
+        };
         play(&mut game, candidate);
         self.events += game.world().events();
         let fails =
             game.episode.runner.failure().is_some_and(|failure| self.script.is_same(failure));
         if fails {
             self.best = game.episode.choices.into_vec();
+            self.fewer_moments();
         }
         fails
+    }
+
+    /// Removes the moments at which nothing is decided.
+    fn fewer_moments(&mut self) {
+        let is_idle: Vec<bool> =
+            self.best.windows(2).map(|pair| pair.iter().all(is_until)).collect();
+        self.without(|place, _| is_idle.get(place) == Some(&true));
     }
 
     fn without(&mut self, is_removed: impl Fn(usize, &Choice) -> bool) -> bool {

@@ -2,21 +2,35 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::plan::{Action, ActionKind, MessageAddress, MessageFilter, Trigger};
 use orrery_sim::step::Arrival;
 
 use crate::find::shrink::event_line;
+use crate::run::case::Case;
 use crate::run::report::{Failure, Report};
 use crate::view::session::{Row, RowKind, Session};
 use crate::view::why;
+
+/// What the reader of such a story must know.
+pub(in crate::find) const ONLY_THESE: &str =
+    "Only these messages arrive; the others are lost or late.";
 
 /// The most lines about the time after the moves.
 const END_LINES: usize = 8;
 /// The largest number of characters in a line.
 const WIDTH: usize = 160;
 
+/// Whether the plan of `case` is an episode: it keeps back all messages from the start.
+pub(in crate::find) fn is_episode(case: &Case) -> bool {
+    let everything = Action::Hold(MessageFilter::default());
+    case.plan
+        .items
+        .iter()
+        .any(|item| item.trigger == Trigger::Behind(0) && item.action == everything)
+}
+
 /// The lines of the story of `session`, whose plan is an episode.
-pub(in crate::find::hunt) fn story(session: &mut dyn Session, report: &Report) -> Vec<String> {
+pub(in crate::find) fn story(session: &mut dyn Session, report: &Report) -> Vec<String> {
     session.use_labels(true);
     let failed = report.violation.as_ref().map_or(0, |failure| failure.event);
     let last = if failed == 0 { session.events() } else { failed };
@@ -58,6 +72,8 @@ pub(in crate::find::hunt) fn story(session: &mut dyn Session, report: &Report) -
             lines.push(line(row, &remark));
         } else if is_refusal(row) && row.number != last && !cited.contains(&row.number) {
             // It only changes the numbers of later operations, and the draws of its node.
+        } else if action(row) == Some(ActionKind::Deliver) {
+            // The next row tells the arrival.
         } else if matters(row) || is_decision(row) || is_told_timer(row) {
             lines.push(line(row, ""));
         }

@@ -1,0 +1,136 @@
+//! Writes a whole run as an episode, so that it shrinks further.
+//!
+//! A whole run draws the delay of each message by its number on its link. Removing one operation then changes all later
+//! delays, and a failure that needs a rare order disappears. The decisions of an episode keep their meaning instead.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::erased::AnyProtocol;
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::step::{Arrival, Event};
+use orrery_sim::{Protocol, SimTime};
+
+use super::arena::Arena;
+use super::episode::{Choice, Due, Game};
+use super::faults::Fault;
+use super::script::Script;
+use crate::find::hunt::dice::Dice;
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::report::{Failure, Report};
+use crate::run::runner::Runner;
+
+/// Something that the adversary must decide to repeat an event.
+enum Input {
+    Arrival(MessageAddress),
+    Other(Choice),
+}
+
+/// A smaller run than that of `case` with the same `failure`, as an episode. `None` if the adversary cannot repeat the run,
+/// for example because it has faults that no episode has.
+pub(in crate::find) fn shrunk_as_episode(
+    definition: &dyn Definition,
+    case: &Case,
+    failure: &Failure,
+) -> Result<Option<(Case, Report)>, CaseError> {
+    let arena = Arena::new(definition, case, &mut Dice::new(case.seed, 0))?;
+    arena.map_or(Ok(None), |arena| shrunk_in(arena, case, failure))
+}
+
+/// The same, under the rules of `arena`.
+pub(super) fn shrunk_in(
+    arena: Arena,
+    case: &Case,
+    failure: &Failure,
+) -> Result<Option<(Case, Report)>, CaseError> {
+    if arena.runs_programs {
+        return Ok(None);
+    }
+    let arena = arena.repeating(case);
+    let inputs = inputs(&*arena.definition, case)?;
+    let last_arrivals: BTreeMap<MessageAddress, usize> = (inputs.iter().enumerate())
+        .filter_map(|(place, (_, input))| match input {
+            Input::Arrival(address) => Some((*address, place)),
+            Input::Other(_) => None,
+        })
+        .collect();
+    let mut times: Vec<Choice> = inputs.iter().map(|(time, _)| Choice::Until(*time)).collect();
+    // A timer or a sync after the last input can be what fails.
+    let failed = SimTime::from_nanos(failure.time_ns + 1);
+    times.push(Choice::Until(failed));
+    times.dedup();
+    let mut game = Game::timed(&arena, &times, false)?;
+    let mut now = None;
+    for (place, (time, input)) in inputs.into_iter().enumerate() {
+        if now.replace(time) != Some(time) {
+            game.play(Choice::Until(time));
+        }
+        match input {
+            Input::Arrival(address) => {
+                let letter = game.episode.letters.iter().rposition(|sent| sent.address == address);
+                let Some(letter) = letter else { return Ok(None) };
+                game.play_letter(letter, place < last_arrivals[&address]);
+            }
+            // The timer has fired already if it came before the moment.
+            Input::Other(Choice::Await(Due::Timer(node, kind)))
+                if !game.timers(node).any(|timer| timer == (time, kind)) => {}
+            Input::Other(choice) => game.play(choice),
+        }
+    }
+    game.play(Choice::Until(failed));
+    let choices = game.episode.choices.into_vec();
+    let mut script = Script { arena, choices, failure: failure.clone() };
+    if script.written().is_err() {
+        return Ok(None);
+    }
+    script.shrink()?;
+    Ok(script.written().ok())
+}
+
+/// What reached the nodes in the run of `case`, with its time. A timer is among it only if something else follows at once.
+fn inputs(definition: &dyn Definition, case: &Case) -> Result<Vec<(SimTime, Input)>, CaseError> {
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+    runner.trace();
+    let (mut inputs, mut waiting) = (vec![], BTreeSet::new());
+    let mut timers: Vec<(SimTime, Input)> = vec![];
+    while runner.step() {
+        let step = runner.world().last();
+        timers.retain(|(time, _)| *time == step.time);
+        if let Event::Timer { node, timer, is_waiting: false } = &step.event {
+            let due = Due::Timer(*node, AnyProtocol::kind(timer).name);
+            timers.push((step.time, Input::Other(Choice::Await(due))));
+        } else if let Some(input) = input(&step.event, &mut waiting) {
+            inputs.append(&mut timers);
+            inputs.push((step.time, input));
+        }
+    }
+    Ok(inputs)
+}
+
+/// `waiting` has the messages in the inboxes of paused nodes, which need no second delivery.
+fn input(event: &Event<AnyProtocol>, waiting: &mut BTreeSet<MessageAddress>) -> Option<Input> {
+    let choice = match event {
+        Event::Arrive { message, arrival: Arrival::Waits, .. } => {
+            waiting.insert(*message);
+            return Some(Input::Arrival(*message));
+        }
+        Event::Arrive { message, arrival: Arrival::Handled, .. } => {
+            return (!waiting.remove(message)).then_some(Input::Arrival(*message));
+        }
+        Event::Ask { operation, node, attempt: 1, payload, .. } => {
+            Choice::Ask { client: operation.client, operation: payload.clone()?, to: Some(*node) }
+        }
+        Event::Deed(outcome) if outcome.changed => {
+            let fault = match outcome.kind()? {
+                ActionKind::Crash => Fault::Crash,
+                ActionKind::Restart => Fault::Restart,
+                ActionKind::Pause => Fault::Pause,
+                ActionKind::Resume => Fault::Resume,
+                _ => return None,
+            };
+            Choice::Fault(fault, outcome.node?)
+        }
+        _ => return None,
+    };
+    Some(Input::Other(choice))
+}

@@ -1,0 +1,113 @@
+//! A failure that needs one late message among many shrinks to that message, and its story says what was late or lost.
+
+use orrery_harness::case::Clients;
+use orrery_harness::prelude::*;
+use orrery_harness::shrink::{ShrinkOptions, shrink, story};
+use orrery_harness::{Case, Subject};
+use orrery_sim::plan::{Action, Item, MessageAddress, Target, Trigger};
+use orrery_sim::{
+    ClientId, Context, Duration, Law, Node, NodeId, OperationId, Probability, Protocol, SimTime,
+    Start,
+};
+use serde::Serialize;
+use serde_json::Value as Json;
+use std::sync::Arc;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Counting;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+enum Message {
+    Count(u64),
+}
+
+impl Protocol for Counting {
+    type Config = ();
+    type Message = Message;
+    type Timer = ();
+    type Record = ();
+    type Note = ();
+    type Operation = ();
+    type Output = ();
+}
+
+/// `n1` counts operations, and tells `n2` each number.
+#[derive(Clone, Default, Serialize)]
+struct Counter {
+    count: u64,
+    has_fallen: bool,
+    has_skipped: bool,
+}
+
+impl Node for Counter {
+    type Protocol = Counting;
+
+    fn on_start(_: Start<'_, Counting>, _: &mut Context<'_, Counting>) -> Self {
+        Self::default()
+    }
+
+    fn on_operation(&mut self, id: OperationId, (): (), ctx: &mut Context<'_, Counting>) {
+        self.count += 1;
+        ctx.send(NodeId(2), Message::Count(self.count));
+        ctx.complete(id, ());
+    }
+
+    fn on_message(
+        &mut self,
+        _: NodeId,
+        Message::Count(count): Message,
+        _: &mut Context<'_, Counting>,
+    ) {
+        self.has_fallen |= count < self.count;
+        self.has_skipped |= self.count + 1 < count;
+        self.count = count;
+    }
+
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Counting>) {}
+}
+
+fn at(micros: u64, action: Action<Json>) -> Item<Json> {
+    let trigger = Trigger::At(SimTime::from_nanos(micros * 1_000));
+    Item { name: None, trigger, within: None, action }
+}
+
+/// Fifty operations, one every 10 ms, under the claim that no counter `is_wrong`.
+fn fifty_operations(is_wrong: fn(&Counter) -> bool) -> (Arc<dyn Subject>, Case) {
+    let test =
+        orrery_harness::sweep::<Counter>(()).nodes(2).clients(1, Just(())).faults(faults::all());
+    let (subject, mut case) =
+        test.always("counts rise by one", move |w| !w.up().any(is_wrong)).built();
+    (case.swarm, case.stop_at) = (None, SimTime::from_nanos(1_000_000_000));
+    case.clients = Clients { count: 1, ..Clients::default() };
+    case.links.default.latency = Law::Constant(Duration::from_millis(1));
+    let to = Some(Target::Node(NodeId(1)));
+    let request = Action::Request { client: ClientId(1), operation: Json::Null, to };
+    case.plan.items = (1..=50).map(|number| at(number * 10_000, request.clone())).collect();
+    (subject, case)
+}
+
+#[test]
+fn operations_that_only_give_a_late_message_its_number_are_removed() {
+    let (subject, mut case) = fifty_operations(|counter| counter.has_fallen);
+    let message = MessageAddress { from: NodeId(1), to: NodeId(2), number: 45 };
+    let delay = Action::Delay { message, by: Duration::from_millis(15) };
+    case.plan.items.extend([at(450_500, delay.clone()), at(460_500, delay)]);
+
+    let whole = ShrinkOptions { runs: 1_999, ..ShrinkOptions::default() };
+    assert!(40 < shrink(&*subject, &case, &whole).unwrap().after.operations);
+
+    let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
+    assert_eq!(shrunk.after.operations, 2);
+    let lines = story(&*subject, &shrunk.case, &shrunk.report).unwrap();
+    assert!(lines[0].contains("Only these messages arrive"), "{lines:#?}");
+    assert!(lines.last().unwrap().contains("[late: sent at"), "{lines:#?}");
+}
+
+#[test]
+fn a_story_names_the_lost_message() {
+    let (subject, mut case) = fifty_operations(|counter| counter.has_skipped);
+    case.links.default.loss = Probability::ratio(1, 4);
+    let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
+    let lines = story(&*subject, &shrunk.case, &shrunk.report).unwrap();
+    assert!(lines.iter().any(|line| line.ends_with("[lost: Count to n2]")), "{lines:#?}");
+}
