@@ -15,7 +15,7 @@ use crate::find::hunt::{Hunt, HuntOptions};
 use crate::run::case::Case;
 use crate::run::definition::Definition;
 use crate::run::host::Hosting;
-use crate::view::figure::{Curve, Figure};
+use crate::view::figure::Figure;
 use orrery_check::record::Record;
 
 use crate::find::shrink::Witness;
@@ -26,6 +26,7 @@ use crate::view::session::{Header, Row, Session};
 
 pub use crate::registered::registered;
 pub use crate::run::case::{CaseError, RunOptions};
+pub use crate::view::session::Illustration;
 
 /// A protocol of any type.
 pub trait Subject: Send + Sync {
@@ -206,17 +207,6 @@ pub trait Subject: Send + Sync {
     /// # Errors
     /// If the case cannot be run: a message that says what is wrong and how to correct it.
     fn history(&self, case: &Case) -> Result<Vec<Record>, CaseError>;
-}
-
-/// What a story shows beside its events.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Illustration {
-    /// General facts about the run.
-    pub header: Header,
-    /// The figure after the last event.
-    pub figure: Figure,
-    /// The counts over time.
-    pub curves: Vec<Curve>,
 }
 
 /// All known protocols.

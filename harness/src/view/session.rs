@@ -304,6 +304,17 @@ pub struct SentRow {
     pub is_lost: bool,
 }
 
+/// What a story shows beside its events.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Illustration {
+    /// General facts about the run.
+    pub header: Header,
+    /// The figure after the last event.
+    pub figure: Figure,
+    /// The counts over time.
+    pub curves: Vec<Curve>,
+}
+
 /// The smallest number of elements that a view shows of things that grow with the run. It limits the cost of a view, so
 /// that it does not depend on the length of the run.
 pub const SHOWN: usize = 64;

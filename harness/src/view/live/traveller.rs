@@ -12,11 +12,10 @@ use crate::run::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::words::Words;
 use crate::run::{panics, statistics};
-use crate::subject::Illustration;
 use crate::view::describe::{self, Describer, Told};
 use crate::view::figure::{Curve, Figure, Point, Sampler};
 use crate::view::marks::{Mark, MarkKind};
-use crate::view::session::{Header, Row, RowKind};
+use crate::view::session::{Header, Illustration, Row, RowKind};
 
 use super::checkpoints::Moment;
 

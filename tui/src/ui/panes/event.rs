@@ -142,9 +142,14 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
 }
 
 fn cause(model: &Model, row: &Row) -> Line {
-    let key = key_of(&Action::Cause);
+    let line = origin(model, row);
+    let hint = format!("; press [{}]", key_of(&Action::Cause));
+    if row.cause.is_some() { line.then(Tone::Faint, hint) } else { line }
+}
+
+fn origin(model: &Model, row: &Row) -> Line {
     let text = match (row.cause, &row.kind) {
-        (Some(cause), _) => format!("{} [press {key}]", words::reference(model, cause)),
+        (Some(cause), _) => words::reference(model, cause),
         (None, RowKind::Start) => String::from("the run starts"),
         (None, RowKind::Fault { .. }) if model.is_by_hand(row.number) => {
             String::from("an intervention in this run")
@@ -196,8 +201,10 @@ fn consequences(model: &Model, row: &Row) -> Option<Line> {
     let more = effects.len().saturating_sub(NAMED_EFFECTS);
     let rest = if more == 0 { String::new() } else { format!(" and {more} more") };
     let key = key_of(&Action::Effect);
-    (!named.is_empty())
-        .then(|| labelled("causes", &format!("{}{rest} [press {key}]", named.join(", "))))
+    (!named.is_empty()).then(|| {
+        labelled("causes", &format!("{}{rest}", named.join(", ")))
+            .then(Tone::Faint, format!("; press [{key}]"))
+    })
 }
 
 /// The state of the selected node.
