@@ -7,15 +7,17 @@ static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assignments
 
 /// Name prefixes, in teaching order. Names with the same prefix are in alphabetical order, and other names come
 /// last.
-const ORDER: [&str; 12] = [
+const ORDER: [&str; 14] = [
     "echo",
     "delivery",
     "broadcast",
     "crdt",
     "membership",
     "register",
+    "primary-backup",
     "paxos",
     "raft",
+    "sharded-kv",
     "commit",
     "glomers",
     "stale-read",
