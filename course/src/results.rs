@@ -144,7 +144,7 @@ pub struct Counts {
     pub runs: u64,
     /// The number of runs with distinct digests.
     pub schedules: u64,
-    /// The number of explored states.
+    /// The number of states that an exploration or a hunt has visited.
     pub states: u64,
     /// The number of runs and explorations without a verdict.
     pub unknown: u64,
@@ -179,9 +179,9 @@ pub struct Failure {
     pub mishap: Option<Mishap>,
     /// The seed of the run.
     pub seed: Option<u64>,
-    /// The token that repeats the run in the student's working folder. A failure of an exploration has only `saved`.
+    /// The token that repeats the run in the student's working folder. A failure of an exploration or a hunt has only `saved`.
     pub token: Option<String>,
-    /// The shrunk or explored run. If there is one, the sentence, the facts and the story are about it.
+    /// The shrunk, explored or hunted run. If there is one, the sentence, the facts and the story are about it.
     pub saved: Option<SavedRun>,
 }
 

@@ -103,6 +103,24 @@ pub struct Bounds {
     pub(crate) states: Option<u32>,
 }
 
+/// The `hunt` of a requirement.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Hunt {
+    /// The world to search. By default, it is the first scenario of the requirement.
+    pub scenario: Option<String>,
+    /// Overrides that follow those of the requirement.
+    #[serde(default, deserialize_with = "overrides")]
+    pub set: Vec<Override>,
+    /// The budget for the public seeds.
+    pub events: u64,
+}
+
+impl Hunt {
+    pub(crate) const KEY: &str = "hunt";
+    pub(crate) const MOST_EVENTS: u64 = 100_000_000;
+}
+
 /// The conditions that a submitted run must meet. The keys are those of a lesson's task, and
 /// `actions`.
 #[derive(Clone, Debug, Deserialize)]

@@ -4,7 +4,7 @@ use orrery_scenarios::{ScenarioErrors, did_you_mean};
 use serde_json::Value as Json;
 use toml::de::{DeTable, DeValue};
 
-use super::{Answer, Assignment, HANDOUT, Kind, Requirement};
+use super::{Answer, Assignment, HANDOUT, Hunt, Kind, Requirement};
 use crate::Error;
 
 const MOST_POINTS: u32 = 10_000;
@@ -67,6 +67,7 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
         names(own, &requirements[..at])
             .and_then(|()| runs(own, assignment))
             .and_then(|()| kind(own, assignment.answer))
+            .and_then(|()| hunt(own, assignment))
             .and_then(|()| points(own))
             .map_err(|own| Mistake { path: format!("requirements.{at}.{}", own.path), ..own })?;
     }
@@ -124,6 +125,17 @@ fn kind(own: &Requirement, answer: Answer) -> Result<(), Mistake> {
     ensure(own.scenarios.len() == 1, "scenarios", "a task has exactly one scenario")?;
     let has_aim = task.when.is_some() || task.verdict.is_some() || task.broken.is_some();
     ensure(has_aim, "task", "nothing says when it is done: write `when`, `verdict` or `broken`")
+}
+
+fn hunt(own: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
+    let Some(hunt) = assignment.hunts.get(&own.name) else { return Ok(()) };
+    ensure(own.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
+    let message = format!("write a number from 1 to {}", Hunt::MOST_EVENTS);
+    ensure((1..=Hunt::MOST_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
+    let Some(Err(error)) = hunt.scenario.as_ref().map(|name| assignment.scenario(name)) else {
+        return Ok(());
+    };
+    Err(Mistake { path: String::from("hunt.scenario"), message: error.to_string() })
 }
 
 fn points(own: &Requirement) -> Result<(), Mistake> {

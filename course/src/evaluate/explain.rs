@@ -15,7 +15,7 @@ use crate::{Error, Failure, Requirement, SavedRun};
 /// A run with more events gets a smaller share of the budget for shrinking.
 const USUAL_EVENTS: u64 = 2_000;
 /// The parameter that repeats each run to check its determinism.
-const VERIFY: &str = "verify";
+pub(super) const VERIFY: &str = "verify";
 
 pub(super) fn failure(
     bench: &Bench<'_>,
@@ -85,13 +85,23 @@ fn smallest(
     }
     let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
     let shrunk = shrink::shrink(bench.subject(case), case, &options).ok()?;
+    let saved = save(bench, requirement, &shrunk.case, format!("Shrunk from {}", case.token))?;
+    Some((shrunk, saved))
+}
+
+/// The run as a scenario file of the working folder.
+pub(super) fn save(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    case: &Case,
+    about: String,
+) -> Option<SavedRun> {
     let path = format!("{FAILURES}{}.toml", requirement.name);
-    let about = [format!("Shrunk from {}", case.token)];
-    let text = write_case(&shrunk.case, &path, &requirement.title, &about, &bench.registry).ok()?;
+    let text = write_case(case, &path, &requirement.title, &[about], &bench.registry).ok()?;
     let text = for_working_folder(bench, &text)?;
     let scenario = Scenario::from_text(&path, &text).ok()?;
-    let token = Token::of(&scenario, shrunk.case.seed, &[], &[]).to_string();
-    Some((shrunk, SavedRun { path, text, token }))
+    let token = Token::of(&scenario, case.seed, &[], &[]).to_string();
+    Some(SavedRun { path, text, token })
 }
 
 /// The text of a written scenario with relative paths, and without the parameters that only this evaluation has.

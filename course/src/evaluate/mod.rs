@@ -6,6 +6,7 @@ mod budget;
 mod detection;
 mod explain;
 mod exploration;
+mod hunt;
 mod node;
 mod task;
 mod trials;

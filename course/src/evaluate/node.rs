@@ -2,7 +2,7 @@
 
 use super::bench::Bench;
 use super::trials::{self, Trial};
-use super::{budget, explain, exploration, share};
+use super::{budget, explain, exploration, hunt, share};
 use crate::assignment::Kind;
 use crate::{Counts, Error, Failure, Mishap, Outcome, Requirement};
 
@@ -34,6 +34,9 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
         return Ok(Outcome::lost(requirement, counts, points, failure, next));
     }
     if let Some(failure) = exploration::search(bench, requirement, &recipes[0], &mut counts)? {
+        return Ok(nothing(counts, failure));
+    }
+    if let Some(failure) = hunt::search(bench, requirement, &recipes[0], &mut counts)? {
         return Ok(nothing(counts, failure));
     }
     Ok(match requirement.kind {

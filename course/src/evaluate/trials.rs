@@ -66,7 +66,7 @@ impl<'a> Trial<'a> {
     }
 }
 
-fn mishap(case: &Case, report: &Report) -> Option<Mishap> {
+pub(super) fn mishap(case: &Case, report: &Report) -> Option<Mishap> {
     let failure = report.violation.as_ref()?;
     if failure.found_by == PURITY {
         Some(Mishap::NotDeterministic)

@@ -208,7 +208,10 @@ impl<'c> Grader<'c> {
         for requirement in &assignment.requirements {
             settings.push(format!("{:?}", self.course.hidden_seeds(assignment, requirement)));
             // Built-in scenarios are not among the files.
-            let scenarios = requirement.scenarios.iter().flat_map(|name| assignment.scenario(name));
+            let hunted =
+                assignment.hunts.get(&requirement.name).and_then(|own| own.scenario.as_ref());
+            let names = requirement.scenarios.iter().chain(hunted);
+            let scenarios = names.flat_map(|name| assignment.scenario(name));
             settings.extend(scenarios.map(|own| Token::of(&own, 0, &[], &[]).to_string()));
         }
         let tests = assignment.public_files();

@@ -76,6 +76,44 @@ fn an_exploration_finds_what_no_run_does() {
     desk.replays(&outcome["failure"]["saved"]["token"], "AssertionError");
 }
 
+const HUNT: &str = "kind = 'safety'\nhunt = { events = 3000, scenario = 'tests/crashes.toml' }";
+
+#[test]
+fn a_hunt_finds_what_no_run_does_and_tells_its_story() {
+    let desk =
+        tickets(HUNT, "max(journal, default=0)", "max(journal, default=0) * (self.restarts < 2)");
+    let failure = &desk.failing("increasing")["failure"];
+    let story = failure["story"].as_array().unwrap();
+    assert_eq!(story.iter().filter(|line| line.to_string().contains("restart n1")).count(), 2);
+    assert!(story.len() < 12, "{story:#?}");
+    desk.replays(&failure["saved"]["token"], "Tickets Increase");
+    desk.says("test", 1, "debug it:");
+}
+
+#[test]
+fn a_hunt_spends_its_budget_in_proportion_to_the_seeds() {
+    let desk = tickets(HUNT, "", "");
+    for (seeds, events) in [(3, 3_000), (6, 6_000)] {
+        let text = desk.run(&format!("test increasing --json --seeds {seeds}"), 0);
+        let results: serde_json::Value = serde_json::from_str(&text).unwrap();
+        let states = results["requirements"][0]["counts"]["states"].as_u64().unwrap();
+        assert!((events..events + 1_000).contains(&states), "{text}");
+    }
+}
+
+#[test]
+fn a_hunt_does_not_shrink_a_node_that_hangs() {
+    let keys = format!("{HUNT}\nset = ['turn_limit=500ms']");
+    let desk = tickets(
+        &keys,
+        "self.last = ",
+        "self.restarts and __import__('time').sleep(9); self.last = ",
+    );
+    let failure = &desk.failing("increasing")["failure"];
+    assert_eq!(failure["mishap"], "limit");
+    assert!(failure["saved"]["token"].is_string());
+}
+
 #[test]
 fn a_token_answers_a_task_unless_it_changes_the_scenario() {
     let desk = Desk::new().start("stale-read");

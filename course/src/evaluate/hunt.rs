@@ -1,0 +1,64 @@
+//! Hunts for a run that breaks a safety requirement. The budget counts events, so the result is the same on every
+//! machine.
+
+use std::ops::ControlFlow;
+
+use orrery_harness::hunt::{Found, Search};
+use orrery_harness::{Case, Report};
+
+use super::bench::{Bench, Recipe};
+use super::{explain, trials};
+use crate::{Counts, Error, Failure, Mishap, Requirement};
+
+/// Searches with the seed of the requirement's `first` run. More seeds than the public ones raise the budget in
+/// proportion.
+pub(super) fn search(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    first: &Recipe<'_>,
+    counts: &mut Counts,
+) -> Result<Option<Failure>, Error> {
+    let Some(hunt) = bench.assignment.hunts.get(&requirement.name) else { return Ok(None) };
+    let own = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
+    let mut world = bench.case(&Recipe {
+        scenario: own.as_ref().unwrap_or(first.scenario),
+        seed: first.seed,
+        overrides: [&first.overrides[..], &hunt.set].concat(),
+    })?;
+    world.parameters[explain::VERIFY] = false.into();
+    let definition = bench.subject(&world).definition().ok_or_else(|| {
+        Error::Other(format!("`{}` cannot hunt in `{}`", requirement.name, world.protocol))
+    })?;
+    let worlds = |_| Ok(world.clone());
+    let (coverage, found) = Search::new(&*definition, &worlds)
+        .seed(first.seed)
+        .events(hunt.events.saturating_mul(counts.seeds).div_ceil(requirement.seeds.max(1)))
+        .jobs(bench.options.jobs.max(1))
+        .run(&mut |_| ControlFlow::Continue(()))?;
+    counts.states += coverage.events();
+    let failure = found.map(|found| explained(bench, requirement, found));
+    Ok(failure.map(|own| Failure { seed: Some(first.seed), ..own }))
+}
+
+fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Failure {
+    let of_run = |case: &Case, report: &Report| Failure {
+        mishap: trials::mishap(case, report),
+        saved: explain::save(bench, requirement, case, String::from("Found by a hunt.")),
+        ..explain::of_report(report)
+    };
+    let Ok((case, report)) = found.whole() else {
+        let seen = found.failure().map(|own| explain::of_rule(&own.rule, &own.facts));
+        let mut failure = seen.unwrap_or_default();
+        failure.facts.push(String::from("the run does not repeat: the node is not deterministic"));
+        return Failure { mishap: Some(Mishap::NotDeterministic), ..failure };
+    };
+    let whole = of_run(&case, &report);
+    // Each attempt to shrink would reach the same limit.
+    if bench.options.stories == 0 || bench.options.shrink == 0 || whole.mishap.is_some() {
+        return whole;
+    }
+    let Ok(finding) = found.shrink(bench.subject(&case)) else { return whole };
+    let mut story = vec![format!("  {}", finding.setting())];
+    story.extend_from_slice(&finding.story);
+    Failure { story, ..of_run(&finding.case, &finding.report) }
+}
