@@ -146,7 +146,7 @@ impl Assignment {
         Built::temporary(String::new(), files)
     }
 
-    fn solutions(&self) -> Files {
+    pub(crate) fn solutions(&self) -> Files {
         files::below(&self.files, "solutions/")
     }
 

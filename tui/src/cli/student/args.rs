@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand, value_parser};
+use clap::{ArgGroup, Args, Subcommand, value_parser};
 use orrery_course::{Language, Requirement};
 
 #[derive(Debug, Subcommand)]
@@ -79,11 +79,12 @@ pub(in crate::cli) struct HandIn {
 }
 
 #[derive(Debug, Args)]
+#[command(group(ArgGroup::new("trial").args(["check", "mutants"])))]
 pub(in crate::cli) struct NewAssignment {
-    /// The name of its folder; with --check, also a built-in assignment
+    /// The name of its folder; with --check or --mutants, also a built-in assignment
     pub name: String,
     /// Start from a copy of this assignment, with its tests and solutions
-    #[arg(long, value_name = "ASSIGNMENT", conflicts_with = "check")]
+    #[arg(long, value_name = "ASSIGNMENT", conflicts_with = "trial")]
     pub from: Option<String>,
     /// Write nothing: check that the reference earns all points, the skeleton none, and that each wrong solution fails
     #[arg(long)]
@@ -91,10 +92,19 @@ pub(in crate::cli) struct NewAssignment {
     /// Try the reference with this many seeds for each scenario
     #[arg(long, requires = "check", value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MOST_SEEDS))]
     pub seeds: Option<u64>,
-    /// Check only this requirement; can be repeated
-    #[arg(long, requires = "check", value_name = "REQUIREMENT")]
+    /// Check only this requirement, or try only the mutants whose names contain this; can be repeated
+    #[arg(long, requires = "trial", value_name = "NAME")]
     pub only: Vec<String>,
+    /// Write nothing: count the mutants of the reference that the tests reject
+    #[arg(long, conflicts_with = "seeds")]
+    pub mutants: bool,
+    /// Try only this many mutants, drawn at random
+    #[arg(long, requires = "mutants", conflicts_with = "check", value_name = "N", value_parser = value_parser!(u32).range(1..))]
+    pub sample: Option<u32>,
+    /// The seed that draws the sample [default: 0]
+    #[arg(long, requires = "sample")]
+    pub seed: Option<u64>,
     /// Print one JSON object
-    #[arg(long, requires = "check")]
+    #[arg(long, requires = "trial")]
     pub json: bool,
 }

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use orrery_course::{Assignment, Options, Rejection, calibrate, files};
+use orrery_course::{Assignment, Error, Options, Rejection, calibrate, files};
 use orrery_harness::text::shell_path;
 
 use super::args::NewAssignment;
-use super::{report, with_progress};
+use super::{mutants, report, with_progress};
 use crate::cli::lecturer::calibrate::as_json;
 use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, environment, new};
@@ -19,6 +19,12 @@ pub(in crate::cli) fn new_assignment(
     if arguments.check {
         return output
             .text_or_json(arguments.json, "assignments", |output| check(cli, arguments, output));
+    }
+    if arguments.mutants {
+        let assignment = load(&arguments.name)?;
+        return output.text_or_json(arguments.json, "assignments", |output| {
+            mutants::measure(cli, &assignment, arguments, output)
+        });
     }
     let original = arguments.from.as_deref().map(Assignment::load).transpose()?;
     let (folder, files) =
@@ -36,18 +42,22 @@ pub(in crate::cli) fn new_assignment(
     Ok(Exit::AsExpected)
 }
 
+/// An author who has a folder with a built-in name means the folder.
+fn load(name: &str) -> Result<Assignment, Error> {
+    let folder = Path::new(name);
+    if folder.join("solutions").is_dir() {
+        Assignment::from_folder(folder)
+    } else {
+        Assignment::load(name)
+    }
+}
+
 fn check(
     cli: &Cli,
     arguments: &NewAssignment,
     output: &mut Output,
 ) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
-    // An author who has a folder with a built-in name means the folder.
-    let folder = Path::new(&arguments.name);
-    let assignment = if folder.join("solutions").is_dir() {
-        Assignment::from_folder(folder)
-    } else {
-        Assignment::load(&arguments.name)
-    }?;
+    let assignment = load(&arguments.name)?;
     let calibration = with_progress(arguments.seeds, |usual| {
         calibrate(&cli.registry, &assignment, &Options { only: &arguments.only, ..usual })
     })?;

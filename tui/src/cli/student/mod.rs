@@ -5,6 +5,7 @@ mod assignment;
 pub(super) mod author;
 mod hand_in;
 mod hint;
+mod mutants;
 mod report;
 mod test;
 

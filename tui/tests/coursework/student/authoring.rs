@@ -17,6 +17,10 @@ fn mistakes_in_the_manifest_have_their_line() {
         ("seeds = 3", "set = ['nodes']", "KEY=VALUE"),
         ("seeds = 3", "needs = ['restarts']", "an earlier requirement"),
         ("seeds = 3", "detects = ['a']", "detection"),
+        ("seeds = 3", "hunt = { evnts = 9 }", "`events`"),
+        ("seeds = 3", "hunt = { events = 0 }", "from 1"),
+        ("seeds = 3", "hunt = { events = 9, scenario = 'none.toml' }", "neither a file"),
+        ("kind = \"safety\"", "hunt = { events = 9 }\nkind = 'liveness'", "a hunt needs"),
         ("calm.toml", "clam.toml", "neither a file"),
         ("\"safety\"", "'task'", "answer = \"run\""),
         (
@@ -50,6 +54,37 @@ fn a_check_finds_weak_tests_and_misspelled_solutions() {
     {
         assert!(text.contains(expected), "{expected}\n{text}");
     }
+}
+
+#[test]
+fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
+    const COMMAND: &str = "new assignment mine --mutants";
+    let desk = Desk::with_template();
+    desk.edit("mine/solutions/reference.py", "self.sync()", "self.sync()\n        self.note('é')");
+    let excuse = |name: &str| {
+        let text = format!("[[harmless]]\nwhy = 'No rule reads it.'\nmutants = [\"{name}\"]");
+        desk.write("mine/solutions/mutants.toml", &text);
+    };
+    desk.says(COMMAND, 1, "survives  reference.py:16  on_request: delete self.note('é')");
+    excuse("on_request: delete self.note('é')");
+    desk.says(
+        COMMAND,
+        0,
+        "6 of 6 mutants tried, 1 of them harmless. The tests reject 5 of the other 5.",
+    );
+    let sample = || desk.run(&format!("{COMMAND} --sample 2 --seed 7 --json"), 0);
+    assert_eq!(sample().matches("\"fate\"").count(), 2);
+    assert_eq!(sample(), sample());
+    excuse("on_request: delete self.last += self.step");
+    desk.says(
+        COMMAND,
+        1,
+        "`increasing` rejects a mutant that solutions/mutants.toml calls harmless",
+    );
+    desk.says(&format!("{COMMAND} --only sync"), 0, "1 of 6 mutants tried");
+    excuse("gone");
+    desk.says(COMMAND, 1, "names no mutant: gone");
+    desk.says("new assignment stale-read --mutants", 2, "only programs have mutants");
 }
 
 #[test]
