@@ -7,7 +7,7 @@ from typing import Any
 
 from reference import COORDINATOR, Commit
 
-from orrery import run
+from orrery import Message, run
 
 
 class AlwaysAborts(Commit):
@@ -107,6 +107,14 @@ class ForcesEveryOutcome(Commit):
         super().learn(txn, committed, force=True)
 
 
+class PresumesAbortForPeers(Commit):
+    def on_message(self, message: Message) -> None:
+        super().on_message(message)
+        txn = message["txn"]
+        if self.id != COORDINATOR and txn not in self.prepared and txn not in self.outcomes:
+            self.send(message.src, {"type": "decision", "txn": txn, "committed": False})
+
+
 MISTAKES: dict[str, type[Commit]] = {
     "always-aborts": AlwaysAborts,
     "ignores-own-vote": IgnoresOwnVote,
@@ -125,6 +133,7 @@ MISTAKES: dict[str, type[Commit]] = {
     "announces-before-sync": AnnouncesBeforeSync,
     "asks-only-the-coordinator": AsksOnlyTheCoordinator,
     "forces-every-outcome": ForcesEveryOutcome,
+    "presumes-abort-for-peers": PresumesAbortForPeers,
 }
 
 if __name__ == "__main__":

@@ -77,6 +77,11 @@ class GivesUpAfterARestart(Reference):
             super().on_request(request)
 
 
+class DrawsFromAMillion(Reference):
+    def current_id(self) -> str:
+        return str(self.random.randrange(10**6))
+
+
 MISTAKES: dict[str, type[Node]] = {
     "echoes-the-whole-body": EchoesTheWholeBody,
     "echoes-as-text": EchoesAsText,
@@ -89,6 +94,7 @@ MISTAKES: dict[str, type[Node]] = {
     "never-syncs": NeverSyncs,
     "replies-before-sync": RepliesBeforeSync,
     "gives-up-after-a-restart": GivesUpAfterARestart,
+    "draws-from-a-million": DrawsFromAMillion,
 }
 
 if __name__ == "__main__":

@@ -101,6 +101,25 @@ class TellsNoLearners(Paxos):
         """This is correct, but each node needs a ballot of its own."""
 
 
+class TakesZeroForNothing(Paxos):
+    def adopt(self, accepted: list[Body]) -> Any:
+        return super().adopt(accepted) or self.waiting[0]["value"]
+
+
+class CountsOldPromises(Paxos):
+    def on_timer(self, name: str) -> None:
+        self.prepare()
+
+    def ask_peers(self, question: Body) -> None:
+        super().ask_peers(question)
+        self.set_timer("retry", self.random.uniform(0.25, 0.5))
+
+    def on_answer(self, acceptor: str, answer: Body) -> None:
+        if self.question and answer["type"] == "prepare_ok":
+            answer = {**answer, "ballot": self.question["ballot"]}
+        super().on_answer(acceptor, answer)
+
+
 MISTAKES: dict[str, type[Paxos]] = {
     "replies-with-own-value": RepliesWithOwnValue,
     "replies-with-the-round": RepliesWithTheRound,
@@ -119,6 +138,8 @@ MISTAKES: dict[str, type[Paxos]] = {
     "never-backs-off": NeverBacksOff,
     "times-out-too-early": TimesOutTooEarly,
     "tells-no-learners": TellsNoLearners,
+    "takes-zero-for-nothing": TakesZeroForNothing,
+    "counts-old-promises": CountsOldPromises,
 }
 
 if __name__ == "__main__":

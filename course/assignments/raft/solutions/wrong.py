@@ -173,6 +173,32 @@ class CheckpointOmitsTerm(Adder):
         super().checkpoint([record for record in records if "term" not in record])
 
 
+class CommitsUncheckedEntries(Adder):
+    def on_append_entries(self, message: Message) -> None:
+        super().on_append_entries(message)
+        if self.log.matches(message["prev_index"], message["prev_term"]):
+            self.commit(min(message["commit_index"], self.log.last))
+
+
+class CountsOldReplies(Adder):
+    def on_stale_message(self, message: Message) -> None:
+        super().on_stale_message(message)
+        if message.type == "accepted" and self.role == "leader":
+            self.on_accepted(message.src, min(message["index"], self.log.last))
+
+
+class LeaderSkipsSync(Adder):
+    def persist(self, record: Body) -> None:
+        self.append(record)
+        if self.role != "leader":
+            self.sync()
+
+
+class CheckpointOmitsVote(Adder):
+    def checkpoint(self, records: list[Any]) -> None:
+        super().checkpoint([{"term": self.epoch, "voted_for": None}, *records[1:]])
+
+
 MISTAKES: dict[str, type[Node]] = {
     "fixed-timeout": FixedTimeout,
     "one-heartbeat": OneHeartbeat,
@@ -200,6 +226,10 @@ MISTAKES: dict[str, type[Node]] = {
     "installs-old-snapshots": InstallsOldSnapshots,
     "snapshot-covers-whole-log": SnapshotCoversWholeLog,
     "checkpoint-omits-term": CheckpointOmitsTerm,
+    "commits-unchecked-entries": CommitsUncheckedEntries,
+    "counts-old-replies": CountsOldReplies,
+    "leader-skips-sync": LeaderSkipsSync,
+    "checkpoint-omits-vote": CheckpointOmitsVote,
 }
 
 if __name__ == "__main__":

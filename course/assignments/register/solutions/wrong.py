@@ -90,6 +90,17 @@ class AlwaysWritesBack(Register):
         return True
 
 
+class TakesEmptyForAbsent(Register):
+    def finish(self, request: Message, version: Version) -> None:
+        super().finish(request, version._replace(value=version.value or None))
+
+
+class ReusesNames(Register):
+    def unique_name(self) -> str:
+        self.serial += 1
+        return f"{self.id}.{self.serial}"
+
+
 MISTAKES: dict[str, type[Register]] = {
     "ignores-keys": IgnoresKeys,
     "never-replicates": NeverReplicates,
@@ -106,6 +117,8 @@ MISTAKES: dict[str, type[Register]] = {
     "keeps-no-journal": KeepsNoJournal,
     "never-syncs": NeverSyncs,
     "always-writes-back": AlwaysWritesBack,
+    "takes-empty-for-absent": TakesEmptyForAbsent,
+    "reuses-names": ReusesNames,
 }
 
 if __name__ == "__main__":
