@@ -60,17 +60,20 @@ impl Rejection {
 impl Calibration {
     /// The problems that the author must correct, each in one sentence.
     pub fn problems(&self) -> Vec<String> {
-        let lost = self.reference.requirements.iter().filter_map(|own| {
-            let failure = own.failure.as_ref()?;
+        let lost = self.reference.requirements.iter().filter_map(|outcome| {
+            let failure = outcome.failure.as_ref()?;
             let seed = failure.seed.map(|seed| format!(" at seed {seed}")).unwrap_or_default();
             Some(format!(
                 "the reference loses points in `{}`{seed}: {}",
-                own.name, failure.sentence
+                outcome.name, failure.sentence
             ))
         });
-        let free = self.skeleton.requirements.iter().filter(|own| 0 < own.points);
-        let free = free.map(|own| {
-            format!("the unchanged skeleton earns points in `{}`: add a goal, or `needs`", own.name)
+        let free = self.skeleton.requirements.iter().filter(|outcome| 0 < outcome.points);
+        let free = free.map(|outcome| {
+            format!(
+                "the unchanged skeleton earns points in `{}`: add a goal, or `needs`",
+                outcome.name
+            )
         });
         lost.chain(free).chain(self.wrong.iter().filter_map(Rejection::problem)).collect()
     }

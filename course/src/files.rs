@@ -31,7 +31,9 @@ pub(crate) fn text(files: &Files, path: &str) -> Option<String> {
 /// The files whose paths begin with `prefix`, with the prefix removed.
 pub(crate) fn below(files: &Files, prefix: &str) -> Files {
     let files = files.iter();
-    files.filter_map(|(path, own)| Some((path.strip_prefix(prefix)?.into(), own.clone()))).collect()
+    files
+        .filter_map(|(path, content)| Some((path.strip_prefix(prefix)?.into(), content.clone())))
+        .collect()
 }
 
 /// Whether a file or folder with this name is hidden, or was left by a tool.
@@ -46,7 +48,7 @@ pub(crate) fn is_of_system(name: &str) -> bool {
     name.starts_with('.')
         || name.starts_with("~$")
         || name.ends_with("Zone.Identifier")
-        || NAMES.iter().any(|own| own.eq_ignore_ascii_case(name))
+        || NAMES.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
 pub(crate) fn too_large() -> String {

@@ -63,7 +63,8 @@ impl FromStr for Language {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|own| own.name().eq_ignore_ascii_case(text));
+        let found =
+            Self::ALL.into_iter().find(|language| language.name().eq_ignore_ascii_case(text));
         found.ok_or_else(|| String::from("write python, java, go or rust"))
     }
 }

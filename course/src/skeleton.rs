@@ -165,7 +165,8 @@ fn node(assignment: &Assignment, language: Language) -> Files {
         let case = named(dialect.case, kind);
         // Several examples of one type share a handler.
         if !cases.contains(&case) {
-            let examples = assignment.requests.iter().filter(|own| own.example["type"] == *kind);
+            let examples =
+                assignment.requests.iter().filter(|request| request.example["type"] == *kind);
             let about: Vec<String> = examples.map(about_request).collect();
             let about = comment(dialect.comment, &about.join("\n\n"));
             handlers.push(named(dialect.handler, kind).replace("$ABOUT", &about));

@@ -93,21 +93,25 @@ impl Submission {
         let mut all = Vec::new();
         for root in roots.into_iter().filter(|root| Some(depth(root)) == least) {
             let found = Self::at(files, root);
-            let is_marked = found.marker.as_ref().is_some_and(|own| own.language == found.language);
-            let others = Language::ALL.into_iter().filter(|own| {
+            let is_marked =
+                found.marker.as_ref().is_some_and(|marker| marker.language == found.language);
+            let others = Language::ALL.into_iter().filter(|language| {
                 !is_marked
-                    && Some(*own) != found.language
-                    && found.files.contains_key(own.main_file())
+                    && Some(*language) != found.language
+                    && found.files.contains_key(language.main_file())
             });
-            let with = |own: Language| Self { language: Some(own), ..found.clone() };
-            let others: Vec<_> =
-                others.map(|own| (format!("{root}{}", own.main_file()), with(own))).collect();
+            let with = |other: Language| Self { language: Some(other), ..found.clone() };
+            let others: Vec<_> = others
+                .map(|language| (format!("{root}{}", language.main_file()), with(language)))
+                .collect();
             all.push((format!("{root}{}", found.language.map_or("", Language::main_file)), found));
             all.extend(others);
         }
-        let is_for = |own: &Self| own.marker.as_ref().map(|own| own.assignment == assignment);
-        if all.iter().any(|(_, own)| is_for(own) == Some(true)) {
-            all.retain(|(_, own)| is_for(own) != Some(false));
+        let is_for = |submission: &Self| {
+            submission.marker.as_ref().map(|marker| marker.assignment == assignment)
+        };
+        if all.iter().any(|(_, submission)| is_for(submission) == Some(true)) {
+            all.retain(|(_, submission)| is_for(submission) != Some(false));
         }
         all
     }
@@ -124,8 +128,10 @@ impl Submission {
         files.retain(|path, _| is_source(path));
         let marker = files::text(&files, Marker::FILE).and_then(|text| Marker::parse(&text).ok());
         let marked = marker.as_ref().and_then(|marker| marker.language);
-        let language =
-            marked.into_iter().chain(Language::ALL).find(|own| files.contains_key(own.main_file()));
+        let language = marked
+            .into_iter()
+            .chain(Language::ALL)
+            .find(|language| files.contains_key(language.main_file()));
         Self { marker, language, files }
     }
 }

@@ -28,7 +28,8 @@ impl WorkingFolder {
     /// Returns an error if there is no working folder, or if its marker or its assignment is invalid.
     pub fn around(inside: &Path) -> Result<Self, Error> {
         let inside = inside.canonicalize().map_err(|error| Error::io("read", inside, &error))?;
-        let Some(path) = inside.ancestors().find(|own| own.join(Marker::FILE).is_file()) else {
+        let Some(path) = inside.ancestors().find(|folder| folder.join(Marker::FILE).is_file())
+        else {
             return Err(Error::Other(format!(
                 "there is no {} here: change to the folder that `orrery assignment start NAME` wrote",
                 Marker::FILE
@@ -76,8 +77,8 @@ impl WorkingFolder {
         let mut tests = self.assignment.public_files();
         tests.retain(|path, _| path.starts_with("tests/"));
         let is_changed = |path: &&String| {
-            let own = read_text(&self.path.join(path));
-            own.is_ok_and(|own| Some(own.replace("\r\n", "\n")) != files::text(&tests, path))
+            let written = read_text(&self.path.join(path));
+            written.is_ok_and(|text| Some(text.replace("\r\n", "\n")) != files::text(&tests, path))
         };
         let changed = tests.keys().filter(is_changed).cloned().collect();
         tests.retain(|path, _| !self.path.join(path).exists());
@@ -90,9 +91,9 @@ impl WorkingFolder {
     /// # Errors
     /// Returns an error if a file cannot be written.
     pub fn save_runs(&self, results: &Results) -> Result<(), Error> {
-        let failures = results.requirements.iter().filter_map(|own| own.failure.as_ref());
+        let failures = results.requirements.iter().filter_map(|outcome| outcome.failure.as_ref());
         failures
-            .filter_map(|own| own.saved.as_ref())
+            .filter_map(|failure| failure.saved.as_ref())
             .try_for_each(|run| self.write(&run.path, &run.text))
     }
 

@@ -88,7 +88,7 @@ impl Entry<'_> {
                 ));
             }
         };
-        let is_whole = |own: &Vec<u8>| own.len() == self.size && crc32(own) == self.checksum;
+        let is_whole = |data: &Vec<u8>| data.len() == self.size && crc32(data) == self.checksum;
         content.filter(is_whole).ok_or_else(|| DAMAGED.into())
     }
 }

@@ -164,8 +164,10 @@ impl Checker {
     }
 
     fn ask(&self, question: &str) -> Result<Answer, String> {
-        let mut process =
-            self.program.process(None).map_err(|own| format!("{} ({})", own.what, own.facts[0]))?;
+        let mut process = self
+            .program
+            .process(None)
+            .map_err(|error| format!("{} ({})", error.what, error.facts[0]))?;
         let limit = self.program.command.start_limit();
         process.send(question);
         let answer = process.receive(self.program.command.deadline(limit));

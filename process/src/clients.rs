@@ -26,10 +26,10 @@ pub(crate) fn generator(
     workload: &Workload,
 ) -> Result<Generator<Body>, String> {
     let Workload { keys, mix } = workload.clone();
-    if let Some(own) = test.as_ref().map(|test| test.workload)
-        && let Some(kind) = mix.keys().find(|kind| !own.operations().contains(&kind.as_str()))
+    if let Some(workload) = test.as_ref().map(|test| test.workload)
+        && let Some(kind) = mix.keys().find(|kind| !workload.operations().contains(&kind.as_str()))
     {
-        let (name, known) = (own.name(), own.operations().join(", "));
+        let (name, known) = (workload.name(), workload.operations().join(", "));
         return Err(format!("the workload {name} has no operation `{kind}`: it has {known}"));
     }
     Ok(Arc::new(move |client, number, draw| {
@@ -89,7 +89,7 @@ pub(crate) fn completion(test: Test) -> Completion<Lines> {
 /// The request of the operation that ends at `place`.
 pub(crate) fn request_before(history: History<'_>, place: usize, id: OperationId) -> Option<&Body> {
     let mut asked = (0..place).rev().filter_map(|place| history.asked(place));
-    asked.find(|(own, _)| *own == id).map(|(_, request)| request)
+    asked.find(|(asked_id, _)| *asked_id == id).map(|(_, request)| request)
 }
 
 /// The history with each request beside its outcome.

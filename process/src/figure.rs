@@ -17,16 +17,16 @@ const LETTERS: usize = 40;
 /// The type of a body and its fields: `vote term=3 granted=true`.
 pub(crate) fn label(data: Labelled<'_, Lines>) -> Option<String> {
     Some(match data {
-        Labelled::Message(Message::Peer(own)) | Labelled::Note(own) | Labelled::Operation(own) => {
-            body(own)
-        }
-        Labelled::Message(Message::Service(name, own)) => format!("{} ({name})", body(own)),
-        Labelled::Message(Message::Forwarded(client, own)) => {
-            format!("{} (of {client})", body(own))
+        Labelled::Message(Message::Peer(data))
+        | Labelled::Note(data)
+        | Labelled::Operation(data) => body(data),
+        Labelled::Message(Message::Service(name, data)) => format!("{} ({name})", body(data)),
+        Labelled::Message(Message::Forwarded(client, data)) => {
+            format!("{} (of {client})", body(data))
         }
         Labelled::Output(reply) => body(&reply.0),
         Labelled::Record(record) => match record.parse() {
-            Json::Object(own) if !own.is_empty() => fields(&own, 0),
+            Json::Object(object) if !object.is_empty() => fields(&object, 0),
             other => brief(&other, 0),
         },
         Labelled::Timer(_) => return None,
@@ -34,11 +34,11 @@ pub(crate) fn label(data: Labelled<'_, Lines>) -> Option<String> {
 }
 
 fn body(body: &Body) -> String {
-    let own = body.without(&["type", "msg_id", "in_reply_to"]);
-    if own.is_empty() {
+    let rest = body.without(&["type", "msg_id", "in_reply_to"]);
+    if rest.is_empty() {
         text(body.kind)
     } else {
-        format!("{} {}", text(body.kind), fields(&own, 0))
+        format!("{} {}", text(body.kind), fields(&rest, 0))
     }
 }
 
@@ -53,9 +53,11 @@ fn fields(fields: &Map<String, Json>, depth: usize) -> String {
 fn brief(json: &Json, depth: usize) -> String {
     match json {
         Json::Array(_) | Json::Object(_) if DEPTH <= depth => String::from(".."),
-        Json::Array(items) => format!("[{}]", first(items.iter().map(|own| brief(own, depth + 1)))),
-        Json::Object(own) => format!("({})", fields(own, depth + 1)),
-        Json::String(own) if !own.is_empty() => text(own),
+        Json::Array(items) => {
+            format!("[{}]", first(items.iter().map(|item| brief(item, depth + 1))))
+        }
+        Json::Object(object) => format!("({})", fields(object, depth + 1)),
+        Json::String(string) if !string.is_empty() => text(string),
         _ => json.to_string(),
     }
 }

@@ -81,7 +81,9 @@ impl Processes {
         let mut programs = lock(&self.shared.programs);
         // A program in turns gets its `config` with each `init`, so its processes serve any.
         let mut known = programs.values();
-        if let Some(program) = known.find(|own| own.command == command && own.has("reuse")) {
+        if let Some(program) =
+            known.find(|program| program.command == command && program.has("reuse"))
+        {
             return Ok(Arc::clone(program));
         }
         let program = programs
@@ -153,7 +155,8 @@ impl Host for Processes {
             return Tape::default();
         }
         let text = format!("{case:?}");
-        if let Some((_, tape)) = lock(&self.shared.tape).as_ref().filter(|(own, _)| *own == text) {
+        if let Some((_, tape)) = lock(&self.shared.tape).as_ref().filter(|(kept, _)| *kept == text)
+        {
             return tape.clone();
         }
         let tape = Tape::record(world, case, &mut RealTime::new(&run.program.command));
@@ -164,8 +167,8 @@ impl Host for Processes {
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure> {
         let run = self.run.as_ref().filter(|_| self.parameters.verify != Some(false))?;
         let mut conversations = NodeId::all(run.names.nodes).zip(&run.conversations);
-        let (node, Breach { what, mut facts, .. }) =
-            conversations.find_map(|(node, own)| Some((node, lock(own).verify().err()?)))?;
+        let (node, Breach { what, mut facts, .. }) = conversations
+            .find_map(|(node, conversation)| Some((node, lock(conversation).verify().err()?)))?;
         facts.insert(0, format!("{node} {what}"));
         Some(Failure {
             found_by: String::from(PURITY),
@@ -214,14 +217,15 @@ impl Host for Processes {
         let of_workload = self
             .test()
             .map_or(Judgement::Holds, |test| clients::judge(test, typed.history(), extent));
-        let of_checker = self.checker().map_or(Judgement::Holds, |own| own.judge(world, observed));
+        let of_checker =
+            self.checker().map_or(Judgement::Holds, |checker| checker.judge(world, observed));
         let judgement = match (of_workload, of_checker) {
             (first @ Judgement::Violated(_), _) | (first, Judgement::Holds) => first,
             (_, second) => second,
         };
         // That a node hangs says more than that its echo is missing.
-        let may_hang =
-            is_healed && !matches!(&judgement, Judgement::Violated(own) if own.rule != EVERY_ECHO);
+        let may_hang = is_healed
+            && !matches!(&judgement, Judgement::Violated(failure) if failure.rule != EVERY_ECHO);
         silence::of_a_node(world, observed)
             .filter(|_| may_hang)
             .map_or(judgement, Judgement::Unknown)
@@ -233,7 +237,9 @@ impl Host for Processes {
         }
         let world = WorldRef::from(world).known::<Member>();
         let mut breaches = world.up().filter_map(|(_, member)| member.process()?.breach.as_ref());
-        if breaches.any(|own| own.is_at_limit) || self.checker().is_some_and(Checker::is_at_limit) {
+        if breaches.any(|breach| breach.is_at_limit)
+            || self.checker().is_some_and(Checker::is_at_limit)
+        {
             report.probes.insert(String::from(AT_LIMIT), 1);
         }
     }
@@ -244,7 +250,7 @@ fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
     let mut nodes = world.up().filter_map(|(_, member)| member.process());
     let node = nodes.find(|node| node.stage != Stage::Ready && world.incarnation(node.id) == 0)?;
     let greeting = node.greeting().filter(|_| node.stage == Stage::Greeted);
-    let kind = greeting.as_ref().and_then(|own| own["type"].as_str()).unwrap_or("init");
+    let kind = greeting.as_ref().and_then(|body| body["type"].as_str()).unwrap_or("init");
     let breach = Breach::new(format!("has still not answered `{kind}`"), format!("`{kind}_ok`"));
     let violation = violation(node.id, world.now(), breach, "");
     Some(Failure::of_violation(violation, world.events(), world.now().as_nanos()))

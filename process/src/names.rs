@@ -52,7 +52,8 @@ impl Names {
         let numbered = |letter: char, last: u32| {
             name.strip_prefix(letter)?.parse().ok().filter(|number| (1..=last).contains(number))
         };
-        let service = || Services::NAMES.into_iter().find(|own| self.has_services && *own == name);
+        let service =
+            || Services::NAMES.into_iter().find(|service| self.has_services && *service == name);
         let node = numbered('n', self.nodes - u32::from(self.is_from_zero));
         node.map(|number| Address::Node(NodeId(number)))
             .or_else(|| numbered('c', self.clients).map(|number| Address::Client(ClientId(number))))

@@ -243,8 +243,8 @@ impl Serialize for ProcessNode {
         if !serializer.is_human_readable() {
             // What a program shows may be a part of its state, so it cannot identify the state.
             let program = self.position.map(|at| self.conversation().identity(at));
-            let own = (self.stage, self.role, self.epoch, &self.requests, self.breach.is_some());
-            return (program, own).serialize(serializer);
+            let state = (self.stage, self.role, self.epoch, &self.requests, self.breach.is_some());
+            return (program, state).serialize(serializer);
         }
         let fields = self.fields();
         let mut shown = serializer.serialize_struct("Process", fields.len())?;

@@ -116,7 +116,9 @@ fn names(words: Option<&Words>) -> Vec<String> {
 
 /// A number of seconds; Maelstrom's default of 10 if it is absent.
 fn seconds(number: Option<Millionths>) -> Duration {
-    number.map_or(Duration::from_secs(10), |own| Duration::from_nanos(own.0.saturating_mul(1_000)))
+    number.map_or(Duration::from_secs(10), |seconds| {
+        Duration::from_nanos(seconds.0.saturating_mul(1_000))
+    })
 }
 
 impl Parameters {

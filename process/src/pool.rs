@@ -54,8 +54,9 @@ impl Pool {
             let step = runner.world().last();
             let mut outcomes = step.outcomes.iter();
             if matches!(step.event, Event::Synced { .. })
-                || outcomes
-                    .any(|own| matches!(own, Outcome::Done(Effect::Write(_) | Effect::Sync { .. })))
+                || outcomes.any(|outcome| {
+                    matches!(outcome, Outcome::Done(Effect::Write(_) | Effect::Sync { .. }))
+                })
             {
                 events.extend(step.event.node().map(|node| (step.number, node)));
             }

@@ -43,8 +43,8 @@ impl Command {
 
     /// The moment until which an answer may take `limit`.
     pub(crate) fn deadline(&self, limit: Duration) -> Instant {
-        let own = deadline(limit);
-        self.end.map_or(own, |end| end.min(own))
+        let due = deadline(limit);
+        self.end.map_or(due, |end| end.min(due))
     }
 
     /// Reads lines up to the first one that `is_last`.
@@ -136,7 +136,7 @@ impl Program {
     }
 
     pub(crate) fn has(&self, feature: &str) -> bool {
-        matches!(&self.mode, Mode::Turns(features) if features.iter().any(|own| own == feature))
+        matches!(&self.mode, Mode::Turns(features) if features.iter().any(|offered| offered == feature))
     }
 
     /// A process that waits for `init`: the `used` one if that is possible.

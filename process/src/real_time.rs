@@ -136,7 +136,7 @@ impl<'a> RealTime<'a> {
 
     fn listen(&mut self, deadline: Instant) {
         let running =
-            self.nodes.iter_mut().filter_map(|(id, own)| Some((*id, &mut own.as_mut()?.process)));
+            self.nodes.iter_mut().filter_map(|(id, node)| Some((*id, &mut node.as_mut()?.process)));
         let (ids, mut processes): (Vec<NodeId>, Vec<&mut Process>) = running.unzip();
         let ready = wait_for_any(&mut processes, deadline.min(self.next_check));
         let now = Instant::now();

@@ -12,7 +12,7 @@ pub(crate) fn excerpt(printed: &str) -> impl Iterator<Item = String> {
     let is_start = |line: &&str| {
         [PYTHON, "panic: ", "fatal error: ", "Exception in thread \""]
             .iter()
-            .any(|own| line.starts_with(own))
+            .any(|start| line.starts_with(start))
             || line.contains(" panicked at ")
     };
     let mut lines: Vec<&str> = printed.lines().collect();

@@ -27,7 +27,7 @@ const ORDER: [&str; 14] = [
 pub(super) fn names() -> Vec<&'static str> {
     let name =
         |path: &'static str| path.strip_prefix("assignments/")?.strip_suffix("/assignment.toml");
-    let rank = |name: &str| ORDER.iter().take_while(|own| !name.starts_with(**own)).count();
+    let rank = |name: &str| ORDER.iter().take_while(|prefix| !name.starts_with(**prefix)).count();
     let mut names: Vec<&str> = FILES.iter().filter_map(|(path, _)| name(path)).collect();
     names.sort_by_key(|name| (rank(name), *name));
     names
@@ -37,6 +37,6 @@ pub(super) fn files(name: &str) -> Files {
     let prefix = format!("assignments/{name}/");
     let files = FILES.iter();
     files
-        .filter_map(|(path, own)| Some((path.strip_prefix(&prefix)?.into(), own.to_vec())))
+        .filter_map(|(path, content)| Some((path.strip_prefix(&prefix)?.into(), content.to_vec())))
         .collect()
 }

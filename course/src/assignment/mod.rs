@@ -133,8 +133,9 @@ impl Assignment {
         let mut files = files.map_err(failed)?;
         for (path, content) in &mut files {
             let path = folder.join(path);
-            if path.extension().is_some_and(|own| own == "md" || own == "toml") {
-                *content = read_text(&path).map_err(|own| Error::io("read", &path, &own))?.into();
+            if path.extension().is_some_and(|extension| extension == "md" || extension == "toml") {
+                *content =
+                    read_text(&path).map_err(|error| Error::io("read", &path, &error))?.into();
             }
         }
         let absolute = folder.canonicalize().map_err(failed)?;
@@ -164,7 +165,9 @@ impl Assignment {
         }
         let parsed = Self::deserialize(Deserializer::from(document))?;
         let named = parsed.requirements.iter().zip(hunts);
-        let hunts = named.filter_map(|(own, hunt)| Some((own.name.clone(), hunt?))).collect();
+        let hunts = named
+            .filter_map(|(requirement, hunt)| Some((requirement.name.clone(), hunt?)))
+            .collect();
         Ok(Self { hunts, ..parsed })
     }
 
@@ -183,8 +186,9 @@ impl Assignment {
     /// # Errors
     /// Returns an error if there is no such requirement.
     pub fn requirement(&self, name: &str) -> Result<&Requirement, Error> {
-        self.requirements.iter().find(|own| own.name == name).ok_or_else(|| {
-            let names: Vec<&str> = self.requirements.iter().map(|own| &*own.name).collect();
+        self.requirements.iter().find(|requirement| requirement.name == name).ok_or_else(|| {
+            let names: Vec<&str> =
+                self.requirements.iter().map(|requirement| &*requirement.name).collect();
             let hint = did_you_mean(name, &names, "requirements");
             Error::Other(format!("`{}` has no requirement `{name}`: {hint}", self.name))
         })

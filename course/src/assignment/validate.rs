@@ -53,8 +53,9 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
             "a checker needs nodes: write tests/reference.py and tests/wrong.py",
         )?;
     }
-    let requests = requests.iter().enumerate().map(|(at, own)| ("requests", at, &own.example));
-    let notes = notes.iter().enumerate().map(|(at, own)| ("notes", at, &own.example));
+    let requests =
+        requests.iter().enumerate().map(|(at, request)| ("requests", at, &request.example));
+    let notes = notes.iter().enumerate().map(|(at, note)| ("notes", at, &note.example));
     for (list, at, body) in requests.chain(notes) {
         let has_type = body.get("type").and_then(Json::as_str).is_some_and(is_name);
         ensure(
@@ -63,37 +64,48 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
             &format!("write a name as `type`: {NAME}"),
         )?;
     }
-    for (at, own) in requirements.iter().enumerate() {
-        names(own, &requirements[..at])
-            .and_then(|()| runs(own, assignment))
-            .and_then(|()| kind(own, assignment.answer))
-            .and_then(|()| hunt(own, assignment))
-            .and_then(|()| points(own))
-            .map_err(|own| Mistake { path: format!("requirements.{at}.{}", own.path), ..own })?;
+    for (at, requirement) in requirements.iter().enumerate() {
+        names(requirement, &requirements[..at])
+            .and_then(|()| runs(requirement, assignment))
+            .and_then(|()| kind(requirement, assignment.answer))
+            .and_then(|()| hunt(requirement, assignment))
+            .and_then(|()| points(requirement))
+            .map_err(|mistake| Mistake {
+                path: format!("requirements.{at}.{}", mistake.path),
+                ..mistake
+            })?;
     }
     Ok(())
 }
 
-fn names(own: &Requirement, earlier: &[Requirement]) -> Result<(), Mistake> {
+fn names(requirement: &Requirement, earlier: &[Requirement]) -> Result<(), Mistake> {
     let is_earlier = |name: &String| earlier.iter().any(|other| other.name == *name);
-    ensure(is_name(&own.name), "name", NAME)?;
-    ensure(!is_earlier(&own.name), "name", "an earlier requirement has this name: choose another")?;
-    for (at, name) in own.needs.iter().enumerate() {
+    ensure(is_name(&requirement.name), "name", NAME)?;
+    ensure(
+        !is_earlier(&requirement.name),
+        "name",
+        "an earlier requirement has this name: choose another",
+    )?;
+    for (at, name) in requirement.needs.iter().enumerate() {
         ensure(
             is_earlier(name),
             &format!("needs.{at}"),
             "write the name of an earlier requirement",
         )?;
     }
-    ensure(own.rejects.iter().all(|name| is_name(name)), "rejects", NAME)?;
-    ensure(own.detects.iter().all(|name| is_name(name)), "detects", NAME)
+    ensure(requirement.rejects.iter().all(|name| is_name(name)), "rejects", NAME)?;
+    ensure(requirement.detects.iter().all(|name| is_name(name)), "detects", NAME)
 }
 
-fn runs(own: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
+fn runs(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
     let most = Requirement::MOST_SEEDS;
-    ensure((1..=most).contains(&own.seeds), "seeds", &format!("write a number from 1 to {most}"))?;
-    ensure(!own.scenarios.is_empty(), "scenarios", "name at least one scenario")?;
-    for (at, name) in own.scenarios.iter().enumerate() {
+    ensure(
+        (1..=most).contains(&requirement.seeds),
+        "seeds",
+        &format!("write a number from 1 to {most}"),
+    )?;
+    ensure(!requirement.scenarios.is_empty(), "scenarios", "name at least one scenario")?;
+    for (at, name) in requirement.scenarios.iter().enumerate() {
         let mistake =
             |error: Error| Mistake { path: format!("scenarios.{at}"), message: error.to_string() };
         assignment.scenario(name).map_err(mistake)?;
@@ -101,35 +113,35 @@ fn runs(own: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
     Ok(())
 }
 
-fn kind(own: &Requirement, answer: Answer) -> Result<(), Mistake> {
-    let (needed, word) = match own.kind {
+fn kind(requirement: &Requirement, answer: Answer) -> Result<(), Mistake> {
+    let (needed, word) = match requirement.kind {
         Kind::Safety | Kind::Liveness | Kind::Budget => (Answer::Node, "node"),
         Kind::Task => (Answer::Run, "run"),
         Kind::Detection => (Answer::Checker, "checker"),
     };
     ensure(answer == needed, "kind", &format!("this kind needs `answer = \"{word}\"` at the top"))?;
     for (key, is_present, kind, word) in [
-        ("bands", !own.bands.is_empty(), Kind::Budget, "budget"),
-        ("task", own.task.is_some(), Kind::Task, "task"),
-        ("detects", !own.detects.is_empty(), Kind::Detection, "detection"),
+        ("bands", !requirement.bands.is_empty(), Kind::Budget, "budget"),
+        ("task", requirement.task.is_some(), Kind::Task, "task"),
+        ("detects", !requirement.detects.is_empty(), Kind::Detection, "detection"),
     ] {
         let message = format!("write both `{key}` and `kind = \"{word}\"`, or neither");
-        ensure(is_present == (own.kind == kind), key, &message)?;
+        ensure(is_present == (requirement.kind == kind), key, &message)?;
     }
     for (key, is_present) in
-        [("explore", own.explore.is_some()), ("crash_points", own.crash_points)]
+        [("explore", requirement.explore.is_some()), ("crash_points", requirement.crash_points)]
     {
         ensure(answer == Answer::Node || !is_present, key, "this tests a node: leave it out")?;
     }
-    let Some(task) = &own.task else { return Ok(()) };
-    ensure(own.scenarios.len() == 1, "scenarios", "a task has exactly one scenario")?;
+    let Some(task) = &requirement.task else { return Ok(()) };
+    ensure(requirement.scenarios.len() == 1, "scenarios", "a task has exactly one scenario")?;
     let has_aim = task.when.is_some() || task.verdict.is_some() || task.broken.is_some();
     ensure(has_aim, "task", "nothing says when it is done: write `when`, `verdict` or `broken`")
 }
 
-fn hunt(own: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
-    let Some(hunt) = assignment.hunts.get(&own.name) else { return Ok(()) };
-    ensure(own.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
+fn hunt(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
+    let Some(hunt) = assignment.hunts.get(&requirement.name) else { return Ok(()) };
+    ensure(requirement.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
     let message = format!("write a number from 1 to {}", Hunt::MOST_EVENTS);
     ensure((1..=Hunt::MOST_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
     let Some(Err(error)) = hunt.scenario.as_ref().map(|name| assignment.scenario(name)) else {
@@ -138,18 +150,18 @@ fn hunt(own: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
     Err(Mistake { path: String::from("hunt.scenario"), message: error.to_string() })
 }
 
-fn points(own: &Requirement) -> Result<(), Mistake> {
+fn points(requirement: &Requirement) -> Result<(), Mistake> {
     let message = format!("write a number from 1 to {MOST_POINTS}");
-    ensure((1..=MOST_POINTS).contains(&own.points), "points", &message)?;
-    let Some(best) = own.bands.iter().map(|band| band.points).max() else { return Ok(()) };
+    ensure((1..=MOST_POINTS).contains(&requirement.points), "points", &message)?;
+    let Some(best) = requirement.bands.iter().map(|band| band.points).max() else { return Ok(()) };
     ensure(
-        best == own.points,
+        best == requirement.points,
         "bands",
-        &format!("the best band must have all {} points", own.points),
+        &format!("the best band must have all {} points", requirement.points),
     )?;
     let statistics = orrery_process::subject().statistics();
     let known: Vec<&str> = statistics.iter().map(|statistic| statistic.name).collect();
-    for (at, band) in own.bands.iter().enumerate() {
+    for (at, band) in requirement.bands.iter().enumerate() {
         if let Some(name) = band.most.keys().find(|name| !known.contains(&name.as_str())) {
             let hint = did_you_mean(name, &known, "statistics");
             let message = format!("there is no statistic `{name}`: {hint}");

@@ -89,7 +89,7 @@ impl Bench<'_> {
         };
         for (key, root) in [("folder", of_node), ("checker_folder", of_checker)] {
             let folder =
-                case.parameters[key].as_str().map_or_else(|| root.into(), |own| root.join(own));
+                case.parameters[key].as_str().map_or_else(|| root.into(), |path| root.join(path));
             case.parameters[key] = folder.display().to_string().into();
         }
         Ok(case)

@@ -24,11 +24,15 @@ pub(super) fn judge(requirement: &Requirement, trials: &[Trial<'_>], counts: Cou
         None => format!("a run has no value for {name}, because no operation completed"),
     };
     let name = exceeded[0];
-    let within = band.most.keys().filter(|own| !exceeded.contains(&own.as_str()));
+    let within = band.most.keys().filter(|statistic| !exceeded.contains(&statistic.as_str()));
     let costliest = trials.iter().rev().max_by_key(|trial| value(name, trial).unwrap_or(u128::MAX));
     let failure = Failure {
-        sentence: exceeded.iter().map(|own| compared(own)).collect::<Vec<_>>().join("; "),
-        facts: within.map(|own| compared(own)).collect(),
+        sentence: exceeded
+            .iter()
+            .map(|statistic| compared(statistic))
+            .collect::<Vec<_>>()
+            .join("; "),
+        facts: within.map(|statistic| compared(statistic)).collect(),
         seed: costliest.map(|trial| trial.recipe.seed),
         token: costliest.map(|trial| trial.recipe.token()),
         ..Failure::default()
@@ -47,7 +51,8 @@ pub(super) fn judge(requirement: &Requirement, trials: &[Trial<'_>], counts: Cou
 /// The statistics that are not within their limits.
 fn exceeded<'b>(band: &'b Band, trials: &[Trial<'_>]) -> Vec<&'b str> {
     let limits = band.most.iter();
-    let over = limits.filter(|(name, most)| mean(name, trials).is_none_or(|own| **most < own));
+    let over =
+        limits.filter(|(name, most)| mean(name, trials).is_none_or(|measured| **most < measured));
     over.map(|(name, _)| name.as_str()).collect()
 }
 

@@ -1,6 +1,6 @@
 //! Judges a student's checker by the wrong nodes that it detects.
 
-use orrery_harness::report::HISTORY;
+use orrery_harness::report::FailureKind;
 use orrery_scenarios::Scenario;
 
 use super::bench::Bench;
@@ -20,12 +20,12 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
     }
     let (mut missed, mut first) = (Vec::new(), None);
     for name in &requirement.detects {
-        let own = try_node(bench, requirement, &scenarios, &format!("wrong.py {name}"))?;
-        if !own.iter().any(is_detected) {
+        let of_wrong = try_node(bench, requirement, &scenarios, &format!("wrong.py {name}"))?;
+        if !of_wrong.iter().any(is_detected) {
             missed.push(format!("`{name}`"));
-            first.get_or_insert_with(|| undetected(name, &own));
+            first.get_or_insert_with(|| undetected(name, &of_wrong));
         }
-        all.extend(own);
+        all.extend(of_wrong);
     }
     let counts = trials::count(&all);
     let Some(failure) = first else { return Ok(Outcome::passed(requirement, counts)) };
@@ -49,17 +49,27 @@ fn try_node<'s>(
     bench.options.jobs = 1;
     let recipes = bench.recipes(requirement, scenarios, &format!("python3 tests/{node}"))?;
     let recipes: Vec<_> =
-        recipes.into_iter().map(|own| own.with("checker", &bench.built.command)).collect();
+        recipes.into_iter().map(|recipe| recipe.with("checker", &bench.built.command)).collect();
     trials::run(&bench, &recipes, false, is_detected)
 }
 
 fn is_detected(trial: &Trial<'_>) -> bool {
-    trial.fails() && trial.report.violation.as_ref().is_some_and(|own| own.found_by == HISTORY)
+    trial.fails()
+        && trial
+            .report
+            .violation
+            .as_ref()
+            .is_some_and(|violation| violation.kind() == FailureKind::History)
 }
 
 fn undetected(name: &str, trials: &[Trial<'_>]) -> Failure {
     let shown = trials::worst(trials).unwrap_or(&trials[0]);
-    let facts = shown.report.violation.as_ref().map(|own| own.facts.join("\n")).unwrap_or_default();
+    let facts = shown
+        .report
+        .violation
+        .as_ref()
+        .map(|violation| violation.facts.join("\n"))
+        .unwrap_or_default();
     Failure {
         mishap: shown.mishap,
         seed: Some(shown.recipe.seed),

@@ -66,7 +66,7 @@ pub(super) fn of_report(report: &Report) -> Failure {
         }
         (Some(violation), Verdict::Fail) => of_rule(&violation.rule, &violation.facts),
         (doubt, _) => {
-            let facts = doubt.as_ref().map(|own| own.facts.as_slice()).unwrap_or_default();
+            let facts = doubt.as_ref().map(|doubt| doubt.facts.as_slice()).unwrap_or_default();
             Failure { rule: None, is_unknown: true, ..of_rule("the run has no verdict", facts) }
         }
     }
@@ -110,8 +110,9 @@ fn for_working_folder(bench: &Bench<'_>, text: &str) -> Option<String> {
     let line = text.lines().find(|line| line.starts_with(START))?;
     let mut parameters: toml::Value = line[START.len()..].parse().ok()?;
     let table = parameters.as_table_mut()?;
-    table
-        .retain(|key, _| key != VERIFY && bench.options.overrides.iter().all(|own| own.key != key));
+    table.retain(|key, _| {
+        key != VERIFY && bench.options.overrides.iter().all(|setting| setting.key != key)
+    });
     for (_, value) in table {
         if let toml::Value::String(text) = value {
             *text = bench.relative(text);

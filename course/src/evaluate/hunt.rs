@@ -19,9 +19,9 @@ pub(super) fn search(
     counts: &mut Counts,
 ) -> Result<Option<Failure>, Error> {
     let Some(hunt) = bench.assignment.hunts.get(&requirement.name) else { return Ok(None) };
-    let own = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
+    let named = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
     let mut world = bench.case(&Recipe {
-        scenario: own.as_ref().unwrap_or(first.scenario),
+        scenario: named.as_ref().unwrap_or(first.scenario),
         seed: first.seed,
         overrides: [&first.overrides[..], &hunt.set].concat(),
     })?;
@@ -37,7 +37,7 @@ pub(super) fn search(
         .run(&mut |_| ControlFlow::Continue(()))?;
     counts.states += coverage.events();
     let failure = found.map(|found| explained(bench, requirement, found));
-    Ok(failure.map(|own| Failure { seed: Some(first.seed), ..own }))
+    Ok(failure.map(|failure| Failure { seed: Some(first.seed), ..failure }))
 }
 
 fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Failure {
@@ -46,8 +46,8 @@ fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Fail
         saved: explain::save(bench, requirement, case, String::from("Found by a hunt.")),
         ..explain::of_report(report)
     };
-    let Ok((case, report)) = found.whole() else {
-        let seen = found.failure().map(|own| explain::of_rule(&own.rule, &own.facts));
+    let Ok((case, report)) = found.run() else {
+        let seen = found.failure().map(|failure| explain::of_rule(&failure.rule, &failure.facts));
         let mut failure = seen.unwrap_or_default();
         failure.facts.push(String::from("the run does not repeat: the node is not deterministic"));
         return Failure { mishap: Some(Mishap::NotDeterministic), ..failure };

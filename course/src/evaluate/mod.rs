@@ -105,13 +105,14 @@ pub(crate) fn evaluate_until(
         end,
     };
     let mut bench = bench.with_new_processes();
-    let is_selected =
-        |own: &&Requirement| options.only.is_empty() || options.only.contains(&own.name);
+    let is_selected = |requirement: &&Requirement| {
+        options.only.is_empty() || options.only.contains(&requirement.name)
+    };
     let mut outcomes: Vec<Outcome> = Vec::new();
     for requirement in assignment.requirements.iter().filter(is_selected) {
-        let mut failing = outcomes.iter().filter(|own| own.verdict != Verdict::Pass);
-        if let Some(obstacle) =
-            failing.find(|own| options.stop_at_first || requirement.needs.contains(&own.name))
+        let mut failing = outcomes.iter().filter(|outcome| outcome.verdict != Verdict::Pass);
+        if let Some(obstacle) = failing
+            .find(|outcome| options.stop_at_first || requirement.needs.contains(&outcome.name))
         {
             let next = format!("It is tried when `{}` has all its points.", obstacle.name);
             outcomes.push(Outcome::skipped(requirement, Some(next)));

@@ -10,7 +10,8 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
     let scenarios = bench.scenarios(requirement)?;
     let recipes = bench.recipes(requirement, &scenarios, &bench.built.command)?;
     let is_liveness = requirement.kind == Kind::Liveness;
-    let is_last = if is_liveness { |_: &Trial<'_>| false } else { |own: &Trial<'_>| own.fails() };
+    let is_last =
+        if is_liveness { |_: &Trial<'_>| false } else { |trial: &Trial<'_>| trial.fails() };
     let nothing = |counts, failure| {
         let next = format!(
             "Every run must pass for the {} points of `{}`.",

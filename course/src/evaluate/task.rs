@@ -22,7 +22,7 @@ pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outc
         );
         Outcome::lost(requirement, counts, 0, failure, next)
     };
-    let case = match answer(bench, requirement, scenario).and_then(|own| permitted(task, own)) {
+    let case = match answer(bench, requirement, scenario).and_then(|run| permitted(task, run)) {
         Ok(case) => case,
         Err(error) => {
             return Ok(lost(Counts::default(), Failure::saying(&error.to_string()), &given));
@@ -92,7 +92,7 @@ fn token(text: &str, requirement: &Requirement) -> Result<Token, String> {
     if !token.bugs.is_empty() {
         return Err(String::from("planted bugs do not count: leave out `--bug`"));
     }
-    match token.overrides.iter().find(|own| !requirement.set.contains(own)) {
+    match token.overrides.iter().find(|setting| !requirement.set.contains(setting)) {
         Some(change) => Err(format!("the scenario must not change: leave out `--set {change}`")),
         None => Ok(token),
     }
@@ -105,7 +105,7 @@ fn permitted(task: &Task, case: Case) -> Result<Case, Error> {
         )));
     }
     let mut words = case.interventions.iter().map(|item| item.action.word());
-    let Some(word) = words.find(|word| !task.actions.iter().any(|own| own == word)) else {
+    let Some(word) = words.find(|word| !task.actions.iter().any(|action| action == word)) else {
         return Ok(case);
     };
     let allowed =

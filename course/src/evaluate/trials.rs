@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use orrery_harness::report::PURITY;
+use orrery_harness::report::FailureKind;
 use orrery_harness::{Case, Report, RunOptions, Verdict};
 use orrery_process::{AT_LIMIT, NODE_PROTOCOL};
 
@@ -62,13 +62,13 @@ impl<'a> Trial<'a> {
 
     /// Whether further runs are pointless: each would take as long, or could not be repeated.
     pub(super) fn ends_test(&self) -> bool {
-        self.mishap.is_some_and(|own| own != Mishap::NoStart)
+        self.mishap.is_some_and(|mishap| mishap != Mishap::NoStart)
     }
 }
 
 pub(super) fn mishap(case: &Case, report: &Report) -> Option<Mishap> {
     let failure = report.violation.as_ref()?;
-    if failure.found_by == PURITY {
+    if failure.kind() == FailureKind::Purity {
         Some(Mishap::NotDeterministic)
     } else if report.probes.contains_key(AT_LIMIT) {
         Some(Mishap::Limit)
@@ -124,9 +124,9 @@ pub(super) fn run<'a>(
 
 /// The failing trial that ended the test, or else the first one that fails, or else the first one without a verdict.
 pub(super) fn worst<'t, 'a>(trials: &'t [Trial<'a>]) -> Option<&'t Trial<'a>> {
-    let last = trials.last().filter(|own| own.fails() && own.ends_test());
-    last.or_else(|| trials.iter().find(|own| own.fails()))
-        .or_else(|| trials.iter().find(|own| !own.passes()))
+    let last = trials.last().filter(|trial| trial.fails() && trial.ends_test());
+    last.or_else(|| trials.iter().find(|trial| trial.fails()))
+        .or_else(|| trials.iter().find(|trial| !trial.passes()))
 }
 
 pub(super) fn count(trials: &[Trial<'_>]) -> Counts {

@@ -46,8 +46,9 @@ struct Code {
 impl Code {
     fn of(files: &Files, skeleton: &BTreeSet<u64>) -> Self {
         let mut code = Self::default();
-        let is_code =
-            |path: &&String| [".py", ".java", ".go", ".rs"].iter().any(|own| path.ends_with(own));
+        let is_code = |path: &&String| {
+            [".py", ".java", ".go", ".rs"].iter().any(|extension| path.ends_with(extension))
+        };
         for path in files.keys().filter(is_code) {
             let text = files::text(files, path).unwrap_or_default();
             let mut words = tokens(&text, path.rsplit('.').next() == Some("py"));
@@ -83,9 +84,9 @@ impl Code {
             // The number of runs that match from here on. Those of the skeleton leave short gaps.
             let length = |there: &&usize| {
                 let steps = self.runs[index..].windows(2).zip(other.runs[**there..].windows(2));
-                let matching = steps.take_while(|(own, its)| {
-                    let step = own[1].0 - own[0].0;
-                    own[1].1 == its[1].1 && step == its[1].0 - its[0].0 && step < RUN
+                let matching = steps.take_while(|(ours, its)| {
+                    let step = ours[1].0 - ours[0].0;
+                    ours[1].1 == its[1].1 && step == its[1].0 - its[0].0 && step < RUN
                 });
                 1 + matching.count()
             };
@@ -118,7 +119,7 @@ fn tokens(text: &str, is_python: bool) -> Vec<(usize, &str)> {
     } else {
         &[("//", "\n"), ("/*", "*/")]
     };
-    let is_word = |own: char| own.is_alphanumeric() || own == '_';
+    let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     let (mut tokens, mut rest, mut line) = (Vec::new(), text, 1);
     while let Some(first) = rest.chars().next().filter(|_| tokens.len() < MOST_TOKENS) {
         let comment = comments.iter().find(|(start, _)| rest.starts_with(start));
@@ -126,14 +127,14 @@ fn tokens(text: &str, is_python: bool) -> Vec<(usize, &str)> {
             rest[start.len()..].find(end).map(|at| start.len() + at + end.len())
         } else if first == '"' || (first == '\'' && is_python) {
             let mut is_escaped = false;
-            let is_end = |own| {
+            let is_end = |letter| {
                 let was_escaped = is_escaped;
-                is_escaped = own == '\\' && !was_escaped;
-                own == '\n' || (own == first && !was_escaped)
+                is_escaped = letter == '\\' && !was_escaped;
+                letter == '\n' || (letter == first && !was_escaped)
             };
             rest[1..].find(is_end).map(|at| at + 2)
         } else if is_word(first) {
-            rest.find(|own| !is_word(own))
+            rest.find(|letter| !is_word(letter))
         } else {
             Some(first.len_utf8())
         };
@@ -219,7 +220,9 @@ pub(super) fn compare(assignment: &Assignment, graded: &mut [&mut Graded<'_>]) {
     let skeleton = Code::of(&given, &BTreeSet::new()).runs.iter().map(|(_, hash)| *hash).collect();
     let mut texts: Vec<_> = graded
         .iter_mut()
-        .map(|own| (own.entry.student.clone(), std::mem::take(&mut own.sources)))
+        .map(|submission| {
+            (submission.entry.student.clone(), std::mem::take(&mut submission.sources))
+        })
         .collect();
     texts.extend(references(assignment));
     let code = |(_, files): &mut (String, Files)| {
@@ -239,7 +242,9 @@ pub(super) fn compare(assignment: &Assignment, graded: &mut [&mut Graded<'_>]) {
         };
         let closest = |others: Range<usize>| {
             let is_other = |other: &usize| {
-                graded.get(*other).is_none_or(|own| !own.entry.shares_upload(&graded[one].entry))
+                graded
+                    .get(*other)
+                    .is_none_or(|submission| !submission.entry.shares_upload(&graded[one].entry))
             };
             let mut others: Vec<usize> = others.filter(resembles).filter(is_other).collect();
             others.sort_by_key(|other| std::cmp::Reverse(shared[one][*other]));

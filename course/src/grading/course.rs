@@ -152,12 +152,12 @@ impl Course {
             hint_costs: written.hint_costs.map(|cost| cost.0),
             late_cost: written.late_cost.0,
             late_days: written.late_days.0,
-            roster: (written.roster.map(|own| path.with_file_name(own)))
-                .or_else(|| Some(path.with_file_name("roster.csv")).filter(|own| own.exists())),
-            time_limit: written.time_limit.as_ref().map(|own| *own.get_ref()),
+            roster: (written.roster.map(|name| path.with_file_name(name)))
+                .or_else(|| Some(path.with_file_name("roster.csv")).filter(|file| file.exists())),
+            time_limit: written.time_limit.as_ref().map(|limit| *limit.get_ref()),
         };
         if let Some(limit) =
-            written.time_limit.filter(|own| *own.get_ref() < Duration::from_secs(1))
+            written.time_limit.filter(|limit| *limit.get_ref() < Duration::from_secs(1))
         {
             return Err(at(limit.span(), "this is too short: write a time such as \"30min\""));
         }
@@ -222,8 +222,8 @@ impl Course {
     }
 
     pub(super) fn is_roster(&self, path: &Path) -> bool {
-        let own = self.roster.as_ref().and_then(|own| own.canonicalize().ok());
-        own.is_some() && own == path.canonicalize().ok()
+        let roster = self.roster.as_ref().and_then(|roster| roster.canonicalize().ok());
+        roster.is_some() && roster == path.canonicalize().ok()
     }
 
     /// The real time in which one submission is built and tested.

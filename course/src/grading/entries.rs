@@ -45,7 +45,7 @@ impl Entry<'_> {
             }
         }
         let named = |files: Files| (files.keys().cloned().collect::<Vec<_>>().join(" "), Ok(files));
-        sources.extend(loose.into_iter().filter(|own| !own.is_empty()).map(named));
+        sources.extend(loose.into_iter().filter(|group| !group.is_empty()).map(named));
         if sources.is_empty() {
             // This reads a zip file with another ending, or says that the file is none.
             sources.push((String::new(), submission::read(&self.uploads[0].path)));
@@ -60,10 +60,9 @@ impl Entry<'_> {
                 }
             };
             for (place, found) in Submission::all_in(files, &self.unit.assignment.name) {
-                if !solutions
-                    .iter()
-                    .any(|(_, own)| own.as_ref().is_ok_and(|own| own.is_like(&found)))
-                {
+                if !solutions.iter().any(|(_, solution)| {
+                    solution.as_ref().is_ok_and(|submission| submission.is_like(&found))
+                }) {
                     solutions.push((format!("{name}/{place}"), Ok(found)));
                 }
             }
@@ -77,7 +76,7 @@ impl Entry<'_> {
 
     /// Whether both are the work of one group.
     pub(super) fn shares_upload(&self, other: &Self) -> bool {
-        self.uploads.iter().any(|own| other.uploads.iter().any(|its| its.path == own.path))
+        self.uploads.iter().any(|upload| other.uploads.iter().any(|its| its.path == upload.path))
     }
 }
 
@@ -89,7 +88,8 @@ fn read(path: &Path) -> Vec<(String, Result<Files, Error>)> {
     let mut sources = vec![(name_of(path), submission::read(path))];
     // A working folder holds the zip file of an earlier hand-in.
     if !path.join(Marker::FILE).exists() {
-        let archives = children(path).unwrap_or_default().into_iter().filter(|own| is_archive(own));
+        let archives =
+            children(path).unwrap_or_default().into_iter().filter(|child| is_archive(child));
         let name = |archive: &PathBuf| format!("{}/{}", name_of(path), name_of(archive));
         sources.extend(archives.map(|archive| (name(&archive), submission::read(&archive))));
     }
@@ -98,7 +98,7 @@ fn read(path: &Path) -> Vec<(String, Result<Files, Error>)> {
 
 /// Adds a file that was uploaded by itself. Another version of it starts another solution.
 fn add_loose(solutions: &mut Vec<Files>, name: &str, content: Vec<u8>) {
-    if solutions[0].get(name).is_some_and(|own| *own != content) {
+    if solutions[0].get(name).is_some_and(|earlier| *earlier != content) {
         solutions.push(solutions[0].clone());
     }
     solutions[0].insert(name.into(), content);
@@ -135,9 +135,9 @@ pub fn find<'c>(
     }
     let (roster, mut entries) = (Arc::new(roster), Vec::new());
     for (unit, uploads, sheets) in listings {
-        let mut own = of_unit(unit, uploads, &roster);
-        lateness::measure(&mut own, &sheets)?;
-        entries.extend(own);
+        let mut unit_entries = of_unit(unit, uploads, &roster);
+        lateness::measure(&mut unit_entries, &sheets)?;
+        entries.extend(unit_entries);
     }
     lateness::spend_late_days(&mut entries, course.late_days);
     entries.retain(|entry| chosen.is_none_or(|unit| std::ptr::eq(unit, entry.unit)));
@@ -191,7 +191,7 @@ fn of_unit<'c>(unit: &'c Unit, uploads: Vec<Upload>, roster: &Arc<Roster>) -> Ve
         let file = name_of(&upload.path);
         for sender in &upload.senders {
             let mut names: Vec<&str> =
-                roster.candidates(sender).iter().map(|own| &*own.name).collect();
+                roster.candidates(sender).iter().map(|student| &*student.name).collect();
             let is_stray = names.is_empty();
             let doubt = match &names[..] {
                 [_] => None,

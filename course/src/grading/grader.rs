@@ -42,15 +42,20 @@ pub(super) struct Record {
 
 impl Record {
     fn refused(assignment: &Assignment, why: String) -> Self {
-        let requirements =
-            assignment.requirements.iter().map(|own| Outcome::skipped(own, None)).collect();
+        let requirements = assignment
+            .requirements
+            .iter()
+            .map(|requirement| Outcome::skipped(requirement, None))
+            .collect();
         let public = Results { assignment: assignment.name.clone(), requirements };
         Self { refusal: Some(why), public, hidden: Vec::new(), gaps: gaps(), reached_limit: None }
     }
 
     fn is_out_of_time(&self) -> bool {
         let outcomes = self.public.requirements.iter().chain(&self.hidden);
-        outcomes.filter_map(|own| own.failure.as_ref()).any(|own| own.sentence == OUT_OF_TIME)
+        outcomes
+            .filter_map(|outcome| outcome.failure.as_ref())
+            .any(|failure| failure.sentence == OUT_OF_TIME)
             || self.refusal.as_ref().is_some_and(|why| why.ends_with(TOO_SLOW))
     }
 }
@@ -145,10 +150,12 @@ impl<'c> Grader<'c> {
         let mut graded: Vec<_> =
             slots.into_iter().filter_map(|(_, slot)| slot.into_inner()).collect();
         for unit in &self.course.units {
-            let mut own: Vec<_> =
-                graded.iter_mut().filter(|own| std::ptr::eq(own.entry.unit, unit)).collect();
-            if !own.is_empty() {
-                copies::compare(&unit.assignment, &mut own);
+            let mut of_unit: Vec<_> = graded
+                .iter_mut()
+                .filter(|submission| std::ptr::eq(submission.entry.unit, unit))
+                .collect();
+            if !of_unit.is_empty() {
+                copies::compare(&unit.assignment, &mut of_unit);
             }
         }
         graded
@@ -190,7 +197,8 @@ impl<'c> Grader<'c> {
         let fingerprint = self.fingerprint(assignment, &submission);
         let path = self.saved.join(format!("{fingerprint}.json"));
         let limit = self.course.time_limit().as_millis() as u64;
-        let saved = load(&path).filter(|own| own.reached_limit.is_none_or(|own| own == limit));
+        let saved = load(&path)
+            .filter(|record| record.reached_limit.is_none_or(|reached| reached == limit));
         let is_resumed = saved.is_some();
         let record = saved.map_or_else(|| save(self.record(assignment, &submission)?, &path), Ok);
         let is_skeleton = is_skeleton(assignment, &submission);
@@ -209,10 +217,11 @@ impl<'c> Grader<'c> {
             settings.push(format!("{:?}", self.course.hidden_seeds(assignment, requirement)));
             // Built-in scenarios are not among the files.
             let hunted =
-                assignment.hunts.get(&requirement.name).and_then(|own| own.scenario.as_ref());
+                assignment.hunts.get(&requirement.name).and_then(|hunt| hunt.scenario.as_ref());
             let names = requirement.scenarios.iter().chain(hunted);
             let scenarios = names.flat_map(|name| assignment.scenario(name));
-            settings.extend(scenarios.map(|own| Token::of(&own, 0, &[], &[]).to_string()));
+            settings
+                .extend(scenarios.map(|scenario| Token::of(&scenario, 0, &[], &[]).to_string()));
         }
         let tests = assignment.public_files();
         let mut parts: Vec<&[u8]> = settings.iter().map(String::as_bytes).collect();
@@ -255,15 +264,16 @@ impl<'c> Grader<'c> {
         let options = Options { overrides: &overrides, jobs: 1, ..Options::default() };
         let mut public =
             evaluate_until(self.registry, assignment, &built, &options, Some(public_end))?;
-        let earning = public.requirements.iter().filter(|own| 0 < own.points);
-        let only: Vec<_> = earning.map(|own| own.name.clone()).collect();
+        let earning = public.requirements.iter().filter(|outcome| 0 < outcome.points);
+        let only: Vec<_> = earning.map(|outcome| outcome.name.clone()).collect();
         let mut hidden = Vec::new();
         if has_hidden_test && !only.is_empty() {
             let mut assignment = assignment.clone();
             for requirement in &mut assignment.requirements {
                 requirement.explore = None;
             }
-            let seeds = |own: &Requirement| self.course.hidden_seeds(&assignment, own);
+            let seeds =
+                |requirement: &Requirement| self.course.hidden_seeds(&assignment, requirement);
             let options = Options { seeds: &seeds, only: &only, ..options };
             hidden = evaluate_until(self.registry, &assignment, &built, &options, Some(end))?
                 .requirements;
@@ -278,7 +288,7 @@ fn make_repeatable(outcome: &mut Outcome) {
     const TEXT: &str = "the node is not deterministic: it gave two answers to the same input\n\
         look for a global variable, a thread, the system's clock, or the order of a hash table";
     let mishap = Some(Mishap::NotDeterministic);
-    if outcome.failure.as_ref().is_some_and(|own| own.mishap == mishap) {
+    if outcome.failure.as_ref().is_some_and(|failure| failure.mishap == mishap) {
         outcome.failure = Some(Failure { mishap, ..Failure::saying(TEXT) });
         outcome.counts = Counts::default();
     }

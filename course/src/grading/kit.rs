@@ -58,7 +58,9 @@ impl Kit<'_> {
     pub fn github(&self, language: Language) -> Result<Files, Error> {
         let mut files = self.assignment.working_files(language)?;
         let installation = self.installation().into_iter();
-        files.extend(installation.map(|(path, own)| (format!(".github/orrery/{path}"), own)));
+        files.extend(
+            installation.map(|(path, content)| (format!(".github/orrery/{path}"), content)),
+        );
         files.insert(
             ".github/workflows/tests.yml".into(),
             include_str!("templates/actions.yml").into(),
@@ -72,7 +74,8 @@ impl Kit<'_> {
     /// Returns an error if the assignment has no skeleton in this language.
     pub fn classroom(&self, language: Language) -> Result<Files, Error> {
         let common = self.common("hidden_factor = 0");
-        let names: Vec<_> = self.assignment.requirements.iter().map(|own| &*own.name).collect();
+        let names: Vec<_> =
+            self.assignment.requirements.iter().map(|requirement| &*requirement.name).collect();
         let variable = |name: &&str| {
             format!("{}_RESULTS: ${{{{ steps.grade.outputs['{name}'] }}}}", name.to_uppercase())
         };
@@ -84,7 +87,9 @@ impl Kit<'_> {
             )
             .replace("@RUNNERS@", &names.join(","));
         let mut files = self.assignment.working_files(language)?;
-        files.extend(common.into_iter().map(|(path, own)| (format!(".github/orrery/{path}"), own)));
+        files.extend(
+            common.into_iter().map(|(path, content)| (format!(".github/orrery/{path}"), content)),
+        );
         files.insert(
             ".github/orrery/grade.sh".into(),
             self.filled(include_str!("templates/grade.sh")).into(),
@@ -102,7 +107,7 @@ impl Kit<'_> {
                 self.assignment
                     .public_files()
                     .into_iter()
-                    .map(|(path, own)| (format!("{name}/{path}"), own)),
+                    .map(|(path, content)| (format!("{name}/{path}"), content)),
             );
         }
         let name = toml::Value::from(name);

@@ -47,12 +47,12 @@ pub(super) fn sheets(listing: &mut Listing, roster: &Roster) -> Result<Vec<Sheet
         sheets.push(sheet);
     }
     let is_worksheet = |sheet: &Sheet| sheet.column(PARTICIPANT).is_some();
-    for sheet in roster.sheet.iter().chain(&sheets).filter(|own| is_worksheet(own)) {
+    for sheet in roster.sheet.iter().chain(&sheets).filter(|sheet| is_worksheet(sheet)) {
         for row in &sheet.rows {
             let (student, time) = (Student::of_row(sheet, row), sheet.cell(row, TIME));
-            let is_sender = |own: &Student| own.participant == student.participant;
+            let is_sender = |sender: &Student| sender.participant == student.participant;
             let uploads = listing.uploads.iter_mut().filter(|_| !student.participant.is_empty());
-            for upload in uploads.filter(|own| own.senders.iter().any(is_sender)) {
+            for upload in uploads.filter(|upload| upload.senders.iter().any(is_sender)) {
                 upload.senders = vec![student.clone()];
                 if has_time(time) {
                     Moment::parse(time, None).map_err(|why| sheet.invalid(row, &why))?;
@@ -112,11 +112,11 @@ pub(super) fn measure(entries: &mut [Entry<'_>], sheets: &[Sheet]) -> Result<(),
         let mut time = times.get(&entry.student).copied();
         for upload in entry.uploads.iter().filter(|_| !times.contains_key(&entry.student)) {
             let invalid = |why| Error::Other(format!("{}: {why}", name_of(&upload.path)));
-            let own = upload.time.as_ref().map(|own| Moment::parse(own, Some(due)));
-            time = time.max(own.transpose().map_err(invalid)?);
+            let moment = upload.time.as_ref().map(|time| Moment::parse(time, Some(due)));
+            time = time.max(moment.transpose().map_err(invalid)?);
         }
         // Canvas says only whether an upload is late, which it then is by one day at least.
-        let least = entry.uploads.iter().any(|own| own.is_late).into();
+        let least = entry.uploads.iter().any(|upload| upload.is_late).into();
         let days = time.map_or(least, |time| time.days_after(due));
         entry.lateness = Lateness { has_time: time.is_some(), days, ..Lateness::default() };
     }
@@ -125,7 +125,7 @@ pub(super) fn measure(entries: &mut [Entry<'_>], sheets: &[Sheet]) -> Result<(),
 
 /// Spends each student's `pool` of late days, in the order of the due dates.
 pub(super) fn spend_late_days(entries: &mut [Entry<'_>], pool: u64) {
-    let mut in_order: Vec<_> = entries.iter_mut().filter(|own| own.doubt.is_none()).collect();
+    let mut in_order: Vec<_> = entries.iter_mut().filter(|entry| entry.doubt.is_none()).collect();
     in_order.sort_by_key(|entry| entry.unit.due);
     let mut pools = BTreeMap::new();
     for Entry { student, lateness, .. } in in_order {

@@ -58,7 +58,7 @@ impl<'a> Marks<'a> {
     /// Whether every submission has a mark, and every run a verdict.
     pub fn are_certain(&self) -> bool {
         let is_certain = |mark: Mark<'_>| {
-            mark.items.iter().flat_map(Item::outcomes).all(|own| own.counts.unknown == 0)
+            mark.items.iter().flat_map(Item::outcomes).all(|outcome| outcome.counts.unknown == 0)
         };
         self.graded.iter().all(|graded| self.mark(graded).is_some_and(is_certain))
     }
@@ -66,19 +66,20 @@ impl<'a> Marks<'a> {
     /// The assignments that have submissions. Only they count in the total.
     pub(super) fn units(&self) -> Vec<&'a Unit> {
         let has_submissions =
-            |unit: &&Unit| self.graded.iter().any(|own| std::ptr::eq(own.entry.unit, *unit));
+            |unit: &&Unit| self.graded.iter().any(|graded| std::ptr::eq(graded.entry.unit, *unit));
         self.course.units.iter().filter(has_submissions).collect()
     }
 
     pub(super) fn roster(&self) -> Option<&'a Roster> {
-        self.graded.first().map(|own| &*own.entry.roster)
+        self.graded.first().map(|graded| &*graded.entry.roster)
     }
 
     /// The students in the order of the roster.
     pub(super) fn class(&self) -> Vec<&'a Student> {
         let Some(roster) = self.roster() else { return Vec::new() };
-        let senders: BTreeSet<_> = self.graded.iter().map(|own| &own.entry.student).collect();
-        let is_listed = |own: &&Student| roster.sheet.is_some() || senders.contains(&own.name);
+        let senders: BTreeSet<_> = self.graded.iter().map(|graded| &graded.entry.student).collect();
+        let is_listed =
+            |student: &&Student| roster.sheet.is_some() || senders.contains(&student.name);
         roster.students.iter().filter(is_listed).collect()
     }
 
@@ -87,7 +88,7 @@ impl<'a> Marks<'a> {
         let units = self.units();
         let empty = |student: &'a Student| (&*student.name, vec![None; units.len()]);
         let mut students: BTreeMap<_, _> = self.class().into_iter().map(empty).collect();
-        for graded in self.graded.iter().filter(|own| !own.entry.is_stray) {
+        for graded in self.graded.iter().filter(|graded| !graded.entry.is_stray) {
             let column = units.iter().position(|unit| std::ptr::eq(graded.entry.unit, *unit));
             if let Some((row, column)) = students.get_mut(&*graded.entry.student).zip(column) {
                 row[column] = Some(graded);
@@ -112,8 +113,10 @@ impl<'a> Marks<'a> {
         let (unit, record) = (graded.entry.unit, graded.record.as_ref().ok()?);
         let (mut items, mut remarks, mut hundredths) = (Vec::new(), remarks(graded, record), 0);
         for public in &record.public.requirements {
-            let item =
-                Item { public, hidden: record.hidden.iter().find(|own| own.name == public.name) };
+            let item = Item {
+                public,
+                hidden: record.hidden.iter().find(|outcome| outcome.name == public.name),
+            };
             let used = graded.marker.as_ref().and_then(|marker| marker.hints.get(&public.name));
             let costs = self.course.hint_costs.iter().take(used.map_or(0, |used| *used as usize));
             let cost = costs.sum::<u64>().min(100);
@@ -154,8 +157,9 @@ fn remarks(graded: &Graded<'_>, record: &Record) -> Vec<String> {
     if graded.marker.as_ref().is_some_and(|marker| marker.assignment != record.public.assignment) {
         remarks.push("the submission was started for another assignment".into());
     }
-    let failures = record.public.requirements.iter().filter_map(|own| own.failure.as_ref());
-    let lines = failures.flat_map(|own| own.facts.iter().chain(&own.story).chain([&own.sentence]));
+    let failures = record.public.requirements.iter().filter_map(|outcome| outcome.failure.as_ref());
+    let lines = failures
+        .flat_map(|failure| failure.facts.iter().chain(&failure.story).chain([&failure.sentence]));
     let mut lines = lines.chain(&record.refusal).map(|line| line.to_lowercase());
     if lines.any(|line| DENIED.iter().any(|words| line.contains(words))) {
         remarks.push("the program was denied access: in grading it has no network, and reads only its own files".into());

@@ -167,7 +167,7 @@ impl Roster {
     }
 
     fn with_distinct_names(mut self) -> Self {
-        let names: Vec<String> = self.students.iter().map(|own| own.name.clone()).collect();
+        let names: Vec<String> = self.students.iter().map(|student| student.name.clone()).collect();
         for student in &mut self.students {
             let has_namesake = 1 < names.iter().filter(|name| **name == student.name).count();
             if has_namesake && !student.id().is_empty() {
@@ -179,7 +179,7 @@ impl Roster {
 
     /// A name in the form that is compared. Accents and punctuation can be ignored only if the whole class is known.
     fn name_key(&self, name: &str) -> String {
-        let letters = name.nfkd().filter(|own| !('\u{300}'..='\u{36f}').contains(own));
+        let letters = name.nfkd().filter(|letter| !('\u{300}'..='\u{36f}').contains(letter));
         if self.sheet.is_some() { key(&letters.collect::<String>()) } else { same(name) }
     }
 
@@ -192,7 +192,9 @@ impl Roster {
             let places: BTreeSet<_> =
                 keys.iter().filter_map(|key| index.get(key)).flatten().collect();
             let students = places.into_iter().map(|at| &self.students[*at]);
-            students.filter(|own| !differ(&own.canvas_id, &sender.canvas_id)).collect::<Vec<_>>()
+            students
+                .filter(|student| !differ(&student.canvas_id, &sender.canvas_id))
+                .collect::<Vec<_>>()
         };
         let by_id = find(&self.by_id, sender.ids());
         if !by_id.is_empty() {
@@ -202,8 +204,8 @@ impl Roster {
         if by_name.is_empty() {
             by_name = find(&self.by_name, [self.name_key(&sender.name)].into());
         }
-        by_name.retain(|own| {
-            !differ(&own.email, &sender.email) && !differ(&own.number, &sender.number)
+        by_name.retain(|student| {
+            !differ(&student.email, &sender.email) && !differ(&student.number, &sender.number)
         });
         by_name
     }
@@ -218,7 +220,7 @@ fn same(text: &str) -> String {
 /// A name from a file. It is escaped if it is not printable.
 pub(super) fn printable(name: &[u8]) -> String {
     match str::from_utf8(name) {
-        Ok(text) if !text.contains(|own: char| own.is_control() || is_hidden(own)) => {
+        Ok(text) if !text.contains(|letter: char| letter.is_control() || is_hidden(letter)) => {
             text.nfc().collect()
         }
         _ => name.escape_ascii().to_string(),
@@ -227,10 +229,11 @@ pub(super) fn printable(name: &[u8]) -> String {
 
 /// A file name that is unique to the student, even on a file system that ignores case.
 pub(super) fn file_name(student: &str) -> String {
-    let is_plain = |own: char| own.is_ascii_alphanumeric() || "-_.@".contains(own);
-    let plain =
-        student.chars().map(|own| if is_plain(own) { own.to_ascii_lowercase() } else { '_' });
-    let plain: String = plain.skip_while(|own| "-.".contains(*own)).take(64).collect();
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "-_.@".contains(letter);
+    let plain = student
+        .chars()
+        .map(|letter| if is_plain(letter) { letter.to_ascii_lowercase() } else { '_' });
+    let plain: String = plain.skip_while(|letter| "-.".contains(*letter)).take(64).collect();
     if plain == student {
         return plain;
     }

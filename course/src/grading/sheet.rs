@@ -37,9 +37,10 @@ impl Sheet {
             let records = reader.from_reader(text.as_bytes()).into_records().flatten();
             let rows = records.map(|record| {
                 // The position is that of the empty lines before the record.
-                let (line, byte) = record.position().map_or((1, 0), |own| (own.line(), own.byte()));
+                let (line, byte) =
+                    record.position().map_or((1, 0), |position| (position.line(), position.byte()));
                 let empty =
-                    text.as_bytes()[byte as usize..].iter().take_while(|own| **own == b'\n');
+                    text.as_bytes()[byte as usize..].iter().take_while(|byte| **byte == b'\n');
                 let cells = record.iter().map(|cell| cell.trim().into()).collect();
                 Row { line: line + empty.count() as u64, cells }
             });
@@ -61,7 +62,7 @@ impl Sheet {
 
     /// The first column with one of these keys.
     pub(super) fn column(&self, keys: &[&str]) -> Option<usize> {
-        keys.iter().find_map(|key| self.keys.iter().position(|own| own == key))
+        keys.iter().find_map(|key| self.keys.iter().position(|known| known == key))
     }
 
     /// The cell in the first column with one of these keys. It is empty if there is none.
@@ -76,13 +77,13 @@ impl Sheet {
 
 /// The letters and digits of a text, in lower case.
 pub(super) fn key(text: &str) -> String {
-    text.chars().filter(|own| own.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+    text.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
 /// The text of a file in UTF-8, UTF-16, or else Windows-1252, which Excel writes in western languages.
 fn decode(path: &Path) -> Result<String, Error> {
     let bytes =
-        files::read_limited(path, MOST_BYTES).map_err(|own| Error::io("read", path, &own))?;
+        files::read_limited(path, MOST_BYTES).map_err(|error| Error::io("read", path, &error))?;
     if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
         return Err(Error::Other(format!("{} is a workbook: save it as CSV", path.display())));
     }

@@ -36,9 +36,9 @@ impl Moment {
     pub(super) fn parse(text: &str, due: Option<Self>) -> Result<Self, String> {
         let written = text.parse::<Datetime>().ok().or_else(|| standard(text)?.parse().ok());
         let offset = Offset::Custom { minutes: due.map_or(0, |due| due.offset) };
-        let written = written.map(|own| Datetime { offset: own.offset.or(Some(offset)), ..own });
+        let written = written.map(|time| Datetime { offset: time.offset.or(Some(offset)), ..time });
         written
-            .and_then(|own| own.try_into().ok())
+            .and_then(|time| time.try_into().ok())
             .ok_or_else(|| format!("{ADVICE}, not `{}`", one_line(text)))
     }
 
@@ -72,11 +72,12 @@ impl TryFrom<Datetime> for Moment {
 fn standard(text: &str) -> Option<String> {
     let text = text.to_lowercase();
     let (before, after) = text.split_once(':')?;
-    let numbers =
-        before.split(|own: char| !own.is_ascii_digit()).filter_map(|own| own.parse().ok());
+    let numbers = before
+        .split(|letter: char| !letter.is_ascii_digit())
+        .filter_map(|number| number.parse().ok());
     let is_named = |month: &&str| {
         before
-            .split(|own: char| !own.is_alphabetic())
+            .split(|letter: char| !letter.is_alphabetic())
             .any(|word| 3 <= word.len() && month.starts_with(word))
     };
     let named = MONTHS.iter().position(is_named).map(|at| at + 1);
@@ -89,8 +90,9 @@ fn standard(text: &str) -> Option<String> {
         }
         _ => return None,
     };
-    let rest =
-        after.trim_start_matches(|own: char| own.is_ascii_digit() || own == ':' || own == '.');
+    let rest = after.trim_start_matches(|letter: char| {
+        letter.is_ascii_digit() || letter == ':' || letter == '.'
+    });
     let (clock, rest) = (&after[..after.len() - rest.len()], rest.trim());
     let (hour, zone) = match (rest.strip_prefix("am"), rest.strip_prefix("pm")) {
         (Some(zone), _) => (hour % 12, zone),

@@ -54,7 +54,7 @@ impl Listing {
     /// Adds the uploads in `path`. With a `roster`, it also adds those of the downloads in it.
     fn add(&mut self, path: &Path, roster: Option<&Roster>) -> Result<(), Error> {
         let download = path.is_file().then(|| unpack(path).map(Arc::new)).transpose()?;
-        let folder = download.as_ref().map_or(path, |own| own.path());
+        let folder = download.as_ref().map_or(path, |unpacked| unpacked.path());
         let mut paths = children(folder)?;
         if let [wrapper] = &paths[..]
             && (roster.is_none() || download.is_some())
@@ -64,11 +64,12 @@ impl Listing {
             paths = children(wrapper)?;
         }
         let metadata = paths.iter().find(|path| path.ends_with(METADATA));
-        let read = |path: &PathBuf| read_text(path).map_err(|own| Error::io("read", path, &own));
+        let read =
+            |path: &PathBuf| read_text(path).map_err(|error| Error::io("read", path, &error));
         let described = metadata.map(read).transpose()?.map(|text| of_gradescope(&text));
         for path in paths.iter().filter(|path| !path.ends_with(METADATA)) {
             let name = name_of(path);
-            let known = described.iter().flatten().find(|own| own.file_name == name).cloned();
+            let known = described.iter().flatten().find(|upload| upload.file_name == name).cloned();
             let upload = if let Some(upload) = known.or_else(|| of_platform(&name)) {
                 upload
             } else if path.is_file() && ends_with(&name, ".csv") {
@@ -76,9 +77,9 @@ impl Listing {
                 continue;
             } else {
                 let ending =
-                    ENDINGS.into_iter().find(|own| path.is_file() && ends_with(&name, own));
+                    ENDINGS.into_iter().find(|ending| path.is_file() && ends_with(&name, ending));
                 let sender = Student::named(&name[..name.len() - ending.map_or(0, str::len)]);
-                let is_unknown = roster.is_some_and(|own| own.candidates(&sender).is_empty());
+                let is_unknown = roster.is_some_and(|roster| roster.candidates(&sender).is_empty());
                 if is_unknown && download.is_none() && is_download(path) {
                     self.add(path, None)?;
                     continue;
@@ -102,9 +103,9 @@ fn is_download(path: &Path) -> bool {
     } else {
         let top = names(path);
         let inner = if let [wrapper] = &top[..] { names(wrapper) } else { Vec::new() };
-        let below = inner.iter().map(|own| format!("{}/{}", name_of(&top[0]), name_of(own)));
+        let below = inner.iter().map(|child| format!("{}/{}", name_of(&top[0]), name_of(child)));
         if inner.is_empty() {
-            top.iter().map(|own| name_of(own)).collect()
+            top.iter().map(|child| name_of(child)).collect()
         } else {
             below.collect()
         }
@@ -120,7 +121,7 @@ fn is_download(path: &Path) -> bool {
 fn unpack(path: &Path) -> Result<Scratch, Error> {
     let invalid = |why: String| Error::Other(format!("cannot read {}: {why}", path.display()));
     let too_large = || invalid(format!("it has over {} GiB: unpack it", MOST_DOWNLOAD >> 30));
-    if (MOST_DOWNLOAD as u64) < path.metadata().map_or(0, |own| own.len()) {
+    if (MOST_DOWNLOAD as u64) < path.metadata().map_or(0, |metadata| metadata.len()) {
         return Err(too_large());
     }
     let archive = fs::read(path).map_err(|error| invalid(error.to_string()))?;
@@ -197,12 +198,12 @@ fn of_gradescope(metadata: &str) -> Vec<Upload> {
             _ => {}
         }
     }
-    for sender in uploads.iter_mut().flat_map(|own| &mut own.senders) {
+    for sender in uploads.iter_mut().flat_map(|upload| &mut upload.senders) {
         if sender.name.is_empty() {
             sender.name = sender.id().into();
         }
     }
-    uploads.retain(|own| !own.senders.is_empty());
+    uploads.retain(|upload| !upload.senders.is_empty());
     uploads
 }
 
@@ -210,14 +211,14 @@ fn of_gradescope(metadata: &str) -> Vec<Upload> {
 fn scalar(text: &str) -> String {
     let text =
         if text.starts_with('&') { text.split_once(' ').unwrap_or_default().1 } else { text };
-    let single = text.strip_prefix('\'').and_then(|own| own.strip_suffix('\''));
+    let single = text.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\''));
     let double = || serde_json::from_str(&text.replace("\\x", "\\u00")).ok();
-    let value = single.map(|own| own.replace("''", "'")).or_else(double);
+    let value = single.map(|inner| inner.replace("''", "'")).or_else(double);
     printable(value.as_deref().unwrap_or(text).as_bytes())
 }
 
 fn is_id(word: &str) -> bool {
-    word.starts_with(|first| first != '0') && word.bytes().all(|own| own.is_ascii_digit())
+    word.starts_with(|first| first != '0') && word.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// The entries of a folder in order, without those that operating systems leave.

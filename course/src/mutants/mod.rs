@@ -50,13 +50,16 @@ impl<'a> Sample<'a> {
     }
 
     fn draw(&self, mut changes: Vec<Change>) -> Vec<Change> {
-        let rank = |own: &Change| Digest::of(&(self.seed, &own.name)).ok().map(|own| own.bits());
+        let rank = |change: &Change| {
+            Digest::of(&(self.seed, &change.name)).ok().map(|digest| digest.bits())
+        };
         changes.sort_by_cached_key(rank);
         changes.truncate(self.size);
-        changes.retain(|own| {
-            self.parts.is_empty() || self.parts.iter().any(|part| own.name.contains(part))
+        changes.retain(|change| {
+            self.parts.is_empty() || self.parts.iter().any(|part| change.name.contains(part))
         });
-        changes.sort_by_cached_key(|own| (own.file.clone(), own.line, own.name.clone()));
+        changes
+            .sort_by_cached_key(|change| (change.file.clone(), change.line, change.name.clone()));
         changes
     }
 }
@@ -134,7 +137,7 @@ pub fn measure(
     }
     let (reference, reasons) = (assignment.reference()?, reasons::of(assignment)?);
     let changes = changes::of(&reference)?;
-    let stale = reasons.keys().filter(|name| changes.iter().all(|own| own.name != **name));
+    let stale = reasons.keys().filter(|name| changes.iter().all(|change| change.name != **name));
     let problems = stale.map(|name| format!("{} names no mutant: {name}", reasons::FILE)).collect();
     let all = changes.len();
     let changes = sample.draw(changes);
@@ -219,21 +222,26 @@ impl<'a> Trial<'a> {
         let with_one_seed = |whole: &Assignment, keeps: &dyn Fn(&Requirement) -> bool| {
             let mut part = whole.clone();
             part.requirements.retain(keeps);
-            for own in &mut part.requirements {
-                (own.seeds, own.explore, own.crash_points) = (1, None, false);
+            for requirement in &mut part.requirements {
+                (requirement.seeds, requirement.explore, requirement.crash_points) =
+                    (1, None, false);
             }
             part
         };
         // Other kinds judge all their seeds together.
-        let first = with_one_seed(&runs, &|own| matches!(own.kind, Kind::Safety | Kind::Liveness));
-        let hunts = with_one_seed(assignment, &|own| assignment.hunts.contains_key(&own.name));
+        let first = with_one_seed(&runs, &|requirement| {
+            matches!(requirement.kind, Kind::Safety | Kind::Liveness)
+        });
+        let hunts = with_one_seed(assignment, &|requirement| {
+            assignment.hunts.contains_key(&requirement.name)
+        });
         let limit = Some(PATIENCE + started.elapsed() * SLOWDOWN);
         Ok(Self { registry, reference, stages: [first, runs, hunts], limit })
     }
 
     fn mutant(&self, change: &Change, reason: Option<&String>) -> Result<Mutant, Error> {
         let (built, end) =
-            (change.apply(self.reference)?, self.limit.map(|own| Instant::now() + own));
+            (change.apply(self.reference)?, self.limit.map(|limit| Instant::now() + limit));
         let is_brief = reason.is_some() && end.is_some();
         let mut fate = Fate::Survived;
         for stage in &self.stages[..if is_brief { 1 } else { self.stages.len() }] {

@@ -29,6 +29,6 @@ pub(super) fn of(assignment: &Assignment) -> Result<BTreeMap<String, String>, Er
     let pairs = file
         .harmless
         .iter()
-        .flat_map(|own| own.mutants.iter().map(|name| (name.clone(), own.why.clone())));
+        .flat_map(|group| group.mutants.iter().map(|name| (name.clone(), group.why.clone())));
     Ok(pairs.collect())
 }

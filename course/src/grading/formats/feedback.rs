@@ -55,7 +55,7 @@ fn of_outcome(mark: &Mark<'_>, outcome: &Outcome, all: &[Outcome]) -> String {
         lines.extend(failure.story[skipped..].iter().map(|line| format!("  {line}")));
     }
     lines.extend(outcome.next.clone());
-    if let Some(failure) = cause(mark, outcome, all).and_then(|own| own.failure.as_ref()) {
+    if let Some(failure) = cause(mark, outcome, all).and_then(|cause| cause.failure.as_ref()) {
         let at = if failure.rule.is_some() { " --at violation" } else { "" };
         lines.push(match &failure.token {
             Some(token) => format!("repeat it: orrery tui {}{at}", shell_word(token)),
@@ -74,6 +74,7 @@ fn cause<'a>(mark: &Mark<'_>, outcome: &'a Outcome, all: &'a [Outcome]) -> Optio
         return Some(outcome);
     }
     let needs = &mark.unit.assignment.requirement(&outcome.name).ok()?.needs;
-    let unmet = all.iter().find(|own| own.verdict != Verdict::Pass && needs.contains(&own.name))?;
+    let unmet =
+        all.iter().find(|other| other.verdict != Verdict::Pass && needs.contains(&other.name))?;
     cause(mark, unmet, all)
 }

@@ -31,13 +31,15 @@ fn row(start: &[&str], marks: &Marks<'_>, cell: impl Fn(&Unit) -> String) -> Vec
 }
 
 pub(super) fn canvas(marks: &Marks<'_>) -> String {
-    let header =
-        marks.roster().and_then(|own| own.sheet.as_ref()).map_or(&[][..], |own| &own.header);
+    let header = marks
+        .roster()
+        .and_then(|roster| roster.sheet.as_ref())
+        .map_or(&[][..], |sheet| &sheet.header);
     // With its own heading, `TITLE (ID)`, Canvas fills the existing column without asking.
     let heading = |unit: &Unit| {
         let titles = [key(&unit.assignment.name), key(&unit.assignment.title)];
-        let is_own = |own: &&String| {
-            own.rsplit_once(" (").is_some_and(|(title, _)| titles.contains(&key(title)))
+        let is_own = |heading: &&String| {
+            heading.rsplit_once(" (").is_some_and(|(title, _)| titles.contains(&key(title)))
         };
         header.iter().find(is_own).unwrap_or(&unit.assignment.name).clone()
     };
@@ -47,9 +49,9 @@ pub(super) fn canvas(marks: &Marks<'_>) -> String {
             unit.assignment.points().to_string()
         }),
     ];
-    rows.extend(marks.points_after(|own| {
-        let login = if own.login.is_empty() { &own.email } else { &own.login };
-        vec![&own.name, &own.canvas_id, &own.number, login, &own.section]
+    rows.extend(marks.points_after(|student| {
+        let login = if student.login.is_empty() { &student.email } else { &student.login };
+        vec![&student.name, &student.canvas_id, &student.number, login, &student.section]
     }));
     csv(&rows)
 }
@@ -57,7 +59,9 @@ pub(super) fn canvas(marks: &Marks<'_>) -> String {
 /// Moodle finds a student by one of the three IDs, and not by name.
 pub(super) fn moodle(marks: &Marks<'_>) -> Option<String> {
     let start = ["Email address", "ID number", "Username", "Full name"];
-    let rows = marks.points_after(|own| vec![&own.email, &own.number, &own.login, &own.name]);
+    let rows = marks.points_after(|student| {
+        vec![&student.email, &student.number, &student.login, &student.name]
+    });
     let has_ids = rows.iter().any(|row| row[..3].iter().any(|id| !id.is_empty()));
     has_ids.then(|| {
         csv(&[vec![row(&start, marks, |unit| unit.assignment.name.clone())], rows].concat())

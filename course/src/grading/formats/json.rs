@@ -17,9 +17,11 @@ impl Marks<'_> {
         };
         let students = self.students().into_iter().map(|(student, row)| {
             let graded = row.iter().flatten();
-            let own = graded.map(|own| submission(own, self.mark(own).map(|mark| mark.points)));
-            let (own, total) = (own.collect::<Vec<_>>(), self.total(&row).and_then(number));
-            json!({ "student": student, "assignments": own, "total": total })
+            let submissions =
+                graded.map(|graded| submission(graded, self.mark(graded).map(|mark| mark.points)));
+            let (submissions, total) =
+                (submissions.collect::<Vec<_>>(), self.total(&row).and_then(number));
+            json!({ "student": student, "assignments": submissions, "total": total })
         });
         students.collect()
     }

@@ -47,26 +47,28 @@ impl Marks<'_> {
         files.insert("marks.xlsx".into(), gradebooks::workbook(self));
         files.extend(gradebooks::moodle(self).map(|text| ("moodle.csv".into(), text.into())));
         for (student, row) in self.students() {
-            let own = file_name(student);
-            files
-                .insert(format!("students/{own}/marks.md"), page::page(self, student, &row).into());
+            let stem = file_name(student);
+            files.insert(
+                format!("students/{stem}/marks.md"),
+                page::page(self, student, &row).into(),
+            );
             for graded in row.iter().flatten().filter(|graded| graded.error().is_some()) {
                 let path =
-                    format!("gradescope/{}/{own}/results.json", graded.entry.unit.assignment.name);
+                    format!("gradescope/{}/{stem}/results.json", graded.entry.unit.assignment.name);
                 files.insert(path, gradescope::without_mark(graded).into());
             }
             for mark in row.iter().flatten().filter_map(|graded| self.mark(graded)) {
                 let name = &mark.unit.assignment.name;
                 let results =
                     gradescope::results(&mark, self.course.has_hidden_test(&mark.unit.assignment));
-                files.insert(format!("gradescope/{name}/{own}/results.json"), results.into());
+                files.insert(format!("gradescope/{name}/{stem}/results.json"), results.into());
                 files.insert(
-                    format!("classroom/{name}/{own}.txt"),
+                    format!("classroom/{name}/{stem}.txt"),
                     classroom::outputs(&mark).into(),
                 );
                 for run in mark.items.iter().filter_map(|item| page::saved_run(&mark, item)) {
                     files.insert(
-                        format!("students/{own}/{name}/{}", run.path),
+                        format!("students/{stem}/{name}/{}", run.path),
                         run.text.clone().into(),
                     );
                 }

@@ -30,7 +30,10 @@ impl Marks<'_> {
                 notes.extend(losses(&mark, is_private));
             }
             notes.extend(
-                graded.resemblances.first().map(|own| format!("{}; see copies.txt", own.sentence)),
+                graded
+                    .resemblances
+                    .first()
+                    .map(|resemblance| format!("{}; see copies.txt", resemblance.sentence)),
             );
             let (assignment, student) = (&graded.entry.unit.assignment.name, &graded.entry.student);
             lines.extend(notes.iter().map(|note| format!("{assignment}/{student}: {note}\n")));
@@ -42,9 +45,17 @@ impl Marks<'_> {
     pub(super) fn copies(&self) -> String {
         let mut text = String::new();
         for Graded { entry, resemblances, .. } in self.graded {
-            for own in resemblances {
+            for resemblance in resemblances {
                 let name = &entry.unit.assignment.name;
-                text.extend([name, "/", &entry.student, " ", &own.sentence, "\n\n", &own.passages]);
+                text.extend([
+                    name,
+                    "/",
+                    &entry.student,
+                    " ",
+                    &resemblance.sentence,
+                    "\n\n",
+                    &resemblance.passages,
+                ]);
             }
         }
         text
@@ -52,14 +63,17 @@ impl Marks<'_> {
 
     fn irregularities(&self, graded: &Graded<'_>, mark: &Mark<'_>) -> Vec<String> {
         let mut notes = Vec::new();
-        let mut failures =
-            mark.items.iter().flat_map(Item::outcomes).filter_map(|own| own.failure.as_ref());
+        let mut failures = mark
+            .items
+            .iter()
+            .flat_map(Item::outcomes)
+            .filter_map(|outcome| outcome.failure.as_ref());
         if mark.record.reached_limit.is_some() {
             notes.push(String::from(
                 "it reached the time limit; if the machine was slow, raise `time_limit` and grade again",
             ));
         } else if failures
-            .any(|own| matches!(own.mishap, Some(Mishap::Limit | Mishap::NotDeterministic)))
+            .any(|failure| matches!(failure.mishap, Some(Mishap::Limit | Mishap::NotDeterministic)))
         {
             notes.push(format!(
                 "a program reached a limit or did not repeat its answers; if the machine was overloaded, remove {SAVED}/{}.json and grade again",
@@ -74,8 +88,10 @@ impl Marks<'_> {
             notes.push(format!("the files are the same as those of {}", other.entry.student));
         }
         let Entry { lateness, uploads, .. } = &graded.entry;
-        let is_from_canvas =
-            uploads.iter().flat_map(|own| &own.senders).any(|own| !own.canvas_id.is_empty());
+        let is_from_canvas = uploads
+            .iter()
+            .flat_map(|upload| &upload.senders)
+            .any(|sender| !sender.canvas_id.is_empty());
         if !lateness.has_time && 0 < lateness.days {
             notes.push(format!("Canvas marks it as late but has no time for it, so it counts one day: write the time into {TIMES}"));
         } else if !lateness.has_time && mark.unit.due.is_some() && !is_from_canvas {
@@ -98,7 +114,7 @@ fn losses(mark: &Mark<'_>, is_private: bool) -> Vec<String> {
             notes.extend(loss(item.public, false, is_private));
         }
         if let Some(hidden) =
-            item.hidden_loss().or(item.hidden.filter(|own| 0 < own.counts.unknown))
+            item.hidden_loss().or(item.hidden.filter(|outcome| 0 < outcome.counts.unknown))
         {
             notes.extend(loss(hidden, true, is_private));
         }

@@ -46,10 +46,11 @@ fn overview(mark: &Mark<'_>) -> String {
         "| requirement | points | verdict | public test | hidden seeds |\n|---|---|---|---|---|",
     )];
     for item in &mark.items {
-        let (own, hidden) = (item.counted(), item.hidden.map_or(0, |own| own.counts.seeds));
+        let (counted, hidden) =
+            (item.counted(), item.hidden.map_or(0, |outcome| outcome.counts.seeds));
         rows.push(format!(
             "| {} | {} of {} | {} | {} | {hidden} |",
-            own.name, own.points, own.possible, own.verdict, item.public.counts
+            counted.name, counted.points, counted.possible, counted.verdict, item.public.counts
         ));
     }
     rows.join("\n")
@@ -77,6 +78,6 @@ fn verbatim(text: &str) -> String {
 }
 
 fn escaped(text: &str) -> String {
-    let escape = |own| "\\`*_[]<>&#!~$".contains(own).then_some('\\');
-    text.chars().flat_map(|own| escape(own).into_iter().chain([own])).collect()
+    let escape = |letter| "\\`*_[]<>&#!~$".contains(letter).then_some('\\');
+    text.chars().flat_map(|letter| escape(letter).into_iter().chain([letter])).collect()
 }

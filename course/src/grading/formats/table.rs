@@ -11,11 +11,14 @@ impl Marks<'_> {
     pub fn rows(&self) -> Vec<Vec<String>> {
         let assignments = self.units().into_iter().map(|unit| &unit.assignment);
         let mut header = vec![String::from("student")];
-        let is_listed = self.roster().is_some_and(|own| own.sheet.is_some());
-        let ids: BTreeMap<_, _> = self.class().iter().map(|own| (&*own.name, own.id())).collect();
+        let is_listed = self.roster().is_some_and(|roster| roster.sheet.is_some());
+        let ids: BTreeMap<_, _> =
+            self.class().iter().map(|student| (&*student.name, student.id())).collect();
         let has_ids = is_listed && ids.iter().any(|(name, id)| !id.is_empty() && name != id);
         header.extend(has_ids.then(|| "id".into()));
-        header.extend(assignments.map(|own| format!("{} ({})", own.name, own.points())));
+        header.extend(
+            assignments.map(|assignment| format!("{} ({})", assignment.name, assignment.points())),
+        );
         header.push("total (%)".into());
         let mut rows = vec![header];
         for (student, row) in self.students() {
@@ -42,15 +45,15 @@ pub(super) fn requirements_csv(marks: &Marks<'_>) -> String {
     );
     for graded in marks.graded {
         for item in marks.mark(graded).into_iter().flat_map(|mark| mark.items) {
-            let own = item.counted();
+            let counted = item.counted();
             text += &line(&[
                 graded.entry.student.clone(),
                 graded.entry.unit.assignment.name.clone(),
-                own.name.clone(),
-                own.verdict.to_string(),
-                own.points.to_string(),
+                counted.name.clone(),
+                counted.verdict.to_string(),
+                counted.points.to_string(),
                 item.public.points.to_string(),
-                own.possible.to_string(),
+                counted.possible.to_string(),
             ]);
         }
     }

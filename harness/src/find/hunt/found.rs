@@ -43,11 +43,14 @@ impl Found {
         }
     }
 
-    /// The failing run as it was found.
-    pub(super) fn run(self) -> Result<(Case, Report), CaseError> {
-        match self.0 {
+    /// The failing run as it was found, with its report.
+    ///
+    /// # Errors
+    /// If the failure does not repeat, because the nodes are not deterministic.
+    pub fn run(&self) -> Result<(Case, Report), CaseError> {
+        match &self.0 {
             Find::Script(script) => script.written(),
-            Find::Run(run) => Ok(*run),
+            Find::Run(run) => Ok((**run).clone()),
         }
     }
 

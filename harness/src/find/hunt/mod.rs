@@ -68,19 +68,6 @@ pub struct Hunt {
     pub found: Option<(Case, Report)>,
 }
 
-impl Found {
-    /// The failing run as it was found, with its report. It can be [shrunk](Self::shrink) afterwards.
-    ///
-    /// # Errors
-    /// If the failure does not repeat, because the nodes are not deterministic.
-    pub fn whole(&self) -> Result<(Case, Report), CaseError> {
-        match &self.0 {
-            campaign::Find::Script(script) => script.written(),
-            campaign::Find::Run(run) => Ok((**run).clone()),
-        }
-    }
-}
-
 /// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.
 ///
 /// # Errors
@@ -96,7 +83,7 @@ pub fn hunt(
         (options.progress)(coverage.events(), coverage.steps());
         ControlFlow::Continue(())
     })?;
-    let found = found.map(Found::run).transpose()?;
+    let found = found.as_ref().map(Found::run).transpose()?;
     Ok(Hunt {
         runs: coverage.episodes(),
         events: coverage.events(),

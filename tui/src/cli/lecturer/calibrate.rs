@@ -24,10 +24,10 @@ pub(super) fn calibrate(
 /// The result of one assignment for `--json`.
 pub(in crate::cli) fn as_json(calibration: &Calibration, problems: &[String]) -> Json {
     let Calibration { reference, skeleton, wrong } = calibration;
-    let rejection = |own: &Rejection| {
+    let rejection = |rejection: &Rejection| {
         json!({
-            "solution": own.solution, "requirement": own.outcome.name,
-            "rejected": own.problem().is_none(), "seed": own.seed(),
+            "solution": rejection.solution, "requirement": rejection.outcome.name,
+            "rejected": rejection.problem().is_none(), "seed": rejection.seed(),
         })
     };
     json!({
@@ -50,9 +50,13 @@ fn all(
     for assignment in chosen(course.as_ref(), &arguments.assignments)? {
         let bar = bar(0, "testing {msg}", arguments.json);
         let options = Options {
-            seeds: &|own: &Requirement| (0..arguments.seeds.max(own.seeds)).collect(),
+            seeds: &|requirement: &Requirement| {
+                (0..arguments.seeds.max(requirement.seeds)).collect()
+            },
             verify_below: Some(VERIFIED_SEEDS),
-            progress: &|own| bar.set_message(format!("{}/{}", assignment.name, own.name)),
+            progress: &|requirement| {
+                bar.set_message(format!("{}/{}", assignment.name, requirement.name));
+            },
             jobs: super::jobs(arguments.jobs),
             stories: 0,
             ..Options::default()
@@ -78,8 +82,8 @@ fn chosen(course: Option<&Course>, names: &[String]) -> Result<Vec<Assignment>, 
         return Ok(of_course.cloned().collect());
     }
     let named = |name: &String| {
-        let own = of_course.clone().find(|own| own.name == *name);
-        own.cloned().map_or_else(|| Assignment::load(name), Ok)
+        let found = of_course.clone().find(|assignment| assignment.name == *name);
+        found.cloned().map_or_else(|| Assignment::load(name), Ok)
     };
     names.iter().map(named).collect()
 }
@@ -91,12 +95,15 @@ fn hidden_problem(
     assignment: &Assignment,
     options: Options<'_>,
 ) -> Result<Option<String>, Error> {
-    let seeds = &|own: &Requirement| course.hidden_seeds(assignment, own);
+    let seeds = &|requirement: &Requirement| course.hidden_seeds(assignment, requirement);
     let options = Options { seeds, verify_below: None, ..options };
     let results = evaluate(&cli.registry, assignment, &assignment.reference()?, &options)?;
-    Ok(results.requirements.iter().find_map(|own| {
-        let why = &own.failure.as_ref()?.sentence;
-        Some(format!("the reference loses points in `{}` with the hidden seeds: {why}", own.name))
+    Ok(results.requirements.iter().find_map(|outcome| {
+        let why = &outcome.failure.as_ref()?.sentence;
+        Some(format!(
+            "the reference loses points in `{}` with the hidden seeds: {why}",
+            outcome.name
+        ))
     }))
 }
 
@@ -120,9 +127,10 @@ fn report(
     ))?;
     for outcome in &reference.requirements {
         output.line(format!("  {}: {}", outcome.name, outcome.counts))?;
-        let own =
-            wrong.iter().filter(|own| own.outcome.name == outcome.name && own.problem().is_none());
-        for Rejection { solution, outcome } in own {
+        let rejections = wrong.iter().filter(|rejection| {
+            rejection.outcome.name == outcome.name && rejection.problem().is_none()
+        });
+        for Rejection { solution, outcome } in rejections {
             let seed = outcome.failure.as_ref().and_then(|failure| failure.seed);
             let place = seed.map(|seed| format!(" at seed {seed}")).unwrap_or_default();
             output.line(format!("    rejects {solution}{place}"))?;

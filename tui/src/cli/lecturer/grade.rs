@@ -25,7 +25,7 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         bar(entries.len() as u64, "{bar:30} {pos}/{len} submissions  {eta} left", arguments.json);
     let graded = grader.grade(&entries, super::jobs(arguments.jobs), &|| bar.inc(1));
     bar.finish_and_clear();
-    let resumed = graded.iter().filter(|own| own.is_resumed).count();
+    let resumed = graded.iter().filter(|submission| submission.is_resumed).count();
     Output::aside(&format!("submissions: {}, with saved results: {resumed}", graded.len()));
 
     let marks = Marks::new(&course, &graded);

@@ -23,12 +23,12 @@ fn list(output: &mut Output) -> Result<(), CliError> {
     let width = names.iter().map(|name| name.len()).max().unwrap_or(0);
     output.line(output.paint(Tone::Strong, &format!("{:width$}  points  hours  topic", "name")))?;
     for name in names {
-        let own = Assignment::load(name)?;
+        let assignment = Assignment::load(name)?;
         output.line(format!(
             "{name:width$}  {:>6}  {:>5}  {}",
-            own.points(),
-            own.hours,
-            own.title
+            assignment.points(),
+            assignment.hours,
+            assignment.title
         ))?;
     }
     output.line(format!("\nread one:   {command} assignment echo"))?;
@@ -41,9 +41,12 @@ fn describe(name: &str, output: &mut Output) -> Result<(), CliError> {
     output.line(assignment.handout().trim_end())?;
     let heading = format!("{} points, about {hours} h. {idea}", assignment.points());
     output.line(format!("\n{}", output.paint(Tone::Strong, &heading)))?;
-    let width = requirements.iter().map(|own| own.name.len()).max().unwrap_or(0);
-    for own in requirements {
-        output.line(format!("  {:width$}  {:>3}  {}", own.name, own.points, own.title))?;
+    let width = requirements.iter().map(|requirement| requirement.name.len()).max().unwrap_or(0);
+    for requirement in requirements {
+        output.line(format!(
+            "  {:width$}  {:>3}  {}",
+            requirement.name, requirement.points, requirement.title
+        ))?;
     }
     Ok(output.line(format!(
         "\nstart it:  {} assignment start {}",

@@ -27,8 +27,10 @@ pub(in crate::cli) fn new_assignment(
         });
     }
     let original = arguments.from.as_deref().map(Assignment::load).transpose()?;
-    let (folder, files) =
-        (Path::new(&arguments.name), original.map_or_else(Assignment::template, |own| own.files));
+    let (folder, files) = (
+        Path::new(&arguments.name),
+        original.map_or_else(Assignment::template, |assignment| assignment.files),
+    );
     if folder.exists() {
         return Err(new::exists(folder));
     }
@@ -63,7 +65,7 @@ fn check(
     })?;
     if let Some(outcome) = calibration.reference.first_failing() {
         report::failure(outcome, output)?;
-        if let Some(token) = outcome.failure.as_ref().and_then(|own| own.token.as_ref()) {
+        if let Some(token) = outcome.failure.as_ref().and_then(|failure| failure.token.as_ref()) {
             output.line(format!("  whole run:  {token}\n"))?;
         }
     }
@@ -86,10 +88,10 @@ fn check(
 }
 
 fn rejections(all: &[Rejection], output: &mut Output) -> Result<(), CliError> {
-    let width = all.iter().map(|own| own.solution.len()).max().unwrap_or(0);
-    for own in all {
-        let name = &own.outcome.name;
-        let fate = match own.seed().zip(own.outcome.failure.as_ref()) {
+    let width = all.iter().map(|rejection| rejection.solution.len()).max().unwrap_or(0);
+    for rejection in all {
+        let name = &rejection.outcome.name;
+        let fate = match rejection.seed().zip(rejection.outcome.failure.as_ref()) {
             Some((seed, failure)) => {
                 format!(
                     "fails `{name}` at seed {seed}: {}",
@@ -98,7 +100,7 @@ fn rejections(all: &[Rejection], output: &mut Output) -> Result<(), CliError> {
             }
             None => output.paint(Tone::Bad, &format!("is not rejected by `{name}`")),
         };
-        output.line(format!("  {:width$}  {fate}", own.solution))?;
+        output.line(format!("  {:width$}  {fate}", rejection.solution))?;
     }
     Ok(())
 }

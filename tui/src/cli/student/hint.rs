@@ -24,7 +24,7 @@ pub(super) fn hint(
             return Ok(Exit::AsExpected);
         };
         report::failure(&outcome, output)?;
-        if !arguments.again && outcome.failure.is_some_and(|own| own.is_slip()) {
+        if !arguments.again && outcome.failure.is_some_and(|failure| failure.is_slip()) {
             output
                 .line("Mend this first. The hints are about other mistakes, so none was used.")?;
             return Ok(Exit::AsExpected);

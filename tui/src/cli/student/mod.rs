@@ -38,7 +38,8 @@ pub(super) fn execute(cli: &Cli, command: &Command, output: &mut Output) -> Resu
 
 /// Builds the student's node if `case` runs it, so that a token runs the code as it is now.
 pub(super) fn build_for(case: &Case) -> Result<(), CliError> {
-    let is_own = Language::ALL.iter().any(|own| case.parameters["command"] == own.command());
+    let is_own =
+        Language::ALL.iter().any(|language| case.parameters["command"] == language.command());
     if is_own && Path::new(Marker::FILE).is_file() {
         here()?.build()?;
     }

@@ -25,14 +25,14 @@ pub(super) fn measure(
     bar.finish_and_clear();
     let measured = measured?;
     let Measurement { all, wrong, rejected, mutants, problems, .. } = &measured;
-    for own in mutants.iter().filter(|own| own.harmless.is_none()) {
-        let word = match own.fate {
+    for mutant in mutants.iter().filter(|mutant| mutant.harmless.is_none()) {
+        let word = match mutant.fate {
             Fate::Survived => "survives",
             Fate::Undecided => "too slow",
             _ => continue,
         };
         let word = output.paint(Tone::Doubtful, word);
-        output.line(format!("{word}  {}:{}  {}", own.file, own.line, own.name))?;
+        output.line(format!("{word}  {}:{}  {}", mutant.file, mutant.line, mutant.name))?;
     }
     let (tried, harmless) = (mutants.len(), mutants.len() - wrong);
     output.line(format!(

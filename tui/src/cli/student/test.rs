@@ -116,8 +116,10 @@ fn tell(results: &Results, arguments: &Test, output: &mut Output) -> Result<(), 
         report::failure(outcome, output)?;
         report::commands(outcome, output)?;
     }
-    let shown =
-        all.iter().take_while(|own| arguments.all || own.verdict != Verdict::Skipped).count();
+    let shown = all
+        .iter()
+        .take_while(|outcome| arguments.all || outcome.verdict != Verdict::Skipped)
+        .count();
     report::table(&all[..shown], output)?;
     let points = output
         .paint(Tone::Strong, &format!("{} of {} points.", results.points(), results.possible()));

@@ -147,7 +147,10 @@ fn names_are_only_text() {
     assert_eq!(class.shell("ls marks/students").lines().count(), names.len());
     let xml = class.read("marks/junit.xml");
     let xml = roxmltree::Document::parse(&xml).unwrap();
-    assert_eq!(xml.descendants().filter(|own| own.has_tag_name("failure")).count(), names.len());
+    assert_eq!(
+        xml.descendants().filter(|element| element.has_tag_name("failure")).count(),
+        names.len()
+    );
 }
 
 #[test]

@@ -8,7 +8,9 @@ use super::class::{Class, assert_has, node};
 const DUE: &str = "due = 2027-03-01T23:59:00+01:00";
 
 fn pack(files: &[(&str, &[u8])]) -> Vec<u8> {
-    zip::pack(&files.iter().map(|(path, own)| ((*path).into(), own.to_vec())).collect::<Files>())
+    zip::pack(
+        &files.iter().map(|(path, content)| ((*path).into(), content.to_vec())).collect::<Files>(),
+    )
 }
 
 /// A right and a wrong node, and the right one as a zip file.
@@ -51,8 +53,8 @@ fn a_download_of_canvas_becomes_its_gradebook() {
     let book = std::fs::read(class.path("marks/marks.xlsx")).unwrap();
     let sheet = &zip::unpack(&book, |_| true).unwrap()["xl/worksheets/sheet1.xml"];
     let sheet = roxmltree::Document::parse(str::from_utf8(sheet).unwrap()).unwrap();
-    let cells = |tag| sheet.descendants().filter(move |own| own.has_tag_name(tag));
-    assert!(cells("t").any(|own| own.text() == Some("007")));
+    let cells = |tag| sheet.descendants().filter(move |element| element.has_tag_name(tag));
+    assert!(cells("t").any(|cell| cell.text() == Some("007")));
     assert_eq!(cells("v").next().unwrap().text(), Some("10"));
 }
 

@@ -90,16 +90,23 @@ fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
 #[test]
 fn built_in_assignments_equal_their_folders_and_use_every_wrong_solution() {
     for name in Assignment::builtin_names() {
-        let own = Assignment::load(name).unwrap();
+        let assignment = Assignment::load(name).unwrap();
         let folder = format!("{}/../course/assignments/{name}", env!("CARGO_MANIFEST_DIR"));
-        assert!(Assignment::load(&folder).unwrap().files.keys().eq(own.files.keys()), "{name}");
-        let Some(wrong) = own.files.get("solutions/wrong.py") else { continue };
+        assert!(
+            Assignment::load(&folder).unwrap().files.keys().eq(assignment.files.keys()),
+            "{name}"
+        );
+        let Some(wrong) = assignment.files.get("solutions/wrong.py") else { continue };
         let lines = str::from_utf8(wrong).unwrap().lines();
         for (solution, _) in
             lines.filter_map(|line| line.strip_prefix("    \"")?.split_once("\": "))
         {
-            let mut rejected = own.requirements.iter().flat_map(|own| &own.rejects);
-            assert!(rejected.any(|own| own == solution), "{name} never tries {solution}");
+            let mut rejected =
+                assignment.requirements.iter().flat_map(|requirement| &requirement.rejects);
+            assert!(
+                rejected.any(|rejected_name| rejected_name == solution),
+                "{name} never tries {solution}"
+            );
         }
     }
 }

@@ -163,7 +163,10 @@ fn archives_of_other_tools_are_read_and_damaged_ones_refused() {
         let mut damaged = archive.clone();
         damaged[at] ^= 0xff;
         assert!(
-            zip::unpack(&damaged, |_| true).unwrap_or_default().values().all(|own| *own == [1])
+            zip::unpack(&damaged, |_| true)
+                .unwrap_or_default()
+                .values()
+                .all(|content| *content == [1])
         );
     }
 }
