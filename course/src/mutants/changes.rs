@@ -70,6 +70,8 @@ fn parse(files: &Files, file: &str) -> Result<Module, Error> {
         let why = printed.lines().next_back().unwrap_or_default();
         Error::Other(format!("cannot read solutions/{file}: {why}"))
     })?;
-    module.changes.iter_mut().for_each(|change| change.file = file.into());
+    for change in &mut module.changes {
+        change.file = file.into();
+    }
     Ok(module)
 }
