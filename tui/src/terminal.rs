@@ -11,6 +11,7 @@ fn variable(name: &str) -> Option<String> {
 }
 
 /// Whether a stream gets colours.
+#[cfg(feature = "cli")]
 pub(crate) fn has_colour(stream: &impl IsTerminal) -> bool {
     wants_colour(&variable, stream.is_terminal())
 }

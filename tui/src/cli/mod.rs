@@ -6,6 +6,7 @@ mod args;
 mod bench;
 mod bugs;
 mod check;
+mod clocks;
 mod compare;
 mod digits;
 mod environment;

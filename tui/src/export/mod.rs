@@ -30,6 +30,7 @@ use crate::ui::app::press;
 use crate::ui::key::Key;
 use crate::ui::model::Model;
 
+#[cfg(feature = "cli")]
 pub(crate) use figure::SERIES;
 pub use screen::text as screen_text;
 

@@ -31,7 +31,6 @@ pub mod frame;
 pub mod index;
 #[doc(hidden)]
 pub mod interventions;
-#[doc(hidden)]
 pub mod keep;
 #[doc(hidden)]
 pub mod key;
@@ -56,7 +55,6 @@ pub mod panes;
 mod phrase;
 #[doc(hidden)]
 pub mod picker;
-#[doc(hidden)]
 pub mod place;
 mod predict;
 #[doc(hidden)]
@@ -69,7 +67,6 @@ pub mod signals;
 pub mod signs;
 #[doc(hidden)]
 pub mod text;
-#[doc(hidden)]
 pub mod theme;
 #[doc(hidden)]
 pub mod update;
@@ -94,7 +91,7 @@ use lesson::LessonApp;
 use model::{Model, Settings};
 use picker::Picker;
 use screen::{Screen, guarded};
-use theme::Tone;
+use theme::{ThemeName, Tone};
 use update::Command;
 
 #[doc(inline)]
@@ -115,14 +112,10 @@ pub struct Files {
 
 /// Finds the lesson with this name, or returns its errors.
 pub type Lessons = Rc<dyn Fn(&str) -> Result<Prepared, String>>;
-#[doc(inline)]
 pub use keep::Keeper;
 #[doc(inline)]
 pub use picker::PickerEntry;
-#[doc(inline)]
 pub use place::Place;
-#[doc(inline)]
-pub use theme::ThemeName;
 
 /// The number of events to make at a time before the start position is reached.
 const BIT: u64 = 4_096;

@@ -1,6 +1,6 @@
 //! `orrery bench`: measures the cost of a message, of a jump in a long run, and of a state of a model.
 
-pub(super) mod meter;
+mod meter;
 mod process;
 mod seek;
 mod states;

@@ -3,9 +3,10 @@
 use orrery_harness::{Registry, Session};
 use orrery_scenarios::Scenario;
 
-use super::meter::{clock_ns, decimal, resident_bytes};
+use super::meter::{decimal, resident_bytes};
 use crate::cli::CliError;
 use crate::cli::args::Bench;
+use crate::cli::clocks::clock_ns;
 use crate::cli::output::Output;
 use crate::cli::story::grouped;
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::searches::Searches;
 use super::table::run;
 use crate::cli::args::Which;
-use crate::cli::bench::meter::spent_ns;
+use crate::cli::clocks::spent_ns;
 use crate::cli::output::Output;
 use crate::cli::resolve::{Resolved, resolve};
 use crate::cli::shrink::search;

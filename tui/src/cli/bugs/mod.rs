@@ -4,7 +4,7 @@ mod costs;
 mod searches;
 mod sizes;
 mod table;
-#[cfg(test)]
+#[cfg(all(test, feature = "builtin"))]
 mod tests;
 
 use orrery_harness::report::{Failure, FailureKind};
