@@ -10,6 +10,7 @@ mod messages;
 mod progress;
 mod properties;
 mod recordings;
+mod released_names;
 mod runs;
 mod sessions;
 mod shrinking;
