@@ -233,7 +233,7 @@ impl<'a> Serializer for Feeder<'a> {
     }
     fn serialize_seq(self, len: Option<usize>) -> Result<Parts<'a>, DigestError> {
         // A sequence of unknown length is followed by its length instead.
-        self.0.word(len.unwrap_or(usize::MAX) as u64);
+        self.0.word(len.map_or(u64::MAX, |len| len as u64));
         Ok(Parts { digest: self.0, unknown: len.is_none().then_some(0) })
     }
     #[inline]
