@@ -21,6 +21,10 @@ mod heard {
 /// The panic's message, and file and line.
 pub(crate) fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     static HOOK: Once = Once::new();
+    if cfg!(panic = "abort") {
+        // Nothing can be caught, so the usual hook must tell of the panic.
+        return Ok(call());
+    }
     HOOK.call_once(install);
     let outer = heard::IS_CATCHING.replace(true);
     let result = catch_unwind(AssertUnwindSafe(call));

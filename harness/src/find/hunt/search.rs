@@ -95,6 +95,9 @@ impl<'a> Search<'a> {
         watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
     ) -> Result<(Coverage, Option<Found>), CaseError> {
         let mut coverage = std::mem::take(&mut self.coverage);
+        if cfg!(target_family = "wasm") {
+            return self.run_without_threads(coverage, watch);
+        }
         let budgets = Mutex::new(self.budgets().skip(coverage.campaigns() as usize));
         // Campaigns after the first one that fails do not matter.
         let (last, is_stopped) = (AtomicU64::new(u64::MAX), AtomicBool::new(false));
@@ -141,6 +144,22 @@ impl<'a> Search<'a> {
             let find = waiting.into_values().flatten().find_map(|(_, find)| find);
             Ok((coverage, find.map(Found)))
         })
+    }
+
+    /// Has the same result as the threads. `watch` is called only between campaigns.
+    fn run_without_threads(
+        &self,
+        mut coverage: Coverage,
+        watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
+    ) -> Result<(Coverage, Option<Found>), CaseError> {
+        for (number, budget) in self.budgets().skip(coverage.campaigns() as usize) {
+            let (covered, find) = self.campaign(number, Campaign::new(budget, &|| false))?;
+            coverage.add(covered);
+            if find.is_some() || watch(&coverage).is_break() {
+                return Ok((coverage, find.map(Found)));
+            }
+        }
+        Ok((coverage, None))
     }
 
     /// The numbers of this shard's campaigns, with their events. Each length gets the same share of all events, because
