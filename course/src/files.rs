@@ -128,6 +128,10 @@ impl Scratch {
     /// Returns an error if the folder cannot be written.
     pub fn with(files: &Files) -> Result<Self, Error> {
         static NEXT: AtomicU64 = AtomicU64::new(0);
+        #[cfg(target_family = "wasm")]
+        if let Some(path) = orrery_sandbox::page::write(files) {
+            return Ok(Self { path, _cleanup: Cleanup });
+        }
         let parent = std::env::temp_dir();
         let parent = parent.canonicalize().map_err(|error| Error::io("use", &parent, &error))?;
         let builder = &mut DirBuilder::new();

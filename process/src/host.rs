@@ -37,7 +37,7 @@ pub(crate) struct Shared {
     tape: Mutex<Option<(String, Tape)>>,
     /// The moment after which no program is waited for.
     #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
-    pub end: OnceLock<std::time::Instant>,
+    pub end: OnceLock<orrery_sandbox::Instant>,
 }
 
 impl Processes {

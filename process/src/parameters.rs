@@ -231,6 +231,9 @@ impl Words {
         if words.is_empty() {
             return Err(String::from("the command is empty: write one such as `python3 node.py`"));
         }
+        #[cfg(target_family = "wasm")]
+        let absolute = |word| orrery_sandbox::page::locate(folder, word);
+        #[cfg(not(target_family = "wasm"))]
         let absolute = |word: String| match std::path::absolute(folder.join(&word)) {
             Ok(path) if word.contains(['.', '/']) && path.exists() => path.display().to_string(),
             _ => word,

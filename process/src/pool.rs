@@ -18,7 +18,7 @@ pub struct Pool(Arc<Processes>);
 impl Pool {
     /// A pool that waits for no program after `end`. A run that is not over by then reaches a limit.
     #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
-    pub fn until(end: std::time::Instant) -> Self {
+    pub fn until(end: orrery_sandbox::Instant) -> Self {
         let pool = Self::default();
         pool.0.shared.end.get_or_init(|| end);
         pool

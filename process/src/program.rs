@@ -3,9 +3,8 @@
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
-use std::time::Instant;
 
-use orrery_sandbox::{Launch, Process, Silence};
+use orrery_sandbox::{Instant, Launch, Process, Silence};
 use orrery_sim::Duration;
 
 use crate::breach::Breach;

@@ -3,19 +3,25 @@
 //! A [`Process`] has no network, writes only in its own folder, stays within its [`Limits`], and
 //! ends with the program that started it. [`gaps`] says which of these the system cannot enforce.
 
-#![expect(clippy::disallowed_types, reason = "real processes have deadlines on the wall clock")]
+#![cfg_attr(
+    not(target_family = "wasm"),
+    expect(clippy::disallowed_types, reason = "real processes have deadlines on the wall clock")
+)]
 
+#[cfg(target_family = "wasm")]
+pub mod page;
 #[cfg(unix)]
 mod unix;
-#[cfg(not(unix))]
-mod unsupported;
 
 use std::path::PathBuf;
 
+#[cfg(target_family = "wasm")]
+pub use page::{Cleanup, Instant, Process, gaps, restricts_reads, share, wait_for_any};
+/// The clock of deadlines.
+#[cfg(not(target_family = "wasm"))]
+pub use std::time::Instant;
 #[cfg(unix)]
 pub use unix::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
-#[cfg(not(unix))]
-pub use unsupported::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
 
 /// The command, environment and restrictions of a process to start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

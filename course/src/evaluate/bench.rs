@@ -23,7 +23,7 @@ pub(super) struct Bench<'a> {
     pub tests: &'a Path,
     pub options: Options<'a>,
     /// The end of the time limit, if there is one.
-    pub end: Option<std::time::Instant>,
+    pub end: Option<orrery_sandbox::Instant>,
 }
 
 /// The description of a run, with the same information as its token.

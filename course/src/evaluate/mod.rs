@@ -12,10 +12,10 @@ mod task;
 mod trials;
 
 use std::num::NonZero;
-use std::time::Instant;
 
 use orrery_harness::Registry;
 use orrery_process::Pool;
+use orrery_sandbox::Instant;
 use orrery_scenarios::Override;
 
 use crate::assignment::Answer;

@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::time::Instant;
 
 use orrery_harness::Registry;
+use orrery_sandbox::Instant;
 use orrery_scenarios::Token;
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,9 @@
 #![expect(clippy::disallowed_types, reason = "only the wall clock can tell that a compiler hangs")]
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use orrery_sandbox::{Launch, Limits, Process, Reads, Silence};
+use orrery_sandbox::{Instant, Launch, Limits, Process, Reads, Silence};
 use orrery_scenarios::Override;
 
 use crate::assignment::Answer;

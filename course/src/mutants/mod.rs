@@ -6,10 +6,11 @@ mod reasons;
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use orrery_harness::Registry;
 use orrery_harness::sim::Digest;
+use orrery_sandbox::Instant;
 use serde::Serialize;
 
 use crate::assignment::{Answer, Kind};

@@ -119,11 +119,11 @@ def serve() -> None:
     """Judges runs until the input ends."""
     verdicts, sys.stdout = sys.stdout, sys.stderr
     for line in sys.stdin.buffer:
-        raw = json.loads(line)
-        print(json.dumps(_judge(Run(raw), raw["run"]["rules"] or list(_rules))), file=verdicts, flush=True)
+        print(json.dumps(_judge(json.loads(line))), file=verdicts, flush=True)
 
 
-def _judge(run: Run, names: list[str]) -> dict[str, Any]:
+def _judge(raw: dict[str, Any]) -> dict[str, Any]:
+    run, names = Run(raw), raw["run"]["rules"] or list(_rules)
     doubts = [] if names else ["the checker has no rules: mark a function with `@rule(NAME)`"]
     for name in names:
         if name not in _rules:
