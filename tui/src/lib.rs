@@ -100,13 +100,15 @@
 #[cfg(feature = "cli")]
 pub mod cli;
 pub mod export;
+#[cfg(not(target_family = "wasm"))]
 mod terminal;
 pub mod ui;
 
-use std::sync::Arc;
-
-use orrery_harness::definition::{ConfigOf, Testable};
-use orrery_harness::property::PropertyTest;
+#[cfg(not(target_family = "wasm"))]
+use orrery_harness::{
+    definition::{ConfigOf, Testable},
+    property::PropertyTest,
+};
 
 #[cfg(feature = "cli")]
 pub use cli::Cli;
@@ -121,6 +123,7 @@ pub mod prelude {
 
 /// Like [`orrery_harness::sweep()`]. In addition, if a test fails and `ORRERY_TUI=1` is set, the debugger opens with
 /// the smallest failing run.
+#[cfg(not(target_family = "wasm"))]
 #[track_caller]
 pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
     let options =
@@ -129,5 +132,5 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         let shown = ui::run(session, &options(), ui::Files::default());
         shown.map_err(|error| error.to_string())
     };
-    orrery_harness::sweep(config).viewer(Arc::new(view))
+    orrery_harness::sweep(config).viewer(std::sync::Arc::new(view))
 }

@@ -48,7 +48,7 @@ pub(super) fn export(model: &mut Model, range: RangeInclusive<u64>) -> String {
 }
 
 /// The escape sequences that show this screen, whatever the terminal showed before.
-fn screen(buffer: &Buffer) -> String {
+pub(super) fn screen(buffer: &Buffer) -> String {
     let mut text = String::from("\x1b[H");
     let mut style = None;
     for y in buffer.area.top()..buffer.area.bottom() {

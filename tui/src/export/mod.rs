@@ -12,6 +12,9 @@ mod film;
 mod html;
 mod jsonl;
 mod mermaid;
+#[cfg(target_family = "wasm")]
+#[doc(hidden)]
+pub mod page;
 mod perfetto;
 mod rust_test;
 mod screen;

@@ -1,7 +1,7 @@
 //! The debugger in the terminal: a cursor over a run, and panes that show the world at the cursor.
 
 // One table (`keys::KEYS`) maps keys to actions, `update` applies them to the `Model`, and `view` draws the model into a
-// buffer. Only `screen` and `signals` use a terminal, so everything else works alike in a test and on a screen.
+// buffer. Only `in_terminal`, `screen` and `signals` use a terminal, so the rest also works in a test and in a browser.
 // The modules are public because they were released, and for the tests.
 
 #[doc(hidden)]
@@ -27,6 +27,8 @@ pub mod exploration;
 pub mod find;
 #[doc(hidden)]
 pub mod frame;
+#[cfg(not(target_family = "wasm"))]
+mod in_terminal;
 #[doc(hidden)]
 pub mod index;
 #[doc(hidden)]
@@ -59,8 +61,10 @@ pub mod place;
 mod predict;
 #[doc(hidden)]
 pub mod prompt;
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub mod screen;
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub mod signals;
 #[doc(hidden)]
@@ -75,7 +79,7 @@ pub mod view;
 #[doc(hidden)]
 pub mod watches;
 
-use std::io::{self, IsTerminal as _};
+use std::io;
 use std::path::Path;
 use std::rc::Rc;
 
@@ -83,17 +87,18 @@ use orrery_harness::session::Session;
 use orrery_harness::sweep::{Follower, ProgressError, is_progress};
 use orrery_scenarios::lesson::Prepared;
 
-use crate::terminal;
-
 use app::{Console, drive};
 use dashboard::{Dashboard, FAILURES};
 use lesson::LessonApp;
 use model::{Model, Settings};
 use picker::Picker;
-use screen::{Screen, guarded};
 use theme::{ThemeName, Tone};
 use update::Command;
 
+#[cfg(feature = "cli")]
+pub(crate) use in_terminal::present;
+#[cfg(not(target_family = "wasm"))]
+pub use in_terminal::{follow, pick, run, run_beside, take_lesson};
 #[doc(inline)]
 pub use model::{Exporter, Saved, Saver};
 
@@ -134,21 +139,6 @@ pub struct Options {
 }
 
 impl Options {
-    /// The options that the environment determines: colours, and whether the terminal and its locale support the
-    /// symbols.
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "it decides how a run looks, not what happens in it"
-    )]
-    pub fn from_environment() -> Self {
-        let of = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
-        let locale = of("LC_ALL").or_else(|| of("LC_CTYPE")).or_else(|| of("LANG"));
-        let is_plain = of("TERM").as_deref() == Some("linux");
-        let has_signs =
-            locale.is_none_or(|locale| locale.to_lowercase().replace('-', "").contains("utf8"));
-        Self { no_color: terminal::is_plain(), ascii: is_plain || !has_signs, ..Self::default() }
-    }
-
     fn settings(&self, has_picker: bool) -> Settings {
         let fallback = if self.no_color { ThemeName::Mono } else { ThemeName::Dark };
         let theme = self.theme.unwrap_or(fallback);
@@ -181,105 +171,6 @@ pub enum UiError {
     /// The terminal failed.
     #[error("the terminal failed: {0}")]
     Terminal(#[from] io::Error),
-}
-
-/// Opens the debugger on `session`, and returns when the user closes it.
-///
-/// # Errors
-/// If the output is not a terminal, if the terminal fails, or if the start position does not exist.
-pub fn run(session: Box<dyn Session>, options: &Options, files: Files) -> Result<(), UiError> {
-    run_beside(session, vec![], options, files)
-}
-
-/// Like [`run`], with other runs for comparison.
-///
-/// # Errors
-/// As [`run`].
-pub fn run_beside(
-    session: Box<dyn Session>,
-    beside: Vec<Box<dyn Session>>,
-    options: &Options,
-    files: Files,
-) -> Result<(), UiError> {
-    present(session, beside, options, files, |_| {})
-}
-
-/// Like [`run_beside`]. `prepare` first sets the debugger up, for example with [`Model::predict`].
-pub(crate) fn present(
-    session: Box<dyn Session>,
-    beside: Vec<Box<dyn Session>>,
-    options: &Options,
-    files: Files,
-    prepare: impl FnOnce(&mut Model),
-) -> Result<(), UiError> {
-    let mut model = Model::new(session, options.settings(false)).with_files(files);
-    prepare(&mut model);
-    let mut model = at_start(model, options)?;
-    for session in beside {
-        model.open_beside(session);
-    }
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
-        let driven = drive(&mut model, &mut screen);
-        model.keep();
-        driven?;
-        Ok(())
-    })
-}
-
-/// Opens the debugger on the run of a lesson, with the lesson beside it.
-///
-/// # Errors
-/// If the output is not a terminal, if the terminal fails, or if the run cannot be made.
-pub fn take_lesson(lesson: Prepared, options: &Options, files: Files) -> Result<(), UiError> {
-    let app = LessonApp::new(lesson, options.settings(false), |model| model.with_files(files));
-    let mut app = app.map_err(UiError::Run)?;
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
-        drive(&mut app, &mut screen)?;
-        Ok(())
-    })
-}
-
-/// Shows the sweep that writes the progress file `path`, until the user closes it. `open` opens its runs by their
-/// tokens.
-///
-/// # Errors
-/// If the output is not a terminal, if the terminal fails, or if the file does not belong to a sweep.
-pub fn follow(
-    path: &Path,
-    options: &Options,
-    files: Files,
-    mut open: impl FnMut(&str) -> Result<Box<dyn Session>, String>,
-) -> Result<(), UiError> {
-    let sweep = Follower::open(path, FAILURES)?;
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
-        let mut dashboard = Dashboard::new(Box::new(sweep), options.settings(false));
-        dashboard::watch(&mut dashboard, options, &mut screen, (&mut open, files))?;
-        Ok(())
-    })
-}
-
-/// Shows the list of `entries` and opens the chosen one with `open`. Closing it returns to the list.
-///
-/// # Errors
-/// If the output is not a terminal, or if the terminal fails. Errors of `open` are shown to the user.
-pub fn pick(
-    entries: Vec<PickerEntry>,
-    options: &Options,
-    files: Files,
-    mut open: impl FnMut(&str) -> Result<Box<dyn Session>, String>,
-) -> Result<(), UiError> {
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
-        let mut picker = Picker::new(entries, options.settings(true));
-        Ok(choose(&mut picker, options, &mut screen, (&mut open, files))?)
-    })
 }
 
 /// Opens what has that name, or says why not.
@@ -356,16 +247,6 @@ pub fn choose(
                 picker.settings.theme = model.settings.theme;
             }
         }
-    }
-}
-
-fn check_terminal() -> Result<(), UiError> {
-    match (io::stdout().is_terminal(), terminal::has_screen()) {
-        (false, _) => Err(UiError::NotATerminal),
-        (true, true) => Ok(()),
-        (true, false) => Err(UiError::Terminal(io::Error::other(
-            "a dumb terminal (`TERM=dumb`) cannot show the debugger: `orrery run` reports in text",
-        ))),
     }
 }
 

@@ -30,8 +30,6 @@ pub enum Command {
 
 /// The milliseconds between two ticks.
 pub const TICK_MILLIS: u64 = 33;
-/// How much of this time is for making the rest of an incomplete run and for searching it.
-const WORKING_MILLIS: u64 = 20;
 /// The number of events to make between two checks of the time.
 const BIT: u64 = 256;
 /// How many events Ctrl-d and Ctrl-u move.
@@ -246,30 +244,42 @@ fn play(model: &mut Model, action: &Action) {
     }
 }
 
-/// Makes more of an incomplete run and searches for breakpoints, for a time too short to notice.
+/// Works for a time too short to notice.
+#[cfg(not(target_family = "wasm"))]
 #[expect(
     clippy::disallowed_types,
     reason = "how much is made at a time depends on the machine, what is made does not"
 )]
 fn work(model: &mut Model) {
+    /// How much of a tick is for work.
+    const WORKING_MILLIS: u64 = 20;
     let end = std::time::Instant::now() + std::time::Duration::from_millis(WORKING_MILLIS);
     while model.is_busy() && std::time::Instant::now() < end {
-        if model.is_making() {
-            model.make(BIT);
-        }
-        if model.is_revealing() {
-            model.reveal();
-        }
-        model.look_on(BIT);
-        // The run itself comes first.
-        if model.drawn.is_under_way() && !model.is_making() {
-            model.draw_on(BIT);
-        }
-        if model.exploration.is_some() && !model.is_making() {
-            model.explore_on();
-        }
-        model.compare_on();
+        work_once(model);
     }
+}
+
+// In a browser, only the page has a clock. It repeats the tick instead.
+#[cfg(target_family = "wasm")]
+use work_once as work;
+
+/// Makes a few more events of an incomplete run, and searches a few for breakpoints.
+fn work_once(model: &mut Model) {
+    if model.is_making() {
+        model.make(BIT);
+    }
+    if model.is_revealing() {
+        model.reveal();
+    }
+    model.look_on(BIT);
+    // The run itself comes first.
+    if model.drawn.is_under_way() && !model.is_making() {
+        model.draw_on(BIT);
+    }
+    if model.exploration.is_some() && !model.is_making() {
+        model.explore_on();
+    }
+    model.compare_on();
 }
 
 /// Plays for one tick. Stops at the end, at a violation and at a breakpoint.
