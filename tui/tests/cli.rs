@@ -563,3 +563,14 @@ fn tables_show_the_digits_of_small_numbers() {
         assert!(text.contains(" 0.0000123"), "{text}");
     }
 }
+
+#[test]
+fn a_link_names_the_run_its_violation_and_the_site() {
+    let link = |more: &[&str]| orrery(&[&["link", "raft/figure-8", "--bug", "R1"], more].concat());
+    let text = out(&link(&["--site", "https://lab.example/ds/#run=ping/hello"]));
+    assert!(text.starts_with("https://lab.example/ds/#run=raft/figure-8@8+bug=R1~"), "{text}");
+    assert!(text.ends_with("&at=141\n"), "{text}");
+    for wrong in [["--site", "lab.example"], ["--at", "9999"]] {
+        assert_eq!(link(&wrong).status.code(), Some(2), "{wrong:?}");
+    }
+}

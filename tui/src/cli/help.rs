@@ -11,7 +11,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Learn", &["list", "lesson", "assignment", "test", "hint", "hand-in"]),
     ("Run", &["run", "replay", "compare", "answers", "new"]),
     ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check"]),
-    ("Inspect", &["tui", "why", "inevitable", "export"]),
+    ("Inspect", &["tui", "why", "inevitable", "export", "link"]),
     ("Teach", &["course", "grade"]),
     ("Maintain", &["verify-determinism", "bugs", "bench", "schema", "completions", "man"]),
 ];
@@ -31,8 +31,8 @@ const FILE_EXAMPLES: Examples = [
 ];
 
 /// The commands that need the built-in protocols.
-const NEED_BUILTIN: [&str; 7] =
-    ["answers", "assignment", "test", "hint", "hand-in", "course", "grade"];
+const NEED_BUILTIN: [&str; 8] =
+    ["answers", "link", "assignment", "test", "hint", "hand-in", "course", "grade"];
 
 /// The commands that start a test of Maelstrom. The others take its settings too, but usually from a token.
 const START_TESTS: [&str; 4] = ["run", "sweep", "hunt", "tui"];

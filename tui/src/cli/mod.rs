@@ -20,6 +20,7 @@ mod kept;
 mod lecturer;
 mod lesson;
 mod lesson_text;
+mod link;
 mod list;
 mod meanwhile;
 mod new;
@@ -223,6 +224,7 @@ impl Cli {
             #[cfg(feature = "builtin")]
             Some(Command::Bench(bench)) => bench::bench(self, &bench, output),
             Some(Command::Export(export)) => export::export(self, &export, output),
+            Some(Command::Link(link)) => link::link(self, &link, output),
             Some(Command::Why(why)) => why::why(self, &why, output),
             Some(Command::Inevitable(which)) => inevitable::inevitable(self, &which, output),
             Some(Command::Tui(tui)) => tui::tui(self, &tui, output),

@@ -31,6 +31,18 @@ pub(in crate::cli) struct Export {
 }
 
 #[derive(Debug, Args)]
+pub(in crate::cli) struct Link {
+    #[command(flatten)]
+    pub which: Which,
+    /// Where the page opens: an event's number, a time such as 1.2s, `violation`, `end` or `start` [default: the violation, or else the start]
+    #[arg(long, value_name = "PLACE", value_parser = place)]
+    pub at: Option<Place>,
+    /// The address of the lab [default: the variable `ORRERY_SITE`, or else a server on this machine at port 8000]
+    #[arg(long, value_name = "URL")]
+    pub site: Option<String>,
+}
+
+#[derive(Debug, Args)]
 pub(in crate::cli) struct Why {
     #[command(flatten)]
     pub which: Which,

@@ -17,7 +17,7 @@ use orrery_scenarios::Override;
 #[cfg(feature = "builtin")]
 pub(super) use bench::{Bench, Measured};
 pub(super) use find::{Check, ExpectedFinding, Explore, Hunt, Merge, Shrink, Sweep, System};
-pub(super) use inspect::{Class, Export, Inevitable, Tui, Why};
+pub(super) use inspect::{Class, Export, Inevitable, Link, Tui, Why};
 pub(super) use maintain::{Bugs, Verify};
 pub(super) use run::{Answers, Compare, Replay, Run};
 #[cfg(feature = "builtin")]
@@ -76,6 +76,8 @@ pub(super) enum Command {
     Bench(Bench),
     /// Write a run as a picture, a trace, a log, a test or a page
     Export(Export),
+    /// Print the address of a run in the lab for browsers
+    Link(Link),
     /// Show what caused an event of a run
     Why(Why),
     /// Estimate from which event on a failing run was bound to fail
