@@ -1,0 +1,133 @@
+// An assignment: its handout, the student's files, and the buttons that test and download them.
+
+import { indentWithTab } from "@codemirror/commands";
+import { python } from "@codemirror/lang-python";
+import { indentUnit } from "@codemirror/language";
+import { EditorState, Prec } from "@codemirror/state";
+import { keymap } from "@codemirror/view";
+import { basicSetup, EditorView } from "codemirror";
+import { marked } from "marked";
+import { byId, download, html, notify, write } from "./dom";
+import { request, stop } from "./engine";
+import type { Player } from "./player";
+import type { Assignment, Failure, Work } from "./protocol";
+import { showResults } from "./results";
+import { keyOf, load, save } from "./storage";
+
+const view = new EditorView({ parent: byId("code") });
+const file = byId<HTMLSelectElement>("file");
+const [testButton, downloadButton] = [byId<HTMLButtonElement>("test"), byId<HTMLButtonElement>("hand-in")];
+const [status, results] = [byId("status"), byId("results")];
+let current: Work | undefined;
+
+export function openEditor(name: string, assignment: Assignment, player: Player): void {
+  const work = load(name, assignment.files);
+  current = work;
+  // The handout is a part of the module, so no link can supply it.
+  byId("handout").innerHTML = marked.parse(assignment.handout, { async: false });
+  file.replaceChildren(
+    ...Object.keys(work.files).map((path) => html("option", { value: path }, path)),
+    ...Object.keys(assignment.library).map((path) => html("option", { value: path }, `${path} (read only)`)),
+  );
+  file.onchange = () => edit(work, assignment);
+  testButton.onclick = () => test(work, assignment, player);
+  downloadButton.onclick = () => handIn(work).catch(notify);
+  byId("stop").onclick = () => stop();
+  byId("reset").onclick = () => {
+    const skeleton = assignment.files[file.value];
+    if (skeleton === undefined || !confirm(`Replace ${file.value} with the skeleton?`)) return;
+    view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: skeleton } });
+  };
+  // Otherwise the next key here would overwrite what another tab has stored.
+  window.onstorage = ({ key }) => {
+    if (key !== keyOf(name)) return;
+    Object.assign(work, load(name, assignment.files));
+    edit(work, assignment);
+  };
+  write(status, "");
+  results.replaceChildren();
+  byId("work").hidden = false;
+  edit(work, assignment);
+}
+
+function edit(work: Work, assignment: Assignment): void {
+  const path = file.value;
+  const runTests = () => {
+    testButton.click();
+    return true;
+  };
+  const extensions = [
+    basicSetup,
+    path.endsWith(".py") ? python() : [],
+    indentUnit.of("    "),
+    Prec.high(keymap.of([{ key: "Mod-Enter", run: runTests }, indentWithTab])),
+    EditorState.readOnly.of(!(path in work.files)),
+    EditorView.contentAttributes.of({ "aria-label": path }),
+    EditorView.updateListener.of(({ docChanged, state }) => {
+      if (!docChanged) return;
+      work.files[path] = state.doc.toString().toWellFormed();
+      save(work);
+    }),
+  ];
+  view.setState(EditorState.create({ doc: work.files[path] ?? assignment.library[path] ?? "", extensions }));
+}
+
+/** Runs a task that needs the worker for long. The user can stop it. */
+async function whileBusy(work: Work, task: () => Promise<void>): Promise<void> {
+  const setBusy = (isBusy: boolean) => {
+    testButton.disabled = downloadButton.disabled = isBusy;
+    byId("stop").hidden = !isBusy;
+  };
+  notify("");
+  setBusy(true);
+  try {
+    await task();
+  } catch (error) {
+    if (work === current) write(status, error instanceof Error ? error.message : String(error));
+  }
+  setBusy(false);
+}
+
+function test(work: Work, assignment: Assignment, player: Player): Promise<void> {
+  // The debugger must show the code that failed, also after an edit.
+  const tested = structuredClone(work);
+  player.close();
+  results.replaceChildren();
+  write(status, "Testing ...");
+  return whileBusy(work, async () => {
+    const progress = (name: string) => write(status, name ? `Testing ${name} ...` : "Loading Python ...");
+    const outcome = await request("test", tested, progress);
+    if (work !== current) return;
+    const isDone = outcome.points === outcome.possible;
+    write(
+      status,
+      `${outcome.points} of ${outcome.possible} points.${isDone ? " Download your work to hand it in." : ""}`,
+    );
+    showResults(results, outcome, {
+      debug: (failure) => whileBusy(work, () => debug(tested, failure, player)),
+      hints: (name) => ({ all: assignment.hints[name] ?? [], used: work.hints[name] ?? 0 }),
+      useHint(name) {
+        work.hints[name] = (work.hints[name] ?? 0) + 1;
+        save(work);
+      },
+    });
+    status.scrollIntoView({ block: "nearest" });
+  });
+}
+
+async function debug(work: Work, { saved, token }: Failure, player: Player): Promise<void> {
+  player.close();
+  await request("debug", { work, token: saved?.token ?? token ?? "", saved: saved && [saved.path, saved.text] });
+  if (byId("work").hidden) return;
+  const closed = () => {
+    player.close();
+    view.focus();
+  };
+  player.open({ moved() {}, closed }, false);
+  byId("run").scrollIntoView();
+}
+
+async function handIn(work: Work): Promise<void> {
+  const bytes = Uint8Array.from(atob(await request("hand-in", work)), (letter) => letter.charCodeAt(0));
+  download(`${work.assignment}.zip`, bytes);
+}

@@ -1,0 +1,78 @@
+// Makes the manual a book with search. `docs/README.md` gives its chapters, and files that they link to come along.
+
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, posix } from "node:path";
+
+const CONTENTS = "docs/README.md";
+/** Code, which has no links, or else a link with its text, its path and its anchor. */
+const LINK = /```[\s\S]*?```|`[^`\n]*`|\[((?:[^\]`]|`[^`]*`)*)\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/g;
+const SETTINGS = `
+[book]
+title = "Orrery"
+
+[build]
+use-default-preprocessors = false
+create-missing = false
+
+[output.html]
+playground.runnable = false
+print.enable = false
+no-section-label = true
+`;
+
+/**
+ * @param {string} root of the repository
+ * @param {string} out
+ */
+export function writeManual(root, out) {
+  const book = mkdtempSync(join(tmpdir(), "orrery-manual-"));
+  /** @type {(path: string, text: string) => void} */
+  const write = (path, text) => {
+    mkdirSync(dirname(join(book, "src", path)), { recursive: true });
+    writeFileSync(join(book, "src", path), text);
+  };
+  const pages = new Set(["README.md", CONTENTS]);
+  // The set grows while it is read.
+  for (const page of pages) {
+    const text = readFileSync(join(root, page), "utf8").replace(LINK, (whole, label, path, anchor = "") => {
+      if (!path) return whole;
+      const target = posix.join(posix.dirname(page), path);
+      if (!existsSync(join(root, target))) throw new Error(`${page} links to ${target}, which does not exist`);
+      if (statSync(join(root, target)).isDirectory()) return `${label} (\`${target}\` in the sources)`;
+      if (target.endsWith(".md")) {
+        pages.add(target);
+        return whole;
+      }
+      // With this ending, every server shows the file.
+      write(`${target}.txt`, readFileSync(join(root, target), "utf8"));
+      return `[${label}](${path}.txt${anchor})`;
+    });
+    const lab = `${"../".repeat(page.split("/").length)}index.html`;
+    write(page, page === CONTENTS ? text.replace("\n\n", `\n\n[Open the lab](${lab}).\n\n`) : text);
+  }
+  write("SUMMARY.md", summary(root, pages));
+  writeFileSync(join(book, "book.toml"), SETTINGS);
+  execFileSync("mdbook", ["build", book, "--dest-dir", out], { stdio: "inherit" });
+  rmSync(book, { recursive: true });
+}
+
+/**
+ * @param {string} root
+ * @param {Set<string>} pages
+ */
+function summary(root, pages) {
+  const unlisted = new Set(pages);
+  /** @type {(page: string) => string} */
+  const title = (page) => /^# (.+)/m.exec(readFileSync(join(root, page), "utf8"))?.[1] ?? page;
+  /** @type {(page: string) => string[]} */
+  const entry = (page) => (unlisted.delete(page) ? [`- [${title(page)}](${page})`] : []);
+  const lines = [...entry("README.md"), ...entry(CONTENTS)];
+  for (const line of readFileSync(join(root, CONTENTS), "utf8").split("\n")) {
+    if (line.startsWith("##")) lines.push("", line.replace(/^#+/, "#"), "");
+    if (!line.startsWith("|")) continue;
+    for (const [, , path] of line.matchAll(LINK)) lines.push(...(path ? entry(posix.join("docs", path)) : []));
+  }
+  return ["# Summary", "", ...lines, "", "# More", "", ...[...unlisted].flatMap(entry)].join("\n");
+}

@@ -1,0 +1,14 @@
+//! The lab in a browser. A worker of the page runs this module, and exchanges JSON with it.
+//!
+//! `page/protocol.ts` declares the same requests and replies for the page.
+
+#![cfg(target_family = "wasm")]
+#![expect(clippy::disallowed_macros, reason = "the lab lasts from one request to the next")]
+
+mod boundary;
+mod lab;
+mod link;
+mod picture;
+mod python;
+mod viewer;
+mod work;

@@ -1,0 +1,88 @@
+// Serves the site in ORRERY_SITE_FOLDER, and opens it in Chromium. ORRERY is the program.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { extname, join, resolve } from "node:path";
+import { after, before } from "node:test";
+import { gzipSync } from "node:zlib";
+import { chromium } from "playwright-core";
+
+export const root = join(import.meta.dirname, "../../..");
+export const scratch = mkdtempSync(join(tmpdir(), "orrery-site-"));
+const folder = resolve(process.env.ORRERY_SITE_FOLDER ?? join(root, "dist/site"));
+const program = resolve(process.env.ORRERY ?? join(root, "target/debug/orrery"));
+const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
+/** The site is not at the root of its server, and the server sends no special headers. */
+const BASE = "/course/lab/";
+
+/** The paths that the server has sent, each with its size after gzip. */
+export const sent = new Map();
+export let site;
+let browser;
+
+const server = createServer((request, response) => {
+  const path = new URL(request.url, site).pathname.slice(BASE.length) || "index.html";
+  try {
+    const bytes = readFileSync(join(folder, path));
+    sent.set(path, () => gzipSync(bytes).length);
+    const type = path.endsWith(".wasm") ? "application/wasm" : TYPES[extname(path)];
+    response.writeHead(200, { "content-type": type ?? "application/octet-stream" }).end(bytes);
+  } catch {
+    response.writeHead(404).end();
+  }
+});
+
+before(async () => {
+  await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
+  site = `http://127.0.0.1:${server.address().port}${BASE}`;
+  const executablePath = execFileSync("sh", ["-c", "command -v chromium chromium-browser google-chrome | head -1"]);
+  browser = await chromium.launch({ executablePath: String(executablePath).trim(), args: ["--disable-gpu"] });
+});
+
+after(async () => {
+  await browser.close();
+  server.close();
+  rmSync(scratch, { recursive: true });
+});
+
+/** Opens an address for one test. The test fails if the page throws, or asks any other server. */
+export async function visit(test, address, options = {}) {
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  const [page, problems] = [await context.newPage(), []];
+  page.setDefaultTimeout(120_000);
+  page.on("pageerror", (error) => problems.push(error.message));
+  page.on("response", (response) => response.ok() || problems.push(`${response.status()} ${response.url()}`));
+  await context.route(
+    (url) => url.protocol.startsWith("http") && !url.href.startsWith(site),
+    (route) => problems.push(route.request().url()) && route.abort(),
+  );
+  test.after(async () => {
+    if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `${test.name}.png`) });
+    await context.close();
+    assert.deepEqual(problems, []);
+  });
+  await page.goto(new URL(address, site).href);
+  return page;
+}
+
+/** Waits until an element has this text or pattern. */
+export function shows(page, selector, hasText) {
+  return page.locator(selector, { hasText }).first().waitFor();
+}
+
+export function terminalShows(page, text) {
+  return shows(page, ".xterm-rows > div", text);
+}
+
+export function orrery(...words) {
+  return execFileSync(program, words, { cwd: scratch, encoding: "utf8", stdio: "pipe" }).trim();
+}
+
+/** The digest of the open run, when it has been made to its end. */
+export async function digest(page) {
+  await shows(page, "#verdict", "The run ends");
+  return (await page.getAttribute("#verdict", "title")).replace("digest ", "");
+}
