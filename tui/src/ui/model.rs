@@ -140,6 +140,8 @@ pub struct Model {
     pub scroll: [usize; Pane::ALL.len()],
     /// Playing.
     pub play: Play,
+    /// Whether the picture of a web page plays the run, and so moves the cursor.
+    pub follows_picture: bool,
     /// The question that is open.
     pub prompt: Option<Prompt>,
     /// The scroll position of the text over the panes, if one is open. Usually this is the help.
@@ -186,6 +188,7 @@ impl Model {
             is_zoomed: false,
             scroll: [0; Pane::ALL.len()],
             play: Play { is_on: false, speed: 2, saved: 0 },
+            follows_picture: false,
             prompt: None,
             help: None,
             sheet: Sheet::Help,

@@ -67,6 +67,7 @@ async function follow(): Promise<void> {
   const [number, address] = [++visit, read() ?? { link: FIRST }];
   latest = undefined;
   player.close();
+  byId("run").classList.toggle("lesson", "lesson" in address);
   for (const id of ["work", "settings", "more"]) byId(id).hidden = true;
   write(byId("title"), "Loading ...");
   try {

@@ -46,6 +46,10 @@ export class Player {
     for (const key of byId("keys").querySelectorAll("button")) {
       key.onclick = () => this.takeOver([{ do: "key", key: key.textContent ?? "" }]);
     }
+    // After a click, keys belong to the debugger again. `detail` is 0 if a key has pressed the button.
+    byId("stage").onclick = ({ target, detail }) => {
+      if (detail > 0 && target instanceof Element && !target.closest("label, select")) this.screen.focus();
+    };
     const animate = (now: number) => {
       this.animate(now);
       requestAnimationFrame(animate);
@@ -72,6 +76,7 @@ export class Player {
   private play(isOn: boolean): void {
     const { frame } = this;
     if (isOn && frame?.outcome && frame.next === null) this.send({ do: "go", to: "start" });
+    this.isStale ||= isOn !== this.isPlaying;
     this.isPlaying = isOn;
     write(byId("play"), isOn ? "Pause" : "Play");
   }
@@ -99,7 +104,7 @@ export class Player {
     const inputs = this.inputs.splice(0);
     [this.isWaiting, this.isStale] = [true, false];
     try {
-      const frame = await request("show", { inputs, size: this.screen.size });
+      const frame = await request("show", { inputs, size: this.screen.size, isPlaying: this.isPlaying });
       if (listener === this.listener) this.show(frame, inputs, listener);
     } catch (error) {
       if (listener === this.listener) this.close();
@@ -124,7 +129,7 @@ export class Player {
       if (clock.time >= frame.next) due.push({ do: "play", nanos: Math.ceil(Math.min(clock.time, 2 ** 63)) });
       else this.showTime();
     } else if (this.isPlaying && !frame.needsTicks) this.play(false);
-    if (due.length > 0) this.send(...due);
+    if (due.length > 0 || this.isStale) this.send(...due);
   }
 
   private showTime(): void {

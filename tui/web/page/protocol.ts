@@ -148,7 +148,7 @@ export interface Requests {
   list: [object, Entry[]];
   run: [Link, About];
   lesson: [{ name: string }, About];
-  show: [{ inputs: Input[]; size: [number, number] }, Frame];
+  show: [{ inputs: Input[]; size: [number, number]; isPlaying: boolean }, Frame];
   assignment: [{ name: string }, Assignment];
   test: [Work, Results];
   debug: [{ work: Work; token: string; saved: [path: string, text: string] | null }, About];

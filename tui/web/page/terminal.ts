@@ -82,6 +82,6 @@ export class Screen {
 
   focus(): void {
     // On a phone, the focus would open the keyboard.
-    if (matchMedia("(pointer: fine)").matches) this.terminal.focus();
+    if (matchMedia("(pointer: fine)").matches) this.terminal.textarea?.focus({ preventScroll: true });
   }
 }

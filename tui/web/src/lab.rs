@@ -26,6 +26,8 @@ pub(crate) enum Request {
     Show {
         inputs: Vec<Input>,
         size: (u16, u16),
+        #[serde(default, rename = "isPlaying")]
+        is_playing: bool,
     },
     /// Describes an assignment, with the files that a student starts from.
     Assignment {
@@ -57,8 +59,10 @@ impl Lab {
             Request::List => return list(),
             Request::Assignment { name } => return Work::describe(&name),
             Request::HandIn(work) => return work.hand_in(),
-            Request::Show { inputs, size } => {
-                return self.viewer.as_mut().ok_or("no run is open")?.show(inputs, size);
+            Request::Show { inputs, size, is_playing } => {
+                let viewer = self.viewer.as_mut().ok_or("no run is open")?;
+                viewer.model().follows_picture = is_playing;
+                return viewer.show(inputs, size);
             }
             Request::Test(work) => {
                 // The test replaces the files that an open run of older code would need.

@@ -122,7 +122,7 @@ impl Viewer {
         }
     }
 
-    fn model(&mut self) -> &mut Model {
+    pub(crate) fn model(&mut self) -> &mut Model {
         self.screen.model()
     }
 
@@ -146,7 +146,7 @@ impl Viewer {
         let (session, next) = (model.session(), model.mark(model.cursor() + 1));
         let changed =
             session.case().filter(|case| case.only_interventions || !case.interventions.is_empty());
-        let outcome = session.is_complete().then(|| session.report());
+        let outcome = (session.is_complete() && !model.is_held).then(|| session.report());
         Ok(json!({
             "screen": page::screen(&buffer),
             "picture": picture,

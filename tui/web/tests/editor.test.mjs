@@ -50,8 +50,8 @@ test("a student fails, debugs, earns the points of echo, and hands in", async (t
   orrery("course", "new", ".", "echo");
   await download.saveAs(join(scratch, "submissions/echo/student.zip"));
   const marks = JSON.parse(orrery("grade", "submissions", "--json", "--allow-unisolated"));
-  assert.ok(marks.students[0].total > 90);
-  assert.match(readFileSync(join(scratch, "marks/students/student/marks.md"), "utf8"), /hint/);
+  assert.equal(marks.students[0].total, 100);
+  assert.match(readFileSync(await download.path(), "latin1"), /\[hints\]\nunique = 1/);
 });
 
 test("mistakes in Python are shown at their line", async (t) => {

@@ -52,7 +52,7 @@ after(async () => {
 export async function visit(test, address, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
   const [page, problems] = [await context.newPage(), []];
-  page.setDefaultTimeout(120_000);
+  page.setDefaultTimeout(Number(process.env.PATIENCE ?? 120) * 1000);
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("response", (response) => response.ok() || problems.push(`${response.status()} ${response.url()}`));
   await context.route(

@@ -119,6 +119,7 @@ fn play_words(model: &Model, theme: &Theme, is_full: bool) -> String {
     match (model.play.is_on, is_full) {
         (true, true) => format!("{} {speed} events/s", theme.signs.is_playing),
         (true, false) => format!("{} {speed}/s", theme.signs.is_playing),
+        (false, _) if model.follows_picture => format!("{} playing", theme.signs.is_playing),
         (false, true) => format!("{} paused", theme.signs.is_paused),
         (false, false) => String::from("paused"),
     }
