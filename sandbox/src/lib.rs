@@ -5,17 +5,34 @@
 
 #![expect(clippy::disallowed_types, reason = "real processes have deadlines on the wall clock")]
 
+#[cfg(any(unix, windows))]
+mod native;
 #[cfg(unix)]
 mod unix;
-#[cfg(not(unix))]
+#[cfg(not(any(unix, windows)))]
 mod unsupported;
+#[cfg(windows)]
+mod windows;
 
 use std::path::PathBuf;
 
+#[cfg(any(unix, windows))]
+pub use native::{Process, wait_for_any};
 #[cfg(unix)]
-pub use unix::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
-#[cfg(not(unix))]
+pub use unix::{Cleanup, gaps, restricts_reads, share};
+#[cfg(not(any(unix, windows)))]
 pub use unsupported::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
+#[cfg(windows)]
+pub use windows::{Cleanup, gaps, restricts_reads, share};
+
+/// The program that the command `python3` stands for. Windows has it under other names.
+pub fn python() -> PathBuf {
+    #[cfg(windows)]
+    if let Some(path) = windows::python() {
+        return path.into();
+    }
+    PathBuf::from("python3")
+}
 
 /// The command, environment and restrictions of a process to start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,14 +1,18 @@
 //! A process group and a folder that never outlive this program.
 
 use std::fs::{self, DirBuilder, Permissions};
-use std::hash::{BuildHasher, RandomState};
 use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process_group};
+
+use super::meter::Meter;
+use super::spawn;
+use crate::Limits;
+use crate::native::folder::Folder;
 
 /// Cleans up when its input ends. The kernel closes that pipe however this program ends.
 /// The second attempt is for unreadable folders, and for files that a dying process still created.
@@ -36,8 +40,10 @@ impl Cleanup {
 
 /// A process group and its folder. Dropping it kills the group and removes the folder.
 #[derive(Debug)]
-pub(super) struct Enclosure {
-    root: PathBuf,
+pub(crate) struct Enclosure {
+    pub(crate) folder: Folder,
+    /// The meter is dropped before the founder releases the process group ID.
+    meter: Option<Meter>,
     watchdog: Helper,
     /// Creates the group, whose number the seccomp filter needs before the process starts.
     /// It is reaped last, so no other group can get the number while anyone might kill it.
@@ -45,32 +51,28 @@ pub(super) struct Enclosure {
 }
 
 impl Enclosure {
-    pub(super) fn new(files: &[(&str, &str)]) -> io::Result<Self> {
-        let root = std::env::temp_dir().canonicalize()?.join(format!("orrery-{:016x}", random()));
+    pub(crate) fn new(files: &[(&str, &str)]) -> io::Result<Self> {
+        spawn::allow_many_pipes();
+        let folder = Folder::within(&std::env::temp_dir().canonicalize()?);
         let founder = Helper::start(&mut shell("read -r _"))?;
         // As an argument, the folder's name would expose the watchdog to `pkill -f orrery`.
-        let watchdog =
-            Helper::start(shell(WATCHDOG).arg(founder.0.id().to_string()).env("FOLDER", &root))?;
-        let enclosure = Self { root, watchdog, founder };
-        for folder in [&enclosure.root, &enclosure.work(), &enclosure.files()] {
-            DirBuilder::new().mode(0o700).create(folder)?;
-        }
-        for (name, text) in files {
-            let path = enclosure.files().join(name);
-            fs::create_dir_all(path.parent().expect("the path is inside a folder"))?;
-            fs::write(path, text)?;
-        }
+        let watchdog = Helper::start(
+            shell(WATCHDOG).arg(founder.0.id().to_string()).env("FOLDER", folder.root()),
+        )?;
+        let enclosure = Self { folder, meter: None, watchdog, founder };
+        enclosure.folder.create(DirBuilder::new().mode(0o700), files)?;
         Ok(enclosure)
     }
 
-    /// The folder that the process may write in.
-    pub(super) fn work(&self) -> PathBuf {
-        self.root.join("work")
+    /// Enforces `limits` from now on.
+    pub(super) fn limit(&mut self, limits: Limits) -> io::Result<()> {
+        self.meter = Some(Meter::start(self.group(), limits)?);
+        Ok(())
     }
 
-    /// The folder of the files that were given to the process.
-    pub(super) fn files(&self) -> PathBuf {
-        self.root.join("files")
+    /// The limit for which the group was killed, if it was.
+    pub(crate) fn excess(&self) -> Option<String> {
+        self.meter.as_ref()?.excess()
     }
 
     pub(super) fn group(&self) -> Pid {
@@ -81,17 +83,18 @@ impl Enclosure {
         Pid::from_child(&self.watchdog.0)
     }
 
-    pub(super) fn kill(&self) {
+    pub(crate) fn kill(&mut self) {
         let _ = kill_process_group(self.group(), Signal::KILL);
     }
 
-    pub(super) fn empty(&self) {
-        let Ok(entries) = fs::read_dir(self.work()) else { return };
-        for path in entries.flatten().map(|entry| entry.path()) {
-            if fs::remove_file(&path).is_err() && fs::remove_dir_all(&path).is_err() {
-                unlock(&path);
-                let _ = fs::remove_dir_all(&path);
-            }
+    /// Empties the folder and renews the CPU time.
+    pub(crate) fn reset(&self) {
+        for path in self.folder.empty() {
+            unlock(&path);
+            let _ = fs::remove_dir_all(&path);
+        }
+        if let Some(meter) = &self.meter {
+            meter.renew();
         }
     }
 }
@@ -132,9 +135,4 @@ pub(super) fn shell(script: &str) -> Command {
     let mut command = Command::new("/bin/sh");
     command.args(["-c", script, "sh"]);
     command
-}
-
-/// A number that differs from call to call, and between programs.
-pub(super) fn random() -> u64 {
-    RandomState::new().hash_one(())
 }

@@ -6,6 +6,7 @@ use std::process::ExitStatus;
 use rustix::process::Signal;
 
 use crate::Limits;
+use crate::native::size;
 
 const SIGNALS: &[(Signal, &str)] = &[
     (Signal::ABORT, "SIGABRT"),
@@ -25,7 +26,7 @@ const SIGNALS: &[(Signal, &str)] = &[
     (Signal::XCPU, "SIGXCPU"),
 ];
 
-pub(super) fn describe(status: ExitStatus, limits: &Limits) -> String {
+pub(crate) fn describe(status: ExitStatus, limits: &Limits) -> String {
     let Some(number) = status.signal() else {
         return format!("exited with code {}", status.code().unwrap_or_default());
     };
@@ -36,13 +37,4 @@ pub(super) fn describe(status: ExitStatus, limits: &Limits) -> String {
         Some((_, name)) => format!("was killed by {name}"),
         None => format!("was killed by signal {number}"),
     }
-}
-
-/// A size in the largest unit that divides it.
-pub(super) fn size(bytes: u64) -> String {
-    let (factor, unit) = [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")]
-        .into_iter()
-        .find(|&(factor, _)| bytes.is_multiple_of(factor))
-        .unwrap_or((1, "bytes"));
-    format!("{} {unit}", bytes / factor)
 }

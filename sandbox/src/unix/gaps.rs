@@ -24,14 +24,14 @@ pub fn gaps() -> Vec<String> {
 /// Whether this system enforces [`Launch::reads`](crate::Launch::reads). It needs Linux 5.13 with Landlock.
 pub fn restricts_reads() -> bool {
     Enclosure::new(&[("probe", "text")]).is_ok_and(|enclosure| {
-        let is_refused = || fs::read(enclosure.files().join("probe")).is_err();
+        let is_refused = || fs::read(enclosure.folder.files().join("probe")).is_err();
         spawn::confined(&enclosure, Some(&[]), &[], is_refused).unwrap_or(false)
     })
 }
 
 fn measure() -> io::Result<Vec<String>> {
     let enclosure = Enclosure::new(&[("probe", "text")])?;
-    let file = enclosure.files().join("probe");
+    let file = enclosure.folder.files().join("probe");
     let outsider = enclosure.watchdog();
     let trials = spawn::confined(&enclosure, None, &[], || {
         let writes = fs::write(&file, "text").is_ok();

@@ -13,8 +13,8 @@ use rustix::param::clock_ticks_per_second;
 use rustix::process::{Pid, RawPid, Signal, kill_process_group};
 
 use super::census::{Census, Usage};
-use super::ending::size;
 use crate::Limits;
+use crate::native::size;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 

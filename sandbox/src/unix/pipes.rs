@@ -2,14 +2,44 @@
 
 use std::collections::VecDeque;
 use std::os::fd::OwnedFd;
+use std::process::Child;
+use std::time::Duration;
 
 use rustix::buffer::spare_capacity;
-use rustix::event::{PollFd, PollFlags};
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::{Errno, ioctl_fionbio, read, write};
 use rustix::param::page_size;
 
 /// A pipe holds this many pages, so one read of that size empties it.
 const PAGES: usize = 16;
+
+/// A pipe to wait for.
+pub(crate) type Interest<'a> = PollFd<'a>;
+
+/// The standard streams of a process.
+#[derive(Debug)]
+pub(crate) struct Pipes {
+    pub input: Writer,
+    pub output: Reader,
+    pub error: Reader,
+}
+
+impl Pipes {
+    pub(super) fn of(child: &mut Child) -> Self {
+        Self {
+            input: Writer::new(child.stdin.take()),
+            output: Reader::new(child.stdout.take()),
+            error: Reader::new(child.stderr.take()),
+        }
+    }
+}
+
+/// Waits until some of the pipes are ready, and says which. It may return early.
+pub(crate) fn wait(mut pipes: Vec<Interest<'_>>, timeout: Duration) -> impl Iterator<Item = bool> {
+    // After an interruption no pipe is ready.
+    let _ = poll(&mut pipes, Some(&Timespec::try_from(timeout).expect("it is short")));
+    pipes.into_iter().map(|pipe| !pipe.revents().is_empty())
+}
 
 fn nonblocking(pipe: Option<impl Into<OwnedFd>>) -> OwnedFd {
     let pipe = pipe.expect("the stream is piped").into();
@@ -18,19 +48,19 @@ fn nonblocking(pipe: Option<impl Into<OwnedFd>>) -> OwnedFd {
 }
 
 #[derive(Debug)]
-pub(super) struct Reader {
+pub(crate) struct Reader {
     /// `None` after the end of the stream.
     pipe: Option<OwnedFd>,
     buffer: Vec<u8>,
 }
 
 impl Reader {
-    pub(super) fn new(pipe: Option<impl Into<OwnedFd>>) -> Self {
+    fn new(pipe: Option<impl Into<OwnedFd>>) -> Self {
         Self { pipe: Some(nonblocking(pipe)), buffer: Vec::with_capacity(PAGES * page_size()) }
     }
 
     /// Returns the bytes that are in the pipe now.
-    pub(super) fn read(&mut self) -> &[u8] {
+    pub(crate) fn read(&mut self) -> &[u8] {
         self.buffer.clear();
         if let Some(pipe) = &self.pipe {
             match read(pipe, spare_capacity(&mut self.buffer)) {
@@ -41,34 +71,39 @@ impl Reader {
         &self.buffer
     }
 
-    pub(super) fn is_closed(&self) -> bool {
+    /// Returns all bytes that were written before this call.
+    pub(crate) fn read_all(&mut self) -> &[u8] {
+        self.read()
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
         self.pipe.is_none()
     }
 
-    pub(super) fn interest(&self) -> Option<PollFd<'_>> {
+    pub(crate) fn interest(&self) -> Option<PollFd<'_>> {
         Some(PollFd::new(self.pipe.as_ref()?, PollFlags::IN))
     }
 }
 
 #[derive(Debug)]
-pub(super) struct Writer {
+pub(crate) struct Writer {
     pipe: OwnedFd,
     backlog: VecDeque<u8>,
 }
 
 impl Writer {
-    pub(super) fn new(pipe: Option<impl Into<OwnedFd>>) -> Self {
+    fn new(pipe: Option<impl Into<OwnedFd>>) -> Self {
         Self { pipe: nonblocking(pipe), backlog: VecDeque::new() }
     }
 
-    pub(super) fn send(&mut self, line: &str) {
+    pub(crate) fn send(&mut self, line: &str) {
         self.backlog.extend(line.as_bytes());
         self.backlog.push_back(b'\n');
         self.flush();
     }
 
     /// Writes as much as fits. The backlog is dropped if the other end is closed.
-    pub(super) fn flush(&mut self) {
+    pub(crate) fn flush(&mut self) {
         while !self.backlog.is_empty() {
             match write(&self.pipe, self.backlog.as_slices().0) {
                 Ok(count) if count < self.backlog.len() => drop(self.backlog.drain(..count)),
@@ -79,11 +114,11 @@ impl Writer {
     }
 
     /// The number of bytes that wait for room in the pipe.
-    pub(super) fn backlog(&self) -> usize {
+    pub(crate) fn backlog(&self) -> usize {
         self.backlog.len()
     }
 
-    pub(super) fn interest(&self) -> Option<PollFd<'_>> {
+    pub(crate) fn interest(&self) -> Option<PollFd<'_>> {
         (!self.backlog.is_empty()).then(|| PollFd::new(&self.pipe, PollFlags::OUT))
     }
 }

@@ -7,13 +7,13 @@ use std::path::{self, Path, PathBuf};
 
 use rustix::fs::{Access, access};
 
-use super::environment::Environment;
+use crate::native::environment::Environment;
 
 /// The kernel reads this many bytes to recognize a file.
 const HEADER: u64 = 256;
 
 /// The absolute path of a program that can run.
-pub(super) fn find(name: &str, environment: &Environment) -> Result<PathBuf, String> {
+pub(crate) fn find(name: &str, environment: &Environment) -> Result<PathBuf, String> {
     let Some(path) = locate(name, environment) else {
         return Err(format!(
             "`{name}` was not found on PATH; install it, or give its path, such as `./{name}`"

@@ -8,9 +8,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::enclosure::Enclosure;
-use super::environment::Environment;
 use super::program;
 use crate::Reads;
+use crate::native::environment::Environment;
 
 /// Installed software, and facts about the hardware.
 const SYSTEM: &[&str] = &[
@@ -64,7 +64,7 @@ pub(super) fn of(reads: &Reads, environment: &Environment, enclosure: &Enclosure
     let never = resolved(&never);
 
     let mut readable = reads.only.clone();
-    readable.push(enclosure.files());
+    readable.push(enclosure.folder.files());
     for path in resolved(&software(environment)) {
         add_without(path, &never, &mut readable);
     }

@@ -9,9 +9,10 @@ use std::{fs, io, thread};
 use rustix::process::{Resource, getrlimit, getuid, setrlimit};
 
 use super::enclosure::{Enclosure, shell};
-use super::environment::Environment;
+use super::pipes::Pipes;
 use super::readable;
 use crate::Launch;
+use crate::native::environment::Environment;
 
 /// Sets the limits and then replaces itself with the command. A `ulimit` fails if a lower limit
 /// holds already. The option for processes is `-u` in bash and `-p` in dash.
@@ -25,8 +26,23 @@ read -r _ && exec "$@""#;
 /// Room for the threads that the same user starts later, those of other nodes included.
 const OTHER_THREADS: u64 = 8192;
 
+/// Starts `program` in the enclosure, with the arguments and the limits of `launch`.
+pub(crate) fn start(
+    program: &Path,
+    launch: &Launch,
+    environment: &Environment,
+    enclosure: &mut Enclosure,
+) -> io::Result<(Child, Pipes)> {
+    enclosure.limit(launch.limits)?;
+    let mut child = gated(program, launch, environment, enclosure)?;
+    let mut pipes = Pipes::of(&mut child);
+    // This empty line tells the waiting shell to run the command.
+    pipes.input.send("");
+    Ok((child, pipes))
+}
+
 /// Starts a process that runs `program` after it has read one line.
-pub(super) fn gated(
+fn gated(
     program: &Path,
     launch: &Launch,
     environment: &Environment,
@@ -50,7 +66,7 @@ pub(super) fn gated(
             .args(&launch.command[1..])
             .env_clear()
             .envs(environment)
-            .current_dir(enclosure.work())
+            .current_dir(enclosure.folder.work())
             .process_group(enclosure.group().as_raw_pid())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

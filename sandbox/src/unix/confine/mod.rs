@@ -29,7 +29,7 @@ pub(super) fn this_thread(
 ) -> Result<(), Box<dyn Error + Send + Sync>> {
     let user = User::of(enclosure, needs, readable.is_some());
     thread::set_no_new_privs(true)?;
-    restrict_files_and_signals(&enclosure.work(), readable)?;
+    restrict_files_and_signals(&enclosure.folder.work(), readable)?;
     user.as_ref().map(User::assume).transpose()?;
     let kept = user.map_or(CapabilitySet::empty(), |user| user.kept);
     thread::set_capabilities(

@@ -11,8 +11,9 @@ use rustix::process::{Gid, Uid, getuid};
 use rustix::thread::{self, CapabilitiesSecureBits, CapabilitySet};
 
 use crate::Launch;
-use crate::unix::enclosure::{Enclosure, random};
-use crate::unix::environment::Environment;
+use crate::native::environment::Environment;
+use crate::native::random;
+use crate::unix::enclosure::Enclosure;
 use crate::unix::program;
 
 /// The group of all such users, and the first of their IDs.
@@ -69,7 +70,7 @@ impl User {
         if !getuid().is_root() || !held.contains(required) {
             return None;
         }
-        let work = enclosure.work();
+        let work = enclosure.folder.work();
         let root = work.parent()?;
         let has_folder = is_open(root.parent()?, ENTER);
         let can_start = needs.first().is_none_or(|program| allows(program, ENTER));
@@ -85,7 +86,7 @@ impl User {
             return None;
         };
         let id = GROUP + random() as u32 % GROUP;
-        for folder in [&work, &enclosure.files()] {
+        for folder in [&work, &enclosure.folder.files()] {
             each(folder, &|path| lchown(path, Some(id), Some(GROUP))).ok()?;
         }
         fs::set_permissions(root, Permissions::from_mode(0o711)).ok()?;

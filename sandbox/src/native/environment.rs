@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 
-use super::enclosure::Enclosure;
+use super::folder::Folder;
 use crate::Launch;
 
-pub(super) type Environment = BTreeMap<OsString, OsString>;
+pub(crate) type Environment = BTreeMap<OsString, OsString>;
 
 /// Interpreters need these to find themselves and their libraries. Others may hold secrets.
 const INHERITED: &[&str] = &[
@@ -40,22 +40,46 @@ const INHERITED: &[&str] = &[
     "RUST_BACKTRACE",
 ];
 
+/// Programs on Windows also need these.
+const INHERITED_ON_WINDOWS: &[&str] = &[
+    "APPDATA",
+    "COMSPEC",
+    "LOCALAPPDATA",
+    "PATHEXT",
+    "PROGRAMDATA",
+    "PROGRAMFILES",
+    "SYSTEMDRIVE",
+    "SYSTEMROOT",
+    "USERPROFILE",
+    "WINDIR",
+];
+
+/// The variables that name the folder for temporary files.
+pub(super) const TEMPORARY: &[&str] =
+    if cfg!(windows) { &["TMP", "TEMP", "TMPDIR"] } else { &["TMPDIR"] };
+
 const JAVA_OPTIONS: &str = "JAVA_TOOL_OPTIONS";
 
-pub(super) fn of(launch: &Launch, enclosure: &Enclosure) -> Environment {
-    let mut environment: Environment = std::env::vars_os()
-        .filter(|(name, _)| INHERITED.iter().any(|inherited| name == inherited))
-        .collect();
-    environment.insert("TMPDIR".into(), enclosure.work().into());
+#[expect(clippy::disallowed_methods, reason = "interpreters find their libraries by these")]
+pub(super) fn of(launch: &Launch, folder: &Folder) -> Environment {
+    let names = INHERITED.iter().chain(INHERITED_ON_WINDOWS.iter().filter(|_| cfg!(windows)));
+    let mut environment: Environment =
+        names.filter_map(|name| Some((name.into(), std::env::var_os(name)?))).collect();
+    environment.extend(TEMPORARY.iter().map(|name| (name.into(), folder.work().into())));
     // A JVM ignores TMPDIR, and lets garbage grow with the memory of the whole machine.
-    let java = format!(
+    let mut java = format!(
         "-XX:MaxRAM={} -XX:MaxRAMPercentage=60 -XX:-UsePerfData \"-Djava.io.tmpdir={}\"",
         launch.limits.memory.min(1 << 35),
-        enclosure.work().display()
+        folder.work().display()
     );
+    // Otherwise both languages write to pipes in the code page of the system.
+    if cfg!(windows) {
+        environment.insert("PYTHONUTF8".into(), "1".into());
+        java.push_str(" -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8");
+    }
     environment.insert(JAVA_OPTIONS.into(), java.into());
     for (name, value) in &launch.environment {
-        let value = value.replace("{files}", &enclosure.files().to_string_lossy());
+        let value = value.replace("{files}", &folder.files().to_string_lossy());
         environment.insert(name.into(), value.into());
     }
     environment

@@ -4,13 +4,10 @@ use std::path::PathBuf;
 use std::process::Child;
 use std::time::{Duration, Instant};
 
-use rustix::event::{PollFd, Timespec, poll};
-
-use super::enclosure::Enclosure;
 use super::lines::{Lines, Tail};
-use super::meter::Meter;
-use super::pipes::{Reader, Writer};
-use super::{ending, environment, program, spawn};
+use super::system::pipes::{self, Interest, Pipes};
+use super::system::{self, Enclosure};
+use super::{environment, size};
 use crate::{Launch, Limits, Silence};
 
 /// The bytes of input that a process may leave unread.
@@ -25,31 +22,36 @@ const EXIT_GRACE: Duration = Duration::from_millis(500);
 /// An isolated process.
 ///
 /// Dropping it kills the process and its descendants, and removes its folder. The same happens when
-/// this program ends in any other way.
+/// this program ends in any other way, except that Windows then keeps the folder.
 #[derive(Debug)]
 pub struct Process {
     child: Child,
     limits: Limits,
-    stdin: Writer,
-    stdout: Reader,
-    stderr: Reader,
+    pipes: Pipes,
     lines: Lines,
     log: Tail,
     java_notice: String,
     next_exit_check: Instant,
     closed_at: Option<Instant>,
     ended: Option<String>,
-    /// The meter is dropped before the enclosure releases the process group ID.
-    meter: Meter,
     enclosure: Enclosure,
 }
 
 #[derive(Clone, Copy)]
 enum Stream {
+    /// On Windows, a thread writes the input.
+    #[cfg(unix)]
     Input,
     Output,
     Error,
 }
+
+const STREAMS: &[Stream] = &[
+    #[cfg(unix)]
+    Stream::Input,
+    Stream::Output,
+    Stream::Error,
+];
 
 impl Process {
     /// Starts a process in a new folder.
@@ -61,22 +63,16 @@ impl Process {
         let name = launch.command.first().filter(|name| !name.is_empty());
         let name = name.ok_or("the command is empty; name a program")?;
         let failed = |error| format!("`{name}` could not be started: {error}");
-        spawn::allow_many_pipes();
-        let enclosure = Enclosure::new(&launch.files).map_err(|error| {
-            let parent = std::env::temp_dir();
-            format!("`{name}` could not be set up in `{}` (TMPDIR): {error}", parent.display())
+        let mut enclosure = Enclosure::new(&launch.files).map_err(|error| {
+            let (parent, variable) = (std::env::temp_dir(), environment::TEMPORARY[0]);
+            format!("`{name}` could not be set up in `{}` ({variable}): {error}", parent.display())
         })?;
-        let environment = environment::of(launch, &enclosure);
-        let program = program::find(name, &environment)?;
-        let meter = Meter::start(enclosure.group(), launch.limits).map_err(failed)?;
-        let mut child = spawn::gated(&program, launch, &environment, &enclosure).map_err(failed)?;
-        let mut stdin = Writer::new(child.stdin.take());
-        // This empty line tells the waiting shell to run the command.
-        stdin.send("");
+        let environment = environment::of(launch, &enclosure.folder);
+        let program = system::find(name, &environment)?;
+        let (child, pipes) =
+            system::start(&program, launch, &environment, &mut enclosure).map_err(failed)?;
         Ok(Self {
-            stdin,
-            stdout: Reader::new(child.stdout.take()),
-            stderr: Reader::new(child.stderr.take()),
+            pipes,
             child,
             limits: launch.limits,
             lines: Lines::default(),
@@ -85,7 +81,6 @@ impl Process {
             next_exit_check: Instant::now(),
             closed_at: None,
             ended: None,
-            meter,
             enclosure,
         })
     }
@@ -98,10 +93,10 @@ impl Process {
         if self.ended.is_some() {
             return;
         }
-        if self.stdin.backlog() > BACKLOG {
-            self.end(format!("left more than {} of input unread", ending::size(BACKLOG as u64)));
+        if self.pipes.input.backlog() > BACKLOG {
+            self.end(format!("left more than {} of input unread", size(BACKLOG as u64)));
         } else {
-            self.stdin.send(line);
+            self.pipes.input.send(line);
         }
     }
 
@@ -139,11 +134,13 @@ impl Process {
     ///
     /// Longer text is cut to its last 8 KiB, after a line that says so.
     pub fn take_stderr(&mut self) -> String {
-        self.transfer(Stream::Error);
+        self.log.push(self.pipes.error.read_all());
         if self.log.is_empty() {
             return String::new();
         }
-        self.log.take().replace(&self.java_notice, "")
+        let text = self.log.take();
+        let text = if cfg!(windows) { text.replace("\r\n", "\n") } else { text };
+        text.replace(&self.java_notice, "")
     }
 
     /// Whether the process has exited with code 0.
@@ -153,50 +150,51 @@ impl Process {
 
     /// Whether it was killed for its use of memory, CPU time or processes.
     pub fn has_exceeded_limit(&self) -> bool {
-        self.meter.excess().is_some()
+        self.enclosure.excess().is_some()
     }
 
     /// The folder that the process may write in. It exists until `self` is dropped.
     pub fn folder(&self) -> PathBuf {
-        self.enclosure.work()
+        self.enclosure.folder.work()
     }
 
     /// Empties the folder and renews the CPU time, for another run. Buffered lines stay.
     pub fn reset(&mut self) {
-        self.enclosure.empty();
-        self.meter.renew();
+        self.enclosure.reset();
     }
 
     fn has_news(&self) -> bool {
         self.lines.has_line() || !self.log.is_empty() || self.ended.is_some()
     }
 
-    fn interest(&self, stream: Stream) -> Option<PollFd<'_>> {
+    fn interest(&self, stream: Stream) -> Option<Interest<'_>> {
         match stream {
-            Stream::Input => self.stdin.interest(),
+            #[cfg(unix)]
+            Stream::Input => self.pipes.input.interest(),
             // Further lines stay in the pipe until the caller has taken the earlier ones.
             Stream::Output if self.lines.has_line() => None,
-            Stream::Output => self.stdout.interest(),
-            Stream::Error => self.stderr.interest(),
+            Stream::Output => self.pipes.output.interest(),
+            Stream::Error => self.pipes.error.interest(),
         }
     }
 
     fn transfer(&mut self, stream: Stream) {
         match stream {
-            Stream::Input => self.stdin.flush(),
-            Stream::Output => self.lines.push(self.stdout.read(), self.limits.line),
-            Stream::Error => self.log.push(self.stderr.read()),
+            #[cfg(unix)]
+            Stream::Input => self.pipes.input.flush(),
+            Stream::Output => self.lines.push(self.pipes.output.read(), self.limits.line),
+            Stream::Error => self.log.push(self.pipes.error.read()),
         }
     }
 
     fn check_exit(&mut self, now: Instant) {
-        let closed = self.stdout.is_closed();
+        let closed = self.pipes.output.is_closed();
         if self.ended.is_some() || (!closed && now < self.next_exit_check) {
             return;
         }
         self.next_exit_check = now + if closed { EXIT_CHECK_CLOSED } else { EXIT_CHECK };
         if let Ok(Some(status)) = self.child.try_wait() {
-            self.end(ending::describe(status, &self.limits));
+            self.end(system::describe(status, &self.limits));
         } else if closed && now >= *self.closed_at.get_or_insert(now) + EXIT_GRACE {
             self.end("closed its standard output".to_owned());
         }
@@ -204,8 +202,8 @@ impl Process {
 
     fn end(&mut self, how: String) {
         self.enclosure.kill();
-        self.transfer(Stream::Output);
-        self.ended = Some(self.meter.excess().unwrap_or(how));
+        self.lines.push(self.pipes.output.read_all(), self.limits.line);
+        self.ended = Some(self.enclosure.excess().unwrap_or(how));
     }
 }
 
@@ -242,22 +240,20 @@ pub fn wait_for_any(processes: &mut [&mut Process], deadline: Instant) -> Vec<us
 fn exchange(processes: &mut [&mut Process], deadline: Instant) -> Instant {
     let now = Instant::now();
     let mut wake = deadline.min(now + EXIT_CHECK);
-    let mut pipes = Vec::new();
+    let mut interests = Vec::new();
     let mut owners = Vec::new();
     for (index, process) in processes.iter().enumerate() {
         wake = wake.min(process.next_exit_check);
-        for stream in [Stream::Input, Stream::Output, Stream::Error] {
+        for &stream in STREAMS {
             if let Some(pipe) = process.interest(stream) {
-                pipes.push(pipe);
+                interests.push(pipe);
                 owners.push((index, stream));
             }
         }
     }
-    let timeout = Timespec::try_from(wake.saturating_duration_since(now)).expect("it is short");
-    // After an interruption no pipe is ready, and the caller tries again.
-    let _ = poll(&mut pipes, Some(&timeout));
-    let mut ready = pipes.iter().map(|pipe| !pipe.revents().is_empty());
+    let mut ready = pipes::wait(interests, wake.saturating_duration_since(now));
     owners.retain(|_| ready.next() == Some(true));
+    drop(ready);
     for (index, stream) in owners {
         processes[index].transfer(stream);
     }
