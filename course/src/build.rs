@@ -1,6 +1,6 @@
 //! Builds submissions. A submission cannot choose the commands that are run.
 
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::assignment::Answer;
@@ -115,5 +115,5 @@ pub(crate) fn compile(compiler: &[&str], folder: &Path) -> Result<(), Error> {
 /// The text with its paths relative to `folder`.
 pub(crate) fn relative(text: &str, folder: &Path) -> String {
     let folder = folder.display().to_string();
-    text.replace(&format!("{folder}/"), "").replace(&folder, ".")
+    text.replace(&format!("{folder}{MAIN_SEPARATOR}"), "").replace(&folder, ".")
 }

@@ -129,7 +129,8 @@ impl Scratch {
     pub fn with(files: &Files) -> Result<Self, Error> {
         static NEXT: AtomicU64 = AtomicU64::new(0);
         let parent = std::env::temp_dir();
-        let parent = parent.canonicalize().map_err(|error| Error::io("use", &parent, &error))?;
+        let parent =
+            dunce::canonicalize(&parent).map_err(|error| Error::io("use", &parent, &error))?;
         let builder = &mut DirBuilder::new();
         #[cfg(unix)]
         std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);

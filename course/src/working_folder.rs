@@ -27,7 +27,8 @@ impl WorkingFolder {
     /// # Errors
     /// Returns an error if there is no working folder, or if its marker or its assignment is invalid.
     pub fn around(inside: &Path) -> Result<Self, Error> {
-        let inside = inside.canonicalize().map_err(|error| Error::io("read", inside, &error))?;
+        let inside =
+            dunce::canonicalize(inside).map_err(|error| Error::io("read", inside, &error))?;
         let Some(path) = inside.ancestors().find(|folder| folder.join(Marker::FILE).is_file())
         else {
             return Err(Error::Other(format!(

@@ -1,6 +1,7 @@
 //! The parameters of the protocol. Those of workloads have Maelstrom's names.
 
-use std::path::{Path, PathBuf};
+use std::env::consts::EXE_EXTENSION;
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use orrery_maelstrom::{Test, Topology, Workload};
 use orrery_sandbox::{Launch, Limits, Reads};
@@ -176,6 +177,11 @@ impl Parameters {
             "this scenario runs a program of yours: name it, as in `--command \"python3 node.py\"`. \
              `orrery new node mine --in python` writes one",
         )?;
+        if cfg!(windows) && self.turns == Some(true) {
+            return Err(String::from(
+                "`--turns` needs Linux or macOS: leave it out to run in real time, or use a library: `orrery new node --help`",
+            ));
+        }
         let modules: &[_] = if self.turns == Some(true) { &ADAPTER } else { &[] };
         let words = words.as_command(self.folder.as_deref())?;
         Ok(self.command_of(words, modules, self.readable.as_deref()))
@@ -219,20 +225,26 @@ impl Parameters {
 impl Words {
     /// The words of a command whose files are in `folder`. A process runs elsewhere, so paths become absolute.
     fn as_command(&self, folder: Option<&str>) -> Result<Vec<String>, String> {
+        // On Windows, a backslash belongs to a path, and escapes nothing.
+        const BACKSLASH: &str = if cfg!(windows) { r"\\" } else { r"\" };
         let folder = Path::new(folder.unwrap_or("."));
         let words = match self {
             Self::List(words) => words.clone(),
             Self::Joined(path) if folder.join(path).is_file() => {
                 vec![Path::new(".").join(path).display().to_string()]
             }
-            Self::Joined(line) => shlex::split(line)
+            Self::Joined(line) => shlex::split(&line.replace('\\', BACKSLASH))
                 .ok_or_else(|| format!("a quote in the command `{line}` is not closed"))?,
         };
         if words.is_empty() {
             return Err(String::from("the command is empty: write one such as `python3 node.py`"));
         }
+        let exists =
+            |path: &Path| path.exists() || path.with_added_extension(EXE_EXTENSION).exists();
         let absolute = |word: String| match std::path::absolute(folder.join(&word)) {
-            Ok(path) if word.contains(['.', '/']) && path.exists() => path.display().to_string(),
+            Ok(path) if word.contains(['.', '/', MAIN_SEPARATOR]) && exists(&path) => {
+                path.display().to_string()
+            }
             _ => word,
         };
         Ok(words.into_iter().map(absolute).collect())

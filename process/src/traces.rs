@@ -31,7 +31,7 @@ pub fn stable(line: &str) -> String {
     let line = without_numbers(&without_numbers(line, "0x", digits), "@", 6);
     let mut line =
         if line.contains(") panicked at ") { without_numbers(&line, "' (", 1) } else { line };
-    if let Some(end) = line.find("/files/orrery_")
+    if let Some(end) = line.find("/files/orrery_").or_else(|| line.find(r"\files\orrery_"))
         && let Some(quote) = line[..end].rfind('"')
     {
         line.replace_range(quote + 1..end + "/files/".len(), "");

@@ -103,7 +103,7 @@ impl Course {
             let name = if Assignment::load(name)?.is_builtin {
                 name.clone()
             } else {
-                fs::canonicalize(name).map_err(failed)?.display().to_string()
+                dunce::canonicalize(name).map_err(failed)?.display().to_string()
             };
             text += &include_str!("templates/unit.toml")
                 .replace("@NAME@", &toml::Value::from(name).to_string());

@@ -1,9 +1,5 @@
 //! The secret of a course, from which its hidden seeds derive.
 
-use std::fs::File;
-use std::io::Read;
-use std::path::Path;
-
 use hmac_sha256::{HMAC, Hash};
 
 use crate::Error;
@@ -15,10 +11,13 @@ pub(super) const LENGTH: usize = 32;
 const FIRST_SEED: u64 = 1 << 52;
 
 pub(super) fn generate() -> Result<String, Error> {
-    let (source, mut bytes) = (Path::new("/dev/urandom"), [0; 16]);
-    File::open(source)
-        .and_then(|mut file| file.read_exact(&mut bytes))
-        .map_err(|error| Error::io("read", source, &error))?;
+    let mut bytes = [0; 16];
+    #[cfg(windows)]
+    let drawn = getrandom::fill(&mut bytes);
+    #[cfg(not(windows))]
+    let drawn = std::fs::File::open("/dev/urandom")
+        .and_then(|mut file| std::io::Read::read_exact(&mut file, &mut bytes));
+    drawn.map_err(|error| Error::Other(format!("cannot draw a random secret: {error}")))?;
     Ok(hex(bytes))
 }
 

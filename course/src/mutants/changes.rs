@@ -53,7 +53,7 @@ pub(super) fn of(reference: &Built) -> Result<Vec<Change>, Error> {
 fn parse(files: &Files, file: &str) -> Result<Module, Error> {
     let source = files::text(files, file).unwrap_or_default();
     let run = || {
-        let mut python = Command::new("python3")
+        let mut python = Command::new(orrery_sandbox::python())
             .args(["-I", "-c", include_str!("changes.py")])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

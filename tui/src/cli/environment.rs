@@ -4,6 +4,9 @@ use std::path::PathBuf;
 
 use orrery_harness::text::shell_path;
 
+/// What stands between two suggested commands. The PowerShell that comes with Windows has no `&&`.
+pub(super) const THEN: &str = if cfg!(windows) { "; " } else { " && " };
+
 /// The value of an environment variable, for commands that ask a batch system for their identity.
 #[expect(clippy::disallowed_methods, reason = "which seeds a process runs is no part of a run")]
 pub(super) fn variable(name: &str) -> Option<String> {

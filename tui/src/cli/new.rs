@@ -7,6 +7,7 @@ use orrery_harness::text::{shell_path, shell_word};
 use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 
 use super::args::{New, NewWhat};
+use super::environment::THEN;
 use super::output::Output;
 use super::{Cli, CliError, Exit, environment};
 
@@ -48,7 +49,7 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
             }
             let (folder, local) = (shell_path(folder), with_local_sources(&address));
             output.line(format!(
-                "run it:  cd {folder} && cargo run{local} -- run scenarios/first.toml"
+                "run it:  cd {folder}{THEN}cargo run{local} -- run scenarios/first.toml"
             ))?;
         }
     }
@@ -78,7 +79,12 @@ fn node(
         write(&folder.join(path), &text, output)?;
     }
     if let Some(build) = starter.build {
-        output.line(format!("build it:    (cd {} && {build})", shell_path(folder)))?;
+        let folder = shell_path(folder);
+        output.line(if cfg!(windows) {
+            format!("build it:    pushd {folder}; {build}; popd")
+        } else {
+            format!("build it:    (cd {folder} && {build})")
+        })?;
     }
     let (command, scenario) = (environment::command(), shell_path(folder.join(Starter::SCENARIO)));
     output.line(format!("run it:      {command} run {scenario}"))?;

@@ -38,7 +38,12 @@ struct Brush {
 impl Brush {
     fn of(stream: &impl IsTerminal) -> Self {
         let escape = format!("\u{fdd0}{}", std::process::id());
-        Self { has_colour: terminal::has_colour(stream), escape }
+        let has_colour = terminal::has_colour(stream);
+        // A console of Windows prints escape sequences as text, until this call has switched them on.
+        #[cfg(windows)]
+        let has_colour =
+            has_colour && (!stream.is_terminal() || crossterm::ansi_support::supports_ansi());
+        Self { has_colour, escape }
     }
 
     fn paint(&self, tone: Tone, text: &str) -> String {

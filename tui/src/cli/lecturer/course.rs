@@ -8,6 +8,7 @@ use orrery_harness::text::shell_path;
 use orrery_scenarios::git_address;
 
 use super::args::{ExportCourse, NewCourse};
+use crate::cli::environment::THEN;
 use crate::cli::new::exists;
 use crate::cli::output::Output;
 use crate::cli::{CliError, Exit, environment};
@@ -24,7 +25,7 @@ pub(super) fn new(arguments: &NewCourse, output: &mut Output) -> Result<Exit, Cl
         file.display()
     ))?;
     output.line(format!(
-        "check it:  cd {} && {command} course calibrate --seeds 20",
+        "check it:  cd {}{THEN}{command} course calibrate --seeds 20",
         shell_path(folder)
     ))?;
     output.line("collect:   a platform's download, or STUDENT.zip, in submissions/ASSIGNMENT")?;

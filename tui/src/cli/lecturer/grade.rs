@@ -9,6 +9,11 @@ use crate::cli::output::{Output, bar};
 use crate::cli::{Cli, CliError, Exit, sweep};
 
 pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result<Exit, CliError> {
+    if cfg!(windows) {
+        return Err(CliError::Input(String::from(
+            "Windows cannot isolate submissions: grade on Linux, for example in WSL",
+        )));
+    }
     let Grade { submissions, out, .. } = arguments;
     let (mut course, shard) =
         (Course::load(&arguments.course)?, sweep::shard(arguments.shard, false)?);

@@ -6,6 +6,7 @@ use orrery_course::{Assignment, files};
 use orrery_harness::text::{shell_path, shell_word};
 
 use super::args::{Action, Assignments, Start};
+use crate::cli::environment::THEN;
 use crate::cli::output::{Output, Tone};
 use crate::cli::{CliError, Exit, environment};
 
@@ -77,7 +78,7 @@ fn start(arguments: &Start, output: &mut Output) -> Result<(), CliError> {
         folder.join(assignment.answer_path(arguments.language)).display()
     ))?;
     Ok(output.line(format!(
-        "  test:  cd {} && {} test",
+        "  test:  cd {}{THEN}{} test",
         shell_path(folder),
         environment::command()
     ))?)

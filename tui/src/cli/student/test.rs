@@ -34,6 +34,11 @@ pub(super) fn test(
     if let Some(name) = &arguments.requirement {
         folder.assignment.requirement(name)?;
     }
+    if !cfg!(target_os = "linux") {
+        Output::aside(
+            "note: not isolated on this system: a node can use the network, your files and all memory",
+        );
+    }
     if arguments.watch {
         watch(cli, folder, arguments, output)
     } else {
@@ -81,7 +86,7 @@ fn once(
             "note: {path} was changed. The test uses the original, which tokens need too: delete the file to get it back"
         ));
     }
-    if std::fs::canonicalize(".").is_ok_and(|here| here != folder.path) {
+    if std::fs::canonicalize(".").ok() != folder.path.canonicalize().ok() {
         Output::aside(&format!("note: tokens work after `cd {}`", shell_path(&folder.path)));
     }
     let (built, only) = (folder.build()?, arguments.requirement.as_slice());
