@@ -6,16 +6,23 @@ use std::process::Command;
 /// An address that does not exist: the name is reserved for examples (RFC 2606).
 pub(crate) const PLACEHOLDER: &str = "https://example.com/orrery.git";
 
+/// The public repository of a program that is built for other machines. `.ci/package` sets it, and it may be empty.
+const SHIPPED_FROM: Option<&str> = option_env!("ORRERY_SHIPPED_FROM");
+/// The folder of this crate. A shipped program does not contain it.
+const FOLDER: Option<&str> =
+    if SHIPPED_FROM.is_some() { None } else { Some(env!("CARGO_MANIFEST_DIR")) };
+
 /// The git address of Orrery for a `Cargo.toml`. This is `said`, if given; otherwise the address from which the sources
 /// of this program were cloned, if others can use it; otherwise a placeholder.
 pub fn git_address(said: Option<&str>) -> String {
+    let origin = || SHIPPED_FROM.map(String::from).or_else(origin);
     let origin = || origin().map(|origin| for_cargo(&origin)).filter(|origin| is_for_all(origin));
     said.map(for_cargo).or_else(origin).unwrap_or_else(|| String::from(PLACEHOLDER))
 }
 
-/// The folder of the crate `orrery` from which this program was built, if it still exists.
+/// The folder of the crate `orrery` from which this program was built, if it still exists. A shipped program has none.
 pub fn local_sources() -> Option<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("tui");
+    let folder = Path::new(FOLDER?).with_file_name("tui");
     folder.join("Cargo.toml").is_file().then_some(folder)
 }
 

@@ -48,6 +48,11 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
                 write(&folder.join(path), &text, output)?;
             }
             let (folder, local) = (shell_path(folder), with_local_sources(&address));
+            if local.is_empty() && git.is_none() {
+                Output::aside(&format!(
+                    "note: Cargo.toml takes Orrery from {address}; correct that if it is not Orrery's repository"
+                ));
+            }
             output.line(format!(
                 "run it:  cd {folder}{THEN}cargo run{local} -- run scenarios/first.toml"
             ))?;
