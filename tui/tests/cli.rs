@@ -528,6 +528,19 @@ fn judged(code: i32, arguments: &[&str]) -> serde_json::Value {
 }
 
 #[test]
+fn a_build_is_checked_against_the_golden_digests() {
+    let golden = ["verify-determinism", "--golden", "ping/hello"];
+    assert!(out(&orrery(&golden)).ends_with("1 of 1 golden digests are the same\n"));
+    let runs = &judged(0, &[&golden[..], &["raft/options-chaos"]].concat())["runs"];
+    assert!(
+        runs[1]["scenario"] == "raft/options-chaos+leases" && runs[1]["same"] == true,
+        "{runs}"
+    );
+    let unknown = orrery(&[&golden[..], &["mine.toml"]].concat());
+    assert!(unknown.status.code() == Some(2) && err(&unknown).contains("no golden digest"));
+}
+
+#[test]
 fn commands_that_judge_print_one_json_object() {
     let runs = &judged(0, &["verify-determinism", "ping/hello", "ping/lossy"])["runs"];
     assert!(runs[0]["events"] == 10 && runs[1]["same"] == true, "{runs}");

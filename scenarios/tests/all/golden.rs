@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use orrery_harness::RunOptions;
-use orrery_scenarios::{Catalogue, Override, Scenario, registry};
+use orrery_scenarios::{Catalogue, Golden, Override, Scenario, registry};
 use orrery_sim::Digest;
 
 /// How to accept a change of the file.
@@ -45,8 +45,7 @@ fn line(scenario: &Scenario, overrides: &[Override]) -> String {
     let report = subject.run(&case, &RunOptions::default()).expect("a case can be run");
     let why = (&report.violation, &report.goals);
     assert_eq!(report.verdict, report.expected, "{} {overrides:?}: {why:#?}", case.token);
-    let (_, fingerprint) = report.token.rsplit_once('~').expect("a token has a fingerprint");
-    format!("{} {} {} {} {fingerprint}", report.seed, report.digest, report.events, report.verdict)
+    Golden::result_of(&report)
 }
 
 /// The lines of `current` whose token named another run in `committed`.
@@ -64,6 +63,17 @@ fn a_new_digest_needs_a_new_token() {
     let committed = "a 1 d1 10 pass 111112e6\nb 1 d2 10 pass 222222e6\nc 1 d3 10 pass 333332e6";
     let current = "a 1 d1 10 pass 111112e6\nb 1 d4 10 pass 222222e6\nc 1 d5 10 pass 333332e7";
     assert_eq!(silently_changed(current, committed), ["b 1 d4 10 pass 222222e6"]);
+}
+
+#[test]
+fn every_golden_line_names_a_scenario_or_its_part() {
+    let catalogue = Catalogue::builtin();
+    for golden in Golden::all() {
+        let parts = catalogue.get(golden.scenario()).expect(golden.name).compared();
+        let is_known = golden.part().map_or(parts.is_empty(), |part| parts.contains(&part.value));
+        assert!(is_known, "{}", golden.name);
+    }
+    assert_eq!(Golden::all().count(), include_str!("../../golden-digests.txt").lines().count());
 }
 
 #[test]

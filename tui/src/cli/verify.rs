@@ -4,7 +4,9 @@ use std::ops::Range;
 use std::path::Path;
 use std::process::Command;
 
+use orrery_harness::RunOptions;
 use orrery_harness::determinism::{Determinism, Trace, first_difference, verify as verify_twice};
+use orrery_scenarios::Golden;
 use serde::Serialize;
 
 use super::args::{Seeds, Verify, Which};
@@ -14,8 +16,12 @@ use super::story::grouped;
 use super::{Cli, CliError, Exit};
 
 pub(super) fn verify(cli: &Cli, arguments: &Verify, output: &mut Output) -> Result<Exit, CliError> {
-    if arguments.what.is_empty() {
+    if arguments.what.is_empty() || arguments.golden {
         cli.require_builtin("scenarios")?;
+    }
+    if arguments.golden {
+        return output
+            .text_or_json(arguments.json, "runs", |output| golden(cli, &arguments.what, output));
     }
     let all = || cli.catalogue.names().map(ToString::to_string).collect();
     let names: Vec<String> = if arguments.what.is_empty() { all() } else { arguments.what.clone() };
@@ -45,6 +51,44 @@ pub(super) fn verify(cli: &Cli, arguments: &Verify, output: &mut Output) -> Resu
     })
 }
 
+/// Compares the scenarios with these `names`, or all, with their golden digests.
+fn golden(
+    cli: &Cli,
+    names: &[String],
+    output: &mut Output,
+) -> Result<(Exit, Vec<Verified>), CliError> {
+    let has_none = |name: &&String| Golden::all().all(|golden| golden.scenario() != *name);
+    if let Some(name) = names.iter().find(has_none) {
+        return Err(CliError::Input(format!(
+            "`{name}` has no golden digest: name a scenario of `orrery list`, or none for all"
+        )));
+    }
+    let is_wanted =
+        |golden: &Golden| names.is_empty() || names.iter().any(|name| name == golden.scenario());
+    let mut runs = Vec::new();
+    for golden in Golden::all().filter(is_wanted) {
+        let (what, set) = (golden.scenario().into(), golden.part().into_iter().collect());
+        let Resolved { subject, case, .. } =
+            resolve(cli, &Which { what, set, ..Which::default() })?;
+        let report = subject.run(&case, &RunOptions::default())?;
+        let result = Golden::result_of(&report);
+        let same = result == golden.result;
+        let outcome = if same {
+            let checked = vec!["as in the golden digests"];
+            Outcome::Same { digest: report.digest, events: report.events, checked }
+        } else {
+            let facts = vec![format!("here:   {result}"), format!("golden: {}", golden.result)];
+            Outcome::NotGolden { facts }
+        };
+        let run = Verified { scenario: golden.name.into(), token: case.token, same, outcome };
+        tell(&run, output)?;
+        runs.push(run);
+    }
+    let same = runs.iter().filter(|run| run.same).count();
+    output.line(format!("{same} of {} golden digests are the same", runs.len()))?;
+    Ok((if same == runs.len() { Exit::AsExpected } else { Exit::NotAsExpected }, runs))
+}
+
 /// A run with its result.
 #[derive(Serialize)]
 struct Verified {
@@ -69,6 +113,9 @@ enum Outcome {
         facts: Vec<String>,
         program: Option<String>,
     },
+    NotGolden {
+        facts: Vec<String>,
+    },
 }
 
 fn tell(run: &Verified, output: &mut Output) -> std::io::Result<()> {
@@ -83,6 +130,10 @@ fn tell(run: &Verified, output: &mut Output) -> std::io::Result<()> {
             let word = output.paint(Tone::Bad, "differs");
             let name = if program.is_some() { &run.token } else { name };
             output.line(format!("{word}  {name}: first at event {event}"))?;
+            facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
+        }
+        Outcome::NotGolden { facts } => {
+            output.line(format!("{}  {name}", output.paint(Tone::Bad, "differs")))?;
             facts.iter().try_for_each(|fact| output.line(format!("  - {fact}")))?;
         }
     }

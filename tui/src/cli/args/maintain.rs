@@ -52,6 +52,9 @@ pub(in crate::cli) struct Verify {
     /// Another build of this program to compare with
     #[arg(long, value_name = "BINARY")]
     pub against: Option<PathBuf>,
+    /// Check this build of the program: compare built-in scenarios with their golden digests
+    #[arg(long, conflicts_with_all = ["against", "in_process", "print"])]
+    pub golden: bool,
     /// Skip the run in a second process
     #[arg(long)]
     pub in_process: bool,
