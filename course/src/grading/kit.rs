@@ -11,8 +11,29 @@ use crate::{Assignment, Error, Language, zip};
 pub enum Installation {
     /// The service builds the repository at this address.
     Git(String),
-    /// The service receives this Linux executable.
+    /// The service receives this Linux executable, or this [wheel](Self::wheel).
     Program(Vec<u8>),
+}
+
+impl Installation {
+    /// The service installs this wheel. `None` unless it is one of `orrery-lab` for Linux on x86-64.
+    pub fn wheel(bytes: Vec<u8>) -> Option<Self> {
+        wheel_name(&bytes).map(|_| Self::Program(bytes))
+    }
+}
+
+/// The file name that pip requires for a wheel that the services can install. A browser may have changed it.
+fn wheel_name(bytes: &[u8]) -> Option<String> {
+    let entries = zip::entries(bytes).ok()?;
+    let (release, entry) = entries
+        .iter()
+        .find_map(|entry| Some((entry.path.strip_suffix(".dist-info/WHEEL")?, entry)))?;
+    let text = String::from_utf8(entry.content().ok()?).ok()?;
+    let mut tags = text.lines().filter_map(|line| line.strip_prefix("Tag: "));
+    let tag = tags.find(|tag| tag.contains("-manylinux") && tag.ends_with("_x86_64"))?;
+    let name = format!("{release}-{tag}.whl");
+    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._+-".contains(&byte));
+    (is_plain && name.starts_with("orrery_lab-")).then_some(name)
 }
 
 /// An assignment of a course, for a grading service.
@@ -121,6 +142,13 @@ impl Kit<'_> {
         let install = match &self.installation {
             Installation::Git(address) => {
                 format!("cargo install --locked --root \"$1\" --git {} orrery", shell_word(address))
+            }
+            Installation::Program(wheel) if let Some(name) = wheel_name(wheel) => {
+                files.insert(name.clone(), wheel.clone());
+                format!(
+                    r#"python3 -m pip install --no-index --target "$1/wheel" "$(dirname "$0")/{name}" &&
+  mkdir -p "$1/bin" && mv "$1/wheel/bin/orrery" "$1/bin/orrery""#
+                )
             }
             Installation::Program(program) => {
                 files.insert("orrery".into(), program.clone());

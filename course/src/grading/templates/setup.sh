@@ -6,7 +6,8 @@ export DEBIAN_FRONTEND=noninteractive PATH=$PATH:/opt/rust/bin
 
 apt-get update
 apt-get install --yes --no-install-recommends \
-  build-essential ca-certificates curl default-jdk-headless git golang-1.22-go python3
+  build-essential ca-certificates curl default-jdk-headless git golang-1.22-go python3 python3-pip
+# The compilers are for the submissions.
 if ! command -v rustc >/dev/null; then
   # Compilers run as other users, who cannot enter /root.
   export RUSTUP_HOME=/opt/rust CARGO_HOME=/opt/rust

@@ -61,8 +61,11 @@ pub(in crate::cli) struct ExportCourse {
     /// The language of the template repositories: python, java, go or rust. The one in `classroom` is for GitHub Classroom, which is retired
     #[arg(long = "in", value_name = "LANGUAGE", default_value = "python")]
     pub language: Language,
-    /// The services build Orrery from this repository
-    #[arg(long, value_name = "ADDRESS", required_unless_present = "program")]
+    /// The services install this wheel of `orrery-lab` for Linux, and compile nothing
+    #[arg(long, value_name = "FILE", required_unless_present_any = ["git", "program"], conflicts_with_all = ["git", "program"])]
+    pub wheel: Option<PathBuf>,
+    /// The services build Orrery from this repository instead
+    #[arg(long, value_name = "ADDRESS")]
     pub git: Option<String>,
     /// The services get this build of Orrery instead. It must run on their Ubuntu, on x86-64
     #[arg(long, value_name = "FILE", conflicts_with = "git")]

@@ -42,9 +42,10 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
     if out.exists() {
         return Err(exists(&out));
     }
-    let installation = match &arguments.program {
-        Some(path) => Installation::Program(linux_program(path)?),
-        None => Installation::Git(git_address(arguments.git.as_deref())),
+    let installation = match (&arguments.wheel, &arguments.program) {
+        (Some(path), _) => linux_wheel(path)?,
+        (None, Some(path)) => Installation::Program(linux_program(path)?),
+        (None, None) => Installation::Git(git_address(arguments.git.as_deref())),
     };
     let kit = Kit { course: &course, assignment, installation };
     let [github, classroom] = ["github", "classroom"].map(|name| out.join(name));
@@ -68,19 +69,32 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
     Ok(Exit::AsExpected)
 }
 
+fn read(path: &Path) -> Result<Vec<u8>, CliError> {
+    std::fs::read(path)
+        .map_err(|error| CliError::Input(format!("cannot read {}: {error}", path.display())))
+}
+
+/// Reads a wheel for the machines of the services.
+fn linux_wheel(path: &Path) -> Result<Installation, CliError> {
+    Installation::wheel(read(path)?).ok_or_else(|| {
+        CliError::Input(format!(
+            "{} is not a wheel of orrery-lab for Linux on x86-64: take the one with `manylinux` in its name",
+            path.display()
+        ))
+    })
+}
+
 /// Reads an executable for the machines of the services, or a script that starts one.
 fn linux_program(path: &Path) -> Result<Vec<u8>, CliError> {
     /// The field `e_machine` of an ELF file for x86-64.
     const X86_64: &[u8] = &[62, 0];
-    let shown = path.display();
-    let bytes = std::fs::read(path)
-        .map_err(|error| CliError::Input(format!("cannot read {shown}: {error}")))?;
+    let (shown, bytes) = (path.display(), read(path)?);
     if bytes.starts_with(b"#!")
         || (bytes.starts_with(b"\x7fELF") && bytes.get(18..20) == Some(X86_64))
     {
         return Ok(bytes);
     }
     Err(CliError::Input(format!(
-        "{shown} is not a program for Linux on x86-64: build Orrery on such a machine, or use `--git`"
+        "{shown} is not a program for Linux on x86-64: build Orrery on such a machine, or use `--wheel`"
     )))
 }
