@@ -96,6 +96,20 @@ impl Class {
         files::write(self.0.path(), &[(path.into(), content.into())].into()).unwrap();
     }
 
+    /// Writes a wheel for `platform`, with a short script as the program.
+    pub(super) fn write_wheel(&self, path: &str, platform: &str) {
+        let wheel =
+            format!("Wheel-Version: 1.0\nRoot-Is-Purelib: false\nTag: py3-none-{platform}\n");
+        let files = [
+            ("data/scripts/orrery", "#!/bin/sh\nexec orrery \"$@\"\n"),
+            ("dist-info/METADATA", "Metadata-Version: 2.1\nName: orrery-lab\nVersion: 1.0\n"),
+            ("dist-info/RECORD", ""),
+            ("dist-info/WHEEL", &wheel),
+        ];
+        let files = files.map(|(path, text)| (format!("orrery_lab-1.0.{path}"), text.into()));
+        self.write(path, orrery_course::zip::pack(&files.into()));
+    }
+
     pub(super) fn read(&self, path: &str) -> String {
         std::fs::read_to_string(self.path(path)).expect(path)
     }

@@ -17,6 +17,7 @@ fn blocks(language: &str) -> String {
 #[test]
 fn the_page_leads_from_an_empty_folder_to_marks() {
     let class = Class::empty();
+    class.write_wheel("orrery_lab-1.0-py3-none-manylinux_2_17_x86_64.whl", "manylinux_2_17_x86_64");
     let printed = class.shell(&blocks("sh\n"));
     assert!(printed.contains(&blocks("text\n")), "{printed}");
 

@@ -11,28 +11,14 @@ fn export(class: &Class) {
     class.shell("orrery course export mini --program program");
 }
 
-/// Writes a wheel for `platform`, with the same script as the program.
-#[cfg(target_arch = "x86_64")]
-fn write_wheel(class: &Class, platform: &str) {
-    let wheel = format!("Wheel-Version: 1.0\nRoot-Is-Purelib: false\nTag: py3-none-{platform}\n");
-    let files = [
-        ("data/scripts/orrery", "#!/bin/sh\nexec orrery \"$@\"\n"),
-        ("dist-info/METADATA", "Metadata-Version: 2.1\nName: orrery-lab\nVersion: 1.0\n"),
-        ("dist-info/RECORD", ""),
-        ("dist-info/WHEEL", &wheel),
-    ];
-    let files = files.map(|(path, text)| (format!("orrery_lab-1.0.{path}"), text.into()));
-    class.write("download (1).whl", orrery_course::zip::pack(&files.into()));
-}
-
 #[test]
 #[cfg(target_arch = "x86_64")]
 fn the_kit_installs_the_wheel_for_linux() {
     let class = Class::new("hidden_factor = 1");
     let export = "orrery course export mini --wheel download*";
-    write_wheel(&class, "win_amd64");
+    class.write_wheel("download (1).whl", "win_amd64");
     assert_has(&class.exits(2, export), "the one with `manylinux`");
-    write_wheel(&class, "manylinux_2_17_x86_64");
+    class.write_wheel("download (1).whl", "manylinux_2_17_x86_64");
     class.shell(export);
     let printed = class.shell(
         "python3 -m zipfile -e export/mini/gradescope.zip source; python3 -m venv venv
