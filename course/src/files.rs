@@ -133,7 +133,8 @@ impl Scratch {
             return Ok(Self { path, _cleanup: Cleanup });
         }
         let parent = std::env::temp_dir();
-        let parent = parent.canonicalize().map_err(|error| Error::io("use", &parent, &error))?;
+        let parent =
+            dunce::canonicalize(&parent).map_err(|error| Error::io("use", &parent, &error))?;
         let builder = &mut DirBuilder::new();
         #[cfg(unix)]
         std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);

@@ -8,20 +8,37 @@
     expect(clippy::disallowed_types, reason = "real processes have deadlines on the wall clock")
 )]
 
+#[cfg(any(unix, windows))]
+mod native;
 #[cfg(target_family = "wasm")]
 pub mod page;
 #[cfg(unix)]
 mod unix;
+#[cfg(windows)]
+mod windows;
 
 use std::path::PathBuf;
 
+#[cfg(any(unix, windows))]
+pub use native::{Process, wait_for_any};
 #[cfg(target_family = "wasm")]
 pub use page::{Cleanup, Instant, Process, gaps, restricts_reads, share, wait_for_any};
 /// The clock of deadlines.
 #[cfg(not(target_family = "wasm"))]
 pub use std::time::Instant;
 #[cfg(unix)]
-pub use unix::{Cleanup, Process, gaps, restricts_reads, share, wait_for_any};
+pub use unix::{Cleanup, gaps, restricts_reads, share};
+#[cfg(windows)]
+pub use windows::{Cleanup, gaps, restricts_reads, share};
+
+/// The program that the command `python3` stands for. Windows has it under other names.
+pub fn python() -> PathBuf {
+    #[cfg(windows)]
+    if let Some(path) = windows::python() {
+        return path.into();
+    }
+    PathBuf::from("python3")
+}
 
 /// The command, environment and restrictions of a process to start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,6 +7,7 @@ use orrery_harness::text::{shell_path, shell_word};
 use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 
 use super::args::{New, NewWhat};
+use super::environment::THEN;
 use super::output::Output;
 use super::{Cli, CliError, Exit, environment};
 
@@ -47,8 +48,13 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
                 write(&folder.join(path), &text, output)?;
             }
             let (folder, local) = (shell_path(folder), with_local_sources(&address));
+            if local.is_empty() && git.is_none() {
+                Output::aside(&format!(
+                    "note: Cargo.toml takes Orrery from {address}; correct that if it is not Orrery's repository"
+                ));
+            }
             output.line(format!(
-                "run it:  cd {folder} && cargo run{local} -- run scenarios/first.toml"
+                "run it:  cd {folder}{THEN}cargo run{local} -- run scenarios/first.toml"
             ))?;
         }
     }
@@ -78,7 +84,12 @@ fn node(
         write(&folder.join(path), &text, output)?;
     }
     if let Some(build) = starter.build {
-        output.line(format!("build it:    (cd {} && {build})", shell_path(folder)))?;
+        let folder = shell_path(folder);
+        output.line(if cfg!(windows) {
+            format!("build it:    pushd {folder}; {build}; popd")
+        } else {
+            format!("build it:    (cd {folder} && {build})")
+        })?;
     }
     let (command, scenario) = (environment::command(), shell_path(folder.join(Starter::SCENARIO)));
     output.line(format!("run it:      {command} run {scenario}"))?;

@@ -8,6 +8,7 @@ use orrery_harness::text::shell_path;
 use orrery_scenarios::git_address;
 
 use super::args::{ExportCourse, NewCourse};
+use crate::cli::environment::THEN;
 use crate::cli::new::exists;
 use crate::cli::output::Output;
 use crate::cli::{CliError, Exit, environment};
@@ -24,7 +25,7 @@ pub(super) fn new(arguments: &NewCourse, output: &mut Output) -> Result<Exit, Cl
         file.display()
     ))?;
     output.line(format!(
-        "check it:  cd {} && {command} course calibrate --seeds 20",
+        "check it:  cd {}{THEN}{command} course calibrate --seeds 20",
         shell_path(folder)
     ))?;
     output.line("collect:   a platform's download, or STUDENT.zip, in submissions/ASSIGNMENT")?;
@@ -41,9 +42,10 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
     if out.exists() {
         return Err(exists(&out));
     }
-    let installation = match &arguments.program {
-        Some(path) => Installation::Program(linux_program(path)?),
-        None => Installation::Git(git_address(arguments.git.as_deref())),
+    let installation = match (&arguments.wheel, &arguments.program) {
+        (Some(path), _) => linux_wheel(path)?,
+        (None, Some(path)) => Installation::Program(linux_program(path)?),
+        (None, None) => Installation::Git(git_address(arguments.git.as_deref())),
     };
     let kit = Kit { course: &course, assignment, installation };
     let [github, classroom] = ["github", "classroom"].map(|name| out.join(name));
@@ -67,19 +69,32 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
     Ok(Exit::AsExpected)
 }
 
+fn read(path: &Path) -> Result<Vec<u8>, CliError> {
+    std::fs::read(path)
+        .map_err(|error| CliError::Input(format!("cannot read {}: {error}", path.display())))
+}
+
+/// Reads a wheel for the machines of the services.
+fn linux_wheel(path: &Path) -> Result<Installation, CliError> {
+    Installation::wheel(read(path)?).ok_or_else(|| {
+        CliError::Input(format!(
+            "{} is not a wheel of orrery-lab for Linux on x86-64: take the one with `manylinux` in its name",
+            path.display()
+        ))
+    })
+}
+
 /// Reads an executable for the machines of the services, or a script that starts one.
 fn linux_program(path: &Path) -> Result<Vec<u8>, CliError> {
     /// The field `e_machine` of an ELF file for x86-64.
     const X86_64: &[u8] = &[62, 0];
-    let shown = path.display();
-    let bytes = std::fs::read(path)
-        .map_err(|error| CliError::Input(format!("cannot read {shown}: {error}")))?;
+    let (shown, bytes) = (path.display(), read(path)?);
     if bytes.starts_with(b"#!")
         || (bytes.starts_with(b"\x7fELF") && bytes.get(18..20) == Some(X86_64))
     {
         return Ok(bytes);
     }
     Err(CliError::Input(format!(
-        "{shown} is not a program for Linux on x86-64: build Orrery on such a machine, or use `--git`"
+        "{shown} is not a program for Linux on x86-64: build Orrery on such a machine, or use `--wheel`"
     )))
 }

@@ -12,6 +12,22 @@ fn export(class: &Class) {
 }
 
 #[test]
+#[cfg(target_arch = "x86_64")]
+fn the_kit_installs_the_wheel_for_linux() {
+    let class = Class::new("hidden_factor = 1");
+    let export = "orrery course export mini --wheel download*";
+    class.write_wheel("download (1).whl", "win_amd64");
+    assert_has(&class.exits(2, export), "the one with `manylinux`");
+    class.write_wheel("download (1).whl", "manylinux_2_17_x86_64");
+    class.shell(export);
+    let printed = class.shell(
+        "python3 -m zipfile -e export/mini/gradescope.zip source; python3 -m venv venv
+        PATH=$PWD/venv/bin:$PATH sh source/install.sh root; root/bin/orrery --version",
+    );
+    assert_has(&printed, env!("CARGO_PKG_VERSION"));
+}
+
+#[test]
 fn the_autograder_gives_the_same_results_as_grade() {
     let class = Class::new("hidden_factor = 1");
     class.submit("ada", "pass");
