@@ -58,7 +58,12 @@ pub(crate) fn violation(node: NodeId, time: SimTime, breach: Breach, printed: &s
     let mut facts = vec![format!("at {time}, {node} {}", breach.what)];
     facts.extend(breach.facts);
     facts.extend(traces::excerpt(printed).map(|line| format!("stderr: {}", shortened(&line))));
-    Violation { rule: NODE_PROTOCOL, source: "docs/node-protocol.md", facts, nodes: vec![node] }
+    Violation {
+        rule: NODE_PROTOCOL,
+        source: "docs/reference/node-protocol.md",
+        facts,
+        nodes: vec![node],
+    }
 }
 
 /// No two nodes report the role `leader` with the same epoch. Epoch 0 is exempt: programs without epochs have it.
