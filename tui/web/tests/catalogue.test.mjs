@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { root, visit } from "./support.mjs";
+import { root, tested, visit } from "./support.mjs";
 
 /** A page with `ask`, which sends a request to a worker of its own. */
 async function asking(t) {
@@ -45,3 +45,13 @@ test("every lesson reaches its task, and every assignment opens", async (t) => {
     assert.match(screen, /that was the last hint/, name);
   }
 });
+
+// A checker judges the first, a hunt searches the second, and the third is a checker itself.
+for (const assignment of ["delivery", "register", "invariants"]) {
+  test(`the reference of ${assignment} earns all points`, async (t) => {
+    const page = await visit(t, `#assignment=${assignment}`);
+    page.setDefaultTimeout(600_000);
+    await tested(page, readFileSync(join(root, "course/assignments", assignment, "solutions/reference.py"), "utf8"));
+    assert.match(await page.textContent("#status"), /^(\d+) of \1 points/);
+  });
+}

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { orrery, root, scratch, shows, terminalShows, visit } from "./support.mjs";
+import { enter, orrery, scratch, shows, terminalShows, tested, visit } from "./support.mjs";
 
 const node = (id, first = "pass") => `from uuid import uuid4
 from orrery import Node, run
@@ -17,18 +17,6 @@ class Mine(Node):
 
 run(Mine)
 `;
-
-async function enter(page, code) {
-  await page.click(".cm-content");
-  await page.keyboard.press("ControlOrMeta+a");
-  await page.keyboard.insertText(code);
-}
-
-async function tested(page, code) {
-  await enter(page, code);
-  await page.click("#test");
-  await shows(page, "#status", "points");
-}
 
 test("a student fails, debugs, earns the points of echo, and hands in", async (t) => {
   const page = await visit(t, "#assignment=echo");
@@ -74,13 +62,3 @@ test("a handler that loops fails, and one that resists can be stopped", async (t
   await tested(page, node("self.id"));
   await shows(page, "#status", "20 of 100 points");
 });
-
-// A checker judges the first, a hunt searches the second, and the third is a checker itself.
-for (const assignment of ["delivery", "register", "invariants"]) {
-  test(`the reference of ${assignment} earns all points`, async (t) => {
-    const page = await visit(t, `#assignment=${assignment}`);
-    page.setDefaultTimeout(600_000);
-    await tested(page, readFileSync(join(root, "course/assignments", assignment, "solutions/reference.py"), "utf8"));
-    assert.match(await page.textContent("#status"), /^(\d+) of \1 points/);
-  });
-}

@@ -52,7 +52,7 @@ after(async () => {
 export async function visit(test, address, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
   const [page, problems] = [await context.newPage(), []];
-  page.setDefaultTimeout(Number(process.env.PATIENCE ?? 120) * 1000);
+  page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("response", (response) => response.ok() || problems.push(`${response.status()} ${response.url()}`));
   await context.route(
@@ -85,4 +85,17 @@ export function orrery(...words) {
 export async function digest(page) {
   await shows(page, "#verdict", "The run ends");
   return (await page.getAttribute("#verdict", "title")).replace("digest ", "");
+}
+
+/** Replaces the text in the editor. */
+export async function enter(page, code) {
+  await page.click(".cm-content");
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.insertText(code);
+}
+
+export async function tested(page, code) {
+  await enter(page, code);
+  await page.click("#test");
+  await shows(page, "#status", "points");
 }
