@@ -1,6 +1,6 @@
 //! Reads the environment of the program. No run depends on it.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use orrery_harness::text::shell_path;
 
@@ -28,7 +28,21 @@ pub(super) fn command() -> String {
     }
     // As typed, because a shell will find the same name again.
     let program = std::env::args_os().next().filter(|word| !word.is_empty());
-    program.map_or_else(|| String::from("orrery"), shell_path)
+    let program = program.map_or_else(|| PathBuf::from("orrery"), PathBuf::from);
+    if cfg!(windows) { for_powershell(&program) } else { shell_path(program) }
+}
+
+/// PowerShell passes the whole path instead of what was typed, and runs a quoted word only after `&`.
+#[expect(clippy::disallowed_methods, reason = "how the program was started is no part of a run")]
+fn for_powershell(program: &Path) -> String {
+    let found = || {
+        let (name, folders) = (program.file_name()?, std::env::var_os("PATH")?);
+        std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|path| path.is_file())
+    };
+    let is_on_path = found().is_some_and(|path| path == program);
+    let word =
+        program.file_stem().filter(|_| is_on_path).map_or_else(|| shell_path(program), shell_path);
+    if word.starts_with('\'') { format!("& {word}") } else { word }
 }
 
 /// The folder in which the debugger saves its sessions: `orrery` in `XDG_STATE_HOME`, by default in `~/.local/state`,
