@@ -48,8 +48,8 @@ test("clicks cut, heal, drop and ask, and the address repeats the run", async (t
     await digest(await visit(t, orrery("link", "raft/leader-crash", "--plan", "clicks.toml", "--site", site))),
     changed,
   );
-  const exported = orrery("export", "jsonl", "raft/leader-crash", "--plan", "clicks.toml");
-  assert.ok(exported.includes(changed), "the program makes the same run");
+  const report = orrery("run", "raft/leader-crash", "--plan", "clicks.toml", "--json");
+  assert.equal(JSON.parse(report).digest, changed);
 });
 
 test("a request that the protocol refuses is explained", async (t) => {
