@@ -1,6 +1,6 @@
 // The simulated time of a picture that plays. Latencies differ by many powers of ten, so the pace follows the run.
 
-import type { World } from "./protocol";
+import type { Message } from "./protocol";
 
 /** The real milliseconds that a usual message travels, and that the longest silence lasts. */
 const FLIGHT = 500;
@@ -12,12 +12,11 @@ export class Clock {
   /** The usual latency. */
   private latency: number | undefined;
 
-  /** Advances by `millis` of real time. `next` is the time of the next event. */
-  advance(millis: number, world: World | null, next: number): void {
-    const flights = (world?.messages ?? []).flatMap(({ sent, arrives }) => (arrives === null ? [] : arrives - sent));
+  /** Advances by `millis` of real time. `silence` is the time from the last event to the next. */
+  advance(millis: number, messages: Message[], silence: number): void {
+    const flights = messages.flatMap(({ sent, arrives }) => (arrives === null ? [] : arrives - sent));
     const median = flights.sort((one, other) => one - other)[flights.length >> 1];
     if (median) this.latency = 0.95 * (this.latency ?? median) + 0.05 * median;
-    const silence = next - (world?.time ?? this.time);
     const pace = Math.max((this.latency ?? 1) / FLIGHT, silence / (median ? SILENCE : SILENCE / 2));
     this.time += pace * millis;
   }

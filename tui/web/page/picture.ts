@@ -36,9 +36,9 @@ export class Picture {
     for (const map of [this.longest, this.colours, this.drawn]) map.clear();
   }
 
-  show(world: World): void {
+  show(world: World, time: number): void {
     this.count = world.nodes.length;
-    this.movers = world.nodes.map((node) => this.timer(node, world.time));
+    this.movers = world.nodes.map((node) => this.timer(node, time));
     const canAsk = world.operations !== null;
     const states = world.nodes.map((node) => ({ ...node, timers: [] }));
     this.redraw(this.layers.links, [this.count, world.cuts], () => this.links(world));

@@ -125,7 +125,8 @@ export class Player {
       due.push({ do: "tick" });
     }
     if (this.isPlaying && frame.next !== null) {
-      clock.advance(millis * Number(byId<HTMLSelectElement>("speed").value), frame.picture, frame.next);
+      const speed = Number(byId<HTMLSelectElement>("speed").value);
+      clock.advance(millis * speed, frame.picture?.messages ?? [], frame.next - frame.time);
       if (clock.time >= frame.next) due.push({ do: "play", nanos: Math.ceil(Math.min(clock.time, 2 ** 63)) });
       else this.showTime();
     } else if (this.isPlaying && !frame.needsTicks) this.play(false);
@@ -134,22 +135,21 @@ export class Player {
 
   private showTime(): void {
     this.picture.move(this.clock.time);
-    const time = this.frame?.picture ? `, ${(this.clock.time / 1e9).toFixed(4)} s` : "";
-    write(byId("where"), `event ${this.frame?.cursor} of ${this.frame?.last}${time}`);
+    const seconds = (this.clock.time / 1e9).toFixed(4);
+    write(byId("where"), `event ${this.frame?.cursor} of ${this.frame?.last}, ${seconds} s`);
   }
 
   private show(frame: Frame, inputs: Input[], listener: Listener): void {
     const { picture: world } = frame;
     const hasMoved = frame.cursor !== this.frame?.cursor || frame.plan !== this.frame.plan;
     const hasPlayed = this.isPlaying && inputs.some((input) => input.do === "play") && !frame.hasStopped;
-    const earliest = world?.time ?? 0;
-    if (hasMoved) this.clock.time = hasPlayed ? Math.max(earliest, this.clock.time) : earliest;
+    if (hasMoved) this.clock.time = hasPlayed ? Math.max(frame.time, this.clock.time) : frame.time;
     this.frame = frame;
     if (frame.hasStopped) this.play(false);
     this.screen.show(frame.screen, frame.hasMouse);
     byId("drawing").hidden = !world;
     byId("crowd").hidden = !!world;
-    if (world) this.picture.show(world);
+    if (world) this.picture.show(world, frame.time);
     this.showTime();
     this.showOperations(world?.operations ?? null);
     showFigures(frame.figures);

@@ -70,7 +70,6 @@ export interface Message {
 
 /** The world at the cursor. Times are nanoseconds. */
 export interface World {
-  time: number;
   nodes: SimNode[];
   messages: Message[];
   cuts: [from: number, to: number][];
@@ -87,6 +86,7 @@ export interface Frame {
   narration: string | null;
   violation: string | null;
   cursor: number;
+  time: number;
   last: number;
   /** The time of the next event, if it has been made. */
   next: number | null;

@@ -53,7 +53,6 @@ impl Picture {
         let cuts = view.closed.iter().chain(&view.clogged).map(|(from, to)| [from.0, to.0]);
         let operations = model.watches.words().operations.iter().take(OPERATIONS);
         Some(json!({
-            "time": view.time.as_nanos(),
             "nodes": view.nodes.iter().map(node).collect::<Vec<_>>(),
             "messages": flights.iter().map(message).collect::<Vec<_>>(),
             "cuts": cuts.collect::<Vec<_>>(),

@@ -154,6 +154,7 @@ impl Viewer {
             "narration": page::narration(model),
             "violation": model.here().and_then(|row| row.violation.clone()),
             "cursor": model.cursor(),
+            "time": session.view().time.as_nanos(),
             "last": model.last(),
             "next": next.map(|mark| mark.time.as_nanos()),
             "outcome": outcome.map(|report| json!({"verdict": report.verdict.to_string(), "digest": report.digest})),

@@ -52,6 +52,14 @@ test("clicks cut, heal, drop and ask, and the address repeats the run", async (t
   assert.equal(JSON.parse(report).digest, changed);
 });
 
+test("a run with too many nodes for the picture plays too", async (t) => {
+  const page = await visit(t, "#run=service/balance&at=300");
+  await page.locator("#crowd").waitFor();
+  await page.selectOption("#speed", "40");
+  await page.click("#play");
+  await shows(page, "#where", /event (3[2-9]\d|[4-9]\d\d) of/);
+});
+
 test("a request that the protocol refuses is explained", async (t) => {
   const page = await visit(t, LEADER);
   await page.fill("#operation", '{"fly": 1}');
