@@ -133,7 +133,7 @@ impl Server {
             leadership.pvalues.remove(&slot);
         } else if leadership
             .commanders
-            .get(&slot)
+            .remove(&slot)
             .is_some_and(|commander| commander.command != *chosen)
         {
             self.follow_nobody_but(None, ctx);
@@ -270,6 +270,9 @@ impl Server {
         if before < self.replica.slot_out {
             ctx.probe("caught-up");
             self.ask_for_decisions(from, ctx);
+            // A leader's window has moved, and no acceptor need answer for these slots any more.
+            self.propose(ctx);
+            self.serve_reads(ctx);
         }
     }
 

@@ -54,6 +54,10 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(has_swarm_and_other_outages),
         what: "random faults count a node as down whatever took it down, such as a full or failing disk",
     },
+    of(
+        &["multi-paxos"],
+        "a leader that learns of decisions from another process goes on proposing",
+    ),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
