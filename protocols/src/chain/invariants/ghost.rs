@@ -2,9 +2,10 @@
 
 use serde::Serialize;
 
+use orrery_sim::step::Event;
 use orrery_sim::{NodeId, Step, WorldRef};
 
-use crate::chain::{Chain, Epoch, MASTER, Note, Server, Station};
+use crate::chain::{Chain, Epoch, MASTER, Note, Record, Server, Station};
 
 /// The latest chain, and the tail of every configuration.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -24,16 +25,31 @@ impl Ghost {
             self.tails = vec![first.tail()];
         }
         let mut has_changed = false;
+        // A crash can keep the record of a decision and lose its note. The restarted master goes by the record.
+        if step.handled_by == Some(MASTER) && matches!(step.event, Event::Deed(_)) {
+            for record in world.journal(MASTER).records() {
+                if let Record::Configured(known) = record
+                    && self.tail(known.number).is_none()
+                {
+                    self.decide(known.number, known.servers().collect());
+                    has_changed = true;
+                }
+            }
+        }
         for note in &step.notes {
             if let Note::Configured { number, chain, .. } = note {
-                // If a master loses a decision in a crash before any node learned of it, it uses the number again.
-                self.tails.truncate(usize::try_from(number.0 - 1).unwrap_or(usize::MAX));
-                self.tails.extend(chain.last());
-                self.chain.clone_from(chain);
+                self.decide(*number, chain.clone());
                 has_changed = true;
             }
         }
         has_changed
+    }
+
+    fn decide(&mut self, number: Epoch, chain: Vec<NodeId>) {
+        // If a master loses a decision in a crash before any node learned of it, it uses the number again.
+        self.tails.truncate(usize::try_from(number.0 - 1).unwrap_or(usize::MAX));
+        self.tails.extend(chain.last());
+        self.chain = chain;
     }
 
     /// The tail of that configuration.

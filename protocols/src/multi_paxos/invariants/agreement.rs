@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use orrery_sim::step::Event;
 use orrery_sim::{Changes, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::multi_paxos::configuration::Configurations;
@@ -158,6 +159,33 @@ impl Agreement {
         Ok(())
     }
 
+    /// A leader's own acceptance counts when its sync ends. The leader may write a snapshot in the same event, and a crash
+    /// there can make the snapshot durable. The record is then gone before it was read, so the notes stand for it.
+    fn accepted_below_snapshot(
+        &mut self,
+        id: NodeId,
+        step: &Step<MultiPaxos>,
+        world: WorldRef<'_, Server>,
+    ) -> Result<(), Violation> {
+        if world.node(id).is_some() || !matches!(step.event, Event::Synced { .. }) {
+            return Ok(());
+        }
+        let Some(Record::Snapshot(snapshot)) = world.journal(id).records().next() else {
+            return Ok(());
+        };
+        for note in &step.notes {
+            let Note::Performed { slot, command, .. } = note else { continue };
+            let ballot = step.notes.iter().find_map(|note| {
+                let Note::Chosen { slot: chosen, ballot } = note else { return None };
+                (chosen == slot).then_some(*ballot)
+            });
+            if let Some(ballot) = ballot.filter(|_| *slot < snapshot.slot_out) {
+                self.accepted(id, (*slot, ballot, command), world)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Takes up the configurations that were chosen, as far as all slots before are chosen. A retry changes nothing.
     fn settle(&mut self) {
         while let Some(Ghost { chosen: Some(chosen), .. }) = self.slots.get(self.settled) {
@@ -257,6 +285,7 @@ impl Monitor<Server> for Agreement {
                 | Record::Decided { .. } => {}
             }
         }
+        self.accepted_below_snapshot(id, step, world)?;
         let mut has_reconfigured = false;
         for note in &step.notes {
             match note {
