@@ -34,6 +34,8 @@ struct Declared {
     vary: std::collections::BTreeMap<String, Vec<serde_json::Value>>,
     #[serde(default)]
     together: Vec<serde_json::Map<String, serde_json::Value>>,
+    #[serde(default)]
+    removals_need: Vec<String>,
 }
 
 /// Sets of overrides, of which a world takes at most one.
@@ -48,6 +50,8 @@ pub struct Worlds {
     administered: Vec<usize>,
     /// What two worlds in three take.
     declared: Vec<Alternatives>,
+    /// Switches among the parameters. If there are some, a world with administrative requests has goals only with one of them.
+    removals_need: Vec<String>,
     /// What all worlds take.
     varied: Vec<Alternatives>,
     overrides: Vec<Override>,
@@ -67,6 +71,7 @@ impl Worlds {
             scenarios: vec![(scenario, vec![])],
             administered: vec![],
             declared: vec![],
+            removals_need: vec![],
             varied: vec![],
             overrides: overrides.to_vec(),
             bugs: bugs.to_vec(),
@@ -106,7 +111,9 @@ impl Worlds {
         }
         let Some((first, _)) = scenarios.first() else { return refusal.map_or(Ok(None), Err) };
         let plain = Self::of_scenario(first.clone(), registry, overrides, bugs);
-        Ok(Some(Self { scenarios, administered, declared: declared(protocol), ..plain }))
+        let removals_need = of_protocol(protocol).flat_map(|world| world.removals_need).collect();
+        let declared = declared(protocol);
+        Ok(Some(Self { scenarios, administered, declared, removals_need, ..plain }))
     }
 
     /// Gives `key` one of `values` in each world.
@@ -156,15 +163,25 @@ impl Worlds {
             drawn.extend(
                 self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned(),
             );
-            if let Some(case) = self
+            if let Some(mut case) = self
                 .case(scenario, &drawn)
                 .ok()
                 .filter(|case| keeps_links(case) && self.can_start(case))
             {
+                if self.can_be_disrupted(&case) {
+                    case.checks.goals.clear();
+                }
                 return Ok(with_general_goals(case, &plain));
             }
         }
         Ok(plain)
+    }
+
+    /// Whether a server that the plan removes can keep the others from making progress.
+    fn can_be_disrupted(&self, case: &Case) -> bool {
+        !self.removals_need.is_empty()
+            && self.removals_need.iter().all(|switch| case.parameters[switch] != true)
+            && is_administered(case, &self.registry)
     }
 
     /// Some contradictions show only when the swarm is drawn.
@@ -229,15 +246,18 @@ fn file() -> File {
     toml::from_str(DECLARED).expect("a test reads it")
 }
 
+fn of_protocol(protocol: &str) -> impl Iterator<Item = Declared> {
+    let is_about = move |world: &Declared| world.protocols.iter().any(|name| name == protocol);
+    file().worlds.into_iter().filter(is_about)
+}
+
 fn declared(protocol: &str) -> Vec<Alternatives> {
     let set = |key: &str, value: &serde_json::Value| Override {
         key: key.into(),
         value: crate::write::json(value),
     };
     let mut all: Vec<Alternatives> = vec![];
-    for world in
-        file().worlds.iter().filter(|world| world.protocols.iter().any(|name| name == protocol))
-    {
+    for world in of_protocol(protocol) {
         let vary = world.vary.iter();
         all.extend(
             vary.map(|(key, values)| values.iter().map(|value| vec![set(key, value)]).collect()),
@@ -283,6 +303,19 @@ mod tests {
         assert_eq!(worlds.draw(0).unwrap().checks.goals.len(), 2);
         let larger = worlds.vary("nodes", &[String::from("4")]).unwrap();
         assert_eq!(larger.draw(0).unwrap().checks.goals.len(), 1);
+    }
+
+    #[test]
+    fn a_world_that_a_removed_server_can_disrupt_has_no_goals() {
+        for (sticky, has_goals) in [("sticky=true", true), ("sticky=false", false)] {
+            let set = ["pre_vote=false", sticky].map(|text| text.parse().unwrap());
+            let worlds =
+                Worlds::of_protocol("raft", &Catalogue::builtin(), &crate::registry(), &set, &[]);
+            let worlds = worlds.unwrap().unwrap();
+            let cases = (0..20).map(|seed| worlds.draw(seed).unwrap());
+            let mut cases = cases.filter(|case| is_administered(case, &worlds.registry));
+            assert_eq!(cases.any(|case| !case.checks.goals.is_empty()), has_goals);
+        }
     }
 
     #[test]
