@@ -50,7 +50,8 @@ macro_rules! id {
                         f.write_str(concat!("an id of the form \"", $letter, "1\""))
                     }
                     fn visit_str<E: de::Error>(self, text: &str) -> Result<$name, E> {
-                        text.parse().map_err(E::custom)
+                        // JSON writes the keys of a map as text.
+                        text.parse().map($name).or_else(|_| text.parse()).map_err(E::custom)
                     }
                     fn visit_u64<E: de::Error>(self, number: u64) -> Result<$name, E> {
                         number.try_into().map($name).map_err(E::custom)

@@ -123,6 +123,11 @@ impl<T: Clone + Ord> Timers<T> {
         }
     }
 
+    /// The event that set this timer last.
+    pub(crate) fn set_by(&self, timer: &T) -> Option<u64> {
+        self.armed.iter().find(|armed| armed.timer == *timer).map(|armed| armed.set_by)
+    }
+
     /// Disarms a timer that is forced to fire now. Returns whether it was armed.
     pub(crate) fn fire(&mut self, timer: &T) -> bool {
         let mut armed = self.armed.iter().filter(|armed| armed.deadline.is_some());

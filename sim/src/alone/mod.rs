@@ -4,6 +4,7 @@
 //! missing. A timer is either armed or not, a message is sent, and the caller decides when something happens.
 
 mod choices;
+pub(crate) mod driver;
 mod identity;
 
 use std::cell::RefCell;
@@ -178,12 +179,8 @@ impl<N: Node> LoneNode<N> {
             }
             Input::Operation(id, payload) => Call::Operation { id, payload, is_first: true },
             Input::Synced => {
-                let Some(asked) = self.asked.pop_front() else { return outside };
-                self.journal.sync(asked.through);
-                if asked.is_barrier {
-                    self.release(&mut outside);
-                }
-                Call::Synced(asked.through)
+                let Some(through) = self.answer_sync(&mut outside) else { return outside };
+                Call::Synced(through)
             }
             Input::Crash => {
                 self.crash();
@@ -202,6 +199,16 @@ impl<N: Node> LoneNode<N> {
         self.node = Some(node);
         self.settle(effects.1, &mut outside);
         outside
+    }
+
+    /// Ends the oldest open sync, and returns the position that is durable now.
+    fn answer_sync(&mut self, outside: &mut Outside<N::Protocol>) -> Option<Position> {
+        let asked = self.asked.pop_front()?;
+        self.journal.sync(asked.through);
+        if asked.is_barrier {
+            self.release(outside);
+        }
+        Some(asked.through)
     }
 
     /// Runs a handler, and returns its result and its effects.

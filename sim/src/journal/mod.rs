@@ -66,6 +66,12 @@ impl<R> Default for Journal<R> {
 }
 
 impl<R: Data> Journal<R> {
+    /// A journal that was read from a real disk.
+    pub(crate) fn recovered(records: Vec<R>, position: Position) -> Self {
+        let (vouched, records) = (records.len(), records.into());
+        Self { records, vouched, durable: position, synced: position, ..Self::default() }
+    }
+
     /// The durable records, oldest first, up to the first that cannot be read. A starting node gets only these, unless
     /// its protocol [handles damage](crate::Node::recovers_from).
     pub fn records(&self) -> Iter<'_, R> {

@@ -17,6 +17,7 @@ use crate::time::{LocalTime, SimTime};
 use super::World;
 
 /// The event with which a node is called.
+#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub enum Call<P: Protocol> {
     Message(NodeId, P::Message),

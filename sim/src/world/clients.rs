@@ -286,7 +286,7 @@ impl<N: Node> World<N> {
     }
 
     /// Ends the open operation of a client and schedules its next one.
-    fn end(
+    pub(super) fn end(
         &mut self,
         id: ClientId,
         node: Option<NodeId>,
@@ -305,7 +305,7 @@ impl<N: Node> World<N> {
         self.push(self.now, What::Wake { client: id, asked, attempt: 0 })
     }
 
-    fn remember(
+    pub(super) fn remember(
         &mut self,
         id: ClientId,
         operation: OperationId,

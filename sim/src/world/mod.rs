@@ -4,6 +4,7 @@ mod actions;
 pub(crate) mod calls;
 mod check;
 mod clients;
+pub(crate) mod dictated;
 mod disks;
 mod effects;
 mod outside;
@@ -181,6 +182,8 @@ pub struct World<N: Node> {
     /// The order of the last forced event.
     last_forced: Last,
     stage_access: StageAccess,
+    /// The real run that it repeats.
+    script: Option<Box<dictated::Script<N::Protocol>>>,
 }
 
 impl<N: Node> World<N> {
@@ -215,6 +218,11 @@ impl<N: Node> World<N> {
                 }
                 Urgent::News(news) => {
                     if self.hear(news, false)? {
+                        return Ok(true);
+                    }
+                }
+                Urgent::Dictated => {
+                    if self.next_turn()? {
                         return Ok(true);
                     }
                 }

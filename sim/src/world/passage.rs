@@ -51,7 +51,10 @@ impl<N: Node> World<N> {
             return Ok(());
         }
         let link = self.network.link(from, to);
-        let passage = link.passage((self.now, bytes), words, &extra, &mut self.ledger);
+        let passage = match &mut self.script {
+            Some(script) => script.passage(from, to),
+            None => link.passage((self.now, bytes), words, &extra, &mut self.ledger),
+        };
         self.describe_sent(address, kind, &message, passage);
         let tag = tag::SENT | tag::link(from, to);
         match passage {

@@ -67,6 +67,8 @@ pub(super) enum Urgent {
     News(News),
     /// A resumed node handles the events that waited for it, one after the other.
     CatchUp(NodeId),
+    /// The next turn of a real run.
+    Dictated,
 }
 
 impl<O> PlanState<O> {

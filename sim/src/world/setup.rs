@@ -174,6 +174,7 @@ impl<N: Node> World<N> {
             history: Sequence::new(),
             plan: PlanState::new(setup.plan),
             urgent: VecDeque::new(),
+            script: None,
             bugs: setup.bugs,
             digest: Digest::default(),
             chain: vec![],

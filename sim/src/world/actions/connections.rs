@@ -44,13 +44,13 @@ struct Connection {
 /// What a node is told about a connection.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::world) struct News {
-    node: NodeId,
+    pub node: NodeId,
     /// That node's restart count.
-    incarnation: u32,
-    peer: NodeId,
-    is_up: bool,
+    pub incarnation: u32,
+    pub peer: NodeId,
+    pub is_up: bool,
     /// The event that changed the connection.
-    cause: u64,
+    pub cause: u64,
 }
 
 impl Connections {

@@ -25,7 +25,10 @@ impl<N: Node> World<N> {
         let slot = &mut self.nodes[id.index()];
         let words = slot.disk.stream.group(&mut self.randomness);
         let unsynced = slot.journal.unsynced().len() as u64;
-        let survivors = scale(join(words[0], words[1]), unsynced + 1);
+        let survivors = match &self.script {
+            Some(script) => script.surviving(id).0.saturating_sub(slot.journal.durable().0),
+            None => scale(join(words[0], words[1]), unsynced + 1),
+        };
         let is_torn = self.disk.torn.holds(words[2]);
         let is_reordered = self.disk.reordered.holds(words[3]) && 0 < unsynced;
         // The group has too few words for one per write, so each crash of a node has a separate stream for them.

@@ -83,7 +83,8 @@ impl<N: Node> World<N> {
             Urgent::CrashedInside { .. }
             | Urgent::Stopped { .. }
             | Urgent::News(_)
-            | Urgent::CatchUp(_) => false,
+            | Urgent::CatchUp(_)
+            | Urgent::Dictated => false,
         };
         let mut at = self.urgent.iter().take_while(|urgent| is_behind(urgent)).count();
         while let Some(place) = self.plan.take_behind(event) {
@@ -128,7 +129,7 @@ impl<N: Node> World<N> {
                 self.record(ActionOutcome { detail, ..outcome("crash", Some(node)) });
                 Ok(())
             }
-            Urgent::CatchUp(_) | Urgent::News(_) => Ok(()),
+            Urgent::CatchUp(_) | Urgent::News(_) | Urgent::Dictated => Ok(()),
         }
     }
 
