@@ -115,7 +115,7 @@ pub use case::Case;
 pub use definition::{Definition, Testable};
 pub use marks::{FaultWord, Mark, MarkKind, NodeChange};
 pub use property::{prelude, sweep};
-pub use registered::{defined, registered, registered_with};
+pub use registered::{defined, registered, registered_with, servable, servable_as};
 pub use report::{Report, Verdict};
 pub use runner::Runner;
 pub use session::{Session, WorldView};

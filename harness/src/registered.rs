@@ -3,18 +3,20 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 
 use orrery_check::record::Record;
 use orrery_sim::buggify::Site;
 use orrery_sim::registration::{Registration, Statistic, Workload};
-use orrery_sim::{Bug, Node, NodeId, Vocabulary};
+use orrery_sim::{Bug, Node, NodeId, Protocol, Vocabulary};
 
 use crate::explore::{self, Exploration, ExploreOptions};
 use crate::find::determinism::{self, Trace};
 use crate::find::hunt::{self, Hunt, HuntOptions};
 use crate::find::shrink::Witness;
 use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::codec::{Codec, Transferable};
 use crate::run::definition::{Definition, Testable, definition, definition_with, erased};
 use crate::run::history;
 use crate::run::host::Hosting;
@@ -45,8 +47,32 @@ pub fn registered<R: Registration>() -> Arc<dyn Subject> {
 pub fn registered_with<R: Registration>(
     model: impl Judge<<R::Node as Node>::Protocol> + 'static,
 ) -> Arc<dyn Subject> {
-    defined(definition_with::<R>(vec![Arc::new(model)]))
+    defined(definition_with::<R>(vec![Arc::new(model)], None))
 }
+
+/// Like [`registered`], for a protocol that `orrery serve` can also run on real sockets and disks. Its messages and records
+/// must implement `Deserialize`.
+pub fn servable<R: Registration>() -> Arc<dyn Subject>
+where
+    MessageOf<R>: DeserializeOwned,
+    RecordOf<R>: DeserializeOwned,
+{
+    servable_as::<R, MessageOf<R>, RecordOf<R>>()
+}
+
+/// Like [`servable`], for a protocol whose `Serialize` leaves something out. Messages travel as `M`, and records are stored as `S`.
+pub fn servable_as<R, M, S>() -> Arc<dyn Subject>
+where
+    R: Registration,
+    M: Transferable<MessageOf<R>>,
+    S: Transferable<RecordOf<R>>,
+{
+    let codec = Codec::new::<<R::Node as Node>::Protocol, M, S>();
+    defined(definition_with::<R>(vec![], Some(codec)))
+}
+
+type MessageOf<R> = <<<R as Registration>::Node as Node>::Protocol as Protocol>::Message;
+type RecordOf<R> = <<<R as Registration>::Node as Node>::Protocol as Protocol>::Record;
 
 /// The subject of a definition, for everything that runs, shrinks and shows a [`Subject`].
 pub fn defined<N: Testable>(definition: Arc<dyn Definition<N>>) -> Arc<dyn Subject> {

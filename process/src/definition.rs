@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use orrery_harness::Definition;
+use orrery_harness::definition::Codec;
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
 use orrery_maelstrom::Test;
@@ -166,5 +167,9 @@ impl Definition<Member> for Processes {
 
     fn host(&self) -> Option<&dyn Host> {
         Some(self)
+    }
+
+    fn codec(&self) -> Option<Codec> {
+        Some(crate::transfer::codec())
     }
 }

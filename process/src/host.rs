@@ -12,7 +12,7 @@ use orrery_maelstrom::{EVERY_ECHO, Extent};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::step::Event;
-use orrery_sim::{Node, NodeId, World, WorldRef};
+use orrery_sim::{Node, NodeId, SimTime, World, WorldRef};
 use serde_json::Value as Json;
 
 use crate::breach::Breach;
@@ -229,6 +229,13 @@ impl Host for Processes {
         silence::of_a_node(world, observed)
             .filter(|_| may_hang)
             .map_or(judgement, Judgement::Unknown)
+    }
+
+    fn breach(&self, node: &AnyNode) -> Option<String> {
+        let node = node.get::<Member>().process()?;
+        let found = violation(node.id, SimTime::ZERO, node.breach.clone()?, &node.printed);
+        let what = format!("{} {}", node.id, node.breach.as_ref()?.what);
+        Some([&[what][..], &found.facts[1..]].concat().join("\n  "))
     }
 
     fn amend(&self, world: &World<AnyNode>, observed: &Observed, report: &mut Report) {

@@ -42,6 +42,7 @@ mod slips;
 pub mod starter;
 #[doc(hidden)]
 pub mod traces;
+mod transfer;
 mod wire;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -3,13 +3,14 @@
 #![forbid(unsafe_code)]
 
 use orrery_harness::Registry;
-use orrery_harness::registered;
+use orrery_harness::{registered, servable_as};
+use orrery_protocols::raft::{Message, Raft, Record, WithSessions};
 
 /// All protocols that come with Orrery.
 pub fn registry() -> Registry {
     Registry::default()
         .with(registered::<orrery_protocols::ping::Ping>())
-        .with(registered::<orrery_protocols::raft::Raft>())
+        .with(servable_as::<Raft, WithSessions<Message>, WithSessions<Record>>())
         .with(registered::<orrery_protocols::paxos::Paxos>())
         .with(registered::<orrery_protocols::multi_paxos::MultiPaxos>())
         .with(registered::<orrery_protocols::fast_paxos::FastPaxos>())

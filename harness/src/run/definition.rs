@@ -18,6 +18,7 @@ use orrery_sim::{
 };
 
 use crate::run::case::Case;
+pub use crate::run::codec::{Codec, Transferable};
 use crate::run::history::Judgement;
 use crate::run::host::Host;
 use crate::run::model::Judge;
@@ -168,6 +169,12 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
         None
     }
 
+    /// How its data travels over real sockets and to real disks, if it can.
+    #[doc(hidden)]
+    fn codec(&self) -> Option<Codec> {
+        None
+    }
+
     /// Recognizes the goal or probe of this name, if a definition has one that no predicate of a scenario can express.
     fn watch(&self, _name: &str) -> Option<Box<dyn Watch<N>>> {
         None
@@ -199,24 +206,25 @@ pub(crate) fn read<O: DeserializeOwned>(written: &Json) -> Result<O, String> {
 pub(crate) type Judges<N> = Vec<Arc<dyn Judge<<N as Node>::Protocol>>>;
 
 /// A registered protocol with its parameters.
-struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>);
+struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>, Option<Codec>);
 
 /// The protocol registered by `R`, with its default parameters.
 pub fn definition<R: Registration>() -> Arc<dyn Definition<R::Node>> {
-    definition_with::<R>(vec![])
+    definition_with::<R>(vec![], None)
 }
 
 /// The protocol registered by `R`, with its default parameters and with models of its own.
 pub(crate) fn definition_with<R: Registration>(
     models: Judges<R::Node>,
+    codec: Option<Codec>,
 ) -> Arc<dyn Definition<R::Node>> {
-    Arc::new(DefinitionOf::<R>(R::Parameters::default(), models))
+    Arc::new(DefinitionOf::<R>(R::Parameters::default(), models, codec))
 }
 
 impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<R::Node>>, String> {
         let read = serde_json::from_value(parameters.clone());
-        let define = |read| Ok(Arc::new(Self(read, self.1.clone())) as _);
+        let define = |read| Ok(Arc::new(Self(read, self.1.clone(), self.2)) as _);
         read.map_or_else(|error: serde_json::Error| Err(error.to_string()), define)
     }
     fn parameters(&self) -> Result<Json, String> {
@@ -298,6 +306,9 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     }
     fn has_core(&self, world: WorldRef<'_, R::Node>) -> Option<bool> {
         R::has_core(world)
+    }
+    fn codec(&self) -> Option<Codec> {
+        self.2
     }
     fn models(&self) -> Vec<String> {
         self.1.iter().map(|model| model.name()).collect()
@@ -420,6 +431,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn host(&self) -> Option<&dyn Host> {
         self.0.host()
+    }
+    fn codec(&self) -> Option<Codec> {
+        self.0.codec()
     }
     fn watch(&self, name: &str) -> Option<Box<dyn Watch>> {
         self.0.watch(name).map(|watch| Box::new(Watching(watch)) as _)

@@ -2,6 +2,7 @@
 
 mod at_once;
 pub mod case;
+pub(crate) mod codec;
 pub mod definition;
 pub mod history;
 pub mod host;

@@ -3,14 +3,14 @@
 use std::fmt;
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::{ClientId, Context, OperationId, Protocol};
 
 use super::Operation;
 
 /// A client's operation on its way through a log.
-#[derive(Clone, PartialEq, Eq, Serialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
     /// The client and the number of the operation. A retry has the same id, so that the store recognizes it.
     pub id: OperationId,
@@ -36,7 +36,7 @@ impl fmt::Debug for Request {
 }
 
 /// The command at one position of a log.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
     /// Does nothing, and fills a position.
     NoOp,

@@ -66,7 +66,7 @@ pub enum Operation {
 }
 
 /// The result of an operation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Output {
     /// A put, append or delete was done.
     Written,

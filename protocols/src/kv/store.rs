@@ -11,14 +11,14 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 
 use orrery_sim::{ClientId, Context, OperationId, Protocol};
 
 use super::{Command, Operation, Output, Request};
 
 /// What the store remembers about a client: enough to recognize a retry of its last operation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Session {
     /// The number of the last operation that was executed.
     number: u64,
@@ -27,13 +27,13 @@ struct Session {
 }
 
 /// The store and its sessions. Equal sequences of commands lead to equal stores.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Store {
     values: BTreeMap<String, String>,
     sessions: BTreeMap<ClientId, Session>,
     /// The clients whose last session has expired, each with the number of its last operation.
-    #[serde(serialize_with = "clients")]
-    expired: BTreeMap<ClientId, u64>,
+    #[serde(serialize_with = "clients", skip_deserializing)]
+    pub(crate) expired: BTreeMap<ClientId, u64>,
 }
 
 /// Writes only the clients, which is the form that predicates and recordings expect.
@@ -42,7 +42,7 @@ fn clients<S: Serializer>(expired: &BTreeMap<ClientId, u64>, to: S) -> Result<S:
 }
 
 /// A piece of a store, as snapshots travel.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Piece {
     /// A key and its value.
     Value {

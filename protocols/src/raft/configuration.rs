@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::{ClientId, NodeId, OperationId};
 
@@ -13,7 +13,7 @@ use super::servers::Servers;
 
 /// A set of servers that takes part. An entry of the log like any other, but a server uses the latest one in its log as
 /// soon as it is there, committed or not (§6; dissertation, §4.1).
-#[derive(Clone, Default, Eq, Serialize)]
+#[derive(Clone, Default, Eq, Serialize, Deserialize)]
 pub struct Configuration {
     /// The servers that vote, can be elected and count towards commitment.
     voters: Servers,
@@ -25,7 +25,7 @@ pub struct Configuration {
     /// For each administrator, the number of its last change that led here. It is no part of what a configuration
     /// equals or shows.
     #[serde(skip)]
-    sessions: BTreeMap<ClientId, u64>,
+    pub(super) sessions: BTreeMap<ClientId, u64>,
 }
 
 impl PartialEq for Configuration {

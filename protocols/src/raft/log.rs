@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::Sequence;
 use orrery_sim::sequence::Iter;
@@ -14,7 +14,7 @@ use super::configuration::Configuration;
 use super::numbers::{Index, Term};
 
 /// One entry of the log.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// The term in which a leader created it. It never changes, whoever replicates it later.
     pub term: Term,
@@ -23,7 +23,7 @@ pub struct Entry {
 }
 
 /// What an entry holds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Payload {
     /// For the state machine.
     Command(Command),

@@ -4,7 +4,7 @@
 use std::ops::Not;
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::OperationId;
 
@@ -15,7 +15,7 @@ use super::log::Entry;
 use super::numbers::{Index, Round, Term};
 
 /// A message, in the order of a run without faults.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::VariantNames)]
 pub enum Message {
     /// From a candidate: vote for me.
     RequestVote(RequestVote),
@@ -62,7 +62,7 @@ impl Message {
 }
 
 /// From a candidate: vote for me.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestVote {
     /// The candidate's term.
     pub term: Term,
@@ -73,12 +73,12 @@ pub struct RequestVote {
     pub last_log_term: Term,
     /// Whether its leader told the candidate to start an election, so that servers vote although they have just heard
     /// from that leader (dissertation, §3.10). Omitted if false.
-    #[serde(skip_serializing_if = "Not::not")]
+    #[serde(default, skip_serializing_if = "Not::not")]
     pub disrupts: bool,
 }
 
 /// To a candidate: yes or no.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RequestVoteResponse {
     /// The voter's term, for a candidate with an older one.
     pub term: Term,
@@ -87,7 +87,7 @@ pub struct RequestVoteResponse {
 }
 
 /// From a leader: here are entries, or none as a heartbeat.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppendEntries {
     /// The leader's term.
     pub term: Term,
@@ -106,7 +106,7 @@ pub struct AppendEntries {
 }
 
 /// To a leader: how far our logs agree.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppendEntriesResponse {
     /// The follower's term, for a leader that has been deposed.
     pub term: Term,
@@ -117,7 +117,7 @@ pub struct AppendEntriesResponse {
 }
 
 /// A follower's response to AppendEntries. It extends `success` of figure 2.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
     /// The logs agree up to this index, and the receiver's copy is durable. This is the end of the request's entries
     /// and not of the receiver's log, whose later entries may come from another leader.
@@ -132,7 +132,7 @@ pub enum Outcome {
 }
 
 /// From a leader: a piece of a snapshot, in place of entries that it has no more (figure 13).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InstallSnapshot {
     /// The leader's term.
     pub term: Term,
@@ -153,7 +153,7 @@ pub struct InstallSnapshot {
 }
 
 /// To a leader: how much of the snapshot is here.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InstallSnapshotResponse {
     /// The follower's term, for a leader that has been deposed.
     pub term: Term,
@@ -170,7 +170,7 @@ pub struct InstallSnapshotResponse {
 
 /// From a server that wants to start an election: asks whether the receiver would vote for it (dissertation, §9.6). It
 /// does not change any term.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PreVote {
     /// The term of the election, which is the one after the sender's own.
     pub term: Term,
@@ -181,7 +181,7 @@ pub struct PreVote {
 }
 
 /// The answer to a pre-vote request. It is not binding.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PreVoteResponse {
     /// The voter's term. If it is not below that of the request, the answer is no, and the asking server continues from
     /// this term.
@@ -193,14 +193,14 @@ pub struct PreVoteResponse {
 }
 
 /// From a leader to the server that is to lead next (dissertation, §3.10): stand for election, now.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimeoutNow {
     /// The leader's term. In any other the order is void.
     pub term: Term,
 }
 
 /// From a follower: how far must I have applied to answer this read (dissertation, §6.4)?
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadIndex {
     /// The follower's term.
     pub term: Term,
@@ -209,7 +209,7 @@ pub struct ReadIndex {
 }
 
 /// From a leader to a follower: what was committed after the client had asked.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadIndexResponse {
     /// The leader's term.
     pub term: Term,

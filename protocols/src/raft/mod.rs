@@ -133,6 +133,7 @@ mod snapshot;
 mod statistics;
 mod transfer;
 mod variants;
+mod wire;
 
 pub use administration::Operation;
 pub use by_server::ByServer;
@@ -151,3 +152,5 @@ pub use role::{Leadership, Read, Reader, Role};
 pub use server::{Config, Note, Raft, Record, Server, Settings, Timer};
 pub use snapshot::{Receiving, Sending, Snapshot};
 pub use transfer::Transfer;
+#[doc(hidden)]
+pub use wire::WithSessions;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::random::Draw;
 use orrery_sim::{
@@ -97,7 +97,7 @@ pub struct Settings {
 }
 
 /// A record of the journal: a change of the persistent state of figure 2.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Record {
     /// `currentTerm` and `votedFor`. They are always written together, because a vote without its term would be valid
     /// in any term.

@@ -3,13 +3,13 @@
 use std::fmt;
 use std::ops::Deref;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::NodeId;
 
 /// Some servers, each once, in order. A cluster has few, so that a row of them is looked through faster than a tree;
 /// leaders do it at every answer.
-#[derive(Clone, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Servers(Vec<NodeId>);
 

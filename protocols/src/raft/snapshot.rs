@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Context, NodeId};
 
@@ -19,7 +19,7 @@ use super::server::{Note, Raft, Record, Server};
 use super::sites::EARLY_SNAPSHOT;
 
 /// The state after a prefix of the log, and what else that prefix decided.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshot {
     /// The last entry that it stands for.
     pub last_included_index: Index,

@@ -49,6 +49,11 @@ pub trait Host {
     /// Checks a run that has ended.
     fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement;
 
+    /// What a node has done against the protocol of programs, if anything. A run on real sockets asks this, as it has no monitors.
+    fn breach(&self, _node: &AnyNode) -> Option<String> {
+        None
+    }
+
     /// Adds to the report of a run what only the host knows.
     fn amend(&self, world: &World<AnyNode>, observed: &Observed, report: &mut Report);
 }

@@ -12,6 +12,7 @@ use serde_json::Value as Json;
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::plan::{Item, Trigger};
 use orrery_sim::predicate::{EventFacts, EventKind, Occurrences, Predicate};
+use orrery_sim::real::Turn;
 use orrery_sim::registration::NoteEntry;
 use orrery_sim::step::Event;
 use orrery_sim::world::{facts, may_match};
@@ -161,6 +162,12 @@ impl Runner {
         self.world.set_tracing(true);
     }
 
+    /// Makes the turns of a real run the only events.
+    #[doc(hidden)]
+    pub fn dictate(&mut self, turns: Vec<Turn<AnyProtocol>>) {
+        self.world.dictate(turns);
+    }
+
     /// Adds the interventions that the plan does not have yet: those after the first ones of `interventions`, which it
     /// has already. They must happen after the last event or later.
     ///
@@ -242,6 +249,7 @@ impl Runner {
         match panics::catch(step) {
             Ok(Ok(true)) => self.judge(),
             Ok(Ok(false)) => {
+                self.doubts.extend(self.world.divergence().map(String::from));
                 self.has_ended = true;
                 return false;
             }

@@ -86,19 +86,24 @@ impl Recorder {
         case: &Case,
         source: &Source,
     ) -> Result<Self, CaseError> {
-        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+        Ok(Self::of(Runner::new(definition, case, &RunOptions::default())?, source))
+    }
+
+    /// Records a run that has not begun.
+    #[doc(hidden)]
+    pub fn of(mut runner: Runner, source: &Source) -> Self {
         runner.trace();
         let nodes = runner.world().node_count();
-        Ok(Self {
+        Self {
+            describer: Describer::new(nodes, &runner.case().narration),
             runner,
-            describer: Describer::new(nodes, &case.narration),
             tracker: Tracker::new(nodes),
             source: source.clone(),
             checksum: Digest::default(),
             next: Next::Header,
             since_view: 0,
             view_size: 0,
-        })
+        }
     }
 
     /// How much is held now.
