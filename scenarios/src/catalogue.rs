@@ -29,6 +29,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "raft/split-vote",
     "raft/election-time",
     "raft/commit-latency",
+    "raft/cluster",
     "raft/forgetful-voter",
     "raft/half-a-vote",
     "raft/stale-read",

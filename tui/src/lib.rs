@@ -113,6 +113,8 @@ use orrery_harness::{
 #[cfg(feature = "cli")]
 pub use cli::Cli;
 pub use orrery_harness as harness;
+#[cfg(feature = "real")]
+pub use orrery_real as real;
 pub use orrery_scenarios as scenarios;
 pub use orrery_sim as sim;
 

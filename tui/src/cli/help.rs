@@ -9,7 +9,7 @@ use super::args::{Arguments, MAELSTROM, PROGRAM};
 /// The headings, each with its commands.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Learn", &["list", "lesson", "assignment", "test", "hint", "hand-in"]),
-    ("Run", &["run", "replay", "compare", "answers", "new"]),
+    ("Run", &["run", "replay", "compare", "answers", "new", "serve", "client"]),
     ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check"]),
     ("Inspect", &["tui", "why", "inevitable", "export", "link"]),
     ("Teach", &["course", "grade"]),

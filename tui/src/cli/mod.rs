@@ -26,6 +26,8 @@ mod meanwhile;
 mod new;
 mod output;
 mod plot;
+#[cfg(feature = "real")]
+mod real;
 mod replay;
 mod resolve;
 mod run;
@@ -213,6 +215,12 @@ impl Cli {
             Some(Command::Replay(replay)) => replay::replay(self, &replay, output),
             Some(Command::Sweep(sweep)) => sweep::sweep(self, &sweep, output),
             Some(Command::Answers(answers)) => answers::answers(self, &answers, output),
+            #[cfg(feature = "real")]
+            Some(Command::Real(command)) => real::execute(self, &command, output),
+            #[cfg(feature = "real")]
+            Some(Command::Merge(merge)) if merge.files.iter().any(|path| path.is_dir()) => {
+                real::merge(self, &merge, output)
+            }
             Some(Command::Merge(merge)) => sweep::merge(&merge, output),
             Some(Command::Shrink(shrink)) => shrink::shrink(self, &shrink, output),
             Some(Command::Compare(compare)) => compare::compare(self, &compare, output),

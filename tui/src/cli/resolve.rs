@@ -162,7 +162,7 @@ pub(super) fn recorded(
     }
     let Some(text) = &header.text else {
         return Err(CliError::Input(format!(
-            "{path} cannot be replayed: its case was made by code, not by a scenario. `orrery tui {}` opens it",
+            "{path} cannot be replayed: its run was made by code or on real machines, not by a scenario. `orrery tui {}` opens it",
             shell_path(path)
         )));
     };
@@ -215,7 +215,7 @@ pub(super) fn unknown_protocol(cli: &Cli, protocol: &str) -> Option<String> {
     ))
 }
 
-fn complete(
+pub(super) fn complete(
     cli: &Cli,
     scenario: Scenario,
     seed: Option<u64>,

@@ -7,4 +7,5 @@ mod languages;
 mod maelstrom;
 #[path = "../support/python.rs"]
 mod python;
+mod real;
 mod support;

@@ -1,7 +1,7 @@
 //! A folder with the example nodes, in which commands run.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 pub(crate) const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
@@ -22,6 +22,10 @@ impl Folder {
         let folder = Self::new(name, "process/libraries/python");
         folder.run("cp \"$ROOT\"/tui/tests/processes/*.py .", 0, &[]);
         folder
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        &self.0
     }
 
     pub(crate) fn write(&self, name: &str, text: &str) {

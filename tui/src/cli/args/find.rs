@@ -198,10 +198,10 @@ pub(in crate::cli) enum System {
 /// The parts of a sweep, in any order.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Merge {
-    /// The progress files of all shards, or of adjacent ranges of seeds
+    /// The progress files of all shards, or of adjacent ranges of seeds; or the folder of `orrery serve`
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
-    /// Write the progress file of the whole sweep, the same as that of a single sweep
+    /// Write the progress file of the whole sweep, the same as that of a single sweep; or the recording of a cluster
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// How many of the runs that are not as expected to show

@@ -53,8 +53,11 @@ pub(super) enum Command {
     Replay(Replay),
     /// Run a scenario under many seeds, on all cores
     Sweep(Sweep),
-    /// Combine the shards of a sweep into one report
+    /// Combine the shards of a sweep into one report, or the logs of a real cluster into a recording
     Merge(Merge),
+    #[cfg(feature = "real")]
+    #[command(flatten)]
+    Real(super::real::args::Command),
     /// Make a failing run as small as possible, and write it as a scenario
     Shrink(Shrink),
     /// Search a protocol or a scenario for a bug, and tell its story

@@ -1,0 +1,128 @@
+//! What travels over TCP. A frame is its length in four bytes, the highest first, and then its content.
+//!
+//! Whoever connects sends a [`Hello`], and gets a [`Response`]. A client then sends [`Request`]s, one at a time.
+
+use std::io::{self, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::time::Duration;
+
+use orrery_sim::{ClientId, NodeId, OperationId};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::Value as Json;
+
+/// The largest frame of a node, in bytes.
+pub(crate) const NODE_FRAME: usize = 16 << 20;
+/// The largest frame of a client, in bytes. Dozens of its operations fit into one message between nodes.
+pub(crate) const CLIENT_FRAME: usize = 128 << 10;
+/// A peer that is silent for so long is gone.
+pub(crate) const SILENCE: Duration = Duration::from_secs(5);
+
+/// The version of these frames, and of Orrery.
+pub(crate) fn version() -> String {
+    format!("{}+wire1", env!("CARGO_PKG_VERSION"))
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Hello {
+    pub orrery: String,
+    /// Absent for a client.
+    pub peer: Option<Peer>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Peer {
+    pub node: NodeId,
+    /// A digest of what the nodes of one cluster agree on.
+    pub cluster: u64,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Request {
+    /// Asks for a new id.
+    Register,
+    Status,
+    Invoke {
+        id: OperationId,
+        is_first: bool,
+        operation: Json,
+        timeout_ms: u64,
+    },
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Response {
+    Welcome,
+    Refused(String),
+    Registered(ClientId),
+    Status {
+        role: String,
+        epoch: u64,
+    },
+    Ok(Json),
+    Fail,
+    Unknown,
+    Elsewhere(Option<NodeId>),
+    HandedOver(Option<NodeId>),
+    /// The node has not answered in time.
+    Silent,
+}
+
+pub(crate) fn frame(content: &[u8]) -> Vec<u8> {
+    [&(content.len() as u32).to_be_bytes(), content].concat()
+}
+
+pub(crate) fn malformed(problem: impl Into<String>) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, problem.into())
+}
+
+/// Reads a frame of at most `limit` bytes. Memory is taken as the bytes arrive.
+pub(crate) fn read(from: &mut impl Read, limit: usize) -> io::Result<Vec<u8>> {
+    let mut length = [0; 4];
+    from.read_exact(&mut length)?;
+    let length = u32::from_be_bytes(length);
+    if limit < length as usize {
+        return Err(malformed(format!(
+            "a frame has {length} bytes, and at most {limit} are allowed"
+        )));
+    }
+    let mut content = vec![];
+    if from.take(length.into()).read_to_end(&mut content)? < length as usize {
+        return Err(io::ErrorKind::UnexpectedEof.into());
+    }
+    Ok(content)
+}
+
+pub(crate) fn receive<T: DeserializeOwned>(mut from: &TcpStream, limit: usize) -> io::Result<T> {
+    serde_json::from_slice(&read(&mut from, limit)?)
+        .map_err(|error| malformed(format!("a frame is malformed: {error}")))
+}
+
+pub(crate) fn send(mut to: &TcpStream, value: &impl Serialize) -> io::Result<()> {
+    to.write_all(&frame(&serde_json::to_vec(value)?))
+}
+
+/// Turns off the delay of small writes, and bounds each wait.
+pub(crate) fn tune(socket: &TcpStream, timeout: Duration) -> io::Result<()> {
+    socket.set_nodelay(true)?;
+    socket.set_read_timeout(Some(timeout))?;
+    socket.set_write_timeout(Some(timeout))
+}
+
+/// Connects to a node and greets it. A refusal is an error of the kind `InvalidData`.
+pub(crate) fn connect(
+    to: SocketAddr,
+    peer: Option<Peer>,
+    timeout: Duration,
+) -> io::Result<TcpStream> {
+    let socket = TcpStream::connect_timeout(&to, timeout)?;
+    tune(&socket, timeout)?;
+    send(&socket, &Hello { orrery: version(), peer })?;
+    match receive(&socket, CLIENT_FRAME)? {
+        Response::Welcome => Ok(socket),
+        Response::Refused(reason) => Err(malformed(reason)),
+        _ => Err(malformed("it does not answer as a node of Orrery does")),
+    }
+}

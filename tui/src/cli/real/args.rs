@@ -1,0 +1,74 @@
+//! The commands for real clusters, and their options.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+use orrery_scenarios::Override;
+use orrery_sim::NodeId;
+
+use crate::cli::args::Shorthands;
+
+const FOLDER: &str = "orrery-cluster";
+
+#[derive(Debug, Subcommand)]
+pub(in crate::cli) enum Command {
+    /// Run a cluster of processes on real sockets and disks
+    #[command(after_help = "Example: orrery serve raft --nodes 3")]
+    Serve(Box<Serve>),
+    /// Send an operation to a cluster that `serve` runs
+    #[command(after_help = "Example: orrery client put colour blue")]
+    Client(Client),
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Serve {
+    /// `raft`, or a scenario whose nodes, clients and checks the cluster gets [default: that of the folder]
+    #[arg(value_name = "PROTOCOL|SCENARIO|FILE")]
+    pub what: Option<String>,
+    /// The number of nodes [default: the scenario's]
+    #[arg(long, value_name = "N", requires = "what")]
+    pub nodes: Option<u32>,
+    /// Where the nodes keep their files. A cluster that is there continues
+    #[arg(long, default_value = FOLDER)]
+    pub folder: PathBuf,
+    /// The port of n1 on loopback; the others follow [default: 7101]
+    #[arg(long, requires = "what", value_parser = clap::value_parser!(u16).range(1..))]
+    pub port: Option<u16>,
+    /// The address of each node, in place of loopback. There is no authentication
+    #[arg(
+        long,
+        value_name = "IP:PORT,..",
+        value_delimiter = ',',
+        requires = "what",
+        conflicts_with = "port"
+    )]
+    pub peers: Vec<SocketAddr>,
+    /// Run only this node, in this process
+    #[arg(long, value_name = "n1")]
+    pub node: Option<NodeId>,
+    /// Do not log the calls; the run then cannot be merged
+    #[arg(long)]
+    pub no_log: bool,
+    /// End when standard input ends
+    #[arg(long, hide = true, requires = "node")]
+    pub attached: bool,
+    /// Set a knob, a parameter of the protocol, or a key of the file (repeatable)
+    #[arg(long = "set", value_name = "KEY=VALUE", requires = "what")]
+    pub set: Vec<Override>,
+    /// Switch a planted bug on (repeatable); `orrery bugs` lists them
+    #[arg(long = "bug", value_name = "ID", requires = "what")]
+    pub bugs: Vec<String>,
+    #[command(flatten)]
+    pub shorthands: Shorthands,
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Client {
+    /// An operation such as `get KEY`, or `status`, `load 10s` or `help`
+    #[arg(value_name = "WORD", required = true, allow_negative_numbers = true)]
+    pub words: Vec<String>,
+    /// The folder of the cluster
+    #[arg(long, default_value = FOLDER)]
+    pub folder: PathBuf,
+}
