@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
+use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use orrery_sim::journal::Change;
@@ -15,13 +16,22 @@ pub(crate) struct Disk {
     results: Receiver<Result<(), Error>>,
     /// When the open syncs began.
     open: VecDeque<Instant>,
+    thread: Option<JoinHandle<()>>,
+}
+
+impl Drop for Disk {
+    /// Waits for the last write, so that the next user of the folder meets none.
+    fn drop(&mut self) {
+        self.syncs = mpsc::channel().0;
+        let _ = self.thread.take().map(JoinHandle::join);
+    }
 }
 
 impl Disk {
     pub(crate) fn start(mut journal: Journal, inbox: SyncSender<Input>) -> Self {
         let (syncs, wanted) = mpsc::channel::<Vec<Change<Record>>>();
         let (done, results) = mpsc::channel();
-        std::thread::spawn(move || {
+        let thread = thread::spawn(move || {
             while let Ok(first) = wanted.recv() {
                 // One write to the disk serves all syncs that wait.
                 let batch: Vec<_> = [first].into_iter().chain(wanted.try_iter()).collect();
@@ -35,7 +45,7 @@ impl Disk {
                 }
             }
         });
-        Self { syncs, results, open: VecDeque::new() }
+        Self { syncs, results, open: VecDeque::new(), thread: Some(thread) }
     }
 
     pub(crate) fn sync(&mut self, changes: Vec<Change<Record>>) {

@@ -170,11 +170,12 @@ fn nanos(duration: Duration) -> i64 {
 struct Running<'w> {
     node: NodeId,
     service: Service,
+    /// It is dropped before the lock of the folder.
+    disk: Disk,
     folder: Folder,
     driver: Driver<AnyNode>,
     clocks: Clocks,
     log: Log,
-    disk: Disk,
     inbox: Receiver<Input>,
     links: BTreeMap<NodeId, Link>,
     /// The number of messages to each node since the start.
@@ -211,11 +212,11 @@ impl<'w> Running<'w> {
         let mut running = Self {
             node,
             service,
+            disk,
             folder,
             driver,
             clocks,
             log,
-            disk,
             inbox,
             links: BTreeMap::new(),
             sent: BTreeMap::new(),
