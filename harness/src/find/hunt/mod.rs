@@ -2,7 +2,7 @@
 //!
 //! A [`Search`] is a row of campaigns, each in a world of its own. In most of them an adversary plays short episodes: it
 //! decides when each message arrives, which node crashes, and what clients ask. The others make whole runs with aimed
-//! faults. So do all campaigns of a protocol that needs bounded delays.
+//! faults. So do all campaigns of a protocol that needs bounded delays. `method.md` describes the moves.
 
 pub(super) mod adversary;
 mod campaign;
