@@ -169,6 +169,16 @@ pub trait Node: Sized + Serialize + 'static {
         None
     }
 
+    /// Whether `message` is a datagram. On a link that is a [connection](crate::Order::Connection), a datagram travels
+    /// beside the connection: it may be lost, duplicated and overtaken, and it does not matter whether the connection
+    /// is up.
+    fn is_datagram(
+        _config: &<Self::Protocol as Protocol>::Config,
+        _message: &<Self::Protocol as Protocol>::Message,
+    ) -> bool {
+        false
+    }
+
     /// Whether the node still lacks data that it lost in a crash. Such a node counts as down: randomly drawn crashes
     /// spare the other nodes meanwhile.
     fn is_recovering(&self) -> bool {
@@ -218,6 +228,13 @@ pub trait Node: Sized + Serialize + 'static {
     #[doc(hidden)]
     fn copies_by_replay(&self) -> bool {
         false
+    }
+
+    /// Replays all calls on a new node. Returns the first one with other effects, counted from `on_start` as 0, and what
+    /// differs. Do not override it: only [`Replayed`](crate::Replayed) does.
+    #[doc(hidden)]
+    fn replay_alone(&self) -> Option<(usize, String)> {
+        None
     }
 
     /// Feeds its state to a digest. Do not override it: only [`erased`](crate::erased) nodes do, which have a faster

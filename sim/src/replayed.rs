@@ -40,8 +40,8 @@ pub struct Replayed<N: Node> {
 
 struct Played<N> {
     node: N,
-    /// What the replay did differently from the original.
-    difference: Option<String>,
+    /// The first call in which the replay differed from the original, counted from `on_start` as 0, and how.
+    difference: Option<(usize, String)>,
 }
 
 /// How the node started.
@@ -179,9 +179,10 @@ impl<N: Node> Replayed<N> {
             N::on_start(Start { id, config, incarnation, journal }, ctx)
         });
         if let Some(difference) = difference {
-            return Played { node, difference: Some(describe(start.id, "on_start", &difference)) };
+            let difference = describe(start.id, "on_start", &difference);
+            return Played { node, difference: Some((0, difference)) };
         }
-        for Called { call, run, .. } in calls.into_iter().rev() {
+        for (place, Called { call, run, .. }) in (1..).zip(calls.into_iter().rev()) {
             let handler = || format!("{}({call:?})", call.handler());
             let call_node = |ctx: &mut Context<'_, N::Protocol>| node.on_call(call.clone(), ctx);
             let arguments = (start, &mut unused);
@@ -191,14 +192,15 @@ impl<N: Node> Replayed<N> {
                 Ok(((), Some(difference))) => difference,
                 Err(_) => String::from("when replayed it panicked"),
             };
-            return Played { node, difference: Some(describe(start.id, &handler(), &difference)) };
+            let difference = describe(start.id, &handler(), &difference);
+            return Played { node, difference: Some((place, difference)) };
         }
         Played { node, difference: None }
     }
 
     fn handle(&mut self, call: Call<N::Protocol>, ctx: &mut Context<'_, N::Protocol>) {
         let mut played = self.node.take().unwrap_or_else(|| self.replay());
-        if let Some(difference) = &played.difference {
+        if let Some((_, difference)) = &played.difference {
             panic!("{difference}");
         }
         // If the handler panics, the node is lost, and a replay shows the state before the call.
@@ -331,6 +333,13 @@ impl<N: Node> Node for Replayed<N> {
         N::corrupt(config, message, draw)
     }
 
+    fn is_datagram(
+        config: &<N::Protocol as Protocol>::Config,
+        message: &<N::Protocol as Protocol>::Message,
+    ) -> bool {
+        N::is_datagram(config, message)
+    }
+
     fn is_recovering(&self) -> bool {
         N::is_recovering(self)
     }
@@ -357,5 +366,9 @@ impl<N: Node> Node for Replayed<N> {
 
     fn copies_by_replay(&self) -> bool {
         true
+    }
+
+    fn replay_alone(&self) -> Option<(usize, String)> {
+        self.replay().difference
     }
 }

@@ -2,11 +2,11 @@
 
 use std::ops::ControlFlow;
 
-use super::Viewer;
 use super::failing::summary;
 use super::progress::{Progress, tell};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events};
+use super::{Adapter, Viewer};
 use crate::find::hunt::{Coverage, Search};
 use crate::run::case::{Case, CaseError};
 use crate::subject::Subject;
@@ -17,9 +17,10 @@ pub(super) fn hunt(
     case: &Case,
     events: u64,
     viewer: Option<&Viewer>,
+    adapter: Option<Adapter>,
 ) -> Result<Coverage, String> {
     let told = |error: CaseError| error.0;
-    let test = Test { subject, case, settings: Settings::read()?, viewer };
+    let test = Test { subject, case, settings: Settings::read()?, viewer, adapter };
     let events = hunt_events()?.unwrap_or(events);
     let seed = test.settings.seed.as_ref().map_or(1, |(seed, _)| *seed);
     let (name, command) = (name_of(case), cargo_command(&case.scenario));

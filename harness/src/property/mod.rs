@@ -16,6 +16,7 @@
 pub mod faults;
 pub mod strategies;
 
+mod adapter;
 mod claims;
 mod failing;
 mod hunt;
@@ -51,6 +52,8 @@ use claims::{Always, Claims, Drawn, drawn};
 use faults::Faults;
 use watchdog::Watchdog;
 
+#[doc(hidden)]
+pub use adapter::Adapter;
 pub use failing::Failing;
 pub use seen::{Answered, Answers, Held, Seen};
 
@@ -102,6 +105,7 @@ pub struct PropertyTest<N: Testable> {
     hang_limit: Duration,
     place: &'static Location<'static>,
     viewer: Option<Viewer>,
+    adapter: Option<Adapter>,
     has_connections: bool,
     aimed: u32,
 }
@@ -150,6 +154,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         hang_limit: watchdog::LIMIT,
         place: Location::caller(),
         viewer: None,
+        adapter: None,
         has_connections: false,
         aimed: 0,
     }
@@ -183,6 +188,13 @@ impl<N: Testable> PropertyTest<N> {
         self.case.clients.count = count;
         self.case.clients.workload = Some(claims::any_workload());
         self.claims.operations = Some(Arc::new(move |draw| drawn(&operations, draw)));
+        self
+    }
+
+    /// Lets clients wait this long for an answer, and then give up. They do not ask again in between, as they do by default.
+    pub const fn patience(mut self, limit: Duration) -> Self {
+        self.case.clients.timeout = limit;
+        self.case.clients.patience = limit;
         self
     }
 
@@ -443,6 +455,14 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
+    /// Says that the nodes are adapters for programs. Messages then give this advice, and the check of determinism also
+    /// replays each node alone.
+    #[doc(hidden)]
+    pub const fn adapter(mut self, adapter: Adapter) -> Self {
+        self.adapter = Some(adapter);
+        self
+    }
+
     /// Runs the test with each of `seeds`, after those that failed in the past, which proptest keeps beside the source
     /// file. `ORRERY_SEED=17` runs only one seed, `ORRERY_RUNS=100000` sets the number of runs, and
     /// `ORRERY_SHRINK=20000` the largest number of runs for finding the smallest failing one.
@@ -451,9 +471,9 @@ impl<N: Testable> PropertyTest<N> {
     /// [does not return](Self::hangs_after).
     #[track_caller]
     pub fn run(self, seeds: Range<u64>) -> SweepReport {
-        let (place, viewer) = (self.place, self.viewer.clone());
+        let (place, viewer, adapter) = (self.place, self.viewer.clone(), self.adapter);
         let outcome = self.watched(Some(place), move |subject, case| {
-            run::run(subject, case, seeds, place, viewer.as_ref())
+            run::run(subject, case, seeds, place, viewer.as_ref(), adapter)
         });
         match outcome {
             Ok(Ok(report)) => report,
@@ -468,10 +488,10 @@ impl<N: Testable> PropertyTest<N> {
     /// Panics if a claim fails, with the story of the smallest run that violates it.
     #[track_caller]
     pub fn hunt(self, events: u64) -> Coverage {
-        let viewer = self.viewer.clone();
-        match self
-            .watched(None, move |subject, case| hunt::hunt(subject, case, events, viewer.as_ref()))
-        {
+        let (viewer, adapter) = (self.viewer.clone(), self.adapter);
+        match self.watched(None, move |subject, case| {
+            hunt::hunt(subject, case, events, viewer.as_ref(), adapter)
+        }) {
             Ok(Ok(coverage)) => coverage,
             Ok(Err(problem)) | Err(problem) => panic!("{problem}"),
         }
@@ -498,11 +518,12 @@ impl<N: Testable> PropertyTest<N> {
         let limit = settings::hang_limit()?.unwrap_or(self.hang_limit);
         let watchdog = Arc::new(Watchdog::default());
         self.claims.watchdog = Some(Arc::clone(&watchdog));
+        let adapter = self.adapter;
         let (subject, case) = self.built();
         let watched = case.clone();
         let outcome =
             watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &watched));
-        outcome.map_err(|call| run::hung(&case, &call, limit, place))
+        outcome.map_err(|call| run::hung(&case, &call, limit, place, adapter))
     }
 
     /// How long the faults last. The error says why the outages do not fit.

@@ -18,7 +18,7 @@ use super::failing::{summary, token};
 use super::progress::{Progress, name_slow_claim, tell};
 use super::settings::{Settings, variable};
 use super::watchdog::Call;
-use super::{Failing, Viewer, kept};
+use super::{Adapter, Failing, Viewer, adapter, kept};
 
 /// The name of the current test. It is the name of the thread, or empty if tests run on the main thread.
 pub(super) fn test_name() -> String {
@@ -38,11 +38,16 @@ pub(super) fn hung(
     call: &Call,
     limit: Duration,
     place: Option<&'static Location<'static>>,
+    adapter: Option<Adapter>,
 ) -> String {
     let told = call.told(limit);
+    let advice = adapter.map_or(
+        "Look for a loop without an end, or for a wait: no message arrives and no time passes until the call returns.",
+        |adapter| adapter.hang,
+    );
     let message = format!(
         "{told}.\n\n\
-        Look for a loop without an end, or for a wait: no message arrives and no time passes until the call returns.\n\
+        {advice}\n\
         If it is only slow, raise the limit with `.hangs_after(secs(60))` on the test, or with ORRERY_HANG=60. 0 is no limit."
     );
     let Some(place) = place else { return message };
@@ -58,6 +63,7 @@ pub(super) struct Test<'a> {
     pub case: &'a Case,
     pub settings: Settings,
     pub viewer: Option<&'a Viewer>,
+    pub adapter: Option<Adapter>,
 }
 
 /// Runs `case` with each of `seeds` and with those that failed in the past. Returns a message if a claim fails.
@@ -67,8 +73,9 @@ pub(super) fn run(
     seeds: Range<u64>,
     place: &'static Location<'static>,
     viewer: Option<&Viewer>,
+    adapter: Option<Adapter>,
 ) -> Result<SweepReport, String> {
-    let test = Test { subject, case, settings: Settings::read()?, viewer };
+    let test = Test { subject, case, settings: Settings::read()?, viewer, adapter };
     let report = match &test.settings.seed {
         Some((seed, digits)) => test.run_one(*seed, digits.as_deref())?,
         None => test.run_all(seeds, place)?,
@@ -146,13 +153,16 @@ impl Test<'_> {
     /// Returns an error if two runs with this seed differ, or if a copy of a node differs from its original.
     pub(super) fn verify(&self, seed: u64) -> Result<(), String> {
         match determinism::examine(self.subject, &self.with(seed)).map_err(told)? {
-            Finding::Same(_) => Ok(()),
+            Finding::Same(_) => self.verify_alone(seed),
             Finding::RunsDiffer(difference) => Err(format!(
-                "this code is not deterministic: two runs with seed {seed} differ at event {}.\n  {}\n\n\
-                A node may use only its state and what `Context` gives it: no clock, no random generator, no global, and no \
-                order of a `HashMap` or `HashSet`.",
+                "this code is not deterministic: two runs with seed {seed} differ at event {}.\n  {}\n\n{}",
                 difference.event,
-                difference.facts.join("\n  ")
+                difference.facts.join("\n  "),
+                self.adapter.map_or(
+                    "A node may use only its state and what `Context` gives it: no clock, no random generator, no global, and no \
+                    order of a `HashMap` or `HashSet`.",
+                    |adapter| adapter.leak
+                )
             )),
             Finding::CopyDiffers(difference) => Err(format!(
                 "a copy of a node differs from its original, at event {} of seed {seed}.\n  {}\n\n\
@@ -162,6 +172,21 @@ impl Test<'_> {
                 difference.event,
                 difference.facts.join("\n  "),
                 node = self.case.protocol
+            )),
+        }
+    }
+
+    /// Returns an error if a node of an adapter acts differently when it is replayed alone.
+    fn verify_alone(&self, seed: u64) -> Result<(), String> {
+        let Some((Adapter { leak, .. }, definition)) = self.adapter.zip(self.subject.definition())
+        else {
+            return Ok(());
+        };
+        match adapter::replay_alone(&*definition, &self.with(seed)).map_err(told)? {
+            None => Ok(()),
+            Some((event, difference)) => Err(format!(
+                "this code is not deterministic: a node that is replayed alone differs at event {event} of seed {seed}.\n  \
+                {difference}\n\n{leak}"
             )),
         }
     }

@@ -29,8 +29,11 @@ pub(crate) fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     let outer = heard::IS_CATCHING.replace(true);
     let result = catch_unwind(AssertUnwindSafe(call));
     heard::IS_CATCHING.set(outer);
-    result.map_err(|_| {
-        heard::LAST.take().unwrap_or_else(|| String::from("a panic without a message"))
+    result.map_err(|payload| {
+        // `resume_unwind` calls no hook. A node passes on the panic of another thread with it.
+        let resumed = || payload.downcast().ok().map(|message: Box<String>| *message);
+        let message = heard::LAST.take().or_else(resumed);
+        message.unwrap_or_else(|| String::from("a panic without a message"))
     })
 }
 
@@ -65,5 +68,8 @@ mod tests {
             "{caught}"
         );
         assert_eq!(catch(|| 3), Ok(3));
+        let resumed =
+            catch::<()>(|| std::panic::resume_unwind(Box::new(String::from("elsewhere"))));
+        assert_eq!(resumed, Err(String::from("elsewhere")));
     }
 }

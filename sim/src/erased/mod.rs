@@ -80,6 +80,7 @@ trait DynNode: Any + Send + Sync {
     fn sketch(&self) -> Option<Sketch>;
     fn printed(&self) -> &str;
     fn copies_by_replay(&self) -> bool;
+    fn replay_alone(&self) -> Option<(usize, String)>;
     fn copy(&self) -> Arc<dyn DynNode>;
 }
 
@@ -131,6 +132,9 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     }
     fn copies_by_replay(&self) -> bool {
         self.node.copies_by_replay()
+    }
+    fn replay_alone(&self) -> Option<(usize, String)> {
+        self.node.replay_alone()
     }
     fn copy(&self) -> Arc<dyn DynNode> {
         Arc::new(Self { node: self.node.clone(), timers: Vec::new() })
@@ -246,6 +250,10 @@ impl Node for AnyNode {
         (config.maker().corrupt)(config, message, draw)
     }
 
+    fn is_datagram(config: &AnyConfig, message: &AnyMessage) -> bool {
+        (config.maker().is_datagram)(config, message)
+    }
+
     fn is_recovering(&self) -> bool {
         self.0.is_recovering()
     }
@@ -272,6 +280,10 @@ impl Node for AnyNode {
 
     fn copies_by_replay(&self) -> bool {
         self.0.copies_by_replay()
+    }
+
+    fn replay_alone(&self) -> Option<(usize, String)> {
+        self.0.replay_alone()
     }
 
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError> {
@@ -306,5 +318,6 @@ impl<N: Node + Clone + Send + Sync> MakerOf<N> {
         corrupt: |config, message, draw| {
             N::corrupt(config.get::<N>(), message.get(), draw).map(AnyMessage::new)
         },
+        is_datagram: |config, message| N::is_datagram(config.get::<N>(), message.get()),
     };
 }

@@ -107,9 +107,10 @@ impl LinkState {
     }
 
     /// Decides what happens to a message of `bytes` bytes that is sent at `now`, and counts the faults in the ledger.
+    /// A datagram is neither sent again nor kept in order.
     pub(crate) fn passage(
         &mut self,
-        (now, bytes): (SimTime, u64),
+        (now, bytes, is_datagram): (SimTime, u64, bool),
         words: Words,
         extra: &Extra,
         ledger: &mut Ledger,
@@ -134,7 +135,8 @@ impl LinkState {
         let mut is_damaged = rough.law.corruption.max(extra.corruption).holds(corruption);
         let mut is_doubled = rough.law.duplicate.max(extra.duplicate).holds(duplication);
         let mut departure = departure;
-        if let Order::Connection(_) = rough.law.order {
+        let order = if is_datagram { Order::Free } else { rough.law.order };
+        if let Order::Connection(_) = order {
             if let Some(family) = lost.or(is_damaged.then_some(Family::Corruption)) {
                 strike(ledger, family);
                 departure = departure.saturating_add(RETRANSMISSION);
@@ -150,12 +152,12 @@ impl LinkState {
             strike(ledger, Family::Delay);
         }
         let after = self.latency.sample(join(delay, delay_high));
-        let at = rough.in_order(departure.saturating_add(after));
+        let at = rough.in_order(order, departure.saturating_add(after));
         // A copy never arrives first. On an ordered link, later messages must not overtake it either.
         let copy = is_doubled.then(|| {
             strike(ledger, Family::Duplication);
             let after = self.latency.sample(join(copy, copy_high));
-            rough.in_order(departure.saturating_add(after).max(at))
+            rough.in_order(order, departure.saturating_add(after).max(at))
         });
         if is_damaged {
             ledger.tally_mut(Family::Corruption).applied += 1;
@@ -213,8 +215,8 @@ impl Rough {
     }
 
     /// When a message arrives that would otherwise arrive at `arrival`, if it must not overtake earlier messages.
-    fn in_order(&mut self, arrival: SimTime) -> SimTime {
-        let window = match self.law.order {
+    fn in_order(&mut self, order: Order, arrival: SimTime) -> SimTime {
+        let window = match order {
             Order::Free => return arrival,
             Order::Window(window) => window.as_nanos(),
             Order::Fifo | Order::Connection(_) => 0,

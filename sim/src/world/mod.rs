@@ -392,7 +392,7 @@ impl<N: Node> World<N> {
             // With a constant arrival, the compiler can specialize the call.
             return self.arrive_as(Arrival::Handled, message, is_copy, payload);
         }
-        let stopped = if is_open { None } else { self.stopped(message) };
+        let stopped = if is_open { None } else { self.stopped(message, &payload) };
         let arrival = stopped.unwrap_or_else(|| self.reachable(to));
         self.arrive_late(arrival, message, is_copy, payload)
     }

@@ -44,7 +44,8 @@ impl<N: Node> World<N> {
             self.keep_back(place, address, kind, message);
             return Ok(());
         }
-        if !self.connections.is_empty() && self.connections.is_broken(from, to) {
+        let is_datagram = self.is_beside_connection(address, &message);
+        if !self.connections.is_empty() && self.connections.is_broken(from, to) && !is_datagram {
             self.digest.pair(tag::LOST, tag::SENT | tag::link(from, to));
             self.counters.lost += 1;
             self.describe_sent(address, kind, &message, Passage::Lost);
@@ -53,7 +54,7 @@ impl<N: Node> World<N> {
         let link = self.network.link(from, to);
         let passage = match &mut self.script {
             Some(script) => script.passage(from, to),
-            None => link.passage((self.now, bytes), words, &extra, &mut self.ledger),
+            None => link.passage((self.now, bytes, is_datagram), words, &extra, &mut self.ledger),
         };
         self.describe_sent(address, kind, &message, passage);
         let tag = tag::SENT | tag::link(from, to);
@@ -72,6 +73,17 @@ impl<N: Node> World<N> {
             }
             Passage::Held | Passage::NoLink => Ok(()),
         }
+    }
+
+    /// Whether `message` is a datagram between nodes that have a connection.
+    pub(super) fn is_beside_connection(
+        &self,
+        MessageAddress { from, to, .. }: MessageAddress,
+        message: &<N::Protocol as Protocol>::Message,
+    ) -> bool {
+        !self.connections.is_empty()
+            && N::is_datagram(&self.nodes[from.index()].config, message)
+            && (self.connections.is_up(from, to) || self.connections.is_broken(from, to))
     }
 
     fn describe_sent(
@@ -151,10 +163,15 @@ impl<N: Node> World<N> {
 
     /// What happens to a message at the end of a closed link or of a broken connection; `None` if it arrives.
     #[cold]
-    pub(super) fn stopped(&mut self, message: MessageAddress) -> Option<Arrival> {
+    pub(super) fn stopped(
+        &mut self,
+        message: MessageAddress,
+        payload: &<N::Protocol as Protocol>::Message,
+    ) -> Option<Arrival> {
         let (from, to) = (message.from, message.to);
+        let is_datagram = self.is_beside_connection(message, payload);
         let barriers = &mut self.network.barriers;
-        if barriers.is_severed(message) {
+        if barriers.is_severed(message) && !is_datagram {
             return Some(Arrival::CutOff);
         }
         let barrier = barriers.between(from, to)?;
@@ -162,7 +179,7 @@ impl<N: Node> World<N> {
         let (family, arrival) = match barrier {
             Barrier::Clog => (Family::Clog, Arrival::Clogged),
             // A connection retransmits messages that do not arrive.
-            Barrier::Cut if self.connections.is_up(from, to) => {
+            Barrier::Cut if self.connections.is_up(from, to) && !is_datagram => {
                 (Family::Partition, Arrival::Clogged)
             }
             Barrier::Cut => (Family::Partition, Arrival::CutOff),
@@ -215,7 +232,7 @@ impl<N: Node> World<N> {
     ) -> Result<(), QueueError> {
         let (from, to) = (message.from, message.to);
         let is_open = self.network.barriers.is_open(from, to);
-        let stopped = if is_open { None } else { self.stopped(message) };
+        let stopped = if is_open { None } else { self.stopped(message, &payload) };
         let arrival = if let Some(stopped) = stopped {
             stopped
         } else if self.nodes[to.index()].node.is_none() {

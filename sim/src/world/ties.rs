@@ -5,7 +5,6 @@ use serde::Serialize;
 use crate::digest::Digest;
 use crate::id::NodeId;
 use crate::node::Node;
-use crate::plan::MessageAddress;
 use crate::random::{Domain, StreamId};
 use crate::tie::TiePolicy;
 use crate::time::SimTime;
@@ -44,8 +43,13 @@ impl<N: Node> World<N> {
     #[cold]
     fn drawn_order(&mut self, at: SimTime, what: &What<N::Protocol>) -> u64 {
         match what {
-            What::Arrive { address, is_copy, .. } | What::Damaged { address, is_copy, .. } => {
-                self.message_order(at, *address, *is_copy)
+            What::Arrive { address, is_copy, message }
+            | What::Damaged { address, is_copy, message } => {
+                let order = self.tie(address.from.0, address.to.0, &(address.number, *is_copy));
+                if self.is_beside_connection(*address, message) {
+                    return order;
+                }
+                self.network.link(address.from, address.to).order_behind(at, order)
             }
             What::Served { node, entry } => self.tie(OF_NODES, node.0, &("served", entry)),
             What::Wake { client, asked, attempt } => {
@@ -68,11 +72,6 @@ impl<N: Node> World<N> {
             | What::News(_)
             | What::Flap(_) => self.queue.next_order(),
         }
-    }
-
-    fn message_order(&mut self, at: SimTime, address: MessageAddress, is_copy: bool) -> u64 {
-        let order = self.tie(address.from.0, address.to.0, &(address.number, is_copy));
-        self.network.link(address.from, address.to).order_behind(at, order)
     }
 
     /// The order of a timer that is due at `due`.
