@@ -1,0 +1,52 @@
+//! The trait that a test implements.
+
+use orrery::sim::Data;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::{Host, Result};
+
+/// An async program that runs on each node. Write `()` for a type that it does not need.
+pub trait App: Sized + 'static {
+    /// What the test passes to [`sweep`](crate::sweep), and `main` gets from [`Host::config`].
+    type Config: Data;
+    /// What the test's clients ask. See [`Host::answer`].
+    type Operation: Data + DeserializeOwned;
+    /// What they are answered.
+    type Output: Data;
+    /// What claims and the debugger see of a node. It is the default until the node calls [`Host::show`].
+    type View: Default + Serialize + Send + Sync + 'static;
+
+    /// Whether the program uses TCP. If it uses only UDP, `false` makes its runs shorter, and lets the hunt lose and reorder
+    /// single datagrams.
+    const USES_TCP: bool = true;
+
+    /// Whether a failed sync returns its error. By default the node stops, as in a crash, because it cannot know what is on
+    /// its disk.
+    const HANDLES_DISK_ERRORS: bool = false;
+
+    /// How often tasks may be polled in one event. A node that needs more has a task that never waits, and fails the run.
+    const POLLS: usize = 100_000;
+
+    /// Runs at the start of the run, and again after each crash. Only files and the journal are left from before.
+    ///
+    /// The future need not be `Send`. If it returns `Ok`, the tasks that it has spawned go on. An error fails the run.
+    fn main(host: Host<Self>) -> impl Future<Output = Result>;
+
+    /// The node's role in one word, such as `leader`. Faults aim at roles and at their changes.
+    fn role(_view: &Self::View) -> &'static str {
+        ""
+    }
+
+    /// The term in which the node has its role. It decides which of two leaders is the newer one.
+    fn epoch(_view: &Self::View) -> u64 {
+        0
+    }
+
+    /// Describes a message in a few words, for stories and the debugger. `port` is that of the listener or of the
+    /// receiving UDP socket. `bytes` is a datagram, or what a node wrote to a stream in one go. With `None`, the
+    /// [usual labels](crate#labels-and-logs) apply.
+    fn label(_port: u16, _bytes: &[u8]) -> Option<String> {
+        None
+    }
+}

@@ -1,0 +1,76 @@
+//! What a starting node finds on its disk.
+//!
+//! The engine has decided which unsynced records survive the crash, and which are torn or missing. But its sync covers all
+//! records, and that of a file covers only this file. So more of a file's unsynced changes may be lost here.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery::sim::JournalRef;
+use orrery::sim::journal::Damage;
+
+use super::Tree;
+use crate::wire::{Bytes, Record};
+
+pub(crate) struct Recovered {
+    /// The records of the program's journal.
+    pub(crate) entries: Vec<Vec<u8>>,
+    pub(crate) tree: Tree,
+    /// The records that must replace those on the disk before the program starts, so that the next start finds the same.
+    /// `None` if nothing was left to chance.
+    pub(crate) image: Option<Vec<Record>>,
+}
+
+/// `below` draws a random number below its argument.
+pub(crate) fn recover(
+    journal: JournalRef<'_, Record>,
+    below: &mut dyn FnMut(u64) -> u64,
+) -> Recovered {
+    let damage = journal.entries().map(Result::err);
+    // Only the data of files can have holes. Everything else ends before its first damaged record.
+    let records: Vec<(&Record, Option<Damage>)> = (journal.as_written().zip(damage))
+        .take_while(|(record, damage)| damage.is_none() || matches!(record, Record::Write { .. }))
+        .collect();
+    let unsynced = unsynced(records.iter().map(|(record, _)| *record));
+    let mut lost = BTreeSet::<usize>::new();
+    for places in unsynced.values() {
+        if below(2) == 0 {
+            lost.extend(&places[below(places.len() as u64) as usize..]);
+        }
+    }
+    let (mut entries, mut tree) = (vec![], Tree::default());
+    for (_, record) in records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place)) {
+        match record {
+            (Record::Entry(bytes), _) => entries.push(bytes.0.clone()),
+            (record, None) => tree.apply(record),
+            (Record::Write { file, offset, bytes }, Some(Damage::Torn)) => {
+                let part = bytes.0[..below(bytes.0.len().max(1) as u64) as usize].to_vec();
+                tree.apply(&Record::Write {
+                    file: file.clone(),
+                    offset: *offset,
+                    bytes: Bytes(part),
+                });
+            }
+            (_, Some(_)) => {}
+        }
+    }
+    let image = (journal.is_damaged() || !unsynced.is_empty()).then(|| {
+        let entries = entries.iter().map(|entry| Record::Entry(Bytes(entry.clone())));
+        entries.chain(tree.image()).collect()
+    });
+    Recovered { entries, tree, image }
+}
+
+/// For each file that has any, the places of the changes after its last sync.
+fn unsynced<'a>(records: impl Iterator<Item = &'a Record>) -> BTreeMap<u64, Vec<usize>> {
+    let mut unsynced = BTreeMap::<u64, Vec<usize>>::new();
+    for (place, record) in records.enumerate() {
+        match record {
+            Record::Write { file, .. } | Record::Resize { file, .. } => {
+                unsynced.entry(file.number).or_default().push(place);
+            }
+            Record::Flush { file } => drop(unsynced.remove(&file.number)),
+            _ => {}
+        }
+    }
+    unsynced
+}

@@ -1,0 +1,110 @@
+//! Describes packets and records in a few words, each from its own bytes.
+
+use crate::wire::{Packet, Record};
+
+/// The most characters of a text, and the most other bytes, that a label shows.
+const TEXT: usize = 100;
+const BYTES: usize = 24;
+
+/// What a client of HTTP/2 sends first (RFC 9113, section 3.4).
+const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+
+/// `decode` is the program's own description of the bytes for a port.
+pub(crate) fn packet(packet: &Packet, decode: fn(u16, &[u8]) -> Option<String>) -> String {
+    let payload = |port, bytes: &[u8]| {
+        decode(port, bytes).or_else(|| http2(bytes)).unwrap_or_else(|| content(bytes))
+    };
+    match packet {
+        Packet::Connect { flow } => format!("connect :{}", flow.port),
+        Packet::Accept { flow } => format!("accept :{}", flow.port),
+        Packet::Data { flow, bytes, .. } => payload(flow.port, &bytes.0),
+        Packet::Window { flow, offset } => format!("window :{}, {offset} bytes read", flow.port),
+        Packet::Close { flow, .. } => format!("close :{}", flow.port),
+        Packet::Reset { flow } => format!("reset :{}", flow.port),
+        Packet::Datagram { to, bytes, .. } => payload(*to, &bytes.0),
+    }
+}
+
+pub(crate) fn record(record: &Record) -> String {
+    match record {
+        Record::Entry(bytes) => content(&bytes.0),
+        Record::CreateDir { path } => format!("mkdir {path}"),
+        Record::Create { file } => format!("create {}", file.path),
+        Record::Rename { from, to } => format!("rename {from} to {to}"),
+        Record::Remove { path } => format!("remove {path}"),
+        Record::Write { file, offset, bytes } => {
+            format!("{} at {offset}: {}", file.path, content(&bytes.0))
+        }
+        Record::Resize { file, length } => format!("resize {} to {length}", file.path),
+        Record::Flush { file } => format!("fsync {}", file.path),
+    }
+}
+
+/// The first line of a text, or else the length and the first bytes.
+fn content(bytes: &[u8]) -> String {
+    let line = bytes.split(|byte| b"\r\n".contains(byte)).next().unwrap_or_default();
+    let is_text = |line: &&str| !line.is_empty() && !line.contains(char::is_control);
+    let more = |is_cut| if is_cut { "..." } else { "" };
+    if let Some(line) = str::from_utf8(line).ok().filter(is_text) {
+        let shown: String = line.chars().take(TEXT).collect();
+        return format!("{shown}{}", more(shown.len() < line.len()));
+    }
+    let shown = &bytes[..bytes.len().min(BYTES)];
+    format!("{} bytes {}{}", bytes.len(), shown.escape_ascii(), more(BYTES < bytes.len()))
+}
+
+/// The types and streams of the frames, if the bytes are whole frames of HTTP/2 (RFC 9113, sections 4.1 and 6).
+fn http2(bytes: &[u8]) -> Option<String> {
+    let (mut rest, mut frames) = match bytes.strip_prefix(PREFACE) {
+        Some(rest) => (rest, vec![String::from("HTTP/2")]),
+        None => (bytes, vec![]),
+    };
+    while !rest.is_empty() {
+        let (&[high, middle, low, kind, _flags], after) = rest.split_first_chunk()?;
+        let (&stream, after) = after.split_first_chunk()?;
+        rest = after.get(u32::from_be_bytes([0, high, middle, low]) as usize..)?;
+        frames.push(match (kind, u32::from_be_bytes(stream)) {
+            (4, 0) => String::from("SETTINGS"),
+            (6, 0) => String::from("PING"),
+            (7, 0) => String::from("GOAWAY"),
+            (8, 0) => String::from("WINDOW_UPDATE"),
+            (0, stream @ 1..) => format!("DATA s{stream}"),
+            (1, stream @ 1..) => format!("HEADERS s{stream}"),
+            (2, stream @ 1..) => format!("PRIORITY s{stream}"),
+            (3, stream @ 1..) => format!("RST_STREAM s{stream}"),
+            (5, stream @ 1..) => format!("PUSH_PROMISE s{stream}"),
+            (8, stream @ 1..) => format!("WINDOW_UPDATE s{stream}"),
+            (9, stream @ 1..) => format!("CONTINUATION s{stream}"),
+            _ => return None,
+        });
+    }
+    (!frames.is_empty()).then(|| frames.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::wire::Bytes;
+
+    fn label(port: u16, bytes: &[u8]) -> String {
+        let decode = |port, bytes: &[u8]| (port == 7).then(|| format!("mine, {}", bytes.len()));
+        packet(&Packet::Datagram { from: 1, to: port, bytes: Bytes(bytes.to_vec()) }, decode)
+    }
+
+    #[test]
+    fn the_first_rule_that_applies_wins() {
+        let frames = b"\0\0\x01\x01\x04\0\0\0\x03h\0\0\x02\0\x01\0\0\0\x03hi";
+        assert_eq!(label(7, frames), "mine, 21");
+        assert_eq!(label(80, frames), "HEADERS s3, DATA s3");
+        assert_eq!(label(80, &[PREFACE, b"\0\0\0\x04\0\0\0\0\0"].concat()), "HTTP/2, SETTINGS");
+        assert_eq!(label(80, b"HTTP/1.1 200 OK\r\n\r\n\xff"), "HTTP/1.1 200 OK");
+        assert_eq!(label(80, b"\0\xffa"), r"3 bytes \x00\xffa");
+    }
+
+    #[test]
+    fn a_label_is_short_and_has_no_control_characters() {
+        assert_eq!(label(80, "ä".repeat(101).as_bytes()), "ä".repeat(100) + "...");
+        assert_eq!(label(80, b"\x1b[2J"), r"4 bytes \x1b[2J");
+        assert_eq!(label(80, &[0; 27]), format!("27 bytes {}...", r"\x00".repeat(24)));
+    }
+}

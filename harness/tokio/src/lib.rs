@@ -1,0 +1,63 @@
+#![doc = include_str!("../README.md")]
+
+mod app;
+mod failure;
+pub mod fs;
+mod handoff;
+mod host;
+mod journal;
+mod kernel;
+mod label;
+pub mod net;
+mod node;
+mod print;
+mod runtime;
+mod wire;
+
+use orrery::harness::property::{Adapter, PropertyTest, secs};
+
+pub use app::App;
+pub use host::{Host, Refusal};
+pub use journal::Journal;
+pub use node::Process;
+pub use orrery;
+
+/// Everything that a test needs: `use orrery_tokio::prelude::*`.
+pub mod prelude {
+    pub use orrery::prelude::*;
+    pub use orrery::sim::NodeId;
+
+    pub use crate::{App, Host, Hosted, Refusal, Result};
+}
+
+/// Any error.
+pub type Error = Box<dyn std::error::Error + Send + Sync>;
+
+/// The result of [`App::main`] and of operations.
+pub type Result<T = (), E = Error> = std::result::Result<T, E>;
+
+/// An [`App`] as a node of Orrery. It dereferences to the app's [`View`](App::View). TCP needs links that are connections,
+/// which [`sweep`] sees to.
+pub type Hosted<A> = orrery::sim::Replayed<Process<A>>;
+
+const HANG: &str = "The node's thread is blocked, or it computes without an `.await`. All tasks of a node share this thread, \
+    and no time passes until they wait.\n\
+    Use `tokio::time::sleep` for `std::thread::sleep`, and tokio's channels and locks for those of `std`. \
+    A job of `spawn_blocking` must end without the help of a task.";
+
+const LEAK: &str = "The program depends on something that is not simulated. The usual causes:\n  \
+    - a `static` that changes, or memory that nodes share: keep state in `main`, and initialise lazy statics before the test\n  \
+    - `futures::select!`: use `select_biased!` or `tokio::select!`\n  \
+    - ids of tasks or threads, and addresses in memory\n  \
+    - threads of its own: use `spawn_blocking`\n  \
+    - real files: import `orrery_tokio::fs`\n  \
+    - outside of Linux with glibc: `HashMap`, `rand`, `Instant` and `SystemTime`";
+
+/// A property test in which each node runs `A` with this configuration. By default it has three nodes, no clients, and all
+/// faults that a program which recovers from crashes must tolerate. [`PropertyTest`] has the claims and settings.
+#[track_caller]
+pub fn sweep<A: App>(config: A::Config) -> PropertyTest<Hosted<A>> {
+    let test = orrery::sweep(config).adapter(Adapter::new(HANG, LEAK));
+    let test = test.patience(secs(1)).hangs_after(secs(5));
+    if A::USES_TCP { test.connections() } else { test }
+}

@@ -1,0 +1,208 @@
+//! A program as a [`Node`]: each handler is one turn of the node's thread.
+
+use std::ops::Deref;
+use std::sync::LazyLock;
+
+use orrery::sim::erased::AnyData;
+use orrery::sim::journal::{Damaged, DiskError};
+use orrery::sim::{
+    Context, Duration, Ending, Labelled, LocalTime, Node, NodeId, OperationId, Position, Start,
+};
+use orrery_seal::Clocks;
+use serde::{Serialize, Serializer};
+
+use crate::journal::Disk;
+use crate::kernel::{self, Effect, Input, Kernel};
+use crate::net::Network;
+use crate::runtime::{Runtime, Turn};
+use crate::wire::{Packet, Wake, Wire};
+use crate::{App, Host, fs, label};
+
+/// What `Instant` reads at the start of a run, in seconds. Programs subtract from it.
+const UPTIME: u64 = 1_000_000_000;
+/// What `SystemTime` reads then: the beginning of 2026.
+const DATE: u64 = 1_767_225_600;
+
+type WireOf<A> = Wire<<A as App>::Config, <A as App>::Operation, <A as App>::Output>;
+type Ctx<'a, A> = Context<'a, WireOf<A>>;
+
+/// One start of an [`App`], up to its crash. It dereferences to the app's [`View`](App::View).
+pub struct Process<A: App> {
+    runtime: Runtime,
+    view: A::View,
+    printed: String,
+    /// When the node's timer is due.
+    deadline: Option<LocalTime>,
+}
+
+impl<A: App> Process<A> {
+    fn turn(&mut self, input: Input, ctx: &mut Ctx<'_, A>) {
+        let Turn { effects, sleep, view, printed } = match self.runtime.turn(clocks(ctx), input) {
+            Ok(turn) => turn,
+            // `panic!` would add this place to the message.
+            Err(failure) => std::panic::resume_unwind(Box::new(failure)),
+        };
+        self.printed = printed;
+        if let Some(view) = view.and_then(|view| view.downcast().ok()) {
+            self.view = *view;
+        }
+        for effect in effects {
+            Self::carry_out(effect, ctx);
+        }
+        let sleep = sleep.map(|sleep| Duration::from_nanos(sleep.as_nanos() as u64));
+        let deadline = sleep.map(|sleep| ctx.now() + sleep);
+        if deadline != std::mem::replace(&mut self.deadline, deadline) {
+            match sleep {
+                Some(sleep) => ctx.set_timer(Wake::Wake, sleep),
+                None => ctx.cancel_timer(Wake::Wake),
+            }
+        }
+    }
+
+    fn carry_out(effect: Effect, ctx: &mut Ctx<'_, A>) {
+        match effect {
+            Effect::Send(to, packet) => ctx.send(to, packet),
+            Effect::Append(record) => drop(ctx.append(record)),
+            Effect::Checkpoint(records) => drop(ctx.checkpoint(records)),
+            // Other tasks go on meanwhile. So a message that is sent too early shows as a bug.
+            Effect::Sync => ctx.sync_in_background(),
+            Effect::Answer(id, Ending::Ok(output)) => ctx.complete(id, output.into()),
+            Effect::Answer(id, Ending::Fail) => ctx.fail(id),
+            Effect::Answer(id, Ending::Unknown) => ctx.give_up(id),
+            Effect::Answer(id, Ending::Elsewhere(to)) => ctx.redirect(id, to),
+            Effect::Answer(id, Ending::HandedOver(to)) => ctx.hand_over(id, to),
+            Effect::Stop => ctx.stop(),
+        }
+    }
+}
+
+fn clocks<P: orrery::sim::Protocol>(ctx: &Context<'_, P>) -> Clocks {
+    let after = |seconds: u64, nanos| {
+        std::time::Duration::from_nanos((seconds * 1_000_000_000).saturating_add_signed(nanos))
+    };
+    Clocks {
+        monotonic: after(UPTIME, ctx.now().as_nanos()),
+        wall: after(DATE, ctx.wall_clock().as_nanos()),
+    }
+}
+
+/// Panics if the seal does not work on a system where it should.
+fn check_seal() {
+    static WORKS: LazyLock<bool> = LazyLock::new(orrery_seal::works);
+    let is_ported = cfg!(all(target_os = "linux", target_env = "gnu"))
+        && cfg!(any(target_arch = "x86_64", target_arch = "aarch64"));
+    assert!(
+        *WORKS || !is_ported,
+        "orrery-seal cannot replace `getrandom` and `clock_gettime` in this program, so runs would not repeat: \
+        link the C library dynamically, and leave out other crates that replace these functions"
+    );
+}
+
+impl<A: App> Node for Process<A> {
+    type Protocol = WireOf<A>;
+
+    fn on_start(start: Start<'_, WireOf<A>>, ctx: &mut Ctx<'_, A>) -> Self {
+        check_seal();
+        let Start { id, config, incarnation, journal } = start;
+        let (node_count, seed) = (ctx.node_count(), ctx.below(u64::MAX));
+        let recovered = fs::recover(journal, &mut |bound| ctx.below(bound));
+        let network = Network::new(id, node_count, incarnation, A::USES_TCP);
+        let disk = Disk::new(recovered.entries, journal.written());
+        let host = Host::<A> { id, node_count, incarnation, config: config.clone() };
+        let kernel = move || Kernel::new(network, disk, recovered.tree);
+        let main = async move || {
+            if let Some(image) = recovered.image {
+                kernel::with(|kernel| kernel.disk.replace(image, &mut kernel.outbox));
+                if host.journal().sync().await.is_err() {
+                    host.stop();
+                    return Ok(());
+                }
+            }
+            A::main(host).await
+        };
+        let runtime = Runtime::start(id, (seed, clocks(ctx)), A::POLLS, kernel, main);
+        let mut process =
+            Self { runtime, view: A::View::default(), printed: String::new(), deadline: None };
+        process.turn(Input::Time, ctx);
+        process
+    }
+
+    fn on_message(&mut self, from: NodeId, packet: Packet, ctx: &mut Ctx<'_, A>) {
+        self.turn(Input::Packet(from, packet), ctx);
+    }
+
+    fn on_timer(&mut self, _: Wake, ctx: &mut Ctx<'_, A>) {
+        self.deadline = None;
+        self.turn(Input::Time, ctx);
+    }
+
+    fn on_operation(&mut self, id: OperationId, operation: A::Operation, ctx: &mut Ctx<'_, A>) {
+        // The program cannot recognize a retry of the test's client, and would execute it again.
+        let is_first = ctx.is_first_attempt();
+        let input =
+            if is_first { Input::Operation(id, AnyData::new(operation)) } else { Input::Time };
+        self.turn(input, ctx);
+    }
+
+    fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_, A>) {
+        self.turn(Input::Synced(through, Ok(())), ctx);
+    }
+
+    fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_, A>) {
+        if A::HANDLES_DISK_ERRORS {
+            self.turn(Input::Synced(through, Err(error)), ctx);
+        } else {
+            ctx.stop();
+        }
+    }
+
+    fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_, A>) {
+        self.turn(Input::Connected(peer), ctx);
+    }
+
+    fn on_disconnected(&mut self, peer: NodeId, ctx: &mut Ctx<'_, A>) {
+        self.turn(Input::Disconnected(peer), ctx);
+    }
+
+    fn recovers_from(_: &A::Config, damage: &[Damaged]) -> bool {
+        damage.iter().all(|place| place.damage.is_of_crash())
+    }
+
+    fn is_datagram(_: &A::Config, packet: &Packet) -> bool {
+        matches!(packet, Packet::Datagram { .. })
+    }
+
+    fn role(&self) -> &'static str {
+        A::role(&self.view)
+    }
+
+    fn epoch(&self) -> u64 {
+        A::epoch(&self.view)
+    }
+
+    fn label(data: Labelled<'_, WireOf<A>>) -> Option<String> {
+        match data {
+            Labelled::Message(packet) => Some(label::packet(packet, A::label)),
+            Labelled::Record(record) => Some(label::record(record)),
+            _ => None,
+        }
+    }
+
+    fn printed(&self) -> &str {
+        &self.printed
+    }
+}
+
+impl<A: App> Deref for Process<A> {
+    type Target = A::View;
+
+    fn deref(&self) -> &A::View {
+        &self.view
+    }
+}
+
+impl<A: App> Serialize for Process<A> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.view.serialize(serializer)
+    }
+}

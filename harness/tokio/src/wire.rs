@@ -1,0 +1,140 @@
+//! What the engine carries between nodes, and keeps on their disks.
+
+use std::fmt;
+use std::marker::PhantomData;
+
+use orrery::sim::{Data, Protocol};
+use serde::{Serialize, Serializer};
+
+/// The protocol of programs with this configuration, these operations and these outputs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Wire<C, I, O>(PhantomData<(C, I, O)>);
+
+impl<C: Data, I: Data, O: Data> Protocol for Wire<C, I, O> {
+    type Config = C;
+    type Message = Packet;
+    type Timer = Wake;
+    type Record = Record;
+    type Note = ();
+    type Operation = I;
+    type Output = O;
+}
+
+/// A node's only timer. It is due when tokio's next one is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub enum Wake {
+    Wake,
+}
+
+/// A message between nodes. Offsets count the bytes of a flow.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Packet {
+    Connect {
+        flow: Flow,
+    },
+    Accept {
+        flow: Flow,
+    },
+    Data {
+        flow: Flow,
+        offset: u64,
+        bytes: Bytes,
+    },
+    /// The sender's program has read up to `offset`.
+    Window {
+        flow: Flow,
+        offset: u64,
+    },
+    /// The flow ends at `offset`.
+    Close {
+        flow: Flow,
+        offset: u64,
+    },
+    Reset {
+        flow: Flow,
+    },
+    Datagram {
+        from: u16,
+        to: u16,
+        bytes: Bytes,
+    },
+}
+
+/// One direction of a TCP stream between two nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Flow {
+    /// The listener's port.
+    pub(crate) port: u16,
+    /// The restart count of the node that connected, and how many streams it had opened since.
+    pub(crate) stream: (u32, u32),
+    pub(crate) to_server: bool,
+}
+
+impl Flow {
+    pub(crate) const fn reversed(self) -> Self {
+        Self { to_server: !self.to_server, ..self }
+    }
+}
+
+/// A change to a node's disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Record {
+    /// A record of the program's journal.
+    Entry(Bytes),
+    CreateDir {
+        path: String,
+    },
+    Create {
+        file: Inode,
+    },
+    Rename {
+        from: String,
+        to: String,
+    },
+    Remove {
+        path: String,
+    },
+    Write {
+        file: Inode,
+        offset: u64,
+        bytes: Bytes,
+    },
+    Resize {
+        file: Inode,
+        length: u64,
+    },
+    /// The program asked to sync this file.
+    Flush {
+        file: Inode,
+    },
+}
+
+/// A file, whatever its present name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Inode {
+    pub(crate) number: u64,
+    /// The path by which it was opened.
+    pub(crate) path: String,
+}
+
+/// Bytes that people see as text with escapes.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Bytes(pub(crate) Vec<u8>);
+
+impl fmt::Debug for Bytes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "\"{}\"", self.0.escape_ascii())
+    }
+}
+
+impl Serialize for Bytes {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if !serializer.is_human_readable() {
+            return serializer.serialize_bytes(&self.0);
+        }
+        match str::from_utf8(&self.0) {
+            Ok(text) => serializer.serialize_str(text),
+            Err(_) => serializer.collect_str(&self.0.escape_ascii()),
+        }
+    }
+}

@@ -1,0 +1,29 @@
+//! The code in the manual is code that tests run.
+
+use std::path::Path;
+
+/// Without spaces and line ends, so that a page may indent it less.
+fn squeezed(code: &str) -> String {
+    code.split_whitespace().collect()
+}
+
+#[test]
+fn each_excerpt_is_in_an_example() {
+    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let read = |path: &str| std::fs::read_to_string(here.join(path)).unwrap();
+    let sources = [
+        "examples/axum/src/lib.rs",
+        "examples/axum/tests/faults.rs",
+        "examples/turmoil/tests/with_orrery.rs",
+        "examples/turmoil/tests/with_turmoil.rs",
+    ];
+    let sources = squeezed(&sources.map(read).concat());
+    for page in ["../../docs/test/tokio.md", "../../docs/test/turmoil.md"].map(read) {
+        let blocks: Vec<_> =
+            page.split("```rust").skip(1).filter_map(|it| it.split("```").next()).collect();
+        assert!(!blocks.is_empty());
+        for block in blocks {
+            assert!(sources.contains(&squeezed(block)), "no example has this code:\n{block}");
+        }
+    }
+}
