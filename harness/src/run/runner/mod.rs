@@ -43,7 +43,19 @@ struct GoalState {
     /// then.
     since: Option<SimTime>,
     reached: Option<(u64, SimTime)>,
+    /// The event from which it counts, if its watch saw it there and no other event has followed in time. Idle nodes have none.
+    held: Option<(u64, SimTime)>,
     lasting: Option<Lasting>,
+}
+
+impl GoalState {
+    /// Lets the goal count from the last event on.
+    fn start(&mut self, world: &World<AnyNode>) {
+        self.since = Some(world.now());
+        let watch = self.watch.as_mut().filter(|_| self.lasting.is_none());
+        let holds = watch.is_some_and(|watch| watch.sees(world.into(), world.now()));
+        self.held = holds.then_some((world.events(), world.now()));
+    }
 }
 
 /// Something that some run of a sweep must reach, and whether this run has.
@@ -360,7 +372,7 @@ impl Runner {
         }
         for (state, goal) in self.goals.iter_mut().zip(&case.checks.goals) {
             if state.since.is_none() && happened.is_some() && goal.after.as_deref() == happened {
-                state.since = Some(world.now());
+                state.start(world);
                 // A condition on the state can hold already, and no event may follow.
                 if goal.when.as_ref().is_none_or(|when| when.event.is_some()) {
                     continue;
@@ -372,6 +384,7 @@ impl Runner {
             if goal.within.is_some_and(|within| since.saturating_add(within) < world.now()) {
                 continue;
             }
+            state.held = None;
             let mut is_reached =
                 state.watch.as_mut().is_some_and(|watch| watch.sees(world.into(), since));
             match &goal.when {
@@ -474,11 +487,14 @@ impl Runner {
 
     pub(crate) fn goal_reports(&self) -> Vec<GoalReport> {
         let goals = self.goals.iter().zip(&self.case.checks.goals);
-        let report = |(state, goal): (&GoalState, &Goal)| GoalReport {
-            name: goal.name.clone(),
-            reached_at_event: state.reached.map(|(event, _)| event),
-            reached_at_ns: state.reached.map(|(_, time)| time.as_nanos()),
-            reason: state.reached.is_none().then(|| reason(state, goal, self.case.stop_at)),
+        let report = |(state, goal): (&GoalState, &Goal)| {
+            let reached = state.reached.or(state.held);
+            GoalReport {
+                name: goal.name.clone(),
+                reached_at_event: reached.map(|(event, _)| event),
+                reached_at_ns: reached.map(|(_, time)| time.as_nanos()),
+                reason: reached.is_none().then(|| reason(state, goal, self.case.stop_at)),
+            }
         };
         goals.map(report).collect()
     }
@@ -582,6 +598,7 @@ fn goal_state(
         watch,
         since: goal.after.is_none().then_some(SimTime::ZERO),
         reached: None,
+        held: None,
         lasting: case.checks.lasting(&goal.name),
     })
 }

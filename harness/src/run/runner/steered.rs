@@ -29,7 +29,7 @@ impl Runner {
     pub(crate) fn start_goals(&mut self, item: &str) {
         for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             if goal.after.as_deref() == Some(item) {
-                state.since = Some(self.world.now());
+                state.start(&self.world);
                 let of_state = goal.when.as_ref().filter(|when| when.event.is_none());
                 let once = of_state.filter(|_| state.lasting.is_none());
                 if once.is_some_and(|when| state.occurrences.after_event(when, &self.world)) {
