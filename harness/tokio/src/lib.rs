@@ -3,7 +3,6 @@
 mod app;
 mod failure;
 pub mod fs;
-mod handoff;
 mod host;
 mod journal;
 mod kernel;
@@ -11,6 +10,7 @@ mod label;
 pub mod net;
 mod node;
 mod print;
+mod remote;
 mod runtime;
 mod wire;
 

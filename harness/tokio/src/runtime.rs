@@ -7,6 +7,8 @@
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::pin::{Pin, pin};
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::sync::{Mutex, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
@@ -16,8 +18,8 @@ use tokio::runtime::event_loop::EventLoop;
 use tokio::runtime::{Builder, RngSeed, UnhandledPanic};
 use tokio::task::LocalSet;
 
-use crate::handoff::{self, End};
 use crate::kernel::{self, Effect, Input, Kernel, View};
+use crate::remote::{self, Remote};
 use crate::{failure, print};
 
 /// How many tasks are polled between two looks at the timers, as in tokio's own loop.
@@ -28,6 +30,7 @@ const STACK: usize = 8 << 20;
 const DESTRUCTORS: Duration = Duration::from_secs(5);
 
 thread_local! {
+    static WORKER: RefCell<Option<Worker>> = const { RefCell::new(None) };
     /// The program's `main` with its local tasks. It need not be `Send`, so the task that polls it cannot own it.
     static MAIN: RefCell<Option<Pin<Box<dyn Future<Output = ()>>>>> = const { RefCell::new(None) };
     /// Where the task was spawned that was polled last.
@@ -43,8 +46,20 @@ pub(crate) struct Turn {
     pub(crate) printed: String,
 }
 
+/// An event, or `None` to continue its turn after blocking jobs.
+type Request = Option<(Clocks, Input)>;
+/// The end of a turn, or `None` if blocking jobs must run first. The error says why the run fails.
+type Reply = Option<Result<Turn, String>>;
+
 /// The engine's side. Dropping it is a crash: what destructors send or write is discarded.
-pub(crate) struct Runtime(End<(Clocks, Input), Result<Turn, String>>);
+// The mutex only makes it `Sync`.
+pub(crate) struct Runtime(Mutex<Caller>);
+
+struct Caller {
+    remote: Option<Remote<Request, Reply>>,
+    /// Brings a new remote each time that the loop has its thread again, and closes when the node has ended.
+    remotes: Receiver<Remote<Request, Reply>>,
+}
 
 impl Runtime {
     /// Starts the thread. `main` begins in the first turn. A turn may poll tasks `polls` times.
@@ -60,30 +75,38 @@ impl Runtime {
         orrery_seal::enter(seed, clocks);
         let event_loop = build(id, seed);
         orrery_seal::leave();
-        let (near, far) = handoff::pair();
-        let handle = event_loop.handle().clone();
-        let mut worker = Worker { event_loop, end: far, now: clocks.monotonic, polls, polled: 0 };
-        handle.spawn_blocking(move || {
+        let (caller, remotes) = mpsc::channel();
+        event_loop.handle().clone().spawn_blocking(move || {
             orrery_seal::enter(seed, clocks);
             failure::watch();
             print::capture();
             kernel::replace(Some(kernel()));
             spawn_main(main);
-            if worker.begin_turn() { worker.work() } else { worker.shut_down() }
+            let now = clocks.monotonic;
+            WORKER.set(Some(Worker { event_loop, now, polls, polled: 0, has_jobs: false }));
+            serve(caller);
         });
-        Self(near)
+        Self(Mutex::new(Caller { remote: None, remotes }))
     }
 
     /// Sets the clocks, delivers the input, and runs tasks until all wait. The error says why the run fails.
     pub(crate) fn turn(&mut self, clocks: Clocks, input: Input) -> Result<Turn, String> {
-        self.0.send((clocks, input));
-        self.0.receive().unwrap_or_else(|| Err(String::from("the node's thread has ended")))
+        let Caller { remote, remotes } = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
+        let mut request = Some((clocks, input));
+        loop {
+            let next = || remotes.recv().expect("a node's thread lives until it crashes");
+            match remote.get_or_insert_with(next).call(request.take()) {
+                Some(turn) => return turn,
+                None => *remote = None,
+            }
+        }
     }
 }
 
-impl Drop for Runtime {
+impl Drop for Caller {
     fn drop(&mut self) {
-        self.0.close(DESTRUCTORS);
+        self.remote = None;
+        let _ = self.remotes.recv_timeout(DESTRUCTORS);
     }
 }
 
@@ -116,40 +139,41 @@ fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
     }));
 }
 
+/// The blocking job that makes the turns. It ends when the node crashes, or queues itself again behind the program's jobs.
+fn serve(caller: Sender<Remote<Request, Reply>>) {
+    remote::serve(|request| WORKER.with_borrow_mut(|it| it.as_mut()?.work(request)), &caller);
+    match WORKER.with_borrow_mut(|worker| worker.take_if(|worker| !worker.has_jobs)) {
+        Some(worker) => worker.shut_down(),
+        None => drop(tokio::task::spawn_blocking(|| serve(caller))),
+    }
+}
+
 /// The node's side.
 struct Worker {
     event_loop: EventLoop,
-    end: End<Result<Turn, String>, (Clocks, Input)>,
     /// The monotonic clock in this turn.
     now: Duration,
-    /// How many polls and blocking jobs a turn may have, and how many this one had.
+    /// How many polls a turn may have, and how many this one had.
     polls: usize,
     polled: usize,
+    /// Whether the turn waits for blocking jobs.
+    has_jobs: bool,
 }
 
 impl Worker {
-    /// Continues the present turn, and makes all later ones.
-    fn work(mut self) {
-        loop {
-            while !failure::has_happened() && self.event_loop.next_sleep() == Some(Duration::ZERO) {
-                self.tick(|| {});
-            }
-            let handle = self.event_loop.handle();
-            if !failure::has_happened() && 0 < handle.metrics().blocking_queue_depth() {
-                self.polled += 1;
-                handle.clone().spawn_blocking(|| self.work());
-                return;
-            }
-            self.end_turn();
-            if !self.begin_turn() {
-                return self.shut_down();
-            }
+    fn work(&mut self, request: Request) -> Reply {
+        if let Some((clocks, input)) = request {
+            self.begin_turn(clocks, input);
         }
+        while !failure::has_happened() && self.event_loop.next_sleep() == Some(Duration::ZERO) {
+            self.tick(|| {});
+        }
+        let jobs = self.event_loop.handle().metrics().blocking_queue_depth();
+        self.has_jobs = 0 < jobs && !failure::has_happened();
+        (!self.has_jobs).then(|| self.end_turn())
     }
 
-    /// Waits for an event. Returns false if the node has crashed.
-    fn begin_turn(&mut self) -> bool {
-        let Some((clocks, input)) = self.end.receive() else { return false };
+    fn begin_turn(&mut self, clocks: Clocks, input: Input) {
         orrery_seal::set_clocks(clocks);
         let passed = clocks.monotonic.saturating_sub(self.now);
         (self.now, self.polled) = (self.now + passed, 0);
@@ -159,7 +183,6 @@ impl Worker {
                 pin!(tokio::time::advance(passed)).poll(&mut Context::from_waker(Waker::noop()));
             kernel::with(|kernel| kernel.deliver(input));
         });
-        true
     }
 
     /// Calls `first`, and polls a batch of tasks.
@@ -174,15 +197,15 @@ impl Worker {
         }
     }
 
-    fn end_turn(&mut self) {
+    fn end_turn(&self) -> Result<Turn, String> {
         let show = kernel::with(|kernel| kernel.view.clone());
         let view = show.and_then(|show| catch_unwind(AssertUnwindSafe(&*show)).ok());
-        self.end.send(failure::check().map(|()| Turn {
+        failure::check().map(|()| Turn {
             effects: kernel::with(|kernel| std::mem::take(&mut kernel.outbox)),
             sleep: self.event_loop.next_sleep(),
             view,
             printed: print::take(),
-        }));
+        })
     }
 
     fn shut_down(self) {

@@ -10,7 +10,7 @@ fn main() {
     let service = Service::builder()
         .name("Guests")
         .package("party")
-        .method(method("invite", "Invite", "crate::Guest", "()").build())
-        .method(method("list", "List", "()", "crate::Guest").server_streaming().build());
+        .method(method("invite", "Invite", "crate::Guest", "crate::Empty").build())
+        .method(method("list", "List", "crate::Empty", "crate::Guest").server_streaming().build());
     Builder::new().compile(&[service.build()]);
 }

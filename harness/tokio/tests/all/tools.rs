@@ -106,3 +106,17 @@ fn the_hunt_finds_a_rare_order_and_keeps_the_order_of_a_stream() {
     let message = message(|| test().nodes(3).always("in order", in_order).hunt(100_000));
     assert_has(&message, &["in order", "The hunt found it", "hello 1"]);
 }
+
+#[test]
+fn a_claim_after_the_faults_needs_no_further_event() {
+    let idle = program!(|_| {
+        say!("done");
+    });
+    calm(idle).after_heal("done", secs(1), |w| w.up().all(|node| node.len() == 1)).run(0..1);
+    calm(idle)
+        .faults(faults::all())
+        .after_heal("done", secs(1), |w| w.up().all(|node| node.len() == 1))
+        .hunt(500);
+    let never = calm(idle).after_heal("twice", secs(1), |w| w.up().all(|node| node.len() == 2));
+    assert!(never.find(0..1).unwrap().is_some());
+}

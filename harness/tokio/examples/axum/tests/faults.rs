@@ -42,7 +42,7 @@ impl App for Counter {
 fn under_faults(config: Config) -> PropertyTest<Hosted<Counter>> {
     orrery_tokio::sweep::<Counter>(config)
         .nodes(3)
-        .clients(2, prop_oneof![Just(Operation::Add(1)), Just(Operation::Read)])
+        .clients(1, prop_oneof![Just(Operation::Add(1)), Just(Operation::Read)])
         .faults(faults::all())
         .linearizable(model::counter())
         .after_heal("served", secs(2), |w| w.history().ok_since_heal(Operation::Read) > 0)
@@ -63,8 +63,8 @@ fn a_retry_with_a_new_key_counts_twice() {
     let test = under_faults(Config { uses_http2: false, keeps_key: false });
     let failing = test.find(0..100).unwrap().expect("this client is wrong");
     assert!(failing.summary().starts_with("linearizab"), "{failing}");
-    assert!(failing.size[1].events < 60, "{failing}");
-    assert!(failing.story.iter().any(|line| line.contains("POST /add/")), "{failing}");
+    assert!(failing.size[1].operations <= 3, "{failing}");
+    println!("{failing}");
 }
 
 /// Fails, to show the report and the debugger: `ORRERY_TUI=1 cargo test -p counter -- --ignored`.

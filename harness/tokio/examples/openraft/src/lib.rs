@@ -30,6 +30,8 @@ pub enum Use {
     WithoutSync,
     /// The leader answers a read without confirming that it still leads.
     LocalReads,
+    /// A restarted leader goes on leading, as it does by default, although it has lost its map and its commit index.
+    RestoredLeader,
 }
 
 /// An entry of the log.
@@ -94,7 +96,7 @@ impl App for Store {
         let (usage, id, machine) = (*host.config(), host.id().0.into(), Machine::default());
         let log = log::Log::open("raft.log", usage != Use::WithoutSync).await?;
         let raft =
-            Raft::new(id, Arc::new(config()?), network::Network, log, machine.clone()).await?;
+            Raft::new(id, Arc::new(config(usage)?), network::Network, log, machine.clone()).await?;
         tokio::spawn(network::serve(TcpListener::bind("0.0.0.0:80").await?, raft.clone()));
 
         let metrics = raft.metrics();
@@ -149,12 +151,13 @@ async fn execute(
     }
 }
 
-fn config() -> Result<Config> {
+fn config(usage: Use) -> Result<Config> {
     let config = Config {
         heartbeat_interval: 100,
         election_timeout_min: 200,
         election_timeout_max: 400,
         snapshot_policy: SnapshotPolicy::Never,
+        enable_leader_restore: Some(usage == Use::RestoredLeader),
         ..Config::default()
     };
     Ok(config.validate()?)

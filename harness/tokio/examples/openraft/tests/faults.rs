@@ -1,4 +1,4 @@
-//! The store under all faults, and two wrong uses of openraft.
+//! The store under all faults, and three wrong uses of openraft.
 
 use orrery_tokio::prelude::*;
 use store::{Operation, Put, Store, Use};
@@ -42,8 +42,19 @@ fn a_log_without_sync_is_caught() {
 }
 
 #[test]
-fn local_reads_are_stale() {
-    let failing = under_faults(Use::LocalReads).find(0..300).unwrap().expect("it is wrong");
+fn a_deposed_leader_serves_stale_local_reads() {
+    let test = under_faults(Use::LocalReads).faults(faults::all().except(Crash).except(Disk));
+    let failing = test.find(0..300).unwrap().expect("it is wrong");
     assert!(failing.summary().starts_with("linearizab"), "{failing}");
+    println!("{failing}");
+}
+
+/// `ensure_linearizable` then allows a read before the map is built again. The documentation of `enable_leader_restore` warns
+/// of it.
+#[test]
+fn a_restored_leader_reads_from_a_map_that_is_behind() {
+    let failing = under_faults(Use::RestoredLeader).find(0..300).unwrap().expect("it is wrong");
+    assert!(failing.summary().starts_with("linearizab"), "{failing}");
+    assert!(failing.story.iter().any(|line| line.contains("restart")), "{failing}");
     println!("{failing}");
 }

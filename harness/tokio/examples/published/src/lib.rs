@@ -1,20 +1,35 @@
 //! Two async libraries in versions with known bugs. The tests have general claims and random faults, and no script.
 //!
-//! `Cargo.lock` holds the versions with the bugs, and each test expects to find one. The script `fixed` runs the same tests on the
-//! next versions, and expects them to pass.
+//! `Cargo.lock` holds the versions with the bugs, and each test expects to find one. The script `fixed` runs the tests on the
+//! next versions. The descriptions are model-labelled, from the stories and the libraries' code.
 
 use std::ops::Range;
 
+use orrery_tokio::orrery::harness::RunOptions;
 use orrery_tokio::prelude::*;
 
-/// Checks that one of `seeds` fails with this text in its summary, or that none fails if `FIXED` is set.
-pub fn expect_bug<A: App>(test: PropertyTest<Hosted<A>>, seeds: Range<u64>, summary: &str) {
-    let is_fixed = std::env::var_os("FIXED").is_some();
-    match test.find(seeds).expect("the test can be run") {
-        Some(failing) => {
-            assert!(!is_fixed && failing.summary().contains(summary), "{failing}");
-            println!("seed {}: {failing}", failing.seed);
-        }
-        None => assert!(is_fixed, "the bug was not found"),
-    }
+/// Whether the script `fixed` runs the tests.
+pub fn is_fixed() -> bool {
+    std::env::var_os("FIXED").is_some()
+}
+
+/// Whether one of `seeds` fails with this text in its rule or its facts. Prints the smallest such run. Other failures are
+/// passed over, because a frequent bug would hide a rare one.
+pub fn finds<A: App>(
+    test: impl Fn() -> PropertyTest<Hosted<A>>,
+    mut seeds: Range<u64>,
+    text: &str,
+) -> bool {
+    let (subject, mut case) = test().built();
+    let found = seeds.find(|seed| {
+        case.seed = *seed;
+        let report = subject.run(&case, &RunOptions::default()).expect("the test can be run");
+        report
+            .violation
+            .is_some_and(|it| it.rule.contains(text) || it.facts.concat().contains(text))
+    });
+    let Some(seed) = found else { return false };
+    let failing = test().find(seed..seed + 1).expect("the test can be run");
+    println!("seed {seed}: {}", failing.expect("the seed fails again"));
+    true
 }

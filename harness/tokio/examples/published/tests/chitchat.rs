@@ -9,6 +9,7 @@ use std::time::Duration;
 use chitchat::{ChitchatConfig, ChitchatId, FailureDetectorConfig, spawn_chitchat};
 use orrery_tokio::net;
 use orrery_tokio::prelude::*;
+use published_async::{finds, is_fixed};
 use serde::{Deserialize, Serialize};
 
 /// A change to the keys of the member that is asked.
@@ -49,7 +50,7 @@ impl App for Member {
             match operation {
                 Operation::Set(key) => chitchat.lock().await.self_node_state().set(key, "value"),
                 Operation::Delete(key) => {
-                    chitchat.lock().await.self_node_state().delete(&key.to_string())
+                    chitchat.lock().await.self_node_state().delete(&key.to_string());
                 }
             }
             // This spaces the changes.
@@ -64,11 +65,17 @@ impl App for Member {
     }
 }
 
-#[test]
-fn members_never_panic() {
+fn under_faults() -> PropertyTest<Hosted<Member>> {
     let operations =
         prop_oneof![(0..2_u8).prop_map(Operation::Set), (0..2_u8).prop_map(Operation::Delete)];
-    let test =
-        orrery_tokio::sweep::<Member>(()).nodes(3).clients(2, operations).outages(ms(0)..secs(1));
-    published_async::expect_bug(test, 0..300, "monotonic_property");
+    orrery_tokio::sweep::<Member>(()).nodes(3).clients(2, operations).outages(ms(0)..secs(1))
+}
+
+#[test]
+fn a_stale_delta_fails_an_assertion() {
+    if is_fixed() {
+        under_faults().run(0..300);
+    } else {
+        assert!(finds(under_faults, 0..300, "monotonic_property"));
+    }
 }

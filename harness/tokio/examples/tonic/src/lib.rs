@@ -14,7 +14,13 @@ use orrery_tokio::{Journal, Result, net};
 use tonic::transport::{Channel, Endpoint, Server, Uri};
 use tonic::{Request, Response, Status};
 
-#[allow(clippy::pedantic, unreachable_pub, unused_qualifications)]
+#[allow(
+    clippy::pedantic,
+    private_interfaces,
+    private_bounds,
+    unreachable_pub,
+    unused_qualifications
+)]
 mod generated {
     include!(concat!(env!("OUT_DIR"), "/party.Guests.rs"));
 }
@@ -24,6 +30,9 @@ use generated::guests_server::{Guests, GuestsServer};
 
 /// How long a call may take.
 pub const DEADLINE: Duration = Duration::from_millis(300);
+
+/// `google.protobuf.Empty`.
+type Empty = ();
 
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 struct Guest {

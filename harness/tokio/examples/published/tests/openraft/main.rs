@@ -9,6 +9,7 @@ use std::sync::Arc;
 use openraft::{Config, SnapshotPolicy, State};
 use orrery_tokio::net::TcpListener;
 use orrery_tokio::prelude::*;
+use published_async::{finds, is_fixed};
 use serde::{Deserialize, Serialize};
 
 use storage::Storage;
@@ -35,7 +36,8 @@ struct Status {
 struct Replica;
 
 impl App for Replica {
-    type Config = ();
+    /// Whether a starting node works around the overlooked membership.
+    type Config = bool;
     type Operation = ();
     type Output = ();
     type View = Status;
@@ -51,6 +53,9 @@ impl App for Replica {
             ..Config::default()
         };
         let storage = Arc::new(Storage::recover(host.journal()));
+        if *host.config() {
+            storage.apply_first_entry().await?;
+        }
         let conflict =
             storage.state().conflict().map(|id| format!("{} has the entry {id}", host.id()));
         let (id, network) = (host.id().0.into(), Arc::new(network::Network));
@@ -85,8 +90,8 @@ impl App for Replica {
     }
 }
 
-fn under_faults() -> PropertyTest<Hosted<Replica>> {
-    orrery_tokio::sweep::<Replica>(())
+fn under_faults(works_around: bool) -> PropertyTest<Hosted<Replica>> {
+    orrery_tokio::sweep::<Replica>(works_around)
         .nodes(3)
         .clients(3, Just(()))
         .outages(ms(0)..secs(2))
@@ -103,12 +108,19 @@ fn under_faults() -> PropertyTest<Hosted<Replica>> {
 }
 
 #[test]
-fn logs_match_their_snapshots() {
-    published_async::expect_bug(under_faults(), 0..300, "a recovered log");
+fn a_crash_after_a_snapshot_leaves_conflicting_entries() {
+    assert_eq!(finds(|| under_faults(true), 0..600, "a recovered log"), !is_fixed());
 }
 
+/// 0.7.3 has this bug too. A starting node that has applied nothing looks for its membership from index 1 on, but the first one
+/// is at index 0. So it takes itself for a cluster of one, and commits alone.
 #[test]
-#[ignore]
-fn hunt() {
-    under_faults().hunt(300_000);
+fn a_restarted_node_overlooks_its_first_membership() {
+    assert!(finds(|| under_faults(false), 0..600, "replicas agree"));
+}
+
+/// 0.7.3 has this bug too. The leader purges its log beyond the last entry of which its replication task has heard.
+#[test]
+fn a_purge_overtakes_the_replication() {
+    assert!(finds(|| under_faults(true), 0..600, "end >= prev_index.next_index()"));
 }

@@ -67,11 +67,11 @@ impl State {
         match change {
             Change::Vote(vote) => self.vote = Some(vote),
             Change::Append(entries) => {
-                self.log.extend(entries.into_iter().map(|it| (it.log_id.index, it)))
+                self.log.extend(entries.into_iter().map(|it| (it.log_id.index, it)));
             }
             Change::DeleteSince(id) => drop(self.log.split_off(&id.index)),
             Change::PurgeUpTo(id) => {
-                (self.log, self.purged) = (self.log.split_off(&(id.index + 1)), Some(id))
+                (self.log, self.purged) = (self.log.split_off(&(id.index + 1)), Some(id));
             }
             Change::Apply(entries) => {
                 for Entry { log_id, payload } in entries {
@@ -84,7 +84,7 @@ impl State {
             }
             Change::Snapshot(machine) => self.snapshot = Some(machine),
             Change::Install(machine) => {
-                (self.snapshot, self.machine) = (Some(machine.clone()), machine)
+                (self.snapshot, self.machine) = (Some(machine.clone()), machine);
             }
         }
     }
@@ -106,6 +106,13 @@ impl Storage {
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap()
+    }
+
+    /// Applies the first entry, if nothing is applied yet. It is the first membership, which is the same on all nodes.
+    pub(crate) async fn apply_first_entry(&self) -> Result<()> {
+        let is_new = self.state().machine.last.is_none();
+        let first = self.state().log.get(&0).filter(|_| is_new).cloned();
+        self.write(Change::Apply(first.into_iter().collect())).await
     }
 
     async fn write(&self, change: Change) -> Result<()> {
