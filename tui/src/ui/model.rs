@@ -407,6 +407,8 @@ impl Model {
             Place::Violation => self
                 .index()
                 .violation()
+                // A checker that can blame no single answer names event 0.
+                .map(|event| if event == 0 { self.last() } else { event })
                 .ok_or_else(|| String::from("no rule was broken in this run")),
             Place::Event(number) if number <= self.last() => Ok(number),
             Place::Event(number) => {
