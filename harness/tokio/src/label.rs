@@ -15,12 +15,12 @@ pub(crate) fn packet(packet: &Packet, decode: fn(u16, &[u8]) -> Option<String>) 
         decode(port, bytes).or_else(|| http2(bytes)).unwrap_or_else(|| content(bytes))
     };
     match packet {
-        Packet::Connect { flow } => format!("connect :{}", flow.port),
-        Packet::Accept { flow } => format!("accept :{}", flow.port),
+        Packet::Connect { flow } => format!("Connect :{}", flow.port),
+        Packet::Accept { flow } => format!("Accept :{}", flow.port),
         Packet::Data { flow, bytes, .. } => payload(flow.port, &bytes.0),
-        Packet::Window { flow, offset } => format!("window :{}, {offset} bytes read", flow.port),
-        Packet::Close { flow, .. } => format!("close :{}", flow.port),
-        Packet::Reset { flow } => format!("reset :{}", flow.port),
+        Packet::Window { flow, offset } => format!("Window :{}, {offset} bytes read", flow.port),
+        Packet::Close { flow, .. } => format!("Close :{}", flow.port),
+        Packet::Reset { flow } => format!("Reset :{}", flow.port),
         Packet::Datagram { to, bytes, .. } => payload(*to, &bytes.0),
     }
 }
