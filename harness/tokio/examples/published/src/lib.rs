@@ -1,7 +1,4 @@
-//! Two async libraries in versions with known bugs. The tests have general claims and random faults, and no script.
-//!
-//! `Cargo.lock` holds the versions with the bugs, and each test expects to find one. The script `fixed` runs the tests on the
-//! next versions. The descriptions are model-labelled, from the stories and the libraries' code.
+//! What the tests of earlier versions share. `README.md` describes their bugs.
 
 use std::ops::Range;
 
