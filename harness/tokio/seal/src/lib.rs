@@ -6,8 +6,6 @@
 //!
 //! This works on Linux with glibc, on `x86_64` and `aarch64`. Elsewhere, sealing a thread has no effect. Code that makes system
 //! calls without the C library is not affected either.
-//!
-//! A sealed thread can also [`lend`] itself to the engine, which saves switching to it for each event.
 
 use std::cell::Cell;
 use std::hash::{BuildHasher, RandomState};
@@ -19,13 +17,6 @@ use std::time::{Duration, SystemTime};
     any(target_arch = "x86_64", target_arch = "aarch64")
 ))]
 mod interposed;
-#[cfg_attr(
-    not(all(target_os = "linux", target_env = "gnu", target_arch = "x86_64")),
-    path = "no_loan.rs"
-)]
-mod loan;
-
-pub use loan::{Loan, lend};
 
 /// What the clocks of a sealed thread read.
 #[derive(Clone, Copy, Debug, Default)]

@@ -52,9 +52,8 @@ fn randomness_follows_from_the_seed() {
 }
 
 #[test]
-fn another_process_draws_the_same_with_real_switches_between_threads() {
+fn another_process_draws_the_same() {
     let mut test = std::process::Command::new(std::env::current_exe().unwrap());
-    test.env("ORRERY_THREADS", "1");
     let output = test.args(["randomness_follows_from_the_seed", "--nocapture"]).output().unwrap();
     assert_has(&String::from_utf8_lossy(&output.stdout), &[&format!("{:?}", drawn(1))]);
 }
