@@ -214,7 +214,7 @@ mod tests {
             damaged[place] = other;
             match read(&damaged) {
                 Ok(content) => {
-                    assert_eq!((&*texts(&content.records), content.position), ("abd", 6))
+                    assert_eq!((&*texts(&content.records), content.position), ("abd", 6));
                 }
                 Err(problem) => reported += usize::from(problem.contains("is damaged")),
             }
