@@ -193,7 +193,7 @@ pub(super) fn in_unit(measured: &orrery_harness::report::Measured) -> f64 {
     measured.value as f64 / measured.scale as f64
 }
 
-fn shown_statistics(report: &Report) -> std::collections::BTreeMap<&str, f64> {
+pub(super) fn shown_statistics(report: &Report) -> std::collections::BTreeMap<&str, f64> {
     report.stats.iter().map(|(name, measured)| (name.as_str(), in_unit(measured))).collect()
 }
 

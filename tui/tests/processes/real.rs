@@ -60,6 +60,7 @@ fn the_demonstration_of_the_manual_keeps_a_value_and_merges() {
     folder.run(&format!("{serve} < typed"), 0, &printed);
     folder.run("echo 'get colour' | orrery serve", 0, &["Value \"blue\""]);
     folder.run("orrery merge orrery-cluster", 0, &["linearizable (kv)", "crash", "sync:"]);
+    folder.run("orrery merge orrery-cluster --json", 0, &["\"write_time\""]);
     folder.run("orrery export screen orrery-cluster/run.orrery", 0, &["leader", "✓ pass"]);
     folder.run("orrery serve raft --nodes 5", 2, &["has a cluster with other settings"]);
 }

@@ -17,7 +17,7 @@ use orrery_sim::NodeId;
 use super::args::Merge;
 use super::output::Output;
 use super::resolve::Resolved;
-use super::{Cli, CliError, Exit, environment, story};
+use super::{Cli, CliError, Exit, environment, run, story};
 use args::{Command, Serve};
 use cluster::Cluster;
 use console::Console;
@@ -132,7 +132,9 @@ pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result
         );
     }
     if arguments.json {
-        output.json(report)?;
+        let mut json = serde_json::json!(report);
+        json["stats"] = serde_json::json!(run::shown_statistics(report));
+        output.json(&json)?;
     } else if arguments.quiet {
         output.line(report.verdict.word())?;
     } else {
