@@ -36,7 +36,7 @@ macro_rules! program {
         $crate::support::Program(|$host| {
             Box::pin(async move {
                 $body
-                #[allow(unreachable_code)]
+                #[allow(unreachable_code, reason = "some programs loop for ever")]
                 Ok(())
             })
         })
