@@ -5,6 +5,10 @@ import runpy
 import sys
 from importlib.machinery import PathFinder
 
+if not hasattr(os, "fork"):
+    print("`--turns` needs Linux or macOS for Python: leave it out to run in real time", file=sys.stderr, flush=True)
+    os._exit(1)
+
 import orrery_turns
 
 HERE = os.path.dirname(os.path.abspath(__file__))

@@ -39,6 +39,14 @@ impl Breach {
         Self::new("did not start", "a program that reads `init`").quoting("reason", reason)
     }
 
+    pub(crate) fn ended(how: String) -> Self {
+        Self::new(how, "a node that runs until the run ends")
+    }
+
+    pub(crate) fn not_text(lossy: &str) -> Self {
+        Self::new("wrote bytes that are not text", "UTF-8").quoting("it wrote", lossy)
+    }
+
     pub(crate) fn unfinished_line(partial: &str) -> Self {
         Self::new("stopped in the middle of a line", "a line break, and standard output flushed")
             .quoting(PARTIAL, partial)
@@ -63,16 +71,12 @@ impl Breach {
                 format!("`{awaited}` with a line break, and standard output flushed"),
             )
             .quoting(PARTIAL, partial),
-            Silence::Ended { how, partial } => {
-                Self::new(how, "a node that runs until the run ends").quoting(PARTIAL, partial)
-            }
+            Silence::Ended { how, partial } => Self::ended(how).quoting(PARTIAL, partial),
             Silence::TooLong { start } => {
                 let limit = orrery_sandbox::Limits::default().line;
                 Self::too_much_output(limit, "in one line").quoting("it wrote", start)
             }
-            Silence::NotText { lossy } => {
-                Self::new("wrote bytes that are not text", "UTF-8").quoting("it wrote", lossy)
-            }
+            Silence::NotText { lossy } => Self::not_text(&lossy),
         };
         Self { is_at_limit, ..breach }
     }

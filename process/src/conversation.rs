@@ -13,7 +13,7 @@ use orrery_sim::Digest;
 
 use crate::body::Raw;
 use crate::breach::Breach;
-use crate::program::{Mode, Program, RUN_BYTES};
+use crate::program::{Mode, Program, RUN_BYTES, TakeTurn};
 use crate::wire::{self, Line, ORRERY, Output, SETUP, Stamp, TurnEnd};
 
 /// A replay sends this many turns at once, and saves the state after them.
@@ -60,6 +60,8 @@ pub(crate) struct Conversation {
     newest: BTreeMap<Position, Position>,
     shown: BTreeMap<Position, Result<Option<Raw>, Breach>>,
     process: Option<Process>,
+    /// It takes the place of the process if the program is embedded.
+    instance: Option<TakeTurn>,
     /// The state of the process.
     at: Option<Position>,
 }
@@ -67,7 +69,17 @@ pub(crate) struct Conversation {
 impl Conversation {
     pub(crate) fn new(program: Arc<Program>, name: String) -> Self {
         let (known, newest, shown) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { program, name, turns: vec![], known, newest, shown, process: None, at: None }
+        Self {
+            program,
+            name,
+            turns: vec![],
+            known,
+            newest,
+            shown,
+            process: None,
+            instance: None,
+            at: None,
+        }
     }
 
     /// The turn that answers `input` in the state `before`. Without a state, the input is `init`.
@@ -242,6 +254,16 @@ impl Conversation {
             return output.clone();
         }
         self.at = None;
+        if let Some(embedded) = &self.program.embedded {
+            let running = self.instance.take().filter(|_| !is_init);
+            let mut turn = running.unwrap_or_else(|| Arc::clone(embedded).start());
+            let output =
+                self.program.command.overdue().map_or_else(|| turn(input), Output::of_breach);
+            if output.breach.is_none() {
+                (self.instance, self.at) = (Some(turn), Some(after));
+            }
+            return output;
+        }
         let mut process = match self.process.take() {
             Some(process) if !is_init => process,
             used => match self.program.process(used) {

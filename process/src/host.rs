@@ -53,7 +53,8 @@ impl Processes {
             is_from_zero: parameters.turns == Some(true) || parameters.as_maelstrom == Some(true),
         };
         let program = self.program(&names, &config)?;
-        names.is_from_zero |= program.is_real_time();
+        names.is_from_zero |= program.is_real_time()
+            || program.embedded.as_ref().is_some_and(|module| !module.knows_turns());
         let conversation = |id| Mutex::new(Conversation::new(Arc::clone(&program), names.of(id)));
         let conversations = NodeId::all(case.nodes).map(conversation).collect();
         let checker = parameters.checker()?.map(|command| {
@@ -81,17 +82,25 @@ impl Processes {
         let mut programs = lock(&self.shared.programs);
         // A program in turns gets its `config` with each `init`, so its processes serve any.
         let mut known = programs.values();
-        if let Some(program) =
-            known.find(|program| program.command == command && program.has("reuse"))
-        {
+        if let Some(program) = known.find(|program| {
+            program.command == command && (program.has("reuse") || program.embedded.is_some())
+        }) {
             return Ok(Arc::clone(program));
+        }
+        #[cfg(not(target_family = "wasm"))]
+        if let Some(program) = crate::wasm::program(&command, names, config)? {
+            return Ok(Arc::clone(
+                programs.entry((command, config.to_string())).or_insert(program.into()),
+            ));
         }
         let program = programs
             .entry((command.clone(), config.to_string()))
             .or_insert_with(|| Arc::new(probe::program(command, names, config)));
         if program.is_real_time() && self.parameters.turns == Some(true) {
             return Err(String::from(
-                "`--turns` works for Python programs only: leave it out to run this program in real time",
+                "this program cannot take turns: `--turns` needs Python, Node.js, a module for WASI, or the folder of a Go program \
+                 in place of its binary. A script that starts the node must keep PYTHONPATH and NODE_OPTIONS. \
+                 Leave `--turns` out to run in real time",
             ));
         }
         Ok(Arc::clone(program))
@@ -101,7 +110,9 @@ impl Processes {
 impl Host for Processes {
     fn hosting(&self, case: &Case) -> Result<Hosting, String> {
         let Run { program, names, test, checker, .. } = self.run_of(case)?;
-        let gaps = orrery_sandbox::gaps().into_iter();
+        let gaps = orrery_sandbox::gaps()
+            .into_iter()
+            .filter(|_| program.embedded.is_none() || checker.is_some());
         let mut remarks: Vec<String> = gaps.map(|gap| format!("not isolated: {gap}")).collect();
         if names.is_from_zero {
             remarks.push(format!("the node that the program calls n0 is shown as n{}", case.nodes));

@@ -9,7 +9,7 @@
 //! 2. `conversation` remembers all turns of a node, and brings a process to the state that the next one needs.
 //! 3. `program` keeps the processes, and reads one turn from them.
 //!
-//! In real time, `real_time` takes the place of the last two.
+//! In real time, `real_time` takes the place of the last two. For WebAssembly, `wasm` takes the place of the processes.
 
 #![forbid(unsafe_code)]
 
@@ -43,6 +43,8 @@ pub mod starter;
 #[doc(hidden)]
 pub mod traces;
 mod transfer;
+#[cfg(not(target_family = "wasm"))]
+mod wasm;
 mod wire;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -14,12 +14,15 @@ use serde_json::{Map, Value as Json};
 use crate::phases::{Distribution, Nemesis};
 use crate::program::Command;
 
-/// The Python modules that make a program for Maelstrom take turns.
-const ADAPTER: [(&str, &str); 4] = [
+/// The files that make a program in Python or Node.js take turns.
+const ADAPTER: [(&str, &str); 7] = [
     ("sitecustomize.py", include_str!("../adapter/sitecustomize.py")),
     ("orrery_asyncio.py", include_str!("../adapter/orrery_asyncio.py")),
     ("orrery_threads.py", include_str!("../adapter/orrery_threads.py")),
     ("orrery_turns.py", include_str!("../adapter/orrery_turns.py")),
+    ("orrery_random.cjs", include_str!("../adapter/orrery_random.cjs")),
+    ("orrery_time.cjs", include_str!("../adapter/orrery_time.cjs")),
+    ("orrery_turns.cjs", include_str!("../adapter/orrery_turns.cjs")),
 ];
 
 /// The Python module for checkers.
@@ -36,7 +39,7 @@ pub(crate) struct Parameters {
     pub folder: Option<String>,
     /// Any table. Nodes in turns get it with `init`.
     pub config: Option<Map<String, Json>>,
-    /// Whether a Python program that was written for Maelstrom is made to take turns.
+    /// Whether a program for Maelstrom in Python, Node.js or Go is made to take turns.
     pub turns: Option<bool>,
     /// Whether the program is not offered turns, and runs as under Maelstrom.
     pub real_time: Option<bool>,
@@ -178,14 +181,23 @@ impl Parameters {
             "this scenario runs a program of yours: name it, as in `--command \"python3 node.py\"`. \
              `orrery new node mine --in python` writes one",
         )?;
-        if cfg!(windows) && self.turns == Some(true) {
-            return Err(String::from(
-                "`--turns` needs Linux or macOS: leave it out to run in real time, or use a library: `orrery new node --help`",
-            ));
-        }
-        let modules: &[_] = if self.turns == Some(true) { &ADAPTER } else { &[] };
         let words = words.as_command(self.folder.as_deref())?;
-        Ok(self.command_of(words, modules, self.readable.as_deref()))
+        if self.turns != Some(true) {
+            return Ok(self.command_of(words, &[], self.readable.as_deref()));
+        }
+        let words = match &words[..] {
+            [go, run, sources @ ..] if go == "go" && run == "run" => sources.to_vec(),
+            _ => words,
+        };
+        let mut command = self.command_of(words, &ADAPTER, self.readable.as_deref());
+        // Node.js finds the adapter by its name, because a path in its options would need quoting.
+        let node = [
+            ("NODE_PATH", "{files}{inherited}"),
+            ("NODE_OPTIONS", "--require orrery_turns.cjs"),
+            ("TZ", "UTC"),
+        ];
+        command.launch.environment.extend(node.map(|(name, value)| (name.into(), value.into())));
+        Ok(command)
     }
 
     pub(crate) fn checker(&self) -> Result<Option<Command>, String> {
@@ -204,7 +216,7 @@ impl Parameters {
         // Otherwise the order of Python's sets differs between processes.
         let mut environment = vec![(String::from("PYTHONHASHSEED"), String::from("0"))];
         if !modules.is_empty() {
-            environment.push((String::from("PYTHONPATH"), String::from("{files}")));
+            environment.push((String::from("PYTHONPATH"), String::from("{files}{inherited}")));
         }
         let usual = Limits::default();
         let limits = Limits {
@@ -231,7 +243,10 @@ impl Words {
         let folder = Path::new(folder.unwrap_or("."));
         let words = match self {
             Self::List(words) => words.clone(),
-            Self::Joined(path) if folder.join(path).is_file() => {
+            Self::Joined(path)
+                if folder.join(path).is_file()
+                    || (!path.is_empty() && is_go_folder(&folder.join(path))) =>
+            {
                 vec![Path::new(".").join(path).display().to_string()]
             }
             Self::Joined(line) => shlex::split(&line.replace('\\', BACKSLASH))
@@ -242,6 +257,11 @@ impl Words {
         }
         Ok(words.into_iter().map(|word| locate(folder, word)).collect())
     }
+}
+
+pub(crate) fn is_go_folder(folder: &Path) -> bool {
+    let mut entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.any(|entry| entry.path().extension().is_some_and(|extension| extension == "go"))
 }
 
 /// The word of a command as an absolute path, if it names a file in `folder`.

@@ -2,7 +2,7 @@
 #![expect(clippy::disallowed_types, reason = "only the wall clock can tell that a process hangs")]
 
 use std::collections::BTreeSet;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use orrery_sandbox::{Instant, Launch, Process, Silence};
 use orrery_sim::Duration;
@@ -44,6 +44,15 @@ impl Command {
     pub(crate) fn deadline(&self, limit: Duration) -> Instant {
         let due = deadline(limit);
         self.end.map_or(due, |end| end.min(due))
+    }
+
+    /// The breach of a program whose runs have used up their real time.
+    pub(crate) fn overdue(&self) -> Option<Breach> {
+        self.end.filter(|end| *end < Instant::now())?;
+        Some(Breach {
+            is_at_limit: true,
+            ..Breach::new("used up the real time of its runs", "less work")
+        })
     }
 
     /// Reads lines up to the first one that `is_last`.
@@ -116,10 +125,22 @@ pub(crate) enum Mode {
     Broken(Output),
 }
 
+/// Gives a node a line, and returns the turn that answers it.
+pub(crate) type TakeTurn = Box<dyn FnMut(&str) -> Output + Send>;
+
+/// A program that runs inside of this process. It cannot be nondeterministic.
+pub(crate) trait Embedded: Send + Sync {
+    /// Whether it speaks the protocol of turns itself.
+    fn knows_turns(&self) -> bool;
+    /// A node that waits for `init`.
+    fn start(self: Arc<Self>) -> TakeTurn;
+}
+
 /// A program, shared by all runs of it.
 pub(crate) struct Program {
     pub command: Command,
     pub mode: Mode,
+    pub embedded: Option<Arc<dyn Embedded>>,
     idle: Mutex<Vec<Process>>,
     /// The digests of sequences of turns that came out the same twice.
     verified: Mutex<BTreeSet<u128>>,
@@ -127,7 +148,7 @@ pub(crate) struct Program {
 
 impl Program {
     pub(crate) fn new(command: Command, mode: Mode) -> Self {
-        Self { command, mode, idle: Mutex::default(), verified: Mutex::default() }
+        Self { command, mode, embedded: None, idle: Mutex::default(), verified: Mutex::default() }
     }
 
     pub(crate) const fn is_real_time(&self) -> bool {
@@ -154,7 +175,7 @@ impl Program {
     }
 
     pub(crate) fn is_verified(&self, digest: u128) -> bool {
-        lock(&self.verified).contains(&digest)
+        self.embedded.is_some() || lock(&self.verified).contains(&digest)
     }
 
     pub(crate) fn set_verified(&self, digest: u128) {

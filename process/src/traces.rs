@@ -16,11 +16,20 @@ pub(crate) fn excerpt(printed: &str) -> impl Iterator<Item = String> {
             || line.contains(" panicked at ")
     };
     let mut lines: Vec<&str> = printed.lines().collect();
-    lines.drain(..lines.iter().position(is_start).unwrap_or(lines.len().saturating_sub(QUOTED)));
+    // Node.js begins with the place, the source line and a mark below it.
+    let mark = lines.iter().rposition(|line| line.trim_start().starts_with('^'));
+    let start = lines.iter().position(is_start).or_else(|| mark?.checked_sub(2));
+    lines.drain(..start.unwrap_or(lines.len().saturating_sub(QUOTED)));
+    lines.retain(|line| !is_frame_of_node_js(line));
     if TRACE < lines.len() {
         lines.splice(TRACE / 2..lines.len() - TRACE / 2, [".."]);
     }
     exception(printed).into_iter().chain(lines).map(stable)
+}
+
+/// Whether a line is a call within Node.js or within the adapter.
+fn is_frame_of_node_js(line: &str) -> bool {
+    line.starts_with("    at ") && line.split([' ', '(']).any(|word| word.starts_with("node:") || word.starts_with("orrery:"))
 }
 
 /// The line without memory addresses, Java's identity hashes, Rust's thread ids, and the folder in which the sandbox

@@ -47,7 +47,7 @@ pub struct Launch {
     /// be absolute, because the process starts in its own folder.
     pub command: Vec<String>,
     /// Variables to set, which override the few that are inherited. `{files}` in a value stands for
-    /// the folder of [`files`](Self::files).
+    /// the folder of [`files`](Self::files). `{inherited}` continues a list of paths with the inherited one.
     pub environment: Vec<(String, String)>,
     /// Name and text of files that the process can read. They survive [`Process::reset`].
     pub files: Vec<(&'static str, &'static str)>,

@@ -58,6 +58,10 @@ const INHERITED_ON_WINDOWS: &[&str] = &[
 pub(super) const TEMPORARY: &[&str] =
     if cfg!(windows) { &["TMP", "TEMP", "TMPDIR"] } else { &["TMPDIR"] };
 
+/// The lists of paths in which interpreters look for libraries.
+const SEARCH_PATHS: &[&str] = &["CLASSPATH", "NODE_PATH", "PYTHONPATH"];
+const SEPARATOR: char = if cfg!(windows) { ';' } else { ':' };
+
 const JAVA_OPTIONS: &str = "JAVA_TOOL_OPTIONS";
 
 #[expect(clippy::disallowed_methods, reason = "interpreters find their libraries by these")]
@@ -65,6 +69,14 @@ pub(super) fn of(launch: &Launch, folder: &Folder) -> Environment {
     let names = INHERITED.iter().chain(INHERITED_ON_WINDOWS.iter().filter(|_| cfg!(windows)));
     let mut environment: Environment =
         names.filter_map(|name| Some((name.into(), std::env::var_os(name)?))).collect();
+    // The process starts in another folder.
+    for name in SEARCH_PATHS {
+        if let Some(list) = environment.get_mut(OsStr::new(name)) {
+            let paths =
+                std::env::split_paths(list).filter_map(|path| std::path::absolute(path).ok());
+            *list = std::env::join_paths(paths).unwrap_or_else(|_| list.clone());
+        }
+    }
     environment.extend(TEMPORARY.iter().map(|name| (name.into(), folder.work().into())));
     // A JVM ignores TMPDIR, and lets garbage grow with the memory of the whole machine.
     let mut java = format!(
@@ -80,6 +92,9 @@ pub(super) fn of(launch: &Launch, folder: &Folder) -> Environment {
     environment.insert(JAVA_OPTIONS.into(), java.into());
     for (name, value) in &launch.environment {
         let value = value.replace("{files}", &folder.files().to_string_lossy());
+        let inherited =
+            environment.get(OsStr::new(name)).map(|list| format!("{SEPARATOR}{}", list.display()));
+        let value = value.replace("{inherited}", &inherited.unwrap_or_default());
         environment.insert(name.into(), value.into());
     }
     environment

@@ -22,7 +22,7 @@ fn starter_passes(folder: &Folder, language: &str) {
     }
 }
 
-fn is_installed(program: &str, argument: &str) -> bool {
+pub(crate) fn is_installed(program: &str, argument: &str) -> bool {
     Command::new(program).arg(argument).output().is_ok_and(|output| output.status.success())
 }
 

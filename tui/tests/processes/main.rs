@@ -9,3 +9,4 @@ mod maelstrom;
 mod python;
 mod real;
 mod support;
+mod unmodified;

@@ -1,0 +1,225 @@
+// The clocks and timers of a Node.js program, in simulated time.
+"use strict";
+
+const { AsyncResource } = require("node:async_hooks");
+const timers = require("node:timers");
+const promises = require("node:timers/promises");
+const { promisify } = require("node:util");
+
+const MILLISECOND = 1e6;
+/** The wall clock shows 2024-01-01 00:00 UTC when `now` is 0. */
+const EPOCH = 1_704_067_200_000;
+/** A program that reads the clock this often in one turn waits for it. Each further reading takes a millisecond. */
+const BUSY_READINGS = 100_000;
+/** A chain of this many immediates is a busy loop. It pauses for this many milliseconds. */
+const BUSY_IMMEDIATES = 100;
+const BUSY_PAUSE = 10;
+
+const real = { ...timers };
+
+/** All times are nanoseconds. */
+const clock = {
+  /** The clock of the node, which can jump back. */
+  node: 0,
+  monotonic: 0,
+  /** How far the program's wall clock is ahead of the node's. */
+  lead: 0,
+  readings: 0,
+
+  /** @param {number} now */
+  follow(now) {
+    this.monotonic += Math.max(0, now - this.node);
+    this.node = now;
+    this.readings = 0;
+  },
+
+  /** Reaches a monotonic time, even if the node's clock stands still. @param {number} time */
+  reach(time) {
+    this.lead += Math.max(0, time - this.monotonic);
+    this.monotonic = Math.max(this.monotonic, time);
+  },
+
+  /** Returns the monotonic time. Programs make identifiers from it, so readings differ. @returns {number} */
+  read() {
+    if (++this.readings > BUSY_READINGS) this.reach(this.monotonic + MILLISECOND);
+    lastReading = Math.max(this.monotonic, lastReading + 1);
+    return lastReading;
+  },
+};
+let lastReading = 0;
+
+/** @typedef {(...values: unknown[]) => void} Callback */
+/** @typedef {{ signal?: AbortSignal }} Options */
+
+/** The timers that are set, by their number, in the order of their setting. @type {Map<number, Timeout>} */
+const pending = new Map();
+let timersMade = 0;
+
+class Timeout {
+  /** @param {Callback} callback @param {unknown} delay @param {unknown[]} values @param {boolean} repeats */
+  constructor(callback, delay, values, repeats) {
+    if (typeof callback !== "function") throw new TypeError("The callback of a timer must be a function");
+    const milliseconds = Math.trunc(Number(delay));
+    this.number = ++timersMade;
+    this.name = /^(?:bound )?(\w+)$/.exec(callback.name)?.[1] ?? (repeats ? "interval" : "timeout");
+    this.call = AsyncResource.bind(() => callback.apply(this, values));
+    this.delay = (milliseconds >= 1 && milliseconds < 2 ** 31 ? milliseconds : 1) * MILLISECOND;
+    this.repeats = repeats;
+    this.deadline = 0;
+    this.isClosed = false;
+    this.isReferenced = true;
+    this.refresh();
+  }
+
+  fire() {
+    pending.delete(this.number);
+    if (this.repeats) this.refresh();
+    this.call();
+  }
+
+  /** @returns {this} */
+  refresh() {
+    this.deadline = clock.monotonic + this.delay;
+    pending.delete(this.number);
+    if (!this.isClosed) pending.set(this.number, this);
+    return this;
+  }
+
+  /** @returns {this} */
+  close() {
+    this.isClosed = true;
+    return this.refresh();
+  }
+
+  /** @returns {this} */
+  ref() {
+    return Object.assign(this, { isReferenced: true });
+  }
+
+  /** @returns {this} */
+  unref() {
+    return Object.assign(this, { isReferenced: false });
+  }
+
+  /** @returns {boolean} */
+  hasRef() {
+    return this.isReferenced;
+  }
+
+  /** @returns {number} */
+  [Symbol.toPrimitive]() {
+    return this.number;
+  }
+}
+
+/** @returns {Timeout | undefined} */
+function nextTimer() {
+  let first;
+  for (const timer of pending.values()) if (!first || timer.deadline < first.deadline) first = timer;
+  return first;
+}
+
+/** @param {unknown} timer */
+function clear(timer) {
+  (timer instanceof Timeout ? timer : pending.get(Number(timer)))?.close();
+}
+
+/** How many immediates have led to the running code, each set by the one before. */
+let chain = 0;
+
+/** @param {Callback} callback @param {unknown[]} values @returns {NodeJS.Immediate | Timeout} */
+function immediate(callback, ...values) {
+  const length = chain + 1;
+  if (length > BUSY_IMMEDIATES) return new Timeout(callback, BUSY_PAUSE, values, false);
+  return real.setImmediate(() => {
+    chain = length;
+    callback(...values);
+  });
+}
+
+/** Runs code of the program as a new task of the event loop. @param {() => void} task */
+function schedule(task) {
+  chain = 0;
+  real.setImmediate(task);
+}
+
+/** @param {unknown} delay @param {unknown} [value] @param {Options} [options] @returns {Promise<unknown>} */
+function sleep(delay, value, { signal } = {}) {
+  return new Promise((resolve, reject) => {
+    const wake = () => {
+      signal?.removeEventListener("abort", abort);
+      resolve(value);
+    };
+    const timer = new Timeout(wake, delay, [], false);
+    const abort = () => {
+      timer.close();
+      const error = new Error("The operation was aborted", { cause: signal?.reason });
+      reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
+    };
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
+  });
+}
+
+/** @param {number} delay @param {unknown} [value] @param {Options} [options] @returns {AsyncGenerator<unknown>} */
+async function* ticks(delay = 1, value, options) {
+  for (let due = clock.monotonic + delay * MILLISECOND; ; due += delay * MILLISECOND) {
+    yield await sleep(Math.ceil((due - clock.monotonic) / MILLISECOND), value, options);
+  }
+}
+
+function installTimers() {
+  /** @type {(repeats: boolean) => (callback: Callback, delay: unknown, ...values: unknown[]) => Timeout} */
+  const setter =
+    (repeats) =>
+    (callback, delay, ...values) =>
+      new Timeout(callback, delay, values, repeats);
+  /** @type {(value?: unknown) => Promise<unknown>} */
+  const soon = (value) => new Promise((resolve) => immediate(resolve, value));
+  const functions = {
+    setTimeout: Object.assign(setter(false), { [promisify.custom]: sleep }),
+    setInterval: setter(true),
+    setImmediate: Object.assign(immediate, { [promisify.custom]: soon }),
+    clearTimeout: clear,
+    clearInterval: clear,
+    /** @param {NodeJS.Immediate | Timeout} task */
+    clearImmediate: (task) => (task instanceof Timeout ? clear(task) : real.clearImmediate(task)),
+  };
+  Object.assign(globalThis, functions);
+  Object.assign(timers, functions);
+  Object.assign(promises, { setTimeout: sleep, setInterval: ticks, setImmediate: soon });
+  /** @type {(delay: number, options?: Options) => Promise<unknown>} */
+  const wait = (delay, options) => sleep(delay, undefined, options);
+  Object.assign(promises.scheduler, { wait, yield: soon });
+  AbortSignal.timeout = (delay) => {
+    const controller = new AbortController();
+    setTimeout(() => controller.abort(new DOMException("The operation timed out", "TimeoutError")), delay);
+    return controller.signal;
+  };
+}
+
+function installClocks() {
+  const RealDate = Date;
+  RealDate.now = () => {
+    clock.read();
+    return EPOCH + Math.floor((clock.node + clock.lead) / MILLISECOND);
+  };
+  globalThis.Date = RealDate.prototype.constructor = new Proxy(RealDate, {
+    apply: () => new Date().toString(),
+    construct: (target, values, subclass) => Reflect.construct(target, values.length ? values : [Date.now()], subclass),
+  });
+  performance.now = () => clock.read() / MILLISECOND;
+  Object.defineProperty(performance, "timeOrigin", { value: EPOCH + (clock.node - clock.monotonic) / MILLISECOND });
+  /** @type {(since?: [number, number]) => [number, number]} */
+  const hrtime = ([seconds, nanoseconds] = [0, 0]) => {
+    const time = clock.read() - seconds * 1e9 - nanoseconds;
+    return [Math.floor(time / 1e9), time % 1e9];
+  };
+  process.hrtime = Object.assign(hrtime, { bigint: () => BigInt(clock.read()) });
+  process.uptime = () => clock.read() / 1e9;
+}
+
+module.exports = { clock, installClocks, installTimers, nextTimer, real, schedule };
+
+// Stack traces must not contain the temporary folder.
+//# sourceURL=orrery:time

@@ -1,0 +1,135 @@
+//! Changes a copy of a Go file, so that no goroutine runs for ever. All lines keep their numbers.
+//!
+//! Go for WASI has one thread and preempts nothing. It reads no input while any goroutine can run. So a busy loop gets a
+//! pause, which a real scheduler could make too. The runtime's own loop that waits for signals is never started.
+
+const PAUSE: &str = include_str!("../../adapter/pause.go");
+
+/// Calls that start the loop for signals, and their replacements. A node gets no signals.
+const SIGNALS: [(&str, &str); 2] = [
+    ("signal.Notify(", "func(...interface{}) { _ = signal.Stop }("),
+    (
+        "signal.NotifyContext(",
+        "func(parent orreryContext.Context, _ ...orreryOS.Signal) (orreryContext.Context, orreryContext.CancelFunc) \
+         { _ = signal.Stop; return orreryContext.WithCancel(parent) }(",
+    ),
+];
+const IMPORTS: [(&str, &str); 3] =
+    [("orreryTime", "time"), ("orreryContext", "context"), ("orreryOS", "os")];
+
+/// The changed text, if it needs a change. No other file of the package may get the same `number`.
+pub(super) fn rewrite(text: &str, number: usize) -> Option<String> {
+    let (code, counter) = (only_code(text), format!("orreryLoop{number}"));
+    let mut edits = Vec::new();
+    for start in keywords(&code, "for").map(|at| at + "for".len()) {
+        if let Some(end) = condition(&code[start..]).map(|length| start + length) {
+            edits.push((start..start, format!(" orreryRounds := ({counter}{{}});")));
+            edits.push((end..end, String::from("; orreryRounds = orreryRounds.next() ")));
+        }
+    }
+    for (call, replacement) in SIGNALS.into_iter().filter(|_| text.contains("\"os/signal\"")) {
+        edits.extend(
+            code.match_indices(call).map(|(at, _)| (at..at + call.len(), replacement.into())),
+        );
+    }
+    if edits.is_empty() {
+        return None;
+    }
+    edits.sort_by_key(|(range, _)| range.start);
+    let mut changed =
+        text.to_string() + &PAUSE.split_once("\"time\"")?.1.replace("orreryLoop", &counter);
+    for (range, replacement) in edits.into_iter().rev() {
+        changed.replace_range(range, &replacement);
+    }
+    let clause = keywords(&code, "package").next()?;
+    let end = clause + code[clause..].split(['\n', ';']).next()?.trim_end().len();
+    for (name, path) in IMPORTS {
+        if changed.contains(name) {
+            changed.insert_str(end, &format!("; import {name} \"{path}\""));
+        }
+    }
+    Some(changed)
+}
+
+/// The length of the condition, which may be empty, if this `for` has nothing else before its body.
+fn condition(after_for: &str) -> Option<usize> {
+    let header = &after_for[..after_for.find('{')?];
+    let is_whole = header.matches(['(', '[']).count() == header.matches([')', ']']).count();
+    let has_clause =
+        header.contains(';') || header.contains(":=") || keywords(header, "range").next().is_some();
+    (is_whole && !has_clause).then_some(header.len())
+}
+
+/// The places at which `word` is not a part of a longer name.
+fn keywords<'a>(code: &'a str, word: &'a str) -> impl Iterator<Item = usize> + 'a {
+    let is_letter = |letter: char| letter.is_alphanumeric() || letter == '_';
+    let places = code.match_indices(word).map(|(at, _)| at);
+    places.filter(move |&at| {
+        !code[..at].ends_with(is_letter) && !code[at + word.len()..].starts_with(is_letter)
+    })
+}
+
+/// The text with a space for each byte of its comments, strings and runes.
+fn only_code(text: &str) -> String {
+    let mut code = String::with_capacity(text.len());
+    while let Some(first) = text[code.len()..].chars().next() {
+        let rest = &text[code.len()..];
+        let length = match rest.as_bytes() {
+            [b'/', b'/', ..] => rest.find('\n'),
+            [b'/', b'*', ..] => rest[2..].find("*/").map(|inner| inner + 4),
+            [quote @ (b'"' | b'\'' | b'`'), inner @ ..] => {
+                closing(*quote, inner).map(|inner| inner + 2)
+            }
+            _ => {
+                code.push(first);
+                continue;
+            }
+        };
+        code.push_str(&" ".repeat(length.unwrap_or(rest.len())));
+    }
+    code
+}
+
+/// The place of the first `quote` that is not escaped.
+fn closing(quote: u8, bytes: &[u8]) -> Option<usize> {
+    let mut at = 0;
+    while *bytes.get(at)? != quote {
+        at += if bytes[at] == b'\\' && quote != b'`' { 2 } else { 1 };
+    }
+    Some(at)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::rewrite;
+
+    #[test]
+    fn a_loop_gets_its_pause_on_its_own_line() {
+        let text = "\u{feff}// package ä\r\npackage main // x\r\nfunc f() {\r\nfor{}\r\nfor s != \"{\" {}\r\n}";
+        let changed = rewrite(text, 7).unwrap();
+        let lines: Vec<&str> = changed.lines().collect();
+        assert_eq!(lines[1], "package main; import orreryTime \"time\" // x");
+        assert_eq!(
+            lines[3],
+            "for orreryRounds := (orreryLoop7{});; orreryRounds = orreryRounds.next() {}"
+        );
+        assert!(lines[4].contains("{}); s != \"{\" ; orreryRounds"), "{changed}");
+    }
+
+    #[test]
+    fn other_loops_strings_and_comments_stay() {
+        for code in [
+            "for i := 0; i < 3; i++ {}",
+            "for range ticks {}",
+            "for _, x := range []int{1} {}",
+            "for has(T{}) {}",
+            "if waitfor {}",
+            "s := `\\`; t := `\nfor {\n`",
+            r#"c := '"'; s := "\" for {""#,
+            "/* for { */ // for {",
+            "signal.Notify(peer)",
+        ] {
+            assert_eq!(rewrite(&format!("package main\n{code}"), 0), None, "{code}");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Reads and checks a program.
+
+use wasmi::{Config, CustomFuelCosts, Engine, ExternType, ImportType, ValType};
+
+use crate::go;
+
+const WASI: &str = "wasi_snapshot_preview1";
+const ADVICE: &str = "compile a program for WASI preview 1, as with `GOOS=wasip1 GOARCH=wasm` or `--target wasm32-wasip1`";
+/// The limits of the call stack.
+const STACK_FRAMES: usize = 100_000;
+const STACK_BYTES: usize = 64 << 20;
+
+/// A program. Its instances share the code.
+pub struct Module {
+    pub(crate) code: wasmi::Module,
+    pub(crate) is_go: bool,
+}
+
+impl Module {
+    /// The first bytes of every module.
+    pub const MAGIC: [u8; 4] = *b"\0asm";
+
+    /// Reads a module in the binary format.
+    ///
+    /// # Errors
+    /// If it is not a program for WASI. The text continues a sentence that begins with the name of the file.
+    pub fn new(bytes: &[u8]) -> Result<Self, String> {
+        if !bytes.starts_with(&Self::MAGIC) {
+            return Err(format!("is not WebAssembly: {ADVICE}"));
+        }
+        let go = go::with_exported_goroutine(bytes);
+        let code = wasmi::Module::new(&engine(), go.as_deref().unwrap_or(bytes))
+            .map_err(|error| format!("cannot be loaded ({error}): {ADVICE}"))?;
+        if let Some(import) = code.imports().find(|import| !is_system_call(import)) {
+            let name = format!("{}.{}", import.module(), import.name());
+            return Err(format!("imports `{}`: {ADVICE}", name.escape_debug()));
+        }
+        match (code.get_export("_start"), code.get_export("memory")) {
+            (Some(ExternType::Func(_)), Some(ExternType::Memory(_))) => {
+                Ok(Self { code, is_go: go.is_some() })
+            }
+            _ => Err(format!("does not export `_start` and `memory`: {ADVICE}")),
+        }
+    }
+}
+
+fn engine() -> Engine {
+    let mut config = Config::default();
+    // A function is translated at its first call in any instance. That must cost no steps, or instances would differ.
+    config.consume_fuel(true).fuel_cost(CustomFuelCosts {
+        bytes_copied_per_fuel: 1,
+        fuel_per_bytes_translated: 0,
+        fuel_per_bytes_validated: 0,
+    });
+    config.allow_start_fn(false).wasm_multi_memory(false).ignore_custom_sections(true);
+    config.set_max_recursion_depth(STACK_FRAMES).set_max_stack_height(STACK_BYTES);
+    Engine::new(&config)
+}
+
+fn is_system_call(import: &ImportType<'_>) -> bool {
+    let results: &[_] = if import.name() == "proc_exit" { &[] } else { &[ValType::I32] };
+    import.module() == WASI
+        && import.ty().func().is_some_and(|function| function.results() == results)
+}

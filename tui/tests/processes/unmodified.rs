@@ -1,0 +1,115 @@
+//! Programs in Go and JavaScript that know nothing of Orrery, in simulated time.
+
+use crate::languages::is_installed;
+use crate::support::{Folder, token};
+
+const BROADCAST: &str = "maelstrom/broadcast --node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1 \
+                         --set settle=1 --turns";
+const IDS: &str = "maelstrom/unique-ids --node-count 2 --time-limit 2 --turns";
+
+fn go(name: &str) -> Option<Folder> {
+    let folder = Folder::new(name, "process/unmodified/go");
+    folder.run("cp -R \"$ROOT\"/tui/tests/processes/go/. .", 0, &[]);
+    let has_wasi = is_installed("go", "version") && folder.run("go tool dist list", 0, &[]).contains("wasip1");
+    has_wasi.then_some(folder)
+}
+
+/// The digest of a run that must pass.
+#[track_caller]
+fn digest(folder: &Folder, arguments: &str) -> String {
+    let report = folder.run(&format!("orrery run {arguments} --json 2>/dev/null"), 0, &[]);
+    serde_json::from_str::<serde_json::Value>(&report).unwrap()["digest"].as_str().unwrap().into()
+}
+
+#[test]
+fn a_go_folder_is_built_and_its_failure_shrinks() {
+    let Some(folder) = go("go-flood") else { return };
+    let line = format!("orrery run {BROADCAST} --bin flood --shrink");
+    let text = folder.run(&line, 1, &["shrunk  no lost messages", "-> 2\n"]);
+    folder.run(&format!("orrery replay {}", token(&text)), 1, &["no lost messages"]);
+    assert_eq!(folder.run("ls flood", 0, &[]), "main.go\n");
+}
+
+#[test]
+fn goroutines_timers_maps_and_random_numbers_follow_the_seed() {
+    let Some((here, there)) = go("go-here").zip(go("go there")) else { return };
+    let run = format!("{BROADCAST} --bin 'go run ./styles plain'");
+    assert_eq!(digest(&here, &run), digest(&there, &run));
+    here.run(&format!("orrery sweep {IDS} --bin 'styles/main.go plain' --seeds 0..2"), 0, &[]);
+}
+
+#[test]
+fn a_go_program_may_spin_await_signals_and_open_a_log() {
+    let Some(folder) = go("go-habits") else { return };
+    digest(&folder, &format!("{BROADCAST} --bin './styles busy'"));
+    digest(&folder, &format!("{BROADCAST} --bin './styles daemon'"));
+    assert_eq!(folder.run("find . -name node.log", 0, &[]), "");
+}
+
+#[test]
+fn a_module_that_cannot_continue_says_why() {
+    let Some(folder) = go("go-limits") else { return };
+    folder.run("GOOS=wasip1 GOARCH=wasm go build -buildvcs=false -o node.wasm ./styles", 0, &[]);
+    for (arguments, parts) in [
+        ("busy' --set turn_limit=50ms", &["never waits", "main.spin, at main.go:46"][..]),
+        ("hoard' --set memory_limit=100", &["needs more than 100 MiB"]),
+        ("read go.mod'", &["exited with code 2", "go.mod: No such file or directory"]),
+        ("mute'", &["expected `init_ok`"]),
+    ] {
+        folder.run(&format!("orrery run {IDS} --bin 'node.wasm {arguments}"), 1, parts);
+    }
+    folder.write("flood/more.go", "package main\nfunc f() { for { missing() } }\n");
+    folder.run(&format!("orrery run {IDS} --bin flood"), 2, &["more.go:2:18: undefined: missing"]);
+    folder.run(&format!("orrery run {IDS} --bin ./node"), 2, &["package main"]);
+}
+
+#[test]
+fn a_module_with_the_library_keeps_its_roles_and_its_journal() {
+    let Some(folder) = go("go-library") else { return };
+    folder.run("cp -R \"$ROOT\"/process/libraries/go/. .", 0, &[]);
+    folder.run("orrery run process/election --command ./election", 0, &["leader"]);
+}
+
+#[test]
+fn a_file_that_is_no_program_for_wasi_is_refused() {
+    let folder = Folder::new("no-module", "process/unmodified");
+    folder.run(&format!("orrery run {IDS} --bin NODE.WASM"), 2, &["cannot read"]);
+    for (content, part) in [
+        ("(module)", "WebAssembly:"),
+        ("\0asm\x01\0\0\0\x01", "loaded"),
+        ("\0asm\x01\0\0\0", "`_start`"),
+        ("\0asm\x01\0\0\0\x01\x04\x01\x60\0\0\x02\x0a\x01\x04gojs\x01f\0\0", "`gojs.f`"),
+    ] {
+        folder.write("NODE.WASM", content);
+        folder.run(&format!("orrery run {IDS} --bin NODE.WASM"), 2, &[part, "GOOS=wasip1"]);
+    }
+}
+
+#[test]
+fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
+    if !is_installed("node", "--version") {
+        return;
+    }
+    let folder = Folder::new("node js", "tui/tests/processes/js");
+    // Each run also repeats its turns in new processes, and compares them.
+    for style in ["interval", "promises", "busy"] {
+        digest(&folder, &format!("{BROADCAST} --bin 'node styles.mjs {style}'"));
+    }
+    digest(&folder, &format!("{IDS} --bin 'node styles.mjs blocking'"));
+    for (style, part) in [
+        ("cleared' --shrink", "shrunk  no lost messages"),
+        ("throws'", "seen.missing is not a function"),
+        ("mute'", "expected `init_ok`"),
+    ] {
+        folder.run(&format!("orrery run {BROADCAST} --bin 'node styles.mjs {style}"), 1, &[part]);
+    }
+}
+
+#[test]
+fn python_keeps_its_search_path() {
+    let folder = Folder::new("search-path", "process/unmodified");
+    folder.run("mkdir lib && mv flood.py lib", 0, &[]);
+    let run = "orrery run maelstrom/broadcast --node-count 2 --time-limit 2 --turns --bin 'python3 -m flood'";
+    folder.run(&format!("PYTHONPATH=missing:lib {run}"), 0, &[]);
+    folder.run(run, 1, &["No module named flood"]);
+}
