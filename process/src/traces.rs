@@ -29,7 +29,10 @@ pub(crate) fn excerpt(printed: &str) -> impl Iterator<Item = String> {
 
 /// Whether a line is a call within Node.js or within the adapter.
 fn is_frame_of_node_js(line: &str) -> bool {
-    line.starts_with("    at ") && line.split([' ', '(']).any(|word| word.starts_with("node:") || word.starts_with("orrery:"))
+    line.starts_with("    at ")
+        && line
+            .split([' ', '('])
+            .any(|word| word.starts_with("node:") || word.starts_with("orrery:"))
 }
 
 /// The line without memory addresses, Java's identity hashes, Rust's thread ids, and the folder in which the sandbox

@@ -94,12 +94,16 @@ impl Node {
         if let Some(place) = output.lines.iter().position(Line::answers_init)
             && let Some(held) = self.held.take()
         {
-            init_ok = output.lines.remove(place).body.json().clone();
+            init_ok = Json::clone(output.lines.remove(place).body.json());
             self.instance.send(held.as_bytes());
             self.run(shared, output)?;
         }
         output.lines.extend(self.move_timer(input.now).map(|effect| self.line(ORRERY, effect)));
-        let (dest, mut end) = if self.is_first_turn { (SETUP, init_ok) } else { (ORRERY, json!({"type": "turn_ok"})) };
+        let (dest, mut end) = if self.is_first_turn {
+            (SETUP, init_ok)
+        } else {
+            (ORRERY, json!({"type": "turn_ok"}))
+        };
         end["starting"] = self.held.is_some().into();
         output.lines.push(self.line(dest, end));
         Ok(())

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use wasmi::{
     Caller, Error, Extern, Func, Global, ResumableCall, ResumableCallHostTrap,
-    ResumableCallOutOfFuel, Store, StoreLimits, StoreLimitsBuilder, TrapCode, Val,
+    ResumableCallOutOfFuel, Store, Val,
 };
 
+use crate::limits::Limits;
 use crate::memory::Memory;
 use crate::system::{Call, Interruption, STDOUT_BYTES, System};
 use crate::{Module, go};
@@ -15,9 +16,6 @@ use crate::{Module, go};
 /// The fuel that a system call costs, and each byte that it moves.
 const CALL_FUEL: u64 = 200;
 const BYTE_FUEL: u64 = 4;
-/// The limits of the tables of functions.
-const TABLES: usize = 8;
-const TABLE_ELEMENTS: usize = 1 << 20;
 /// The interpreter returns after this many steps. In some profiles, its instructions use up the native stack until then.
 const SLICE: u64 = 10_000;
 /// The slices that a Go program gets to print its stack.
@@ -53,16 +51,17 @@ impl std::fmt::Display for Stop {
     }
 }
 
-fn stop(error: &Error) -> Stop {
-    match error.as_trap_code() {
-        Some(TrapCode::GrowthOperationLimited) => Stop::OutOfMemory,
-        _ => Stop::Trapped(error.to_string()),
+/// The result of the interpreter, unless the program has exceeded its memory on the way.
+fn checked<T>(result: Result<T, Error>, store: &Store<Host>) -> Result<T, Stop> {
+    if store.data().limits.is_exceeded {
+        return Err(Stop::OutOfMemory);
     }
+    result.map_err(|error| Stop::Trapped(error.to_string()))
 }
 
 struct Host {
     system: System,
-    limits: StoreLimits,
+    limits: Limits,
     memory: Option<wasmi::Memory>,
     /// The call that has suspended the program.
     pending: Option<Call>,
@@ -98,19 +97,10 @@ impl Instance {
         memory_limit: u64,
     ) -> Result<Self, Stop> {
         let Module { code, is_go } = module;
-        let pages = code.get_export("memory").and_then(|export| Some(export.memory()?.minimum()));
-        if pages.is_some_and(|pages| memory_limit < pages << 16) {
-            return Err(Stop::OutOfMemory);
-        }
         let mut system = System::new(arguments, seed);
         // A blocking read would stop all goroutines. Other languages take a read that does not block for an error.
         system.is_stdin_blocking = !is_go;
-        let limits = StoreLimitsBuilder::new()
-            .memory_size(usize::try_from(memory_limit).unwrap_or(usize::MAX))
-            .tables(TABLES)
-            .table_elements(TABLE_ELEMENTS)
-            .trap_on_grow_failure(true)
-            .build();
+        let limits = Limits { memory: memory_limit, is_exceeded: false };
         let mut store = Store::new(
             code.engine(),
             Host { system, limits, memory: None, pending: None, overdrawn: 0 },
@@ -124,8 +114,7 @@ impl Instance {
             })))
         });
         let imports: Vec<Extern> = imports.collect();
-        let exports =
-            wasmi::Instance::new(&mut store, code, &imports).map_err(|error| stop(&error))?;
+        let exports = checked(wasmi::Instance::new(&mut store, code, &imports), &store)?;
         store.data_mut().memory = exports.get_memory(&store, "memory");
         let start =
             exports.get_func(&store, "_start").expect("`Module::new` has checked the exports");
@@ -176,45 +165,46 @@ impl Instance {
     /// # Errors
     /// If it cannot continue. Later calls return the same error.
     pub fn run(&mut self, steps: u64) -> Result<u64, Stop> {
-        let fuel = steps.saturating_mul(self.fuel_per_step());
-        let left = self
-            .run_until_waiting(fuel)
-            .inspect_err(|stop| self.state = State::Stopped(stop.clone()))?;
-        Ok((fuel - left) / self.fuel_per_step())
+        self.run_until_waiting(steps).inspect_err(|stop| self.state = State::Stopped(stop.clone()))
     }
 
-    /// Returns the fuel that is left.
-    fn run_until_waiting(&mut self, mut fuel: u64) -> Result<u64, Stop> {
-        loop {
-            let state = replace(&mut self.state, State::Stopped(Stop::Exited(0)));
-            let slice = self.refuel(if let State::Running(rest) = &state {
-                rest.required_fuel()
-            } else {
-                0
-            });
-            let outcome = match state {
-                State::Stopped(stop) => return Err(stop),
-                State::New(start) => start.call_resumable(&mut self.store, &[], &mut []),
-                State::Running(rest) if fuel == 0 => {
-                    return Err(Stop::OutOfSteps(self.stack(rest)));
-                }
-                State::Running(rest) => rest.resume(&mut self.store, &mut []),
-                State::InCall(rest) => {
-                    let Some(errno) = self.retry()? else {
-                        self.state = State::InCall(rest);
-                        return Ok(fuel);
-                    };
-                    rest.resume(&mut self.store, &[Val::I32(errno)], &mut [])
-                }
-            };
-            let used = slice - self.store.get_fuel().expect("fuel is counted");
-            fuel = fuel.saturating_sub(used + take(&mut self.store.data_mut().overdrawn));
-            self.state = match outcome.map_err(|error| stop(&error))? {
-                ResumableCall::HostTrap(rest) => State::InCall(rest),
-                ResumableCall::OutOfFuel(rest) => State::Running(rest),
-                ResumableCall::Finished => State::Stopped(Stop::Exited(0)),
-            };
+    fn run_until_waiting(&mut self, steps: u64) -> Result<u64, Stop> {
+        let mut used = 0;
+        while let Some(slice) = self.run_slice()? {
+            used += slice;
+            if steps < used {
+                return Err(Stop::OutOfSteps(self.stack().unwrap_or_default()));
+            }
         }
+        Ok(used)
+    }
+
+    /// Returns the steps that the program has made, or `None` if it waits.
+    fn run_slice(&mut self) -> Result<Option<u64>, Stop> {
+        let fuel_per_step = if self.goroutine.is_some() { GO_FUEL_PER_STEP } else { 1 };
+        let required =
+            if let State::Running(rest) = &self.state { rest.required_fuel() } else { 0 };
+        let fuel = required + SLICE * fuel_per_step;
+        self.store.set_fuel(fuel).expect("fuel is counted");
+        let outcome = match replace(&mut self.state, State::Stopped(Stop::Exited(0))) {
+            State::Stopped(stop) => return Err(stop),
+            State::New(start) => start.call_resumable(&mut self.store, &[], &mut []),
+            State::Running(rest) => rest.resume(&mut self.store, &mut []),
+            State::InCall(rest) => {
+                let Some(errno) = self.retry()? else {
+                    self.state = State::InCall(rest);
+                    return Ok(None);
+                };
+                rest.resume(&mut self.store, &[Val::I32(errno)], &mut [])
+            }
+        };
+        self.state = match checked(outcome, &self.store)? {
+            ResumableCall::HostTrap(rest) => State::InCall(rest),
+            ResumableCall::OutOfFuel(rest) => State::Running(rest),
+            ResumableCall::Finished => return Err(Stop::Exited(0)),
+        };
+        let used = fuel - self.store.get_fuel().expect("fuel is counted");
+        Ok(Some((used + take(&mut self.store.data_mut().overdrawn)) / fuel_per_step))
     }
 
     /// Tries the pending call again. Returns its `errno`, unless it still waits.
@@ -234,35 +224,22 @@ impl Instance {
     }
 
     /// The calls of the running goroutine. A loop without calls has none.
-    fn stack(&mut self, mut rest: ResumableCallOutOfFuel) -> Vec<String> {
+    fn stack(&mut self) -> Option<Vec<String>> {
+        let global = self.goroutine?;
         let (stderr, mut printed) = (take(&mut self.system().stderr), String::new());
         for _ in 0..STACK_SLICES {
-            let Some(goroutine) = self.goroutine.and_then(|global| global.get(&self.store).i64())
-            else {
-                break;
-            };
-            // An address outside of the memory leaves the stack unknown.
-            let _ =
-                go::request_stack(&mut split(&mut self.store).0, goroutine.cast_unsigned() as u32);
-            self.refuel(rest.required_fuel());
-            let outcome = rest.resume(&mut self.store, &mut []);
+            let goroutine = global.get(&self.store).i64()?.try_into().ok()?;
+            go::request_stack(&mut split(&mut self.store).0, goroutine).ok()?;
+            // The runtime sleeps before it prints.
+            self.expire();
+            let has_stopped = self.run_slice().is_err();
             printed.push_str(&self.take_stderr());
-            let Ok(ResumableCall::OutOfFuel(next)) = outcome else { break };
-            rest = next;
+            if has_stopped {
+                break;
+            }
         }
         self.system().stderr = stderr;
-        go::stack(&printed).unwrap_or_default()
-    }
-
-    const fn fuel_per_step(&self) -> u64 {
-        if self.goroutine.is_some() { GO_FUEL_PER_STEP } else { 1 }
-    }
-
-    /// Gives the program the fuel that its next instruction has `required`, and a slice. Returns the sum.
-    fn refuel(&mut self, required: u64) -> u64 {
-        let fuel = required + SLICE * self.fuel_per_step();
-        self.store.set_fuel(fuel).expect("fuel is counted");
-        fuel
+        go::stack(&printed)
     }
 }
 

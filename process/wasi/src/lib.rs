@@ -6,6 +6,7 @@
 mod clock;
 mod go;
 mod instance;
+mod limits;
 mod memory;
 mod module;
 mod poll;

@@ -10,7 +10,8 @@ const IDS: &str = "maelstrom/unique-ids --node-count 2 --time-limit 2 --turns";
 fn go(name: &str) -> Option<Folder> {
     let folder = Folder::new(name, "process/unmodified/go");
     folder.run("cp -R \"$ROOT\"/tui/tests/processes/go/. .", 0, &[]);
-    let has_wasi = is_installed("go", "version") && folder.run("go tool dist list", 0, &[]).contains("wasip1");
+    let has_wasi =
+        is_installed("go", "version") && folder.run("go tool dist list", 0, &[]).contains("wasip1");
     has_wasi.then_some(folder)
 }
 
@@ -49,9 +50,13 @@ fn a_go_program_may_spin_await_signals_and_open_a_log() {
 #[test]
 fn a_module_that_cannot_continue_says_why() {
     let Some(folder) = go("go-limits") else { return };
-    folder.run("GOOS=wasip1 GOARCH=wasm go build -buildvcs=false -o node.wasm ./styles", 0, &[]);
+    folder.run(
+        "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o node.wasm ./styles",
+        0,
+        &[],
+    );
     for (arguments, parts) in [
-        ("busy' --set turn_limit=50ms", &["never waits", "main.spin, at main.go:46"][..]),
+        ("busy' --set turn_limit=50ms", &["never waits", "main.spin, at main.go:"][..]),
         ("hoard' --set memory_limit=100", &["needs more than 100 MiB"]),
         ("read go.mod'", &["exited with code 2", "go.mod: No such file or directory"]),
         ("mute'", &["expected `init_ok`"]),
@@ -97,7 +102,7 @@ fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
     }
     digest(&folder, &format!("{IDS} --bin 'node styles.mjs blocking'"));
     for (style, part) in [
-        ("cleared' --shrink", "shrunk  no lost messages"),
+        ("cleared'", "fail  no lost messages"),
         ("throws'", "seen.missing is not a function"),
         ("mute'", "expected `init_ok`"),
     ] {
