@@ -80,10 +80,7 @@ fn clocks<P: orrery::sim::Protocol>(ctx: &Context<'_, P>) -> Clocks {
     let after = |seconds: u64, nanos| {
         std::time::Duration::from_nanos((seconds * 1_000_000_000).saturating_add_signed(nanos))
     };
-    Clocks {
-        monotonic: after(UPTIME, ctx.now().as_nanos()),
-        wall: after(DATE, ctx.wall_clock().as_nanos()),
-    }
+    Clocks::new(after(UPTIME, ctx.now().as_nanos()), after(DATE, ctx.wall_clock().as_nanos()))
 }
 
 /// Panics if the seal does not work on a system where it should.

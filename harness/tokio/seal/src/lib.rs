@@ -20,11 +20,20 @@ mod interposed;
 
 /// What the clocks of a sealed thread read.
 #[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
 pub struct Clocks {
     /// The reading behind `Instant`.
     pub monotonic: Duration,
     /// The reading behind `SystemTime`, since 1970.
     pub wall: Duration,
+}
+
+impl Clocks {
+    /// Clocks with these readings.
+    #[must_use]
+    pub const fn new(monotonic: Duration, wall: Duration) -> Self {
+        Self { monotonic, wall }
+    }
 }
 
 // None of these has a destructor, so they can be read at any point of a thread's life.
