@@ -16,10 +16,11 @@ use crate::lock;
 
 /// The largest number of bytes of a name that is shown.
 const NAME_BYTES: usize = 80;
+/// All names so far. They are never freed.
+pub(crate) static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
 /// A name with the lifetime that the engine requires of kinds, roles and fields. Each name is allocated once.
 pub(crate) fn intern(name: &str) -> &'static str {
-    static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let name = &name[..name.floor_char_boundary(NAME_BYTES)];
     let mut names = lock(&NAMES);
     names.get(name).copied().unwrap_or_else(|| {

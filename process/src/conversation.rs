@@ -62,12 +62,15 @@ pub(crate) struct Conversation {
     process: Option<Process>,
     /// The state of the process.
     at: Option<Position>,
+    /// Whether the node runs on real sockets. It then only moves forward, and no turn is kept.
+    pub is_served: bool,
 }
 
 impl Conversation {
     pub(crate) fn new(program: Arc<Program>, name: String) -> Self {
         let (known, newest, shown) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { program, name, turns: vec![], known, newest, shown, process: None, at: None }
+        let (turns, is_served) = (vec![], false);
+        Self { program, name, turns, known, newest, shown, process: None, at: None, is_served }
     }
 
     /// The turn that answers `input` in the state `before`. Without a state, the input is `init`.
@@ -78,6 +81,9 @@ impl Conversation {
         stamp: Stamp,
     ) -> (Position, Arc<Output>) {
         let position = Position(self.turns.len());
+        if self.is_served {
+            return (position, Arc::new(self.exchange(input, before.is_none(), position)));
+        }
         let (root, mut digest, mut bytes) = before.map_or((position, Digest::default(), 0), |at| {
             let turn = &self.turns[at.0];
             (turn.root, turn.digest, turn.bytes)

@@ -174,6 +174,11 @@ impl ProcessNode {
             let expected = format!("the request's `msg_id` as `in_reply_to`: {}", current.number);
             return Err(Breach::new("answered a request that was never made", expected));
         }
+        if self.conversation().is_served {
+            // A forgotten request may have been a retry. The merge finds second answers.
+            let forgotten = Request { is_retry: true, ..Request::default() };
+            return Ok(self.requests.get(&id).copied().unwrap_or(forgotten));
+        }
         let request =
             self.requests.entry(id).or_insert(Request { unanswered: 1, ..Request::default() });
         request.unanswered = request.unanswered.checked_sub(1).ok_or_else(answered_twice)?;

@@ -27,6 +27,9 @@ use crate::program::{Command, Mode, Program};
 use crate::real_time::RealTime;
 use crate::{AT_LIMIT, clients, lock, phases, probe, silence};
 
+/// A node on real sockets ends beyond so many names, so that no peer can fill the memory with them.
+const SERVED_NAMES: usize = 1_000_000;
+
 /// What all runs share.
 #[derive(Default)]
 pub(crate) struct Shared {
@@ -231,7 +234,16 @@ impl Host for Processes {
             .map_or(judgement, Judgement::Unknown)
     }
 
+    fn serve(&self) {
+        for conversation in self.run.iter().flat_map(|run| &run.conversations) {
+            lock(conversation).is_served = true;
+        }
+    }
+
     fn breach(&self, node: &AnyNode) -> Option<String> {
+        if SERVED_NAMES < lock(&crate::body::NAMES).len() {
+            return Some(format!("messages and timers may have at most {SERVED_NAMES} names"));
+        }
         let node = node.get::<Member>().process()?;
         let found = violation(node.id, SimTime::ZERO, node.breach.clone()?, &node.printed);
         let what = format!("{} {}", node.id, node.breach.as_ref()?.what);

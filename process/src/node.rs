@@ -19,6 +19,8 @@ use crate::wire::{self, GREETING, ORRERY, Offer, SETUP, Stamp};
 
 /// A `draw` is below this, so that languages whose numbers are floats read it exactly.
 const DRAWS: u64 = 1 << 53;
+/// A node on real sockets remembers at most so many requests.
+const SERVED_REQUESTS: usize = 10_000;
 
 /// How far a node is in its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -150,6 +152,9 @@ impl ProcessNode {
     }
 
     fn count_request(&mut self, id: OperationId, body: &Body) -> &mut Request {
+        if SERVED_REQUESTS <= self.requests.len() && self.conversation().is_served {
+            self.requests.clear();
+        }
         let request = self.requests.entry(id).or_default();
         request.kind = body.kind;
         request.unanswered += 1;
@@ -221,7 +226,7 @@ impl ProcessNode {
         Stamp { now: ctx.now().as_nanos(), draw: (mixed >> 64 ^ mixed) as u64 % DRAWS }
     }
 
-    fn conversation(&self) -> MutexGuard<'_, Conversation> {
+    pub(crate) fn conversation(&self) -> MutexGuard<'_, Conversation> {
         lock(&self.run.conversations[self.id.index()])
     }
 

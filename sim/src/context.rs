@@ -73,7 +73,7 @@ impl<P: Protocol> Effect<P> {
 }
 
 /// How a node answered an operation.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Ending<O> {
     /// It took effect, with this output.
     Ok(O),

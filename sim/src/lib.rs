@@ -98,9 +98,9 @@ pub mod random;
 /// What the crate `orrery-real` needs to run a node on a real machine, and to repeat that run in a world.
 #[doc(hidden)]
 pub mod real {
-    pub use crate::alone::driver::{Driver, Duties, Readings, Recovered};
+    pub use crate::alone::driver::{Driver, Readings};
     pub use crate::world::calls::Call;
-    pub use crate::world::dictated::{Input, Life, Turn, fingerprint};
+    pub use crate::world::dictated::{Input, Origin, Turn, fingerprint};
 }
 pub mod registration;
 pub mod replayed;

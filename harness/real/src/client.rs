@@ -1,6 +1,5 @@
 //! A client that retries and follows redirections, as the simulator's clients do.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
@@ -19,36 +18,19 @@ const RETRY: Duration = Duration::from_millis(10);
 #[derive(Debug)]
 pub struct Client {
     peers: Vec<SocketAddr>,
-    sockets: BTreeMap<NodeId, TcpStream>,
-    /// The node that is asked next.
-    node: NodeId,
+    /// The index of the node that is asked next, and the connection to it.
+    node: (usize, Option<TcpStream>),
     /// The last operation, if it has ended. Otherwise the client needs a new id, because that operation may still arrive.
     last: Option<OperationId>,
     timeout: Duration,
     patience: Duration,
 }
 
-/// What a node says about itself.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Status {
-    /// As [`Node::role`](orrery_sim::Node::role).
-    pub role: String,
-    /// As [`Node::epoch`](orrery_sim::Node::epoch).
-    pub epoch: u64,
-}
-
 impl Client {
     /// A client of the nodes at these addresses, `n1` first. It connects when it needs to.
     pub fn new(peers: &[SocketAddr]) -> Self {
-        Self {
-            peers: peers.into(),
-            sockets: BTreeMap::new(),
-            node: NodeId(1),
-            last: None,
-            timeout: Duration::from_millis(500),
-            patience: Duration::from_secs(5),
-        }
+        let (timeout, patience) = (Duration::from_millis(500), Duration::from_secs(5));
+        Self { peers: peers.into(), node: (0, None), last: None, timeout, patience }
     }
 
     /// Asks the next node after `timeout`, and gives an operation up after `patience`. The defaults are 500 ms and 5 s.
@@ -57,20 +39,13 @@ impl Client {
         Self { timeout: timeout.max(Duration::from_millis(1)), patience, ..self }
     }
 
-    /// The role of a node; `None` if it does not answer.
-    ///
-    /// # Errors
-    /// If the node refuses this client.
-    pub fn status(&mut self, node: NodeId) -> Result<Option<Status>, Error> {
-        // The first attempt may meet a connection that broke while the client was idle.
-        for _ in 0..2 {
-            if let Exchange::Answered(Response::Status { role, epoch }) =
-                self.exchange(node, &Request::Status)?
-            {
-                return Ok(Some(Status { role, epoch }));
-            }
+    /// What the node at `address` says about itself, for people: its process and its role, or why it says nothing.
+    pub fn status(address: SocketAddr) -> String {
+        match Self::new(&[address]).exchange(&Request::Status) {
+            Ok(Response::Status(status)) => status,
+            Ok(_) => String::from("down"),
+            Err(refusal) => refusal.0,
         }
-        Ok(None)
     }
 
     /// Invokes an operation. It ends as [`Ending::Ok`] with its output in JSON, as [`Ending::Fail`], or as [`Ending::Unknown`].
@@ -80,50 +55,33 @@ impl Client {
     pub fn invoke(&mut self, operation: &impl Serialize) -> Result<Ending<Json>, Error> {
         let operation =
             serde_json::to_value(operation).map_err(|error| Error(error.to_string()))?;
-        if CLIENT_FRAME - 1_000 < operation.to_string().len() {
-            return Err(Error(format!(
-                "an operation must be shorter than {} KiB",
-                (CLIENT_FRAME >> 10) - 1
-            )));
+        let longest = CLIENT_FRAME - 1_000;
+        if longest < operation.to_string().len() {
+            return Err(Error(format!("an operation may have at most {longest} bytes")));
         }
-        let client = self.register()?;
-        let started = Instant::now();
+        let (client, started, timeout) = (self.register()?, Instant::now(), self.timeout);
         let id = OperationId { client, number: self.last.take().map_or(1, |last| last.number + 1) };
-        let timeout_ms = self.timeout.as_millis().try_into().unwrap_or(u64::MAX);
         let (mut is_first, mut hints) = (true, 0);
         while started.elapsed() < self.patience {
-            let request =
-                Request::Invoke { id, is_first, operation: operation.clone(), timeout_ms };
-            let (hint, is_taken_up) = match self.exchange(self.node, &request)? {
-                Exchange::Answered(Response::Ok(output)) => {
-                    return Ok(self.end(id, Ending::Ok(output)));
-                }
-                Exchange::Answered(Response::Fail) => return Ok(self.end(id, Ending::Fail)),
-                Exchange::Answered(Response::Unknown) => break,
-                Exchange::Answered(Response::Elsewhere(hint)) => (hint, false),
-                Exchange::Answered(Response::HandedOver(hint)) => (hint, true),
-                Exchange::Unreachable => (None, false),
-                Exchange::Answered(_) | Exchange::Broken => (None, true),
+            let request = Request::Invoke { id, is_first, operation: operation.clone(), timeout };
+            let Response::Ended(ending) = self.exchange(&request)? else { break };
+            let (Ending::Elsewhere(hint) | Ending::HandedOver(hint)) = ending else {
+                self.last = (ending != Ending::Unknown).then_some(id);
+                return Ok(ending);
             };
-            is_first &= !is_taken_up;
+            is_first &= matches!(ending, Ending::Elsewhere(_));
             // Nodes can name each other in a circle.
             hints = (hints + 1) % (self.peers.len() + 1);
-            match hint.filter(|hint| hints != 0 && hint.index() < self.peers.len()) {
-                Some(hint) => self.node = hint,
-                None => self.move_on(),
-            }
+            self.move_on(hint.filter(|_| hints != 0));
         }
         Ok(Ending::Unknown)
     }
 
-    fn end(&mut self, id: OperationId, ending: Ending<Json>) -> Ending<Json> {
-        self.last = Some(id);
-        ending
-    }
-
-    fn move_on(&mut self) {
-        self.node = NodeId(self.node.0 % (self.peers.len() as u32).max(1) + 1);
-        std::thread::sleep(RETRY);
+    fn move_on(&mut self, hint: Option<NodeId>) {
+        if hint.is_none() {
+            std::thread::sleep(RETRY);
+        }
+        self.node = (hint.map_or(self.node.0 + 1, NodeId::index) % self.peers.len(), None);
     }
 
     /// The id under which the next operation is invoked. A node gives it out, and no other client of the cluster gets it.
@@ -131,51 +89,32 @@ impl Client {
     /// # Errors
     /// If no node can be reached.
     pub fn register(&mut self) -> Result<ClientId, Error> {
-        if let Some(last) = self.last {
-            return Ok(last.client);
-        }
         let started = Instant::now();
-        while started.elapsed() < self.patience {
-            match self.exchange(self.node, &Request::Register)? {
-                Exchange::Answered(Response::Registered(client)) => {
-                    self.last = Some(OperationId { client, number: 0 });
-                    return Ok(client);
-                }
-                _ => self.move_on(),
+        while self.last.is_none() && !self.peers.is_empty() && started.elapsed() < self.patience {
+            match self.exchange(&Request::NewId)? {
+                Response::Id(client) => self.last = Some(OperationId { client, number: 0 }),
+                _ => self.move_on(None),
             }
         }
-        let peers: Vec<String> = self.peers.iter().map(ToString::to_string).collect();
-        Err(Error(format!("no node answers at {}: start the cluster", peers.join(", "))))
+        let silence = || Error(format!("no node answers at {:?}: start the cluster", self.peers));
+        self.last.map(|last| last.client).ok_or_else(silence)
     }
 
-    fn exchange(&mut self, node: NodeId, request: &Request) -> Result<Exchange, Error> {
-        let Some(address) = self.peers.get(node.index()) else { return Ok(Exchange::Unreachable) };
-        let refused =
-            |reason: &dyn std::fmt::Display| Error(format!("{node} at {address}: {reason}"));
+    /// Asks the current node. A request that was not sent ends as `Elsewhere`, and one without an answer as `HandedOver`.
+    fn exchange(&mut self, request: &Request) -> Result<Response, Error> {
+        let address = self.peers[self.node.0];
         // The node says by itself that the timeout has passed.
-        let connect = || wire::connect(*address, None, self.timeout.saturating_mul(2));
-        let socket = match self.sockets.remove(&node).map_or_else(connect, Ok) {
-            Ok(socket) => socket,
+        let connect = || wire::connect(address, None, self.timeout.saturating_mul(2));
+        let socket = match self.node.1.take().map_or_else(connect, Ok) {
+            Ok(socket) => &*self.node.1.insert(socket),
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                return Err(refused(&error));
+                return Err(Error(format!("{address}: {error}")));
             }
-            Err(_) => return Ok(Exchange::Unreachable),
+            Err(_) => return Ok(Response::Ended(Ending::Elsewhere(None))),
         };
-        match wire::send(&socket, request).and_then(|()| wire::receive(&socket, NODE_FRAME)) {
-            Ok(Response::Refused(reason)) => Err(refused(&reason)),
-            Ok(response) => {
-                self.sockets.insert(node, socket);
-                Ok(Exchange::Answered(response))
-            }
-            Err(_) => Ok(Exchange::Broken),
+        match wire::send(socket, request).and_then(|()| wire::receive(socket, NODE_FRAME)) {
+            Ok(Response::Refused(reason)) => Err(Error(reason)),
+            response => Ok(response.unwrap_or(Response::Ended(Ending::HandedOver(None)))),
         }
     }
-}
-
-enum Exchange {
-    Answered(Response),
-    /// The request was not sent.
-    Unreachable,
-    /// The request may have arrived.
-    Broken,
 }

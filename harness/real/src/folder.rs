@@ -1,9 +1,13 @@
 //! The folder of one node. Only one process uses it at a time.
+//!
+//! It has a log of calls for each start. A call is logged before its handler runs, so a killed process has logged the cause
+//! of all that it did. A log has neither payloads of messages nor random draws, because the handlers make them again.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use orrery_sim::real::{Input, Readings};
 use orrery_sim::{ClientId, NodeId};
 
 use crate::Error;
@@ -11,9 +15,11 @@ use crate::Error;
 /// The highest id of a client. A merge keeps a place for each id.
 pub(crate) const CLIENTS: u32 = 1_000_000;
 
+/// A line of a log, in JSON. The last part is the payload of an operation, and otherwise null.
+pub(crate) type Entry = (Readings, Input, serde_json::Value);
+
 pub(crate) struct Folder {
     pub path: PathBuf,
-    node: NodeId,
     /// The system releases the lock when the process ends, however it ends.
     _lock: File,
 }
@@ -24,36 +30,41 @@ impl Folder {
         let path = cluster.join(node.to_string());
         fs::create_dir_all(&path).map_err(Error::of_file(&path))?;
         let name = path.join("lock");
-        let lock = File::create(&name).map_err(Error::of_file(&name))?;
-        match lock.try_lock() {
-            Ok(()) => {}
-            Err(TryLockError::Error(error)) => return Err(Error::of_file(&name)(error)),
-            Err(TryLockError::WouldBlock) => {
-                let path = path.display();
-                return Err(Error(format!("{path} is in use: stop the process that runs {node}")));
+        let lock = File::options().create(true).write(true).truncate(false).open(&name);
+        let lock = lock.map_err(Error::of_file(&name))?;
+        lock.try_lock().map_err(|error| match error {
+            TryLockError::Error(error) => Error::of_file(&name)(error),
+            TryLockError::WouldBlock => {
+                Error(format!("{} is in use: stop the process that runs {node}", path.display()))
             }
-        }
+        })?;
         sync_entry(&path).map_err(Error::of_file(cluster))?;
-        Ok(Self { path, node, _lock: lock })
+        Ok(Self { path, _lock: lock })
     }
 
     /// An id that no node of the cluster has given out or will. Of three nodes, `n2` gives out `c2`, `c5` and so on.
-    pub(crate) fn next_client(&self, nodes: u32) -> Result<Option<ClientId>, Error> {
+    pub(crate) fn next_client(&self, node: NodeId, nodes: u32) -> Result<ClientId, Error> {
         let path = self.path.join("last-client");
-        let next = match fs::read_to_string(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => self.node.0,
-            Err(error) => return Err(Error::of_file(&path)(error)),
-            Ok(text) => {
-                text.trim().parse::<u32>().map(|last| last.saturating_add(nodes)).map_err(|_| {
-                    Error(format!("{} is damaged: it must contain a number", path.display()))
-                })?
-            }
+        let next = match fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => node.0,
+            last => nodes.saturating_add(last.map_err(Error::of_file(&path))?),
         };
-        if CLIENTS < next {
-            return Ok(None);
-        }
-        replace(&path, format!("{next}\n").as_bytes()).map_err(Error::of_file(&path))?;
-        Ok(Some(ClientId(next)))
+        replace(&path, next.to_string().as_bytes()).map_err(Error::of_file(&path))?;
+        Ok(ClientId(next))
+    }
+
+    pub(crate) fn log(&self, life: u32) -> PathBuf {
+        self.path.join(format!("calls-{life}.jsonl"))
+    }
+
+    /// The number of starts so far. Old logs may have been deleted.
+    pub(crate) fn lives(&self) -> Result<u32, Error> {
+        let files = fs::read_dir(&self.path).map_err(Error::of_file(&self.path))?;
+        let counts = files.filter_map(|file| {
+            let name = file.ok()?.file_name().into_string().ok()?;
+            name.strip_prefix("calls-")?.strip_suffix(".jsonl")?.parse::<u32>().ok()?.checked_add(1)
+        });
+        Ok(counts.max().unwrap_or(0))
     }
 }
 

@@ -1,224 +1,140 @@
 //! The journal as a file.
 //!
-//! Each line is a CRC-32 in hexadecimal, a space, and a [`Line`] in JSON. The first line has the records of the last
-//! checkpoint. A mark follows each sync, before the node learns of that sync. So an unreadable line before a mark was
+//! Each line is a CRC-32 in hexadecimal, a space, and a [`Line`] in JSON. A checkpoint begins a new file. A line without
+//! changes is a mark, which follows each sync before the node learns of that sync. So an unreadable line before a mark was
 //! durable, and is damage. An unreadable line after the last mark is the torn end of a write, and is cut off.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
+use std::fs::{self, File};
+use std::io::{self, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use orrery_sim::Position;
 use orrery_sim::journal::Change;
-use orrery_sim::real::Recovered;
-use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use crate::Error;
 use crate::folder::replace;
 
 const FORMAT: u32 = 1;
 
 /// A record in JSON.
 pub(crate) type Record = Box<RawValue>;
+/// The format, the position after the changes, and the changes of one sync.
+type Line = (u32, u64, Vec<Change<Record>>);
 
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum Line {
-    Checkpoint { format: u32, position: u64, records: Vec<Record> },
-    Append(Record),
-    Truncate(usize),
-    Synced,
+fn write_line(position: u64, changes: &[Change<Record>]) -> String {
+    let json = serde_json::to_string(&(FORMAT, position, changes)).expect("its records are JSON");
+    format!("{:08x} {json}\n", crc32fast::hash(json.as_bytes()))
 }
 
-impl Line {
-    fn write(&self, bytes: &mut Vec<u8>) {
-        if matches!(self, Self::Synced) {
-            // A mark stays readable if the line break before it is damaged.
-            bytes.push(b'\n');
-        }
-        let json = serde_json::to_string(self).expect("its records are JSON");
-        bytes.extend(format!("{:08x} {json}\n", crc32fast::hash(json.as_bytes())).as_bytes());
-    }
-
-    fn read(bytes: &[u8]) -> Option<Self> {
-        let (sum, json) = str::from_utf8(bytes).ok()?.strip_suffix('\n')?.split_once(' ')?;
-        let is_whole = sum == format!("{:08x}", crc32fast::hash(json.as_bytes()));
-        serde_json::from_str(json).ok().filter(|_| is_whole)
-    }
+fn read_line(bytes: &[u8]) -> Option<Line> {
+    let (sum, json) = str::from_utf8(bytes).ok()?.strip_suffix('\n')?.split_once(' ')?;
+    let is_whole = sum == format!("{:08x}", crc32fast::hash(json.as_bytes()));
+    serde_json::from_str(json).ok().filter(|_| is_whole)
 }
 
 pub(crate) struct Journal {
-    path: PathBuf,
+    pub path: PathBuf,
+    pub position: u64,
     file: File,
-    position: u64,
-}
-
-/// What a file contains.
-struct Content {
-    records: Vec<Record>,
-    position: u64,
-    /// The number of bytes before the torn end.
-    whole: usize,
 }
 
 impl Journal {
     /// Opens the file or makes it, and cuts off a torn end. Also returns the records, and the number of bytes that were cut off.
-    pub(crate) fn open(path: &Path) -> Result<(Self, Recovered<Record>, usize), Error> {
-        let failed = Error::of_file(path);
-        if !path.try_exists().map_err(&failed)? {
-            checkpoint(path, 0, vec![]).map_err(&failed)?;
+    pub(crate) fn open(path: &Path) -> io::Result<(Self, Vec<Record>, usize)> {
+        if !path.try_exists()? {
+            replace(path, write_line(0, &[]).as_bytes())?;
         }
-        let bytes = fs::read(path).map_err(&failed)?;
-        let Content { records, position, whole } =
-            read(&bytes).map_err(|problem| Error(format!("{}:{problem}", path.display())))?;
-        if whole < bytes.len() {
-            let file = OpenOptions::new().write(true).open(path).map_err(&failed)?;
-            file.set_len(whole as u64).map_err(&failed)?;
-        }
-        let file = OpenOptions::new().append(true).open(path).map_err(&failed)?;
-        let mut journal = Self { path: path.into(), file, position };
+        let bytes = fs::read(path)?;
+        let (records, position, whole) = read(&bytes).map_err(io::Error::other)?;
+        let mut file = File::options().write(true).open(path)?;
+        file.set_len(whole as u64)?;
+        file.seek(SeekFrom::End(0))?;
+        let mut journal = Self { path: path.into(), position, file };
         // The node relies on all records from now on, also on those that no sync had covered.
-        journal.sync(&[]).map_err(&failed)?;
-        Ok((journal, Recovered { records, position: Position(position) }, bytes.len() - whole))
+        journal.sync()?;
+        Ok((journal, records, bytes.len() - whole))
     }
 
     /// Makes changes durable.
-    pub(crate) fn commit(&mut self, changes: Vec<Change<Record>>) -> Result<(), Error> {
-        let mut bytes = vec![];
-        for change in changes {
-            self.position += 1;
-            match change {
-                Change::Append(record) => Line::Append(record).write(&mut bytes),
-                Change::Truncate(keep) => Line::Truncate(keep).write(&mut bytes),
-                Change::Checkpoint(records) => {
-                    bytes.clear();
-                    self.file = checkpoint(&self.path, self.position, records)
-                        .map_err(Error::of_file(&self.path))?;
-                }
-            }
+    pub(crate) fn commit(&mut self, changes: &[Change<Record>]) -> io::Result<()> {
+        self.position += changes.len() as u64;
+        let line = write_line(self.position, changes);
+        if changes.iter().any(|change| matches!(change, Change::Checkpoint(_))) {
+            self.file = replace(&self.path, line.as_bytes())?;
+        } else if !changes.is_empty() {
+            self.file.write_all(line.as_bytes())?;
+            self.sync()?;
         }
-        if bytes.is_empty() {
-            return Ok(());
-        }
-        self.sync(&bytes).map_err(Error::of_file(&self.path))
+        Ok(())
     }
 
-    fn sync(&mut self, lines: &[u8]) -> io::Result<()> {
-        self.file.write_all(lines)?;
+    fn sync(&mut self) -> io::Result<()> {
         self.file.sync_data()?;
-        let mut mark = vec![];
-        Line::Synced.write(&mut mark);
-        self.file.write_all(&mark)
+        // After an empty line, a mark stays readable if the line break before it is damaged.
+        self.file.write_all(format!("\n{}", write_line(self.position, &[])).as_bytes())
     }
 }
 
-fn checkpoint(path: &Path, position: u64, records: Vec<Record>) -> io::Result<File> {
-    let mut bytes = vec![];
-    Line::Checkpoint { format: FORMAT, position, records }.write(&mut bytes);
-    replace(path, &bytes)
-}
-
-/// The error begins with the number of its line.
-fn read(bytes: &[u8]) -> Result<Content, String> {
-    let damaged = |line: usize| {
-        format!(
-            "{line}: this line of the journal is damaged, and it was synced. The node stays down, because the line may contain a \
-             promise. The file is unchanged: restore it from a copy, or replace the node by a new one"
-        )
-    };
-    let mut lines = bytes.split_inclusive(|byte| *byte == b'\n').zip(1..);
-    let first = lines.next().map_or(&[][..], |(line, _)| line);
-    let mut content = match Line::read(first) {
-        Some(Line::Checkpoint { format: FORMAT, position, records }) => {
-            Content { records, position, whole: first.len() }
-        }
-        Some(Line::Checkpoint { format, .. }) => {
-            return Err(format!(
-                "1: the journal has format {format}, and this version of Orrery reads format {FORMAT}"
-            ));
-        }
-        _ => return Err(damaged(1)),
-    };
-    while let Some((line, number)) = lines.next() {
-        match Line::read(line) {
-            Some(Line::Append(record)) => {
-                content.records.push(record);
-                content.position += 1;
+/// The records, their position, and the number of bytes before the torn end.
+fn read(bytes: &[u8]) -> Result<(Vec<Record>, u64, usize), String> {
+    let (mut records, mut position, mut whole, mut number) = (vec![], 0, 0, 1);
+    let mut lines = bytes.split_inclusive(|byte| *byte == b'\n');
+    for line in lines.by_ref() {
+        let (after, changes) = match read_line(line) {
+            Some((FORMAT, after, changes)) => (after, changes),
+            Some(_) => return Err(String::from("another version of Orrery has written it")),
+            None if line == b"\n" && 0 < whole => (position, vec![]),
+            None => break,
+        };
+        for change in changes {
+            match change {
+                Change::Append(record) => records.push(record),
+                Change::Truncate(keep) => records.truncate(keep),
+                Change::Checkpoint(all) => records = all,
             }
-            Some(Line::Truncate(keep)) => {
-                content.records.truncate(keep);
-                content.position += 1;
-            }
-            Some(Line::Synced) => {}
-            None if line == b"\n" => {}
-            _ if lines.any(|(later, _)| matches!(Line::read(later), Some(Line::Synced))) => {
-                return Err(damaged(number));
-            }
-            _ => break,
         }
-        content.whole += line.len();
+        (position, whole, number) = (after, whole + line.len(), number + 1);
     }
-    Ok(content)
+    // The first line was durable before the file got its name.
+    if whole == 0 || lines.filter_map(read_line).any(|(_, _, changes)| changes.is_empty()) {
+        return Err(format!(
+            "line {number} is damaged, and it was synced. The node stays down, because the line may contain a promise. \
+             The file is unchanged: restore it from a copy, or replace the node by a new one"
+        ));
+    }
+    Ok((records, position, whole))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn record(text: &str) -> Record {
-        serde_json::value::to_raw_value(text).unwrap()
-    }
-
-    fn texts(records: &[Record]) -> String {
-        records.iter().map(|record| record.get().trim_matches('"')).collect()
-    }
-
-    /// A journal with the records a, b and d, and the file's length before the last sync.
-    fn written(name: &str) -> (PathBuf, usize) {
-        let path = std::env::temp_dir().join(format!("orrery-{name}-{}", std::process::id()));
-        let (mut journal, ..) = Journal::open(&path).unwrap();
-        let append = |text| Change::Append(record(text));
-        journal
-            .commit(vec![append("x"), Change::Checkpoint(vec![record("a")]), append("b")])
-            .unwrap();
-        let before = fs::read(&path).unwrap().len();
-        journal.commit(vec![append("c"), Change::Truncate(2), append("d")]).unwrap();
-        (path, before)
-    }
-
     #[test]
-    fn a_write_that_is_torn_at_any_byte_leaves_a_prefix_of_its_changes() {
-        let (path, before) = written("torn");
+    fn a_tear_or_damage_at_any_byte_is_reported_or_loses_nothing_that_was_synced() {
+        let record = |digit: u8| serde_json::value::to_raw_value(&digit).unwrap();
+        let append = |digit| Change::Append(record(digit));
+        let digits = |records: Vec<Record>| records.iter().map(|one| one.get()).collect::<String>();
+        let path = std::env::temp_dir().join(format!("orrery-journal-{}", std::process::id()));
+        let (mut journal, ..) = Journal::open(&path).unwrap();
+        journal.commit(&[append(9), Change::Checkpoint(vec![record(1)]), append(2)]).unwrap();
+        let synced = fs::read(&path).unwrap().len();
+        journal.commit(&[append(3), Change::Truncate(2), append(4)]).unwrap();
         let bytes = fs::read(&path).unwrap();
-        for length in before..=bytes.len() {
+        for length in synced..=bytes.len() {
             fs::write(&path, &bytes[..length]).unwrap();
-            let (mut journal, found, _) = Journal::open(&path).unwrap();
-            let expected = ["ab", "abc", "ab", "abd"][found.position.0 as usize - 3];
-            assert_eq!(texts(&found.records), expected);
-            journal.commit(vec![Change::Append(record("e"))]).unwrap();
-            let again = read(&fs::read(&path).unwrap()).unwrap();
-            assert_eq!(texts(&again.records), format!("{expected}e"));
+            Journal::open(&path).unwrap().0.commit(&[append(5)]).unwrap();
+            let (records, position, _) = read(&fs::read(&path).unwrap()).unwrap();
+            let is_torn = !bytes[synced..length].contains(&b'\n');
+            assert_eq!(
+                (&*digits(records), position),
+                if is_torn { ("125", 4) } else { ("1245", 7) }
+            );
         }
         fs::remove_file(path).unwrap();
-    }
-
-    #[test]
-    fn damage_to_any_byte_is_reported_or_loses_nothing() {
-        let (path, _) = written("damaged");
-        let bytes = fs::read(&path).unwrap();
-        fs::remove_file(path).unwrap();
-        let mut reported = 0;
         for (place, other) in (0..bytes.len()).flat_map(|place| [(place, b'\n'), (place, 0xff)]) {
-            let mut damaged = bytes.clone();
-            damaged[place] = other;
-            match read(&damaged) {
-                Ok(content) => {
-                    assert_eq!((&*texts(&content.records), content.position), ("abd", 6));
-                }
-                Err(problem) => reported += usize::from(problem.contains("is damaged")),
+            match read(&[&bytes[..place], &[other], &bytes[place + 1..]].concat()) {
+                Ok((records, position, _)) => assert_eq!((&*digits(records), position), ("124", 6)),
+                Err(problem) => assert!(problem.contains("is damaged"), "{problem}"),
             }
         }
-        assert!(bytes.len() < reported);
     }
 }

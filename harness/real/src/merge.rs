@@ -5,230 +5,121 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::Path;
-use std::sync::Arc;
 
-use orrery_harness::recording::{self, Recorder, Source};
-use orrery_harness::{Case, Definition, Report, RunOptions, Runner, Verdict};
+use orrery_harness::{Case, Definition, RunOptions, Runner, Verdict};
 use orrery_sim::erased::AnyProtocol;
-use orrery_sim::real::{Input, Life, Readings, Turn};
-use orrery_sim::{Duration, LocalTime, NodeId, Position, SimTime, WallTime};
+use orrery_sim::real::{Input, Origin};
+use orrery_sim::{Duration, NodeId, SimTime};
 
 use crate::Error;
-use crate::calls::{self, Entry, Logged};
-use crate::folder::{CLIENTS, Folder};
+use crate::folder::{CLIENTS, Entry, Folder};
 use crate::service::{prepared, without_faults};
 
-/// A real run, judged.
-#[derive(Clone, Debug)]
+type Turn = orrery_sim::real::Turn<AnyProtocol>;
+
+/// A real run.
 #[non_exhaustive]
 pub struct Merged {
-    /// The verdict and the statistics.
-    pub report: Report,
-    /// The time from the handler that sent a message to the handler that received it; `None` without messages.
-    pub latency: Option<Delays>,
-    /// The time from a sync to its answer; `None` without syncs.
-    pub sync: Option<Delays>,
+    /// The run before its first event. [`Runner::finish`] judges it.
+    pub runner: Runner,
+    /// For each message, the time from the handler that sent it to the handler that received it.
+    pub latencies: Vec<Duration>,
+    /// For each sync, the time to its answer.
+    pub syncs: Vec<Duration>,
 }
 
-/// A summary of measured times.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Delays {
-    /// The median.
-    pub median: Duration,
-    /// The mean.
-    pub mean: Duration,
-    /// The 99th percentile.
-    pub p99: Duration,
-}
-
-impl Delays {
-    fn of(mut nanos: Vec<u64>) -> Option<Self> {
-        nanos.sort_unstable();
-        let sum = nanos.iter().copied().fold(0, u64::saturating_add);
-        let mean = Duration::from_nanos(sum.checked_div(nanos.len() as u64)?);
-        let percentile = |share| Duration::from_nanos(nanos[nanos.len() * share / 100]);
-        Some(Self { median: percentile(50), mean, p99: percentile(99) })
-    }
-}
-
-/// Joins the logs below `folder` into the recording `out`, and judges the run by the invariants and the history check of `case`.
-/// The nodes must have stopped, and `definition` and `case` must describe them.
+/// Joins the logs below `folder` into a run with the invariants and the history check of `case`. The nodes must have
+/// stopped, and `definition` and `case` must describe them.
 ///
 /// # Errors
-/// If a node still runs, a log is missing or damaged, or the recording cannot be written.
-pub fn merge(
-    definition: &dyn Definition,
-    case: &Case,
-    folder: &Path,
-    out: &Path,
-) -> Result<Merged, Error> {
-    let mut case = without_faults(case, CLIENTS);
-    let served = prepared(definition, &mut case.clone())?;
+/// If a node still runs, or a log is missing or damaged.
+pub fn merge(definition: &dyn Definition, case: &Case, folder: &Path) -> Result<Merged, Error> {
+    let served = prepared(definition, case)?;
     let nodes = served.set_up(case.nodes).map_err(Error)?.len() as u32;
-    let logs = NodeId::all(nodes).map(|node| read(folder, node));
-    let run = RealRun::of(logs.collect::<Result<_, _>>()?)?;
-    let clients = run.calls.iter().filter_map(|call| match call.entry.call {
-        Logged::Operation { id, .. } => Some(id.client.0),
-        _ => None,
-    });
-    case.clients.count = clients.max().unwrap_or(0);
-    (case.seed, case.expect, case.token) = (run.seed, Verdict::Pass, String::new());
-    let mut runner = Runner::new(definition, &case, &RunOptions::default())
-        .map_err(|error| Error(error.to_string()))?;
-    runner.dictate(run.turns(&*served)?);
-    let report = recording::write(out, Recorder::of(runner, &Source::default()))
-        .map_err(|error| Error(error.to_string()))?;
-    let syncs = run.calls.iter().filter_map(|call| match call.entry.call {
-        Logged::Synced { took_ns } => Some(took_ns),
-        _ => None,
-    });
-    Ok(Merged { report, sync: Delays::of(syncs.collect()), latency: Delays::of(run.latencies) })
-}
-
-/// A line of a log, with its place.
-struct Call {
-    node: NodeId,
-    life: usize,
-    entry: Entry,
-    /// Whether the process crashed after it.
-    is_fatal: bool,
-    at: SimTime,
-}
-
-/// The calls of a node, in order.
-fn read(cluster: &Path, node: NodeId) -> Result<VecDeque<Call>, Error> {
-    if !cluster.join(node.to_string()).is_dir() {
-        let cluster = cluster.display();
-        return Err(Error(format!(
-            "{cluster} has no folder {node}: copy it from the machine that ran {node}"
-        )));
-    }
-    let folder = Folder::lock(cluster, node)?;
-    let lives = calls::read(&folder.path)?;
-    let (mut calls, count) = (VecDeque::new(), lives.len());
-    for (life, mut entries) in lives.into_iter().enumerate() {
-        let is_valid = |entry: &Entry| match entry.call {
-            Logged::Start { .. } => false,
-            Logged::Operation { id, .. } => (1..=CLIENTS).contains(&id.client.0),
-            _ => true,
-        };
-        match entries.split_first().map(|(first, rest)| (&first.call, rest)) {
-            Some((Logged::Start { has_calls: false, .. }, _)) => {
-                return Err(Error(format!("{node} ran with `--no-log`, so its calls are unknown")));
-            }
-            Some((Logged::Start { format: calls::FORMAT, .. }, rest))
-                if rest.iter().all(is_valid) => {}
-            _ => {
-                let path = folder.path.display();
-                return Err(Error(format!(
-                    "log {life} in {path} is damaged, or of another version of Orrery"
-                )));
-            }
-        }
-        let has_ended = entries.pop_if(|entry| matches!(entry.call, Logged::End)).is_some();
-        let call = |entry| Call { node, life, entry, is_fatal: false, at: SimTime::ZERO };
-        calls.extend(entries.into_iter().map(call));
-        if let Some(last) = calls.back_mut() {
-            // To the node, an end and a later start are a crash and a restart.
-            last.is_fatal = !has_ended || life + 1 < count;
-        }
-    }
-    Ok(calls)
-}
-
-/// The calls of all nodes in one order.
-#[derive(Default)]
-struct RealRun {
-    seed: u64,
-    calls: Vec<Call>,
-    /// By node and restart count.
-    lives: BTreeMap<(NodeId, usize), Life>,
-    /// The time of each line of each log.
-    times: BTreeMap<(NodeId, usize), Vec<SimTime>>,
-    latencies: Vec<u64>,
-}
-
-impl RealRun {
-    fn of(mut logs: Vec<VecDeque<Call>>) -> Result<Self, Error> {
-        let mut run = Self::default();
-        let start = logs.iter().filter_map(|log| Some(log.front()?.entry.wall)).min().unwrap_or(0);
-        let mut earliest = 0;
-        while let Some(mut call) = run.take_next(&mut logs) {
-            let at = call.entry.wall.saturating_sub(start).max(earliest);
-            // A crash has the next nanosecond.
-            earliest = at.saturating_add(2);
-            call.at = SimTime::from_nanos(at.cast_unsigned());
-            run.add(call);
-        }
-        match logs.iter().find_map(VecDeque::front) {
-            Some(Call { node, .. }) => Err(Error(format!(
-                "{node} received a message that no log has sent: the logs are of different runs, or a power failure cut one short"
-            ))),
-            None => Ok(run),
-        }
-    }
-
-    /// The earliest call whose message, if it has one, is sent.
-    fn take_next(&self, logs: &mut [VecDeque<Call>]) -> Option<Call> {
-        let can_happen = |call: &Call| {
-            !matches!(call.entry.call, Logged::Message { .. }) || self.sent_at(call).is_some()
-        };
-        let ready = logs.iter_mut().filter(|log| log.front().is_some_and(can_happen));
-        ready.min_by_key(|log| log[0].entry.wall)?.pop_front()
-    }
-
-    fn sent_at(&self, call: &Call) -> Option<SimTime> {
-        let Logged::Message { from, origin, .. } = call.entry.call else { return None };
-        self.times.get(&(from, origin.life as usize))?.get(origin.line as usize).copied()
-    }
-
-    fn add(&mut self, call: Call) {
-        let Call { node, life, at, .. } = call;
-        self.latencies.extend(self.sent_at(&call).map(|sent| at.since(sent).as_nanos()));
-        self.times.entry((node, life)).or_default().push(at);
-        match call.entry.call {
-            Logged::Start { seed, journal, .. } => {
-                self.seed = seed;
-                self.lives.entry((node, life)).or_default().found = Position(journal);
-                if let Some(before) = life.checked_sub(1) {
-                    self.lives.entry((node, before)).or_default().left = Some(Position(journal));
-                }
-            }
-            Logged::Message { from, origin, .. } => {
-                let sender = self.lives.entry((from, origin.life as usize)).or_default();
-                sender.arrivals.insert((node, origin.number), at);
-            }
+    let logs = NodeId::all(nodes).map(|node| read(&*served, folder, node));
+    let (turns, latencies) = order(logs.collect::<Result<_, _>>()?)?;
+    let mut case = Case { expect: Verdict::Pass, token: String::new(), ..without_faults(case, 0) };
+    let mut syncs = vec![];
+    for turn in &turns {
+        match turn.input {
+            Input::Start { seed, .. } => case.seed = seed,
+            Input::Operation { id, .. } => case.clients.count = case.clients.count.max(id.client.0),
+            Input::Synced { took_ns } => syncs.push(Duration::from_nanos(took_ns)),
             _ => {}
         }
-        self.calls.push(call);
     }
+    let mut runner = Runner::new(definition, &case, &RunOptions::default())
+        .map_err(|error| Error(error.to_string()))?;
+    runner.dictate(turns);
+    Ok(Merged { runner, latencies, syncs })
+}
 
-    fn turns(&self, definition: &dyn Definition) -> Result<Vec<Turn<AnyProtocol>>, Error> {
-        let mut turns = vec![];
-        for &Call { node, life, ref entry, is_fatal, at } in &self.calls {
-            let input = match &entry.call {
-                Logged::Start { .. } => Input::Start(Arc::new(self.lives[&(node, life)].clone())),
-                Logged::Message { fingerprint, .. } => Input::Message(*fingerprint),
-                Logged::Timer(fingerprint) => Input::Timer(*fingerprint),
-                Logged::Synced { .. } => Input::Synced,
-                Logged::Operation { id, is_first, operation } => Input::Operation(
-                    *id,
-                    definition.operation(operation).map_err(Error)?,
-                    *is_first,
-                ),
-                Logged::Connection { peer, is_up } => Input::Connection(*peer, *is_up),
-                Logged::End => continue,
-            };
-            let (local, wall) =
-                (LocalTime::from_nanos(entry.local), WallTime::from_nanos(entry.wall));
-            let readings = Readings { local, wall };
-            turns.push(Turn { at, node, readings, input });
-            if is_fatal {
-                let at = at.saturating_add(Duration::from_nanos(1));
-                turns.push(Turn { at, node, readings, input: Input::Crash });
-            }
-        }
-        Ok(turns)
+/// The turns of a node, each with its restart count. They have no times yet.
+type Log = VecDeque<(u32, Turn)>;
+
+fn read(definition: &dyn Definition, cluster: &Path, node: NodeId) -> Result<Log, Error> {
+    if !cluster.join(node.to_string()).is_dir() {
+        return Err(Error(format!("the folder of {node} is missing: copy it from its machine")));
     }
+    let turn = |line: &[u8]| {
+        let (readings, input, payload): Entry = serde_json::from_slice(line).ok()?;
+        let operation = match input {
+            Input::Operation { id, .. } if !(1..=CLIENTS).contains(&id.client.0) => return None,
+            Input::Operation { .. } => Some(definition.operation(&payload).ok()?),
+            _ => None,
+        };
+        Some(Turn { at: SimTime::ZERO, node, readings, input, operation })
+    };
+    let folder = Folder::lock(cluster, node)?;
+    let (mut log, lives) = (Log::new(), folder.lives()?);
+    for life in 0..lives {
+        let path = folder.log(life);
+        let damaged = |line: usize| {
+            Error(format!("{}:{line} is damaged, or of another version of Orrery", path.display()))
+        };
+        let bytes = std::fs::read(&path).map_err(Error::of_file(&path))?;
+        let mut lines = bytes.split(|byte| *byte == b'\n');
+        // The handler of an unfinished last line never ran.
+        lines.next_back();
+        for (line, number) in lines.zip(1..) {
+            log.push_back((life, turn(line).ok_or_else(|| damaged(number))?));
+        }
+        let (_, last) = log.back().filter(|last| last.0 == life).ok_or_else(|| damaged(1))?;
+        // To the node, an end and a later start are a crash and a restart.
+        if !matches!(last.input, Input::End) || life + 1 < lives {
+            log.push_back((life, Turn { input: Input::Crash, ..last.clone() }));
+        }
+    }
+    Ok(log)
+}
+
+/// The turns of all nodes in one order, and the latencies of their messages.
+fn order(mut logs: Vec<Log>) -> Result<(Vec<Turn>, Vec<Duration>), Error> {
+    let (mut turns, mut latencies) = (Vec::<Turn>::new(), vec![]);
+    // The time of each line, by node and restart count.
+    let mut times = BTreeMap::<(NodeId, u32), Vec<SimTime>>::new();
+    while let Some(&(_, Turn { node, .. })) = logs.iter().find_map(Log::front) {
+        let sent_at = |from: Origin| times.get(&(from.node, from.life))?.get(from.line).copied();
+        let can_happen = |(_, turn): &(u32, Turn)| match turn.input {
+            Input::Message(from, _) => sent_at(from).is_some(),
+            _ => true,
+        };
+        let ready = logs.iter_mut().filter(|log| log.front().is_some_and(can_happen));
+        let earliest = ready.min_by_key(|log| log[0].1.readings.wall);
+        let Some((life, mut turn)) = earliest.and_then(Log::pop_front) else {
+            return Err(Error(format!(
+                "{node} received a message that no log has sent: the logs are of different runs, or a power failure cut one short"
+            )));
+        };
+        if let Some((first, last)) = turns.first().zip(turns.last()) {
+            let at = turn.readings.wall.as_nanos().saturating_sub(first.readings.wall.as_nanos());
+            turn.at = SimTime::from_nanos(at.max(0).cast_unsigned().max(last.at.as_nanos() + 1));
+        }
+        if let Input::Message(from, _) = turn.input {
+            latencies.extend(sent_at(from).map(|sent| turn.at.since(sent)));
+        }
+        times.entry((turn.node, life)).or_default().push(turn.at);
+        turns.push(turn);
+    }
+    Ok((turns, latencies))
 }

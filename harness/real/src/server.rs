@@ -1,388 +1,319 @@
 //! The thread that calls a node's handlers, and carries out their effects.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::io;
-use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, Write};
+use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc::{self, Receiver, SyncSender};
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
-use orrery_sim::alone::Surroundings;
+use orrery_harness::host::Host;
+use orrery_sim::alone::{Outside, Surroundings};
 use orrery_sim::erased::{AnyData, AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::journal::Change;
-use orrery_sim::real::{Call, Driver, Duties, Readings, Recovered, fingerprint};
-use orrery_sim::{Ending, LocalTime, Node, NodeId, OperationId, WallTime};
+use orrery_sim::real::{Call, Driver, Input, Origin, Readings, fingerprint};
+use orrery_sim::{LocalTime, Node, NodeId, OperationId, Position, WallTime};
 use serde_json::value::RawValue;
+use serde_json::{Value as Json, json};
 
-use crate::calls::{self, Entry, Log, Logged, Origin};
-use crate::disk::Disk;
-use crate::folder::{CLIENTS, Folder};
+use crate::folder::{CLIENTS, Entry, Folder, replace};
 use crate::journal::{Journal, Record};
-use crate::peers::{Link, Network};
+use crate::network::{Link, Network, listen};
 use crate::wire::{Request, Response, SILENCE};
-use crate::{Error, Service, listener};
+use crate::{Error, Service};
 
-/// The number of inputs that may wait for the node. Their senders wait beyond that.
+/// The number of events that may wait for the node. Their senders wait beyond that.
 const INBOX: usize = 16;
-/// A node takes no input while more effects and syncs than this wait for its disk.
+/// A node takes no event while more effects and syncs than this wait for its disk.
 const BACKLOG: usize = 1_000;
-/// A warning is not repeated until so many others have been given.
-const WARNINGS: usize = 100;
 
 /// What other threads tell the node.
-pub(crate) enum Input {
-    Connected(NodeId, Link),
-    Disconnected {
-        peer: NodeId,
-        serial: u64,
-    },
-    Message {
-        peer: NodeId,
-        serial: u64,
-        origin: Origin,
-        message: AnyMessage,
-    },
-    Request(Request, SyncSender<Response>),
+pub(crate) enum Event {
+    Connection(NodeId, Option<Link>),
+    Message(Origin, AnyMessage),
+    Request(Request, Sender<Response>),
     /// The client of this operation waits no longer.
     Forget(OperationId),
-    Warning(String),
-    /// The disk has answered.
     Wake,
     End,
 }
 
-/// A node that has its folder and its port, and has not started.
-pub struct Server {
-    service: Service,
-    peers: Vec<SocketAddr>,
-    folder: Folder,
-    journal: (Journal, Recovered<AnyData>),
-    listener: TcpListener,
-    network: Arc<Network>,
-    inbox: Receiver<Input>,
-}
+/// When a sync began, and its changes.
+type Sync = (Instant, Vec<Change<Record>>);
+type Synced = Result<Instant, Error>;
 
-impl Server {
-    /// Locks the node's folder, reads its journal and listens on its address.
+impl Service {
+    /// Runs one node. If it `is_attached`, it ends with standard input.
     ///
     /// # Errors
-    /// If one of these fails.
-    pub fn open(
-        service: Service,
+    /// Those of [`serve`](crate::serve).
+    pub fn serve(
+        &self,
         node: NodeId,
         peers: &[SocketAddr],
         folder: &Path,
-    ) -> Result<Self, Error> {
-        let nodes = service.nodes();
-        let Some(address) = peers.get(node.index()).filter(|_| peers.len() == nodes as usize)
-        else {
-            let count = peers.len();
-            return Err(Error(format!(
-                "{node} is not among n1 to n{nodes}, which have {count} addresses"
-            )));
+        is_attached: bool,
+    ) -> Result<(), Error> {
+        let Some((&address, _)) = peers.iter().zip(&self.configs).nth(node.index()) else {
+            return Err(Error(format!("{node} is not among n1 to n{}", self.nodes())));
         };
-        let folder = Folder::lock(folder, node)?;
-        let listener = TcpListener::bind(address).map_err(|error| match error.kind() {
-            io::ErrorKind::AddrInUse => Error(format!(
-                "{node} cannot listen on {address}: the port is taken. Stop the program that has it, or choose other ports"
-            )),
-            _ => Error(format!("{node} cannot listen on {address}: {error}")),
-        })?;
-        let path = folder.path.join("journal");
-        let (journal, Recovered { records, position }, torn) = Journal::open(&path)?;
-        let records = records.iter().map(|record| (service.codec.decode_record)(record.get()));
-        let records = records.collect::<Result<_, _>>().map_err(|error| {
-            Error(format!("{} was written by another protocol: {error}", path.display()))
-        })?;
-        let (sender, inbox) = mpsc::sync_channel(INBOX);
-        if 0 < torn {
-            let cut = format!("cut {torn} bytes off the journal: no sync had covered them");
-            let _ = sender.send(Input::Warning(cut));
-        }
+        let (folder, listener) = (Folder::lock(folder, node)?, listen(address)?);
+        let ((inbox, events), (disk, syncs)) = (mpsc::sync_channel(INBOX), mpsc::channel());
         let network = Arc::new(Network {
             node,
-            nodes,
-            cluster: fingerprint(&(service.identity, peers)),
-            codec: service.codec,
-            inbox: sender,
-            connections: AtomicU64::new(0),
-            has_ended: AtomicBool::new(false),
+            cluster: fingerprint(&(self.identity, peers)),
+            codec: self.codec,
+            inbox,
+            peers: peers.iter().map(|_| Mutex::default()).collect(),
+            warned: Mutex::default(),
+            has_ended: false.into(),
         });
-        let journal = (journal, Recovered { records, position });
-        Ok(Self { service, peers: peers.into(), folder, journal, listener, network, inbox })
-    }
-
-    /// A function that makes [`run`](Self::run) return.
-    pub fn ender(&self) -> impl FnOnce() + Send + use<> {
-        let inbox = self.network.inbox.clone();
-        move || drop(inbox.send(Input::End))
-    }
-
-    /// Starts the node, and runs it.
-    ///
-    /// # Errors
-    /// If its disk fails, or it stops or panics.
-    pub fn run(self, logs_calls: bool, warn: &mut dyn FnMut(&str)) -> Result<(), Error> {
-        let (network, address) = (Arc::clone(&self.network), self.peers[self.network.node.index()]);
-        let result =
-            catch_unwind(AssertUnwindSafe(|| Running::start(self, logs_calls, warn)?.run()));
+        let (server, journal) = Server::start(self, &folder, &network, disk)?;
+        for (peer, &address) in NodeId::all(node.0 - 1).zip(peers) {
+            let network = Arc::clone(&network);
+            thread::spawn(move || network.dial(peer, address));
+        }
+        let (accepting, ending) = (Arc::clone(&network), Arc::clone(&network));
+        thread::spawn(move || accepting.accept(&listener));
+        if is_attached {
+            thread::spawn(move || {
+                let _ = io::copy(&mut io::stdin(), &mut io::sink());
+                ending.tell(Event::End)
+            });
+        }
+        let process = std::process::id();
+        let _ = writeln!(
+            io::stdout(),
+            "{node} listens on {address} as process {process}, with no authentication"
+        );
+        // The scope waits for the last write, so that the next user of the folder meets none.
+        let result = thread::scope(|scope| {
+            let ((done, synced), network) = (mpsc::channel(), &*network);
+            scope.spawn(move || write(journal, &syncs, &done, network));
+            std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| server.run(&events, &synced)))
+        });
         network.has_ended.store(true, Ordering::Relaxed);
         // The listener's thread sees the end when it accepts.
         let _ = TcpStream::connect_timeout(&address, SILENCE);
-        result.unwrap_or_else(|_| Err(Error(format!("{} panicked", network.node))))
+        result.unwrap_or_else(|_| Err(Error(format!("{node} panicked"))))
+    }
+
+    fn host(&self) -> Option<&dyn Host> {
+        self.definition.as_ref()?.host()
+    }
+}
+
+/// Waits for the disk, so that handlers go on during a sync. One write serves all syncs that wait.
+fn write(mut journal: Journal, syncs: &Receiver<Sync>, done: &Sender<Synced>, network: &Network) {
+    let mut result = Ok(());
+    while let Ok(first) = syncs.recv() {
+        let (starts, changes): (Vec<_>, Vec<_>) =
+            [first].into_iter().chain(syncs.try_iter()).unzip();
+        let commit = |()| journal.commit(&changes.concat()).map_err(Error::of_file(&journal.path));
+        result = result.and_then(commit);
+        for start in starts {
+            let _ = done.send(result.clone().map(|()| start));
+        }
+        // If the inbox is full, the node is awake.
+        let _ = network.inbox.try_send(Event::Wake);
     }
 }
 
 /// The machine's clocks. The monotonic one starts at the reading of the wall clock, so that it continues after a restart.
-struct Clocks {
-    started: Instant,
-    base: i64,
+fn readings() -> Readings {
+    static FIRST: std::sync::OnceLock<(Duration, Instant)> = std::sync::OnceLock::new();
+    let wall = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
+    let (base, started) = *FIRST.get_or_init(|| (wall, Instant::now()));
+    let [local, wall] = [base + started.elapsed(), wall].map(|time| time.as_nanos() as i64);
+    Readings { local: LocalTime::from_nanos(local), wall: WallTime::from_nanos(wall) }
 }
 
-impl Clocks {
-    fn new() -> Self {
-        Self { started: Instant::now(), base: Self::wall() }
-    }
-
-    fn wall() -> i64 {
-        SystemTime::UNIX_EPOCH.elapsed().map_or(0, nanos)
-    }
-
-    fn local(&self) -> LocalTime {
-        LocalTime::from_nanos(self.base.saturating_add(nanos(self.started.elapsed())))
-    }
-
-    fn stamp(&self, call: Logged) -> (Entry, Readings) {
-        let (local, wall) = (self.local(), Self::wall());
-        let readings = Readings { local, wall: WallTime::from_nanos(wall) };
-        (Entry { local: local.as_nanos(), wall, call }, readings)
-    }
+fn line(entry: &Entry) -> Vec<u8> {
+    (serde_json::to_string(entry).expect("its keys are text") + "\n").into_bytes()
 }
 
-fn nanos(duration: Duration) -> i64 {
-    duration.as_nanos().try_into().unwrap_or(i64::MAX)
-}
-
-struct Running<'w> {
-    node: NodeId,
-    service: Service,
-    /// It is dropped before the lock of the folder.
-    disk: Disk,
-    folder: Folder,
+struct Server<'s> {
+    service: &'s Service,
+    folder: &'s Folder,
+    network: &'s Network,
     driver: Driver<AnyNode>,
-    clocks: Clocks,
-    log: Log,
-    inbox: Receiver<Input>,
+    disk: Sender<Sync>,
+    log: File,
+    /// The last line of the log, and the last message.
+    last: Origin,
     links: BTreeMap<NodeId, Link>,
-    /// The number of messages to each node since the start.
-    sent: BTreeMap<NodeId, u64>,
-    to_self: VecDeque<(Origin, AnyMessage)>,
-    clients: BTreeMap<OperationId, SyncSender<Response>>,
-    warned: BTreeSet<String>,
-    warn: &'w mut dyn FnMut(&str),
+    to_self: Vec<Event>,
+    clients: BTreeMap<OperationId, Sender<Response>>,
 }
 
-impl<'w> Running<'w> {
+impl<'s> Server<'s> {
     fn start(
-        server: Server,
-        has_calls: bool,
-        warn: &'w mut dyn FnMut(&str),
-    ) -> Result<Self, Error> {
-        let Server { service, peers, folder, journal: (journal, found), listener, network, inbox } =
-            server;
-        let (node, clocks, seed) = (network.node, Clocks::new(), service.seed);
-        let start =
-            Logged::Start { format: calls::FORMAT, seed, journal: found.position.0, has_calls };
-        let (entry, readings) = clocks.stamp(start);
-        let log = Log::begin(&folder.path, &entry)?;
-        let config = service.config(node).expect("`open` has checked the node");
-        let surroundings = Surroundings::new(network.nodes, service.topology, service.bugs.clone());
-        let (driver, duties) =
-            Driver::start((node, log.life), config, (surroundings, seed), found, readings);
-        let disk = Disk::start(journal, network.inbox.clone());
-        for (peer, address) in NodeId::all(node.0 - 1).zip(peers) {
-            let network = Arc::clone(&network);
-            thread::spawn(move || network.dial(peer, address));
+        service: &'s Service,
+        folder: &'s Folder,
+        network: &'s Network,
+        disk: Sender<Sync>,
+    ) -> Result<(Self, Journal), Error> {
+        let (node, life, path) = (network.node, folder.lives()?, folder.path.join("journal"));
+        let (journal, records, torn) = Journal::open(&path).map_err(Error::of_file(&path))?;
+        if 0 < torn {
+            let _ = writeln!(io::stderr(), "{node}: cut {torn} unsynced bytes off the journal");
         }
-        thread::spawn(move || listener::accept(&listener, &network));
-        let mut running = Self {
-            node,
-            service,
-            disk,
-            folder,
-            driver,
-            clocks,
-            log,
-            inbox,
-            links: BTreeMap::new(),
-            sent: BTreeMap::new(),
-            to_self: VecDeque::new(),
-            clients: BTreeMap::new(),
-            warned: BTreeSet::new(),
-            warn,
-        };
-        running.carry_out(duties)?;
-        Ok(running)
+        let records = records.iter().map(|record| (service.codec.decode_record)(record.get()));
+        let records = records.collect::<Result<_, _>>().map_err(|error| {
+            Error(format!("{} was written by another protocol: {error}", path.display()))
+        })?;
+        let (now, path, seed) = (readings(), folder.log(life), service.seed);
+        // The first line is durable, because the restart count depends on it.
+        let start = line(&(now, Input::Start { seed, journal: journal.position }, Json::Null));
+        let log = replace(&path, &start).map_err(Error::of_file(&path))?;
+        service.host().inspect(|host| host.serve());
+        let (driver, outside) = Driver::start(
+            (node, life, service.configs[node.index()].clone()),
+            (Surroundings::new(service.nodes(), service.topology, service.bugs.clone()), seed),
+            (records, Position(journal.position)),
+            now,
+        );
+        let last = Origin { node, life, line: 0, number: 0 };
+        let (links, to_self, clients) = Default::default();
+        let mut server =
+            Self { service, folder, network, driver, disk, log, last, links, to_self, clients };
+        server.carry_out(outside)?;
+        Ok((server, journal))
     }
 
     /// Takes the sources of events in turns, so that none starves another.
-    fn run(&mut self) -> Result<(), Error> {
+    fn run(mut self, events: &Receiver<Event>, synced: &Receiver<Synced>) -> Result<(), Error> {
         loop {
-            let ended = self.disk.ended(BACKLOG < self.driver.backlog())?;
-            if let Some((took, call)) = ended.zip(self.driver.synced()) {
-                self.call(Logged::Synced { took_ns: nanos(took).cast_unsigned() }, call)?;
-                if BACKLOG < self.driver.backlog() {
-                    continue;
-                }
+            let is_behind = BACKLOG < self.driver.backlog();
+            let sync = if is_behind { synced.recv().ok() } else { synced.try_recv().ok() };
+            let sync = sync.transpose()?.zip(self.driver.lone().next_synced());
+            if let Some((began, position)) = sync {
+                let took_ns = began.elapsed().as_nanos() as u64;
+                self.call(Input::Synced { took_ns }, Json::Null, Call::Synced(position))?;
             }
-            let now = self.clocks.local();
+            if is_behind {
+                continue;
+            }
+            let now = readings().local;
             if let Some((timer, _)) = self.driver.next_timer().filter(|(_, due)| *due <= now) {
-                self.call(Logged::Timer(fingerprint(timer)), Call::Timer(timer.clone()))?;
+                self.call(
+                    Input::Timer(fingerprint(timer)),
+                    Json::Null,
+                    Call::Timer(timer.clone()),
+                )?;
             }
-            if let Some((origin, message)) = self.to_self.pop_front() {
-                self.deliver(self.node, origin, message)?;
+            for message in std::mem::take(&mut self.to_self) {
+                self.take(message)?;
             }
             let wait = match self.driver.next_timer() {
-                _ if ended.is_some() || !self.to_self.is_empty() => Duration::ZERO,
-                Some((_, due)) => Duration::from_nanos(due.since(self.clocks.local()).as_nanos()),
+                _ if sync.is_some() || !self.to_self.is_empty() => Duration::ZERO,
+                Some((_, due)) => Duration::from_nanos(due.since(readings().local).as_nanos()),
                 None => Duration::MAX,
             };
-            match self.inbox.recv_timeout(wait) {
-                Ok(Input::End) => return self.log.write(&self.clocks.stamp(Logged::End).0),
-                Ok(input) => self.take(input)?,
-                Err(_) => {}
+            match events.recv_timeout(wait) {
+                Ok(Event::End) => return self.log(Input::End, Json::Null).map(drop),
+                event => self.take(event.unwrap_or(Event::Wake))?,
             }
         }
     }
 
-    fn take(&mut self, input: Input) -> Result<(), Error> {
-        let is_current =
-            |peer, serial| self.links.get(&peer).is_some_and(|link| link.serial == serial);
-        match input {
-            Input::Connected(peer, link) => {
-                if self.links.remove(&peer).is_some() {
-                    self.connection(peer, false)?;
-                }
-                self.links.insert(peer, link);
-                self.connection(peer, true)?;
-            }
-            Input::Disconnected { peer, serial } if is_current(peer, serial) => {
+    fn take(&mut self, event: Event) -> Result<(), Error> {
+        match event {
+            Event::Connection(peer, link) => {
+                let is_up = link.is_some();
                 self.links.remove(&peer);
-                self.connection(peer, false)?;
+                self.links.extend(link.map(|link| (peer, link)));
+                let input = Input::Connection { peer, is_up };
+                self.call(input, Json::Null, Call::Connection { peer, is_up })?;
             }
-            Input::Message { peer, serial, origin, message } if is_current(peer, serial) => {
-                self.deliver(peer, origin, message)?;
+            Event::Message(origin, message) => {
+                let input = Input::Message(origin, fingerprint(&message));
+                self.call(input, Json::Null, Call::Message(origin.node, message))?;
             }
-            Input::Request(request, respond) => self.request(request, respond)?,
-            Input::Forget(operation) => drop(self.clients.remove(&operation)),
-            Input::Warning(warning) => self.warn(warning),
-            Input::Disconnected { .. } | Input::Message { .. } | Input::Wake | Input::End => {}
+            Event::Request(request, respond) => self.request(request, respond)?,
+            Event::Forget(operation) => drop(self.clients.remove(&operation)),
+            Event::Wake | Event::End => {}
         }
         Ok(())
     }
 
-    fn warn(&mut self, warning: String) {
-        if WARNINGS <= self.warned.len() {
-            self.warned.clear();
-        }
-        if !self.warned.contains(&warning) {
-            (self.warn)(&warning);
-            self.warned.insert(warning);
-        }
-    }
-
-    fn connection(&mut self, peer: NodeId, is_up: bool) -> Result<(), Error> {
-        self.call(Logged::Connection { peer, is_up }, Call::Connection { peer, is_up })
-    }
-
-    fn deliver(&mut self, from: NodeId, origin: Origin, message: AnyMessage) -> Result<(), Error> {
-        let logged = Logged::Message { from, origin, fingerprint: fingerprint(&message) };
-        self.call(logged, Call::Message(from, message))
-    }
-
-    fn request(&mut self, request: Request, respond: SyncSender<Response>) -> Result<(), Error> {
-        let no_id =
-            || Response::Refused(format!("a cluster has only the clients c1 to c{CLIENTS}"));
+    fn request(&mut self, request: Request, respond: Sender<Response>) -> Result<(), Error> {
+        let (process, nodes) = (std::process::id(), self.service.nodes());
         let response = match request {
-            Request::Register => self
-                .folder
-                .next_client(self.service.nodes())?
-                .map_or_else(no_id, Response::Registered),
-            Request::Status => self.driver.node().map_or(Response::Silent, |node| {
-                Response::Status { role: node.role().into(), epoch: node.epoch() }
+            Request::NewId => Response::Id(self.folder.next_client(self.last.node, nodes)?),
+            Request::Status => Response::Status(match self.node()?.role() {
+                "" => format!("process {process}"),
+                role => format!("process {process}  {role} in epoch {}", self.node()?.epoch()),
             }),
-            Request::Invoke { id, .. } if !(1..=CLIENTS).contains(&id.client.0) => no_id(),
+            Request::Invoke { id, .. } if !(1..=CLIENTS).contains(&id.client.0) => {
+                Response::Refused(format!("a cluster has only the clients c1 to c{CLIENTS}"))
+            }
             Request::Invoke { id, is_first, operation, .. } => {
                 match (self.service.operation)(&operation) {
                     Err(problem) => Response::Refused(problem),
                     Ok(payload) => {
                         self.clients.insert(id, respond);
-                        let logged = Logged::Operation { id, is_first, operation };
-                        return self.call(logged, Call::Operation { id, payload, is_first });
+                        let call = Call::Operation { id, payload, is_first };
+                        return self.call(Input::Operation { id, is_first }, operation, call);
                     }
                 }
             }
         };
         // The client may be gone.
-        let _ = respond.try_send(response);
+        let _ = respond.send(response);
         Ok(())
     }
 
-    fn call(&mut self, logged: Logged, call: Call<AnyProtocol>) -> Result<(), Error> {
-        let (entry, readings) = self.clocks.stamp(logged);
-        self.log.write(&entry)?;
-        let duties = self.driver.call(call, readings);
-        self.carry_out(duties)
+    fn node(&self) -> Result<&AnyNode, Error> {
+        self.driver.lone().node().ok_or_else(|| Error(format!("{} stopped itself", self.last.node)))
     }
 
-    fn carry_out(&mut self, Duties { outside, syncs }: Duties<AnyProtocol>) -> Result<(), Error> {
-        for changes in syncs {
+    fn log(&mut self, input: Input, payload: Json) -> Result<Readings, Error> {
+        let now = readings();
+        self.last.line += 1;
+        let written = self.log.write_all(&line(&(now, input, payload)));
+        written.map(|()| now).map_err(Error::of_file(&self.folder.log(self.last.life)))
+    }
+
+    fn call(&mut self, input: Input, payload: Json, call: Call<AnyProtocol>) -> Result<(), Error> {
+        let now = self.log(input, payload)?;
+        let outside = self.driver.call(call, now);
+        self.carry_out(outside)
+    }
+
+    fn carry_out(&mut self, outside: Outside<AnyProtocol>) -> Result<(), Error> {
+        while let Some(changes) = self.driver.take_sync() {
             let changes = changes.into_iter().map(|change| self.encode(change));
-            let changes = changes.collect::<Result<_, _>>()?;
-            self.disk.sync(changes);
+            let _ = self.disk.send((Instant::now(), changes.collect::<Result<_, _>>()?));
         }
-        for (to, message) in outside.sent {
-            self.send(to, message)?;
-        }
+        outside.sent.into_iter().try_for_each(|(to, message)| self.send(to, message))?;
         for (operation, ending) in outside.answers {
             let Some(respond) = self.clients.remove(&operation) else { continue };
-            let _ = respond.try_send(match ending {
-                Ending::Ok(output) => Response::Ok(serde_json::to_value(&output).map_err(unfit)?),
-                Ending::Fail => Response::Fail,
-                Ending::Unknown => Response::Unknown,
-                Ending::Elsewhere(hint) => Response::Elsewhere(hint),
-                Ending::HandedOver(hint) => Response::HandedOver(hint),
-            });
+            let in_json = serde_json::to_value(ending).and_then(serde_json::from_value);
+            let _ = respond.send(Response::Ended(in_json.map_err(unfit)?));
         }
-        let node =
-            self.driver.node().ok_or_else(|| Error(format!("{} stopped itself", self.node)))?;
-        self.service.breach(node).map_or(Ok(()), |breach| Err(Error(breach)))
+        let node = self.node()?;
+        self.service.host().and_then(|host| host.breach(node)).map(Error).map_or(Ok(()), Err)
     }
 
     fn send(&mut self, to: NodeId, message: AnyMessage) -> Result<(), Error> {
-        let (from, nodes) = (self.node, self.service.nodes());
+        let (from, nodes) = (self.last.node, self.service.nodes());
         if nodes as usize <= to.index() {
-            return Err(Error(format!(
-                "{from} sent to {to}: the cluster has the nodes n1 to n{nodes}"
-            )));
+            return Err(Error(format!("{from} sent to {to}, but the nodes are n1 to n{nodes}")));
         }
         if !self.service.topology.links(from, to, nodes) {
             return Ok(());
         }
-        let number = self.sent.entry(to).or_default();
-        *number += 1;
-        let origin = Origin { life: self.log.life, line: self.log.line, number: *number };
+        self.last.number += 1;
         if to == from {
-            self.to_self.push_back((origin, message));
+            self.to_self.push(Event::Message(self.last, message));
         } else if let Some(link) = self.links.get(&to) {
             let text = (self.service.codec.encode_message)(&message).map_err(unfit)?;
-            if let Err(problem) = link.send(origin, &text) {
-                self.warn(format!("closed the connection with {to}: {problem}"));
-            }
+            self.network.warn(to, link.send(format!("{}\n{text}", json!(self.last))));
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
-use orrery_sim::{ClientId, NodeId, OperationId};
+use orrery_sim::{ClientId, Ending, NodeId, OperationId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
@@ -17,57 +17,28 @@ pub(crate) const NODE_FRAME: usize = 16 << 20;
 pub(crate) const CLIENT_FRAME: usize = 128 << 10;
 /// A peer that is silent for so long is gone.
 pub(crate) const SILENCE: Duration = Duration::from_secs(5);
+/// The version of Orrery, and of these frames.
+pub(crate) const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+wire1");
 
-/// The version of these frames, and of Orrery.
-pub(crate) fn version() -> String {
-    format!("{}+wire1", env!("CARGO_PKG_VERSION"))
-}
-
-#[derive(Serialize, Deserialize)]
-pub(crate) struct Hello {
-    pub orrery: String,
-    /// Absent for a client.
-    pub peer: Option<Peer>,
-}
+/// The sender's version. A client is no peer.
+pub(crate) type Hello = (String, Option<Peer>);
+/// A node, and a digest of what the nodes of its cluster agree on.
+pub(crate) type Peer = (NodeId, u64);
 
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Peer {
-    pub node: NodeId,
-    /// A digest of what the nodes of one cluster agree on.
-    pub cluster: u64,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
 pub(crate) enum Request {
-    /// Asks for a new id.
-    Register,
+    NewId,
     Status,
-    Invoke {
-        id: OperationId,
-        is_first: bool,
-        operation: Json,
-        timeout_ms: u64,
-    },
+    Invoke { id: OperationId, is_first: bool, operation: Json, timeout: Duration },
 }
 
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Serialize, Deserialize)]
 pub(crate) enum Response {
     Welcome,
     Refused(String),
-    Registered(ClientId),
-    Status {
-        role: String,
-        epoch: u64,
-    },
-    Ok(Json),
-    Fail,
-    Unknown,
-    Elsewhere(Option<NodeId>),
-    HandedOver(Option<NodeId>),
-    /// The node has not answered in time.
-    Silent,
+    Id(ClientId),
+    Status(String),
+    Ended(Ending<Json>),
 }
 
 pub(crate) fn frame(content: &[u8]) -> Vec<u8> {
@@ -84,9 +55,7 @@ pub(crate) fn read(from: &mut impl Read, limit: usize) -> io::Result<Vec<u8>> {
     from.read_exact(&mut length)?;
     let length = u32::from_be_bytes(length);
     if limit < length as usize {
-        return Err(malformed(format!(
-            "a frame has {length} bytes, and at most {limit} are allowed"
-        )));
+        return Err(malformed(format!("a frame has {length} bytes, but at most {limit} fit")));
     }
     let mut content = vec![];
     if from.take(length.into()).read_to_end(&mut content)? < length as usize {
@@ -112,14 +81,10 @@ pub(crate) fn tune(socket: &TcpStream, timeout: Duration) -> io::Result<()> {
 }
 
 /// Connects to a node and greets it. A refusal is an error of the kind `InvalidData`.
-pub(crate) fn connect(
-    to: SocketAddr,
-    peer: Option<Peer>,
-    timeout: Duration,
-) -> io::Result<TcpStream> {
-    let socket = TcpStream::connect_timeout(&to, timeout)?;
-    tune(&socket, timeout)?;
-    send(&socket, &Hello { orrery: version(), peer })?;
+pub(crate) fn connect(to: SocketAddr, peer: Option<Peer>, wait: Duration) -> io::Result<TcpStream> {
+    let socket = TcpStream::connect_timeout(&to, wait)?;
+    tune(&socket, wait)?;
+    send(&socket, &(VERSION, peer))?;
     match receive(&socket, CLIENT_FRAME)? {
         Response::Welcome => Ok(socket),
         Response::Refused(reason) => Err(malformed(reason)),

@@ -1,11 +1,11 @@
 //! A lone node with real clocks and random draws, for a caller that gives it real sockets and a real disk.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use crate::buggify::Places;
+use serde::{Deserialize, Serialize};
+
 use crate::clock::WallClock;
-use crate::context::{Context, Counted, Effect, Effects};
+use crate::context::{Context, Effect};
 use crate::id::NodeId;
 use crate::journal::{Change, Journal, Position};
 use crate::node::{Node, Protocol, Start};
@@ -14,12 +14,10 @@ use crate::time::{LocalTime, SimTime, WallTime};
 use crate::wall::Wall;
 use crate::world::calls::Call;
 
-use super::{LoneNode, Outside, Surroundings};
-
-type TimerOf<N> = <<N as Node>::Protocol as Protocol>::Timer;
+use super::{Choices, LoneNode, Outside, Surroundings};
 
 /// What a node's clocks show during one call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Readings {
     /// The monotonic clock.
     pub local: LocalTime,
@@ -35,78 +33,51 @@ impl Readings {
     }
 }
 
-/// What a disk contains when its node starts.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Recovered<R> {
-    /// The records, oldest first.
-    pub records: Vec<R>,
-    /// The number of changes that led to them.
-    pub position: Position,
-}
-
-/// What the caller must do after a call.
-#[derive(Debug)]
-pub struct Duties<P: Protocol> {
-    /// The messages, notes and answers that no sync holds back.
-    pub outside: Outside<P>,
-    /// For each new sync, the changes that no earlier one covers. [`Call::Synced`] answers the syncs in this order.
-    pub syncs: Vec<Vec<Change<P::Record>>>,
-}
-
 /// One life of a node, from a start to a crash. It draws what the same node draws in a world with the same seed.
-#[derive(Debug)]
 pub struct Driver<N: Node> {
     lone: LoneNode<N>,
     surroundings: Surroundings,
     stream: Stream,
-    walls: Vec<Wall>,
-    deadlines: BTreeMap<TimerOf<N>, LocalTime>,
-    /// The last position that a sync in the duties has covered.
-    handed: Position,
+    deadlines: BTreeMap<<N::Protocol as Protocol>::Timer, LocalTime>,
+    /// How many of the open syncs the caller has taken.
+    taken: usize,
 }
 
-impl<N: Node> Driver<N> {
-    /// Starts a node for the time after `incarnation` earlier starts.
+impl<P: Protocol, N: Node<Protocol = P>> Driver<N> {
+    /// Starts a node after `incarnation` earlier starts, with the records of its disk and their position.
     pub fn start(
-        (id, incarnation): (NodeId, u32),
-        config: <N::Protocol as Protocol>::Config,
+        (id, incarnation, config): (NodeId, u32, P::Config),
         (surroundings, seed): (Surroundings, u64),
-        disk: Recovered<<N::Protocol as Protocol>::Record>,
+        (records, issued): (Vec<P::Record>, Position),
         readings: Readings,
-    ) -> (Self, Duties<N::Protocol>) {
-        let handed = disk.position;
-        let journal = Journal::recovered(disk.records, disk.position);
-        let walls = NodeId::all(surroundings.node_count);
-        let mut driver = Self {
-            lone: LoneNode { incarnation, journal, issued: handed, ..LoneNode::new(id, config) },
-            walls: walls.map(|node| readings.wall_at(node, SimTime::ZERO)).collect(),
-            surroundings: Surroundings {
-                randomness: RefCell::new(Randomness::new(seed)),
-                ..surroundings
-            },
-            stream: Stream::new(StreamId::new(Domain::Node, id.0, incarnation)),
-            deadlines: BTreeMap::new(),
-            handed,
-        };
-        let (node, effects) = driver.run(readings, false, |start, ctx| N::on_start(start, ctx));
-        driver.lone.node = Some(node);
-        let duties = driver.settle(effects, Outside::default(), 0);
-        (driver, duties)
+    ) -> (Self, Outside<P>) {
+        surroundings.randomness.replace(Randomness::new(seed));
+        let journal = Journal::recovered(records, issued);
+        let lone = LoneNode { incarnation, journal, issued, ..LoneNode::new(id, config) };
+        let stream = Stream::new(StreamId::new(Domain::Node, id.0, incarnation));
+        let mut driver = Self { lone, surroundings, stream, deadlines: BTreeMap::new(), taken: 0 };
+        let outside = driver.run(readings, false, Outside::default(), N::on_start);
+        (driver, outside)
     }
 
-    /// The node's state; `None` once it has stopped itself.
-    pub const fn node(&self) -> Option<&N> {
-        self.lone.node()
+    /// The node with its journal.
+    pub const fn lone(&self) -> &LoneNode<N> {
+        &self.lone
     }
 
     /// The timer that is due first, with its deadline.
-    pub fn next_timer(&self) -> Option<(&TimerOf<N>, LocalTime)> {
+    pub fn next_timer(&self) -> Option<(&P::Timer, LocalTime)> {
         self.deadlines.iter().map(|(timer, due)| (timer, *due)).min_by_key(|(_, due)| *due)
     }
 
-    /// The call that answers the oldest open sync, if there is one.
-    pub fn synced(&self) -> Option<Call<N::Protocol>> {
-        self.lone.next_synced().map(Call::Synced)
+    /// Takes the next new sync: the changes that no earlier one covers. [`Call::Synced`] answers the syncs in this order.
+    pub fn take_sync(&mut self) -> Option<Vec<Change<P::Record>>> {
+        let LoneNode { journal, asked, .. } = &self.lone;
+        let covered = |sync| Some((asked.get(sync)?.through.0 - journal.durable().0) as usize);
+        let first = self.taken.checked_sub(1).and_then(covered).unwrap_or(0);
+        let changes = journal.unsynced().take(covered(self.taken)?).skip(first);
+        self.taken += 1;
+        Some(changes.cloned().collect())
     }
 
     /// The number of effects and syncs that wait for the disk.
@@ -114,83 +85,45 @@ impl<N: Node> Driver<N> {
         self.lone.outbox.len() + self.lone.asked.len()
     }
 
-    /// Calls a handler.
-    pub fn call(&mut self, call: Call<N::Protocol>, readings: Readings) -> Duties<N::Protocol> {
+    /// Calls a handler, and returns the effects that no sync holds back.
+    pub fn call(&mut self, call: Call<P>, readings: Readings) -> Outside<P> {
         let mut outside = Outside::default();
-        let mut open = self.lone.asked.len();
         if let Call::Timer(timer) = &call {
             self.deadlines.remove(timer);
             self.lone.timers.retain(|armed| armed != timer);
         }
         if matches!(call, Call::Synced(_)) && self.lone.answer_sync(&mut outside).is_some() {
-            open -= 1;
+            self.taken -= 1;
         }
-        let Some(mut node) = self.lone.node.take() else {
-            return Duties { outside, syncs: vec![] };
-        };
-        let is_first = call.is_first_attempt();
-        let ((), effects) = self.run(readings, is_first, |_, ctx| node.on_call(call, ctx));
-        self.lone.node = Some(node);
-        self.settle(effects, outside, open)
+        let Some(mut node) = self.lone.node.take() else { return outside };
+        self.run(readings, call.is_first_attempt(), outside, |_, ctx| {
+            node.on_call(call, ctx);
+            node
+        })
     }
 
-    fn run<T>(
+    fn run(
         &mut self,
         readings: Readings,
-        is_first_attempt: bool,
-        handler: impl FnOnce(Start<'_, N::Protocol>, &mut Context<'_, N::Protocol>) -> T,
-    ) -> (T, Vec<Effect<N::Protocol>>) {
-        let LoneNode { id, config, incarnation, journal, issued, .. } = &mut self.lone;
-        self.walls[id.index()] = readings.wall_at(*id, SimTime::ZERO);
-        let mut effects = Vec::new();
-        let mut ctx = Context {
-            id: *id,
-            node_count: self.surroundings.node_count,
-            topology: self.surroundings.topology,
-            now: readings.local,
-            true_now: SimTime::ZERO,
-            walls: &self.walls,
-            counted: Counted::default(),
-            written: *issued,
-            is_first_attempt,
-            bugs: &self.surroundings.bugs,
-            stream: &mut self.stream,
-            randomness: self.surroundings.randomness.get_mut(),
-            places: &mut Places::default(),
-            effects: Effects::Known(&mut effects),
-            choices: None,
-            tape: None,
-        };
-        let start =
-            Start { id: *id, config, incarnation: *incarnation, journal: (&*journal).into() };
-        let result = handler(start, &mut ctx);
-        *issued = ctx.written;
-        (result, effects)
-    }
-
-    /// Carries out the effects. The caller knows the first `known` open syncs.
-    fn settle(
-        &mut self,
-        effects: Vec<Effect<N::Protocol>>,
-        mut outside: Outside<N::Protocol>,
-        known: usize,
-    ) -> Duties<N::Protocol> {
+        is_first: bool,
+        mut outside: Outside<P>,
+        handler: impl FnOnce(Start<'_, P>, &mut Context<'_, P>) -> N,
+    ) -> Outside<P> {
+        let Self { lone, surroundings, stream, deadlines, .. } = self;
+        lone.clock.local = readings.local;
+        let walls = vec![readings.wall_at(lone.id, SimTime::ZERO); lone.id.index() + 1];
+        let real = Some((stream, &walls[..]));
+        let (node, effects) =
+            lone.with_context(surroundings, &Choices::default(), real, is_first, handler);
         for effect in &effects {
             if let Effect::SetTimer { timer, deadline } = effect {
-                self.deadlines.insert(timer.clone(), *deadline);
+                deadlines.insert(timer.clone(), *deadline);
             } else if let Effect::CancelTimer { timer } = effect {
-                self.deadlines.remove(timer);
+                deadlines.remove(timer);
             }
         }
-        self.lone.settle(effects, &mut outside);
-        let journal = &self.lone.journal;
-        let mut syncs = vec![];
-        for asked in self.lone.asked.iter().skip(known) {
-            let [first, end] =
-                [self.handed, asked.through].map(|at| (at.0 - journal.durable().0) as usize);
-            syncs.push(journal.unsynced().take(end).skip(first).cloned().collect());
-            self.handed = asked.through;
-        }
-        Duties { outside, syncs }
+        lone.node = Some(node);
+        lone.settle(effects, &mut outside);
+        outside
     }
 }

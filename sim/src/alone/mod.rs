@@ -19,6 +19,7 @@ use crate::network::Topology;
 use crate::node::{Node, Protocol, Start};
 use crate::random::{Domain, Randomness, Stream, StreamId};
 use crate::time::SimTime;
+use crate::wall::Wall;
 use crate::world::calls::Call;
 
 pub use choices::{Choices, StoppedClock};
@@ -193,7 +194,7 @@ impl<N: Node> LoneNode<N> {
         };
         let Some(mut node) = self.node.take() else { return outside };
         let is_first = call.is_first_attempt();
-        let effects = self.with_context(surroundings, choices, is_first, |_, ctx| {
+        let effects = self.with_context(surroundings, choices, None, is_first, |_, ctx| {
             node.on_call(call, ctx);
         });
         self.node = Some(node);
@@ -211,32 +212,36 @@ impl<N: Node> LoneNode<N> {
         Some(asked.through)
     }
 
-    /// Runs a handler, and returns its result and its effects.
+    /// Runs a handler, and returns its result and its effects. A `real` stream and wall clocks replace the choices.
     fn with_context<T>(
         &mut self,
         surroundings: &Surroundings,
         choices: &Choices,
+        real: Option<(&mut Stream, &[Wall])>,
         is_first_attempt: bool,
         run: impl FnOnce(Start<'_, N::Protocol>, &mut Context<'_, N::Protocol>) -> T,
     ) -> (T, Vec<Effect<N::Protocol>>) {
         let mut effects = Vec::new();
         choices.clock.set(self.clock);
+        let choices = real.is_none().then_some(choices);
+        let unused = &mut Stream::new(StreamId::new(Domain::Node, self.id.0, 0));
+        let (stream, walls) = real.unwrap_or((unused, &[]));
         let mut ctx = Context {
             id: self.id,
             node_count: surroundings.node_count,
             topology: surroundings.topology,
             now: self.clock.local,
             true_now: SimTime::ZERO,
-            walls: &[],
+            walls,
             counted: Counted::default(),
             written: self.issued,
             is_first_attempt,
             bugs: &surroundings.bugs,
-            stream: &mut Stream::new(StreamId::new(Domain::Node, self.id.0, 0)),
+            stream,
             randomness: &mut surroundings.randomness.borrow_mut(),
             places: &mut Places::default(),
             effects: Effects::Known(&mut effects),
-            choices: Some(choices),
+            choices,
             tape: None,
         };
         let start = Start {
@@ -261,8 +266,7 @@ impl<N: Node> LoneNode<N> {
         self.journal.rely();
         // Positions continue from the surviving changes, as if the lost ones had never been written.
         self.issued = self.journal.written();
-        let (node, effects) =
-            self.with_context(surroundings, choices, false, |start, ctx| N::on_start(start, ctx));
+        let (node, effects) = self.with_context(surroundings, choices, None, false, N::on_start);
         self.node = Some(node);
         self.settle(effects, outside);
     }

@@ -23,7 +23,7 @@ use damage::Overlays;
 pub struct Position(pub u64);
 
 /// A change to a journal. The node sees it at once. It survives a crash once it is synced.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
 pub enum Change<R> {
     /// Appends a record.
     Append(R),

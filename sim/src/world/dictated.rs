@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::alone::driver::Readings;
 use crate::client::{HistoryKind, Open};
 use crate::clock::Clock;
 use crate::digest::Digest;
 use crate::id::{NodeId, OperationId};
-use crate::journal::Position;
 use crate::law::Law;
 use crate::ledger::Family;
 use crate::node::{Node, Protocol};
@@ -32,37 +31,44 @@ pub struct Turn<P: Protocol> {
     /// What the node's clocks showed.
     pub readings: Readings,
     /// What happened.
-    pub input: Input<P>,
+    pub input: Input,
+    /// The payload of an [`Input::Operation`].
+    pub operation: Option<P::Operation>,
 }
 
-/// What happened in a turn.
-#[derive(Clone, Debug)]
-pub enum Input<P: Protocol> {
-    /// The node started.
-    Start(Arc<Life>),
+/// What happened in a turn, as the node has logged it.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[doc(hidden)]
+pub enum Input {
+    /// The node started, and found its journal at this position.
+    Start { seed: u64, journal: u64 },
     /// The message with this [`fingerprint`] arrived.
-    Message(u64),
+    Message(Origin, u64),
     /// The timer with this [`fingerprint`] fired.
     Timer(u64),
     /// The disk answered the oldest open sync.
-    Synced,
-    /// A client asked for an operation, and said whether this is the first attempt.
-    Operation(OperationId, P::Operation, bool),
-    /// The connection to this node was established or broke.
-    Connection(NodeId, bool),
-    /// The process ended.
+    Synced { took_ns: u64 },
+    /// A client asked for an operation.
+    Operation { id: OperationId, is_first: bool },
+    /// A connection was established or broke.
+    Connection { peer: NodeId, is_up: bool },
+    /// The process was asked to end.
+    End,
+    /// The node's log ends without that, or the node starts again.
     Crash,
 }
 
-/// What is known about a node from one start to the next.
-#[derive(Clone, Debug, Default)]
-pub struct Life {
-    /// The position of its journal at this start.
-    pub found: Position,
-    /// The position of its journal at the next start, if there was one.
-    pub left: Option<Position>,
-    /// When its messages arrived, by their receiver and their number from 1. The others were lost.
-    pub arrivals: BTreeMap<(NodeId, u64), SimTime>,
+/// Where a message comes from.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Origin {
+    /// The sender.
+    pub node: NodeId,
+    /// Its restart count.
+    pub life: u32,
+    /// The line of its log, from 0.
+    pub line: usize,
+    /// The number of the message in that life, from 1.
+    pub number: u64,
 }
 
 /// Identifies a message or a timer in the log of a real run.
@@ -70,42 +76,36 @@ pub fn fingerprint(data: &impl Serialize) -> u64 {
     Digest::of(data).unwrap_or_default().bits() as u64
 }
 
-/// The rest of the script, and what the world keeps for it.
+/// The turns, and how far the world has followed them. Copies share the turns.
 #[derive(Clone, Debug)]
 pub(super) struct Script<P: Protocol> {
-    turns: VecDeque<Turn<P>>,
-    lives: Vec<Living<P>>,
+    turns: Arc<[Turn<P>]>,
+    next: usize,
+    /// When messages arrived, by sender, life and number. The others were lost.
+    arrivals: Arc<BTreeMap<(NodeId, u32, u64), SimTime>>,
+    lives: Vec<Life<P>>,
     divergence: Option<String>,
 }
 
-#[derive(Clone, Debug)]
-struct Living<P: Protocol> {
-    life: Arc<Life>,
-    /// The number of messages to each node in this life.
-    sent: BTreeMap<NodeId, u64>,
-    /// The open syncs.
-    syncs: VecDeque<Pending<P>>,
-}
-
-impl<P: Protocol> Living<P> {
-    fn new(life: Arc<Life>) -> Self {
-        Self { life, sent: BTreeMap::new(), syncs: VecDeque::new() }
-    }
-}
+/// A node's restart count, with the number of its messages and its open syncs since that start.
+type Life<P> = (u32, u64, VecDeque<Pending<P>>);
 
 impl<P: Protocol> Script<P> {
-    /// What happens to the next message from `from` to `to`.
-    pub(super) fn passage(&mut self, from: NodeId, to: NodeId) -> Passage {
-        let Living { life, sent, .. } = &mut self.lives[from.index()];
-        let number = sent.entry(to).or_default();
-        *number += 1;
-        let arrival = life.arrivals.get(&(to, *number));
+    /// What happens to the next message of `from`.
+    pub(super) fn passage(&mut self, from: NodeId) -> Passage {
+        let (life, sent, _) = &mut self.lives[from.index()];
+        *sent += 1;
+        let arrival = self.arrivals.get(&(from, *life, *sent));
         arrival.map_or(Passage::Lost, |at| Passage::Arrives { at: *at, copy: None })
     }
 
-    /// The position up to which the journal of `node` survives its crash.
-    pub(super) fn surviving(&self, node: NodeId) -> Position {
-        self.lives[node.index()].life.left.unwrap_or_default()
+    /// The position up to which the journal of `node` survives its crash: what its next start finds.
+    pub(super) fn surviving(&self, node: NodeId) -> u64 {
+        let found = self.turns.iter().skip(self.next).find_map(|turn| match turn.input {
+            Input::Start { journal, .. } if turn.node == node => Some(journal),
+            _ => None,
+        });
+        found.unwrap_or(0)
     }
 }
 
@@ -114,8 +114,13 @@ impl<N: Node> World<N> {
     /// and neither a plan nor faults.
     #[doc(hidden)]
     pub fn dictate(&mut self, turns: Vec<Turn<N::Protocol>>) {
-        let lives = vec![Living::new(Arc::default()); self.nodes.len()];
-        self.script = Some(Box::new(Script { turns: turns.into(), lives, divergence: None }));
+        let arrivals = turns.iter().filter_map(|turn| match turn.input {
+            Input::Message(from, _) => Some(((from.node, from.life, from.number), turn.at)),
+            _ => None,
+        });
+        let (arrivals, turns) = (Arc::new(arrivals.collect()), turns.into());
+        let lives = vec![Life::default(); self.nodes.len()];
+        self.script = Some(Box::new(Script { turns, next: 0, arrivals, lives, divergence: None }));
         self.is_tampered = true;
         self.disk.sync = Law::Constant(Duration::ZERO);
         self.setup.generator = None;
@@ -128,50 +133,56 @@ impl<N: Node> World<N> {
         self.script.as_ref()?.divergence.as_deref()
     }
 
+    fn script(&mut self) -> &mut Script<N::Protocol> {
+        self.script.as_mut().expect("only a dictated world takes turns")
+    }
+
     /// Takes the next turn. Returns whether it was an event.
     pub(super) fn next_turn(&mut self) -> Result<bool, QueueError> {
-        let turn = self.script.as_mut().and_then(|script| script.turns.pop_front());
-        let Some(Turn { at, node, readings, input }) = turn else {
-            self.skip_to(SimTime::MAX);
-            return Ok(false);
-        };
+        let script = self.script();
+        let turn = script.turns.get(script.next).filter(|_| script.divergence.is_none()).cloned();
+        script.next += 1;
+        let arrival = self.skip_to(turn.as_ref().map_or(SimTime::MAX, |turn| turn.at));
+        let Some(Turn { at, node, readings, input, operation }) = turn else { return Ok(false) };
         self.urgent.push_back(Urgent::Dictated);
-        let arrival = self.skip_to(at);
         self.now = at;
-        let offset = readings.local.as_nanos().saturating_sub_unsigned(at.as_nanos());
-        self.nodes[node.index()].clock = Clock::new(offset, 0);
         self.walls[node.index()] = readings.wall_at(node, at);
-        let is_up = self.nodes[node.index()].node.is_some();
+        let slot = &mut self.nodes[node.index()];
+        let offset = readings.local.as_nanos().saturating_sub_unsigned(at.as_nanos());
+        slot.clock = Clock::new(offset, 0);
+        let (is_up, incarnation) = (slot.node.is_some(), slot.incarnation);
         let taken = match input {
-            Input::Crash if !is_up => return Ok(false),
-            Input::Start(life) if !is_up => self.start_life(node, life)?,
-            _ if !is_up => Err("it has stopped itself"),
-            Input::Start(_) => Err("it starts while it is up"),
-            Input::Message(expected) => self.take_arrival(arrival, expected)?,
-            Input::Timer(expected) => self.take_timer(node, expected)?,
-            Input::Synced => self.take_sync(node)?,
-            Input::Operation(id, payload, is_first) => {
-                Ok(self.take_operation(node, id, payload, is_first)?)
-            }
-            Input::Connection(peer, is_up) => {
-                let incarnation = self.nodes[node.index()].incarnation;
-                let cause = self.step.number;
-                self.hear(News { node, incarnation, peer, is_up, cause }, true)?;
-                Ok(())
-            }
-            Input::Crash => {
+            Input::Crash if is_up => {
                 self.begin(None);
                 let outcome = self.do_crash(None, node);
                 self.count(Some(Family::Crash), &outcome);
                 self.record(outcome);
-                Ok(())
+                return Ok(true);
+            }
+            Input::Crash | Input::End => return Ok(false),
+            Input::Start { journal, .. } if !is_up => self.start_life(node, journal),
+            Input::Start { .. } => Err("it starts while it is up"),
+            _ if !is_up => Err("it is down"),
+            Input::Message(_, expected) => arrival
+                .filter(|sent| sent.message().is_some_and(|sent| fingerprint(sent.1) == expected))
+                .map(|arrival| self.dispatch(0, arrival).map(drop))
+                .ok_or("the sender has not sent that message this time"),
+            Input::Timer(expected) => self.take_timer(node, expected),
+            Input::Synced { .. } => {
+                let sync = self.script().lives[node.index()].2.pop_front();
+                sync.map(|sync| self.dispatch(0, sync).map(drop)).ok_or("it has asked for no sync")
+            }
+            Input::Operation { id, is_first } => operation
+                .map(|payload| self.take_operation(node, id, payload, is_first))
+                .ok_or("its operation is missing"),
+            Input::Connection { peer, is_up } => {
+                let cause = self.step.number;
+                Ok(self.hear(News { node, incarnation, peer, is_up, cause }, true).map(drop))
             }
         };
-        if let (Err(why), Some(script)) = (taken, &mut self.script) {
-            script.divergence = Some(format!("{node} cannot repeat its call at {at}: {why}"));
-            script.turns.clear();
-        }
-        Ok(taken.is_ok())
+        let diverged = |why| format!("{node} cannot repeat its call at {at}: {why}");
+        self.script().divergence = taken.as_ref().err().map(diverged);
+        taken.map_or(Ok(false), |event| event.map(|()| true))
     }
 
     /// Empties the queue up to `at`, and returns the message that arrives then. Syncs are kept for their turns.
@@ -179,8 +190,8 @@ impl<N: Node> World<N> {
         let mut arrival = None;
         while let Some(key) = self.queue.pop_key(at) {
             let Some(pending) = self.queue.release(key).and_then(Option::take) else { continue };
-            if let (What::Synced { node, .. }, Some(script)) = (&pending.what, &mut self.script) {
-                script.lives[node.index()].syncs.push_back(pending);
+            if let What::Synced { node, .. } = pending.what {
+                self.script().lives[node.index()].2.push_back(pending);
             } else if pending.message().is_some() {
                 arrival = Some(pending);
             }
@@ -188,51 +199,30 @@ impl<N: Node> World<N> {
         arrival
     }
 
-    fn start_life(&mut self, node: NodeId, life: Arc<Life>) -> Taken {
+    fn start_life(&mut self, node: NodeId, found: u64) -> Taken {
         let slot = &self.nodes[node.index()];
-        if life.found < slot.journal.written() {
-            return Ok(Err("its journal has lost records that were synced"));
-        }
-        if life.found != slot.journal.written() {
-            return Ok(Err("its journal has records that no logged call wrote"));
-        }
-        let is_first = slot.incarnation == 0;
-        if let Some(script) = &mut self.script {
-            script.lives[node.index()] = Living::new(life);
-        }
-        if is_first {
-            self.dispatch(0, Pending { cause: 0, what: What::Start(node) })?;
+        let (life, written) = (slot.incarnation, slot.journal.written().0);
+        self.script().lives[node.index()] = (life, 0, VecDeque::new());
+        if found < written {
+            Err("its journal has lost records that were synced")
+        } else if found != written {
+            Err("its journal has records that no logged call wrote")
+        } else if life == 0 {
+            Ok(self.dispatch(0, Pending { cause: 0, what: What::Start(node) }).map(drop))
         } else {
             self.begin(None);
-            self.do_restart(None, node)?;
+            Ok(self.do_restart(None, node).map(drop))
         }
-        Ok(Ok(()))
-    }
-
-    fn take_arrival(&mut self, arrival: Option<Pending<N::Protocol>>, expected: u64) -> Taken {
-        let Some(arrival) = arrival else { return Ok(Err("nobody has sent its message")) };
-        if arrival.message().map(|(_, message)| fingerprint(message)) != Some(expected) {
-            return Ok(Err("the sender has sent another message this time"));
-        }
-        self.dispatch(0, arrival).map(|_| Ok(()))
     }
 
     fn take_timer(&mut self, node: NodeId, expected: u64) -> Taken {
         let timers = &mut self.nodes[node.index()].timers;
         let armed = timers.armed().find(|(timer, _, _)| fingerprint(timer) == expected);
-        let Some((timer, _, _)) = armed else { return Ok(Err("its timer is not set")) };
+        let (timer, _, _) = armed.ok_or("its timer is not set")?;
         let cause = timers.set_by(&timer);
         timers.cancel(&timer);
         self.begin(cause);
-        self.timer(node, timer).map(Ok)
-    }
-
-    fn take_sync(&mut self, node: NodeId) -> Taken {
-        let living = self.script.as_mut().map(|script| &mut script.lives[node.index()]);
-        match living.and_then(|living| living.syncs.pop_front()) {
-            Some(sync) => self.dispatch(0, sync).map(|_| Ok(())),
-            None => Ok(Err("it has asked for no sync")),
-        }
+        Ok(self.timer(node, timer))
     }
 
     /// An operation enters the history when it first reaches a node.
@@ -264,5 +254,5 @@ impl<N: Node> World<N> {
     }
 }
 
-/// Whether a turn was taken, or why it could not be.
-type Taken = Result<Result<(), &'static str>, QueueError>;
+/// The result of a turn's event, or why the turn cannot be taken.
+type Taken = Result<Result<(), QueueError>, &'static str>;

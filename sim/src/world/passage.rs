@@ -53,7 +53,7 @@ impl<N: Node> World<N> {
         }
         let link = self.network.link(from, to);
         let passage = match &mut self.script {
-            Some(script) => script.passage(from, to),
+            Some(script) => script.passage(from),
             None => link.passage((self.now, bytes, is_datagram), words, &extra, &mut self.ledger),
         };
         self.describe_sent(address, kind, &message, passage);

@@ -197,6 +197,8 @@ pub(super) fn open_recording(cli: &Cli, path: &str) -> Result<RecordedSession, C
         let case = scenario.case(&registry, Some(header.seed), &overrides, &header.bugs).ok()?;
         registry.get(&case.protocol)?.begin(&case).ok()
     });
+    #[cfg(feature = "real")]
+    let twin = twin.or_else(|| super::real::cluster::twin(&registry, Path::new(path)));
     Ok(match twin {
         Some(twin) => session.illustrated_by(twin),
         None => session,

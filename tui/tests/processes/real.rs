@@ -47,22 +47,32 @@ impl Drop for Process {
     }
 }
 
+/// Runs `commands` while `orrery serve` runs with these options. All nodes have ended when it returns.
+#[track_caller]
+fn serving(folder: &Folder, options: &str, commands: &str, parts: &[&str]) {
+    let start = format!(": > said; orrery serve {options} > said & serve=$!");
+    let wait = "until grep -q Ctrl-C said || ! kill -0 $serve; do sleep 0.05; done";
+    folder.run(&format!("{start}; {wait}; {commands}; kill $serve; cat said"), 0, parts);
+}
+
 #[test]
 fn the_demonstration_of_the_manual_keeps_a_value_and_merges() {
     let folder = Folder::python("demonstration");
-    let shown = &blocks("test/real.md", "console")[0];
-    let typed = shown.lines().filter_map(|line| line.strip_prefix("> "));
+    let shown = &blocks("test/real.md", "console")[1];
+    let typed: Vec<_> = shown.lines().filter_map(|line| line.strip_prefix("$ ")).collect();
     // Any node can win the first election.
-    let typed: Vec<_> = typed.filter(|line| !line.starts_with("start")).collect();
-    folder.write("typed", &typed.join("\r\n"));
-    let serve = format!("orrery serve raft --nodes 3 {}", addresses(3).1);
-    let printed = ["no authentication", "Written", "is killed", "  down", "Value \"blue\""];
-    folder.run(&format!("{serve} < typed"), 0, &printed);
-    folder.run("echo 'get colour' | orrery serve", 0, &["Value \"blue\""]);
+    let leader = "$(orrery client status | awk '/leader/ { print $3 }')";
+    let typed = typed.join("; ").replace("19935", leader) + "; orrery client load 100ms";
+    let printed = ["no authentication", "Written", "Start it again", "blue", "a second"];
+    serving(&folder, &format!("raft --nodes 3 {}", addresses(3).1), &typed, &printed);
+    serving(&folder, "", "orrery client get colour", &["blue"]);
     folder.run("orrery merge orrery-cluster", 0, &["linearizable (kv)", "crash", "sync:"]);
-    folder.run("orrery merge orrery-cluster --json", 0, &["\"write_time\""]);
-    folder.run("orrery export screen orrery-cluster/run.orrery", 0, &["leader", "✓ pass"]);
+    folder.run("orrery merge orrery-cluster --json --out away.orrery", 0, &["\"write_time\""]);
+    let screen = |file| folder.run(&format!("orrery export screen {file}"), 0, &["✓ pass"]);
+    assert!(screen("orrery-cluster/run.orrery").contains("committed"), "Raft's own figure");
+    assert!(!screen("away.orrery").contains("committed"));
     folder.run("orrery serve raft --nodes 5", 2, &["has a cluster with other settings"]);
+    folder.run("orrery client put x", 2, &["write `put KEY VALUE`"]);
 }
 
 /// Appends a different value in each operation. Returns those that were acknowledged.
@@ -85,7 +95,7 @@ fn append_until(is_over: &AtomicBool, peers: &[SocketAddr], name: usize) -> Vec<
 fn no_acknowledged_write_is_lost_while_processes_are_killed() {
     let kills: usize = std::env::var("ORRERY_KILLS").map_or(6, |text| text.parse().unwrap());
     let (folder, (peers, option)) = (Folder::python("kills"), addresses(3));
-    folder.run(&format!("orrery serve raft --set snapshot_after=25 {option}"), 0, &[]);
+    serving(&folder, &format!("raft --set snapshot_after=25 {option}"), "true", &[]);
     let is_over = AtomicBool::new(false);
     let kill = |node: usize| {
         let mut draw = Randomness::new(1).at(StreamId::new(Domain::Config, node as u32, 0), 0);
@@ -120,77 +130,75 @@ fn no_acknowledged_write_is_lost_while_processes_are_killed() {
     folder.run("orrery merge orrery-cluster", 0, &["linearizable (kv)"]);
 }
 
+const STORE: &str = "maelstrom/lin-kv --command 'python3 store.py' --nodes 1 --set services=false";
+
 #[test]
 fn a_program_that_forgets_its_values_fails_the_merge() {
     let folder = Folder::python("forgetful");
-    let options =
-        format!("--nodes 1 --set services=false --set clients.patience=5s {}", addresses(1).1);
-    let serve = format!("orrery serve maelstrom/lin-kv --command 'python3 store.py' {options}");
-    folder.run(&format!("printf 'write 1 5\\nread 1\\n' | {serve}"), 0, &["read_ok 5"]);
+    let options = format!("{STORE} --set clients.patience=2s {}", addresses(1).1);
+    serving(&folder, &options, "orrery client write 1 5; orrery client read 1", &["read_ok\":5"]);
     folder.run("orrery merge orrery-cluster", 0, &["pass"]);
-    folder.run("echo 'read 1' | orrery serve", 0, &["read_ok null"]);
+    serving(&folder, "", "orrery client read 1", &["read_ok\":null"]);
     folder.run("orrery merge orrery-cluster", 1, &["fail  linearizability", "--at violation"]);
-    folder.run(
-        "echo '{\"type\": \"read\", \"key\": [1]}' | orrery serve 2>&1 | cat",
-        0,
-        &["TypeError"],
-    );
+    serving(&folder, "", r#"orrery client '{"type": "read", "key": [1]}'"#, &["TypeError"]);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn the_turns_of_a_served_program_do_not_stay_in_memory() {
+    let (folder, (peers, option)) = (Folder::python("memory"), addresses(1));
+    serving(&folder, &format!("{STORE} {option}"), "true", &[]);
+    let (node, mut client) = (Process::start(&folder, 1), Client::new(&peers));
+    let write = json!({"type": "write", "key": 1, "value": "x".repeat(50_000)});
+    let [before, after] = [20, 200].map(|writes| {
+        (0..writes).for_each(|_| assert!(matches!(client.invoke(&write), Ok(Ending::Ok(_)))));
+        let resident = format!("awk '/VmRSS/ {{ print $2 }}' /proc/{}/status", node.0.id());
+        folder.run(&resident, 0, &[]).trim().parse::<u64>().unwrap()
+    });
+    // The lines of these turns have 20 MB.
+    assert!(after < before + 8_000, "{before} kB became {after} kB");
 }
 
 #[test]
 fn a_node_says_what_is_wrong_with_its_disk_and_loses_nothing() {
     let (folder, (peers, option)) = (Folder::python("disks"), addresses(1));
-    let taken = TcpListener::bind(peers[0]).unwrap();
-    let serve = format!("orrery serve raft --nodes 1 {option}");
-    folder.run(&serve, 2, &["the port is taken"]);
+    let (taken, options) = (TcpListener::bind(peers[0]), format!("raft --nodes 1 {option}"));
+    folder.run(&format!("orrery serve {options} --set think=1ms"), 2, &["the port is taken"]);
     drop(taken);
-    folder.run(&format!("echo 'put a 1' | {serve}"), 0, &["Written"]);
-    let running = Process::start(&folder, 1);
-    folder.run("orrery serve --node n1", 2, &["n1 is in use"]);
-    folder.run("orrery merge orrery-cluster", 2, &["n1 is in use"]);
-    folder.run("orrery client get a", 0, &["Value \"1\""]);
-    drop(running);
+    let put = |key| format!("orrery client put {key} $(printf %020000d 0)");
+    serving(&folder, &options, &format!("orrery client put a 1; {}", put("b")), &["Written"]);
+    serving(&folder, "", "orrery serve --node n1", &["n1 is in use"]);
+    serving(&folder, "", "orrery merge orrery-cluster", &["n1 is in use"]);
     folder.run("orrery client get a", 2, &["no node answers"]);
 
-    // The call log has no room for the value, and the journal has none in the second attempt.
-    let large = "printf 'put a %020000d\\n' 0";
-    for option in ["", "--no-log"] {
-        let limited = format!("trap '' XFSZ; ulimit -f 16; {large} | orrery serve {option}");
-        folder.run(&limited, 0, &["no space is left for", "unknown"]);
+    // Files end at 30 KiB. The first value is too much for the journal, and the second one for the log of calls.
+    for (more, file) in [("", "n1/journal. All"), ("$(printf %020000d 0)", ".jsonl. All")] {
+        let limited = "trap '' XFSZ; ulimit -f 60; orrery serve --node n1";
+        let full = format!("({limited}) & orrery client get a; {}{more}; wait $!", put("a"));
+        folder.run(&full, 2, &["no space is left for", file, "unknown"]);
     }
-    folder.run("echo 'get a' | orrery serve", 0, &["bytes off the journal", "Value \"1\""]);
-    folder.run("orrery merge orrery-cluster", 2, &["--no-log"]);
-
-    let journal = folder.path().join("orrery-cluster/n1/journal");
-    let damaged =
-        std::fs::read_to_string(&journal).unwrap().replace("\"value\":\"1\"", "\"value\":\"2\"");
-    std::fs::write(&journal, &damaged).unwrap();
-    folder.run("orrery serve", 2, &["n1/journal:", "is damaged"]);
-    assert_eq!(std::fs::read_to_string(&journal).unwrap(), damaged);
-}
-
-#[test]
-fn a_merge_notices_a_journal_that_has_lost_synced_records() {
-    let folder = Folder::python("wiped");
-    folder.run(&format!("echo 'put a 1' | orrery serve raft --nodes 1 {}", addresses(1).1), 0, &[]);
-    folder.run("rm orrery-cluster/n1/journal; echo 'get a' | orrery serve", 0, &["Value null"]);
+    let journal = "orrery-cluster/n1/journal";
+    folder.run(&format!("printf torn >> {journal}"), 0, &[]);
+    serving(&folder, "", "orrery client get a", &["bytes off the journal", r#"{"Value":"1"}"#]);
+    folder.run(&format!("sed s/Put/Pot/ {journal} > damaged; cp damaged {journal}"), 0, &[]);
+    folder.run("orrery serve", 2, &["n1/journal: line", "is damaged"]);
+    folder.run(&format!("cmp damaged {journal} && rm {journal}"), 0, &[]);
+    serving(&folder, "", "orrery client get a", &["null"]);
     folder.run("orrery merge orrery-cluster", 3, &["has lost records that were synced"]);
 }
 
 #[test]
 fn a_node_refuses_wrong_frames_and_goes_on() {
     let (folder, (peers, option)) = (Folder::python("frames"), addresses(2));
-    folder.run(&format!("orrery serve raft --nodes 2 {option}"), 0, &[]);
+    serving(&folder, &format!("raft --nodes 2 {option}"), "true", &[]);
     let _first = Process::start(&folder, 1);
     let frame = |text: &str| [&(text.len() as u32).to_be_bytes(), text.as_bytes()].concat();
-    let hello = |peer: &str| {
-        frame(&format!(r#"{{"orrery": "{}+wire1", "peer": {peer}}}"#, env!("CARGO_PKG_VERSION")))
-    };
+    let hello = |peer| frame(&format!(r#"["{}+wire1", {peer}]"#, env!("CARGO_PKG_VERSION")));
     for (sent, expected) in [
-        (vec![0xff; 4], "at most 131072 are allowed"),
+        (vec![0xff; 4], "at most 131072 fit"),
         (frame("hello"), "a frame is malformed"),
-        (frame(r#"{"orrery": "0.0.1"}"#), "use one version on both"),
-        (hello(r#"{"node": 2, "cluster": 1}"#), "belongs to another cluster"),
+        (frame(r#"["0.0.1", null]"#), "use one version on both"),
+        (hello("[2, 1]"), "belongs to another cluster"),
         ([hello("null"), frame("[]")].concat(), "a frame is malformed"),
     ] {
         let (mut socket, mut answer) = (TcpStream::connect(peers[0]).unwrap(), vec![]);
@@ -201,5 +209,5 @@ fn a_node_refuses_wrong_frames_and_goes_on() {
     }
     let _second = Process::start(&folder, 2);
     folder.run("orrery client put a 1", 0, &["Written"]);
-    folder.run("orrery client jump", 2, &["expected one of `Put`"]);
+    folder.run("orrery client read a", 2, &["expected one of `Put`"]);
 }

@@ -49,6 +49,9 @@ pub trait Host {
     /// Checks a run that has ended.
     fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement;
 
+    /// Tells the nodes that they run on real sockets. Such a run has no end and no way back, so they must forget their past.
+    fn serve(&self) {}
+
     /// What a node has done against the protocol of programs, if anything. A run on real sockets asks this, as it has no monitors.
     fn breach(&self, _node: &AnyNode) -> Option<String> {
         None

@@ -18,10 +18,11 @@ use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
 
 use crate::explore::{self, Exploration, ExploreOptions};
-use crate::run::case::{Case, CaseError};
+use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
 use crate::run::history::{self, Record};
 use crate::run::report::Report;
+use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure, Sampler};
 use crate::view::marks::Mark;
 use crate::view::motif::Motif;
@@ -73,10 +74,17 @@ impl LiveSession {
     /// # Errors
     /// If the case cannot be run.
     pub fn new(definition: Arc<dyn Definition>, case: &Case) -> Result<Self, CaseError> {
-        let first = Traveller::first(&*definition, case)?;
+        let runner = Runner::new(&*definition, case, &RunOptions::default())?;
+        Ok(Self::of(definition, case, runner))
+    }
+
+    /// Shows a run of `case` that has not begun.
+    #[doc(hidden)]
+    pub fn of(definition: Arc<dyn Definition>, case: &Case, runner: Runner) -> Self {
+        let first = Traveller::of(runner);
         let checkpoints = Checkpoints::new(first.clone());
         let kept = Kept { checkpoints, rows: Rows::default(), scout: None };
-        Ok(Self::from((definition, case.clone()), first, Sequence::new(), kept))
+        Self::from((definition, case.clone()), first, Sequence::new(), kept)
     }
 
     /// The run that continues from `first`. `marks` are those of the events before. The cursor is at `first`.

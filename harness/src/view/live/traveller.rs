@@ -42,11 +42,14 @@ impl Moment for Traveller {
 impl Traveller {
     /// The run of `case` before its first event.
     pub(super) fn first(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
-        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+        Runner::new(definition, case, &RunOptions::default()).map(Self::of)
+    }
+
+    pub(super) fn of(mut runner: Runner) -> Self {
         runner.trace();
         // The swarm may have changed the number of nodes.
         let nodes = runner.world().node_count();
-        Ok(Self { runner, describer: Describer::new(nodes, &case.narration) })
+        Self { describer: Describer::new(nodes, &runner.case().narration), runner }
     }
 
     /// Whether its plan contains no interventions except the first ones of these.

@@ -26,7 +26,7 @@ impl<N: Node> World<N> {
         let words = slot.disk.stream.group(&mut self.randomness);
         let unsynced = slot.journal.unsynced().len() as u64;
         let survivors = match &self.script {
-            Some(script) => script.surviving(id).0.saturating_sub(slot.journal.durable().0),
+            Some(script) => script.surviving(id).saturating_sub(slot.journal.durable().0),
             None => scale(join(words[0], words[1]), unsynced + 1),
         };
         let is_torn = self.disk.torn.holds(words[2]);

@@ -9,7 +9,7 @@ use orrery_sim::NodeId;
 
 use crate::cli::args::Shorthands;
 
-const FOLDER: &str = "orrery-cluster";
+pub(super) const FOLDER: &str = "orrery-cluster";
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum Command {
@@ -32,24 +32,12 @@ pub(in crate::cli) struct Serve {
     /// Where the nodes keep their files. A cluster that is there continues
     #[arg(long, default_value = FOLDER)]
     pub folder: PathBuf,
-    /// The port of n1 on loopback; the others follow [default: 7101]
-    #[arg(long, requires = "what", value_parser = clap::value_parser!(u16).range(1..))]
-    pub port: Option<u16>,
-    /// The address of each node, in place of loopback. There is no authentication
-    #[arg(
-        long,
-        value_name = "IP:PORT,..",
-        value_delimiter = ',',
-        requires = "what",
-        conflicts_with = "port"
-    )]
+    /// The address of each node. There is no authentication [default: loopback, from port 7101]
+    #[arg(long, value_name = "IP:PORT,..", value_delimiter = ',', requires = "what")]
     pub peers: Vec<SocketAddr>,
     /// Run only this node, in this process
     #[arg(long, value_name = "n1")]
     pub node: Option<NodeId>,
-    /// Do not log the calls; the run then cannot be merged
-    #[arg(long)]
-    pub no_log: bool,
     /// End when standard input ends
     #[arg(long, hide = true, requires = "node")]
     pub attached: bool,
@@ -65,7 +53,8 @@ pub(in crate::cli) struct Serve {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Client {
-    /// An operation such as `get KEY`, or `status`, `load 10s` or `help`
+    /// `put KEY VALUE`, `get KEY`, `append KEY VALUE`, `cas KEY OLD NEW`, `delete KEY`, or an operation in JSON. Programs also
+    /// take `read` and `write`. `status` shows each node's process and role. `load 10s` runs the scenario's clients
     #[arg(value_name = "WORD", required = true, allow_negative_numbers = true)]
     pub words: Vec<String>,
     /// The folder of the cluster

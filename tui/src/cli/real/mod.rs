@@ -1,135 +1,108 @@
 //! `orrery serve`, `orrery client`, and `orrery merge` for their logs.
 
-pub(super) mod args;
-mod cluster;
-mod console;
-mod operation;
-mod processes;
+#![expect(clippy::disallowed_methods, reason = "threads wait for processes and sockets")]
 
-use std::io::{BufRead, IsTerminal};
+pub(super) mod args;
+mod client;
+pub(super) mod cluster;
+
+use std::io::{self, BufRead, BufReader};
+use std::path::Path;
+use std::process::{self, Child, Stdio};
 
 use orrery_harness::Verdict;
 use orrery_harness::host::Hosting;
+use orrery_harness::recording::{self, Recorder, Source};
 use orrery_harness::text::shell_path;
-use orrery_real::{Delays, NO_AUTHENTICATION, Server};
 use orrery_sim::NodeId;
 
 use super::args::Merge;
 use super::output::Output;
 use super::resolve::Resolved;
 use super::{Cli, CliError, Exit, environment, run, story};
-use args::{Command, Serve};
+use args::Command;
 use cluster::Cluster;
-use console::Console;
-use processes::Processes;
+
+fn invalid(message: impl std::fmt::Display) -> CliError {
+    CliError::Input(format!("{message}"))
+}
 
 impl From<orrery_real::Error> for CliError {
     fn from(error: orrery_real::Error) -> Self {
-        Self::Input(error.to_string())
+        invalid(error)
     }
 }
 
 pub(super) fn execute(cli: &Cli, command: &Command, output: &mut Output) -> Result<Exit, CliError> {
     match command {
-        Command::Serve(arguments) => {
-            let cluster = Cluster::of_arguments(cli, arguments)?;
-            match arguments.node {
-                Some(node) => serve_node(cluster, node, arguments, output),
-                None => serve_all(&cluster, arguments, output),
+        Command::Client(ask) => client::ask(&Cluster::open(cli, &ask.folder)?, &ask.words, output),
+        Command::Serve(serve) => {
+            let Cluster { service, peers, .. } = Cluster::of_arguments(cli, serve)?;
+            match serve.node {
+                Some(node) => service.serve(node, &peers, &serve.folder, serve.attached)?,
+                None => serve_all(service.nodes(), &serve.folder, output)?,
             }
-        }
-        Command::Client(arguments) => {
-            let cluster = Cluster::open(cli, &arguments.folder)?;
-            Console::new(&cluster, None).execute(&arguments.words, output)
+            Ok(Exit::AsExpected)
         }
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "a thread waits for the end of the input")]
-fn serve_node(
-    cluster: Cluster,
-    node: NodeId,
-    arguments: &Serve,
-    output: &mut Output,
-) -> Result<Exit, CliError> {
-    let server = Server::open(cluster.service, node, &cluster.peers, &cluster.folder)?;
-    if arguments.attached {
-        let end = server.ender();
-        std::thread::spawn(move || {
-            let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
-            end();
-        });
-    } else {
-        Output::aside(&format!("note: {NO_AUTHENTICATION}"));
+/// Starts a process for each node, and waits for them. They end with this process, because their input does.
+fn serve_all(nodes: u32, folder: &Path, output: &mut Output) -> Result<(), CliError> {
+    let mut children = vec![];
+    for node in NodeId::all(nodes) {
+        let failed = |error| invalid(format!("cannot start {node}: {error}"));
+        let (child, line) = spawn(node, folder).map_err(failed)?;
+        output.text(&line)?;
+        children.push((node, child));
     }
-    let (address, process) = (cluster.peers[node.index()], std::process::id());
-    output.line(format!("{node} listens on {address}, as process {process}"))?;
+    let (command, shown) = (environment::command(), shell_path(folder));
+    let option = if shown == args::FOLDER { "" } else { &format!(" --folder {shown}") };
+    output.line(format!(
+        "In another terminal, try `{command} client status{option}`, or `--help`."
+    ))?;
+    output.line(format!("Ctrl-C stops the nodes. Then check the run: {command} merge {shown}"))?;
     output.flush()?;
-    server.run(!arguments.no_log, &mut |warning| Output::aside(&format!("{node}: {warning}")))?;
-    Ok(Exit::AsExpected)
+    std::thread::scope(|scope| {
+        for (node, mut child) in children {
+            let again = format!("{command} serve --node {node}{option}");
+            scope.spawn(move || {
+                // `wait` would close the input.
+                let _input = child.stdin.take();
+                let _ = child.wait();
+                Output::aside(&format!("{node} has ended. Start it again: {again}"));
+            });
+        }
+    });
+    Err(invalid("all processes that this command started have ended"))
 }
 
-/// Starts a process for each node, and takes commands until the input ends.
-fn serve_all(cluster: &Cluster, arguments: &Serve, output: &mut Output) -> Result<Exit, CliError> {
-    let mut processes = Processes::new(&cluster.folder, arguments.no_log);
-    for node in cluster.nodes() {
-        match processes.start(node) {
-            Ok(line) => output.line(line)?,
-            Err(error) => {
-                drop(processes);
-                cluster.forget_if_new();
-                return Err(error);
-            }
-        }
+/// Starts a node, and returns the line in which it says that it listens.
+fn spawn(node: NodeId, folder: &Path) -> io::Result<(Child, String)> {
+    let mut command = process::Command::new(std::env::current_exe()?);
+    command.args(["serve", "--attached", "--node", &node.to_string(), "--folder"]);
+    command.arg(Path::new(".").join(folder)).stdin(Stdio::piped()).stdout(Stdio::piped());
+    // Ctrl-C then reaches only this process, and the nodes end in order.
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(&mut command, 0);
+    let (mut child, mut line) = (command.spawn()?, String::new());
+    match BufReader::new(child.stdout.as_mut().expect("it is piped")).read_line(&mut line)? {
+        0 => Err(io::Error::other("its process has ended")),
+        _ => Ok((child, line)),
     }
-    output.flush()?;
-    Output::aside(&format!("note: {NO_AUTHENTICATION}"));
-    let is_terminal = std::io::stdin().is_terminal();
-    if is_terminal {
-        output.line(format!("\n{}", console::help(true)))?;
-    }
-    let (mut console, mut exit) = (Console::new(cluster, Some(processes)), Exit::AsExpected);
-    let mut lines = std::io::stdin().lock().split(b'\n');
-    loop {
-        output.text(if is_terminal { "> " } else { "" })?;
-        output.flush()?;
-        let Some(Ok(line)) = lines.next() else { break };
-        let line = String::from_utf8_lossy(&line);
-        if ["quit", "exit"].contains(&&*line.trim().to_lowercase()) {
-            break;
-        }
-        match operation::words(&line).and_then(|words| console.execute(&words, output)) {
-            Ok(_) => {}
-            Err(CliError::Input(message)) => {
-                Output::complain(&message);
-                exit = if is_terminal { exit } else { Exit::Usage };
-            }
-            Err(error) => return Err(error),
-        }
-    }
-    drop(console);
-    if !arguments.no_log {
-        let (command, folder) = (environment::command(), shell_path(&cluster.folder));
-        output.line(format!("The nodes have stopped. Check the run: {command} merge {folder}"))?;
-    }
-    Ok(exit)
 }
 
 /// `orrery merge FOLDER`.
 pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result<Exit, CliError> {
     let [folder] = &arguments.files[..] else {
-        return Err(CliError::Input(String::from(
-            "name either the progress files of a sweep, or the one folder of a cluster",
-        )));
+        return Err(invalid("name the progress files of a sweep, or the one folder of a cluster"));
     };
     let Cluster { resolved, definition, peers, .. } = Cluster::open(cli, folder)?;
     let out = arguments.out.clone().unwrap_or_else(|| folder.join("run.orrery"));
-    let merged = orrery_real::merge(&*definition, &resolved.case, folder, &out)?;
-    let report = &merged.report;
+    let merged = orrery_real::merge(&*definition, &resolved.case, folder)?;
+    let report = &recording::write(&out, Recorder::of(merged.runner, &Source::default()))?;
     if peers.iter().any(|peer| peer.ip() != peers[0].ip() && !peer.ip().is_loopback()) {
-        Output::aside(
-            "note: the order of operations at different machines is only as right as their clocks",
-        );
+        Output::aside("note: the order of operations is only as right as the machines' clocks");
     }
     if arguments.json {
         let mut json = serde_json::json!(report);
@@ -145,20 +118,15 @@ pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result
         let workload = resolved.hosting.as_ref().and_then(|hosting| hosting.workload);
         let hosting = Some(Hosting { is_real_time: true, workload, remarks: vec![] });
         story::numbers(report, &Resolved { hosting, ..resolved }, output)?;
-        for (label, delays) in [("latency:", merged.latency), ("sync:", merged.sync)] {
-            if let Some(Delays { median, mean, p99, .. }) = delays {
-                let [median, mean, p99] = [median, mean, p99].map(|time| time.as_nanos() / 1_000);
-                output.line(format!(
-                    "  {label:9} mean {mean}us, median {median}us, 99 % within {p99}us"
-                ))?;
+        for (label, times) in [("latency:", merged.latencies), ("sync:", merged.syncs)] {
+            let sum: u128 = times.iter().map(|time| u128::from(time.as_nanos())).sum();
+            if let Some(mean) = sum.checked_div(times.len() as u128) {
+                output.line(format!("  {label:9} {}us on average", mean / 1_000))?;
             }
         }
         let at = if report.verdict == Verdict::Fail { " --at violation" } else { "" };
-        output.line(format!(
-            "  step it:  {} tui {}{at}",
-            environment::command(),
-            shell_path(out)
-        ))?;
+        let (command, out) = (environment::command(), shell_path(out));
+        output.line(format!("  step it:  {command} tui {out}{at}"))?;
     }
     Ok(Exit::of(report.verdict, report.as_expected))
 }
