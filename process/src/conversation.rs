@@ -64,6 +64,8 @@ pub(crate) struct Conversation {
     instance: Option<TakeTurn>,
     /// The state of the process.
     at: Option<Position>,
+    /// Whether the node runs on real sockets. It then only moves forward, and no turn is kept.
+    pub is_served: bool,
 }
 
 impl Conversation {
@@ -79,6 +81,7 @@ impl Conversation {
             process: None,
             instance: None,
             at: None,
+            is_served: false,
         }
     }
 
@@ -90,6 +93,9 @@ impl Conversation {
         stamp: Stamp,
     ) -> (Position, Arc<Output>) {
         let position = Position(self.turns.len());
+        if self.is_served {
+            return (position, Arc::new(self.exchange(input, before.is_none(), position)));
+        }
         let (root, mut digest, mut bytes) = before.map_or((position, Digest::default(), 0), |at| {
             let turn = &self.turns[at.0];
             (turn.root, turn.digest, turn.bytes)
