@@ -7,6 +7,7 @@ use crate::node::{Node, Protocol};
 use crate::queue::QueueError;
 use crate::random::{Domain, StreamId};
 use crate::step::{Arrival, Event, Outcome};
+use crate::{Law, SimTime};
 
 use super::calls::Call;
 use super::{What, World, tag};
@@ -15,7 +16,56 @@ use super::{What, World, tag};
 pub(super) const OPERATIONS: u32 = 0;
 const PAUSES: u32 = 1;
 
+/// One schedule for the generated operations of all clients.
+#[derive(Clone, Debug)]
+pub(super) struct Stagger {
+    gap: Law,
+    /// The number of operations that were scheduled.
+    count: u64,
+    /// The time of the last one.
+    at: SimTime,
+    /// The index of its client, and how many operations that client had invoked before.
+    chosen: Option<(usize, u64)>,
+}
+
 impl<N: Node> World<N> {
+    /// Replaces the clients' own pauses by one schedule: operations begin a `gap` apart, and idle clients take turns. So
+    /// slow replies lower the rate only when all clients wait.
+    ///
+    /// # Errors
+    /// If the queue overflows.
+    pub fn stagger_clients(&mut self, gap: Law) -> Result<(), QueueError> {
+        let stagger = Stagger { gap, count: 0, at: self.now, chosen: None };
+        self.stagger = self.setup.generator.is_some().then_some(stagger);
+        self.choose_client()
+    }
+
+    /// Schedules the next operation of staggered clients, unless one is scheduled or no client is idle.
+    fn choose_client(&mut self) -> Result<(), QueueError> {
+        let (Some(stagger), clients) = (&mut self.stagger, &self.clients) else { return Ok(()) };
+        if stagger.chosen.is_some_and(|(index, asked)| clients[index].asked == asked) {
+            return Ok(());
+        }
+        let first = stagger.count as usize;
+        let mut turn = (first..first + clients.len()).map(|place| place % clients.len());
+        let Some(index) = turn.find(|index| clients[*index].open.is_none()) else { return Ok(()) };
+        let (client, asked) = (clients[index].id, clients[index].asked);
+        let stream = StreamId::new(Domain::Workload, 0, PAUSES);
+        let gap = stagger.gap.sample(self.randomness.bits_at(stream, stagger.count));
+        let at = stagger.at.saturating_add(gap).max(self.now);
+        if self.setup.until <= at {
+            return Ok(());
+        }
+        (stagger.count, stagger.at, stagger.chosen) = (stagger.count + 1, at, Some((index, asked)));
+        self.push(at, What::Wake { client, asked, attempt: 0 })
+    }
+
+    /// Whether a wake-up ends a pause that a shared schedule has replaced.
+    fn is_off_schedule(&self, id: ClientId, asked: u64) -> bool {
+        let now = (self.now, Some((id.index(), asked)));
+        self.stagger.as_ref().is_some_and(|stagger| (stagger.at, stagger.chosen) != now)
+    }
+
     /// Completes each operation before a client invokes it, whether it was generated or requested.
     pub fn complete_operations(&mut self, completion: Completion<N::Protocol>) {
         self.completion = Some(completion);
@@ -25,6 +75,9 @@ impl<N: Node> World<N> {
     pub(super) fn think(&mut self, index: usize) -> Result<(), QueueError> {
         if self.setup.generator.is_none() {
             return Ok(());
+        }
+        if self.stagger.is_some() {
+            return self.choose_client();
         }
         let client = &self.clients[index];
         let (id, asked) = (client.id, client.asked);
@@ -68,6 +121,7 @@ impl<N: Node> World<N> {
                 let drawn = client.drawn + 1;
                 let (operation, to, cause) = match (request, self.setup.generator.clone()) {
                     (Some(request), _) => (request.operation, request.to, request.cause),
+                    (None, _) if self.is_off_schedule(id, asked) => return Ok(false),
                     (None, Some(generator)) => {
                         let stream = StreamId::new(Domain::Workload, id.0, OPERATIONS);
                         let mut draw = self.randomness.at(stream, drawn);
@@ -81,6 +135,7 @@ impl<N: Node> World<N> {
                 };
                 self.begin(Some(cause));
                 self.ask(id, operation, to)?;
+                self.choose_client()?;
                 Ok(true)
             }
         }
@@ -226,7 +281,7 @@ impl<N: Node> World<N> {
     }
 
     /// Wakes the client at `at`, or at the end of its patience if that is earlier.
-    fn wake_by(&mut self, id: ClientId, at: crate::SimTime) -> Result<(), QueueError> {
+    fn wake_by(&mut self, id: ClientId, at: SimTime) -> Result<(), QueueError> {
         let client = &self.clients[id.index()];
         let Some(open) = &client.open else { return Ok(()) };
         let end = open.invoked.saturating_add(self.setup.patience);

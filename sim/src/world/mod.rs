@@ -139,6 +139,8 @@ pub struct World<N: Node> {
     completion: Option<Completion<N::Protocol>>,
     /// Whether each client sends every operation to the same node first.
     has_bound_clients: bool,
+    /// The schedule that all clients share, in place of their own pauses.
+    stagger: Option<clients::Stagger>,
     /// How many of the last nodes no cut separates from the others.
     services: u32,
     clients: Vec<Client<N::Protocol>>,

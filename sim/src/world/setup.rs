@@ -170,6 +170,7 @@ impl<N: Node> World<N> {
             setup: setup.clients,
             completion: None,
             has_bound_clients: false,
+            stagger: None,
             services: 0,
             history: Sequence::new(),
             plan: PlanState::new(setup.plan),

@@ -170,6 +170,15 @@ impl<N: Node> World<N> {
         messages.collect()
     }
 
+    /// Whether only arrivals and actions take messages out of transit, and messages of one instant arrive in the order
+    /// of their sending.
+    #[doc(hidden)]
+    pub fn is_transit_a_queue(&self) -> bool {
+        self.tie == crate::tie::TiePolicy::Fifo
+            && self.connections.is_empty()
+            && self.script.is_none()
+    }
+
     /// The messages that a hold or a clog keeps back, in the order in which it stopped them.
     pub fn kept_back(
         &self,

@@ -46,6 +46,16 @@ pub trait Host {
     /// Adds what [`judge`](Self::judge) must know about the last event.
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed);
 
+    /// Why a run must end without a verdict, now that events of one instant have caused `reactions` more in that instant.
+    fn standstill(&self, _world: &World<AnyNode>, _reactions: u64) -> Option<String> {
+        None
+    }
+
+    /// Whether a run ends with its last operation, even if it has time left.
+    fn ends_with_clients(&self) -> bool {
+        false
+    }
+
     /// Checks a run that has ended.
     fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement;
 
@@ -89,6 +99,10 @@ pub struct Hosting {
 /// The parameter that is true in the recording of a run in real time.
 pub const REAL_TIME: &str = "real_time";
 
+/// The kind of the timers that bring the output of programs in real time. Their content is the title of their event.
+#[doc(hidden)]
+pub const OUTPUT: &str = "output";
+
 /// What a run with a host keeps.
 #[derive(Clone)]
 pub(crate) struct Hosted {
@@ -96,11 +110,24 @@ pub(crate) struct Hosted {
     pub observed: Observed,
     /// The number of the last event that the host has seen.
     event: Option<u64>,
+    /// The time of that event, and the first event of that time.
+    instant: (SimTime, u64),
+    /// The number of events of that time whose cause has the same time.
+    reactions: u64,
+    /// Whether the run was ended early, so that only safety can be judged.
+    is_cut_short: bool,
 }
 
 impl Hosted {
     pub(crate) fn new(tape: Tape) -> Self {
-        Self { tape, observed: Observed::default(), event: None }
+        Self {
+            tape,
+            observed: Observed::default(),
+            event: None,
+            instant: (SimTime::ZERO, 1),
+            reactions: 0,
+            is_cut_short: false,
+        }
     }
 
     /// Lets the host see the last event, unless it has.
@@ -108,17 +135,37 @@ impl Hosted {
         let is_new = self.event.replace(world.events()) != Some(world.events());
         if let Some(host) = definition.host().filter(|_| is_new) {
             host.observe(world, &mut self.observed);
+            let step = world.last();
+            if self.instant.0 < step.time {
+                (self.instant, self.reactions) = ((step.time, step.number), 0);
+            }
+            self.reactions += u64::from(Some(self.instant.1) <= step.cause);
         }
     }
 
-    /// Must be called between any two events, and after the last one.
+    /// Must be called between any two events, and after the last one. Returns whether the run continues.
     #[cold]
     pub(crate) fn between_events(
         &mut self,
         definition: &dyn Definition,
+        case: &Case,
         world: &mut World<AnyNode>,
-    ) -> Result<(), String> {
+    ) -> Result<bool, String> {
         self.observe(definition, world);
-        self.tape.play(world)
+        let host = definition.host();
+        let standstill = host.and_then(|host| host.standstill(world, self.reactions));
+        let played = standstill.map_or_else(|| self.tape.play(world), Err);
+        self.is_cut_short = played.is_err();
+        let ends_early =
+            case.clients.workload.is_some() && host.is_some_and(Host::ends_with_clients);
+        played.map(|()| !(ends_early && real_time::is_decided(world, case)))
+    }
+
+    /// Checks a run that has ended.
+    pub(crate) fn judge(&self, host: &dyn Host, world: &World<AnyNode>) -> Judgement {
+        if self.is_cut_short {
+            return host.judge_prefix(world.history().into());
+        }
+        host.judge(world, &self.observed)
     }
 }

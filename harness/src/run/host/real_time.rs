@@ -22,14 +22,19 @@ pub trait Outside {
 
     /// Whether the user has asked to end the run.
     fn is_cancelled(&self) -> bool;
+
+    /// Why the run must end after the last event of `world`, without a verdict.
+    fn obstacle(&self, _world: &World<AnyNode>) -> Option<String> {
+        None
+    }
 }
 
 /// What programs did in real time. It is empty for programs that take turns.
 #[derive(Clone, Default)]
 pub struct Tape {
     interrupts: Arc<[Interrupt]>,
-    /// The number of events after which the user ended the run.
-    cancelled: Option<u64>,
+    /// The number of events after which the run was cut short, and why.
+    cut: Option<(u64, String)>,
 }
 
 struct Interrupt {
@@ -55,22 +60,27 @@ impl Tape {
         let world = &mut world.clone();
         // If the queue overflows, it does so again when the tape is played, and that run reports it.
         let _ = run(world, case, outside, &mut interrupts);
-        let cancelled = outside.is_cancelled().then(|| world.events());
-        Self { interrupts: interrupts.into(), cancelled }
+        let cut = why_cut(world, outside).map(|why| (world.events(), why));
+        Self { interrupts: interrupts.into(), cut }
     }
 
     /// Queues the interrupts that became known after the last event of `world`. The error says why the run ends here
     /// without a verdict.
     pub(super) fn play(&self, world: &mut World<AnyNode>) -> Result<(), String> {
         let events = world.events();
-        if self.cancelled.is_some_and(|last| last <= events) {
-            return Err(format!("the run was interrupted at {}", world.now()));
+        if let Some((_, why)) = self.cut.as_ref().filter(|(last, _)| *last <= events) {
+            return Err(why.clone());
         }
         let later = &self.interrupts
             [self.interrupts.partition_point(|interrupt| interrupt.after < events)..];
         let mut due = later.iter().take_while(|interrupt| interrupt.after == events);
         due.try_for_each(|interrupt| interrupt.queue(world)).map_err(|error| error.to_string())
     }
+}
+
+fn why_cut(world: &World<AnyNode>, outside: &dyn Outside) -> Option<String> {
+    let cancelled = || format!("the run was interrupted at {}", world.now());
+    outside.is_cancelled().then(cancelled).or_else(|| outside.obstacle(world))
 }
 
 fn run(
@@ -80,11 +90,14 @@ fn run(
     interrupts: &mut Vec<Interrupt>,
 ) -> Result<(), QueueError> {
     let mut last_events = vec![0; world.node_count() as usize];
-    while world.events() < case.event_budget && !is_decided(world, case) && !outside.is_cancelled()
+    while world.events() < case.event_budget
+        && !is_decided(world, case)
+        && why_cut(world, outside).is_none()
     {
         let next = world.next_time().unwrap_or(SimTime::MAX).min(case.stop_at);
         let (now, outputs) = outside.wait(next);
-        let at = now.min(next).max(world.now());
+        // Output gets its true time. With that of the next event, a busy run would stop the clock.
+        let at = now.min(case.stop_at).max(world.now());
         for (node, timer) in outputs {
             let (after, cause) = (world.events(), last_events[node.index()]);
             let interrupt = Interrupt { after, cause, at, node, timer };
@@ -109,7 +122,7 @@ fn run(
 }
 
 /// Whether nothing that is judged can happen any more, so that nobody needs to wait for the end.
-fn is_decided(world: &World<AnyNode>, case: &Case) -> bool {
+pub(super) fn is_decided(world: &World<AnyNode>, case: &Case) -> bool {
     case.clients.until <= world.now()
         && case.checks.goals.is_empty()
         && world.are_clients_idle()

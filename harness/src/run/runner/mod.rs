@@ -253,8 +253,10 @@ impl Runner {
         }
         let until = self.case.stop_at;
         let step = || {
-            if let Some(hosted) = &mut self.hosted {
-                hosted.between_events(&*self.definition, &mut self.world)?;
+            if let Some(hosted) = &mut self.hosted
+                && !hosted.between_events(&*self.definition, &self.case, &mut self.world)?
+            {
+                return Ok(false);
             }
             self.world.step(until).map(|step| step.is_some()).map_err(|error| error.to_string())
         };
@@ -470,7 +472,7 @@ impl Runner {
             .definition
             .host()
             .zip(self.hosted.as_ref())
-            .map(|(host, hosted)| ("valid", Ok(host.judge(&self.world, &hosted.observed))));
+            .map(|(host, hosted)| ("valid", Ok(hosted.judge(host, &self.world))));
         for (asked, judgement) in linearizable.into_iter().chain(kept).chain(hosted) {
             match judgement {
                 Ok(Judgement::Holds) => {}

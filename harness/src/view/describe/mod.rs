@@ -11,6 +11,7 @@ use orrery_sim::world::{DiskCondition, facts};
 use orrery_sim::{Kind, Labelled, Node, NodeId, Protocol, Value, World};
 
 use crate::run::case::Narration;
+use crate::run::host::OUTPUT;
 use crate::run::words::{self, Words};
 use crate::view::marks::{FaultWord, Mark, MarkKind};
 use crate::view::session::{Row, RowKind, SentRow};
@@ -189,7 +190,8 @@ fn event<P: Protocol>(event: &Event<P>, cause: Option<u64>, words: &Words<'_, P>
         Event::Timer { timer, is_waiting, .. } => {
             row.kind = RowKind::Timer;
             let waits = if *is_waiting { " (waits)" } else { "" };
-            row.title = format!("timer {}{waits}", words.of(Labelled::Timer(timer)));
+            let named = || format!("timer {}", words.of(Labelled::Timer(timer)));
+            row.title = output::<P>(timer).unwrap_or_else(named) + waits;
         }
         Event::Synced { is_waiting, .. } => {
             row.kind = RowKind::Synced;
@@ -224,6 +226,17 @@ fn event<P: Protocol>(event: &Event<P>, cause: Option<u64>, words: &Words<'_, P>
             row.title = action_title(performed);
         }
     }
+}
+
+/// What a program in real time has written, if the timer stands for that.
+fn output<P: Protocol>(timer: &P::Timer) -> Option<String> {
+    if P::kind(timer).name == OUTPUT
+        && let Value::Variant(_, content) = Value::of(timer)
+        && let Value::Text(text) = *content
+    {
+        return Some(text);
+    }
+    None
 }
 
 /// The word of an action. A restart that fails gets a word of its own, because the node stays down.

@@ -1,9 +1,11 @@
 //! Finds the changes in a typed world since the last look.
 
+use std::collections::VecDeque;
+
 use orrery_sim::client::HistoryKind;
 use orrery_sim::journal::Damage;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::step::{Event, Outcome};
+use orrery_sim::step::{Arrival, Event, Outcome, Passage};
 use orrery_sim::{Clock, Node, NodeId, Position, Protocol, SimTime, Value, WallRun, World};
 
 use crate::view::describe;
@@ -26,7 +28,7 @@ type RecordOf<N> = <<N as Node>::Protocol as Protocol>::Record;
 /// The world as it was at the last look. Its size does not depend on the length of the run.
 pub(super) struct Tracker<N: Node> {
     nodes: Vec<KnownNode<N>>,
-    in_flight: Vec<Flight<N>>,
+    in_flight: VecDeque<Flight<N>>,
     kept_back: Vec<(MessageAddress, MessageOf<N>)>,
     closed: Vec<(NodeId, NodeId)>,
     /// The number of entries of the clients' history already reported.
@@ -64,7 +66,7 @@ impl<N: Node> Tracker<N> {
         let blank = Rebuilt::blank(nodes).view.nodes;
         Self {
             nodes: blank.into_iter().map(known).collect(),
-            in_flight: vec![],
+            in_flight: VecDeque::new(),
             kept_back: vec![],
             closed: vec![],
             told: 0,
@@ -99,6 +101,7 @@ impl<N: Node> Tracker<N> {
             Event::GiveUp { .. } => (false, None),
         };
         let sends = step.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Sent { .. }));
+        let in_flight = if may_move || sends { self.moved(world) } else { None };
         let other = step.handled_by.filter(|handled| Some(*handled) != node);
         let touched = node.into_iter().chain(other);
         let mut nodes: Vec<_> = touched.filter_map(|id| self.node(world, id)).collect();
@@ -107,7 +110,7 @@ impl<N: Node> Tracker<N> {
         }
         Change {
             nodes,
-            in_flight: if may_move || sends { self.in_flight(world) } else { None },
+            in_flight,
             kept_back: if may_move || sends { self.kept_back(world) } else { None },
             closed: None,
             operations: self.operations(world),
@@ -187,6 +190,51 @@ impl<N: Node> Tracker<N> {
         (change != NodeChange::none(id)).then_some(change)
     }
 
+    /// Like [`Self::in_flight`], but from the last step alone if that says enough. A look at all messages after each
+    /// event would take quadratic time.
+    fn moved(&mut self, world: &World<N>) -> Option<FlightsChange> {
+        let Some(has_arrived) = self.has_first_arrived(world) else { return self.in_flight(world) };
+        let mut sent = vec![];
+        for outcome in &world.last().outcomes {
+            let Outcome::Sent { message, payload, passage, .. } = outcome else { continue };
+            match *passage {
+                Passage::Arrives { at, copy } => {
+                    sent.extend(copy.into_iter().chain([at]).map(|at| (at, *message, payload)));
+                }
+                Passage::Damaged { .. } => return self.in_flight(world),
+                Passage::Lost | Passage::QueueFull | Passage::NoLink | Passage::Held => {}
+            }
+        }
+        let mut change = FlightsChange::default();
+        if has_arrived {
+            self.in_flight.pop_front();
+            change.gone.push(0);
+        }
+        sent.sort_by_key(|(at, ..)| *at);
+        for (at, address, message) in sent {
+            let place = self.in_flight.partition_point(|(due, ..)| *due <= at);
+            change.new.push((place, flight(address, message, Some(at))));
+            self.in_flight.insert(place, (at, address, message.clone()));
+        }
+        (change != FlightsChange::default()).then_some(change)
+    }
+
+    /// Whether the last event took the first message out of transit; `None` if its step does not show that.
+    fn has_first_arrived(&self, world: &World<N>) -> Option<bool> {
+        let step = Some(world.last()).filter(|_| world.is_transit_a_queue())?;
+        let Event::Arrive { message, arrival, .. } = &step.event else { return Some(false) };
+        let is_it = |place: usize| {
+            let known = self.in_flight.get(place);
+            known.is_some_and(|(due, address, _)| (*due, address) == (step.time, message))
+        };
+        // A message from an inbox has the same address as its copy in transit.
+        let receiver = &self.nodes[message.to.index()].view;
+        let may_have_waited =
+            *arrival != Arrival::Waits && (0 < receiver.inbox || receiver.is_slow);
+        let is_unclear = is_it(1) || is_it(0) && may_have_waited;
+        (!is_unclear).then(|| is_it(0))
+    }
+
     fn in_flight(&mut self, world: &World<N>) -> Option<FlightsChange> {
         let now = world.in_flight();
         let mut change = FlightsChange::default();
@@ -203,10 +251,10 @@ impl<N: Node> Tracker<N> {
                 change.gone.push(place);
             }
             if let Some((_, kept)) = old.next_if(is_same) {
-                self.in_flight.push(kept);
+                self.in_flight.push_back(kept);
             } else {
                 change.new.push((place, flight(*address, message, Some(*time))));
-                self.in_flight.push((*time, *address, (*message).clone()));
+                self.in_flight.push_back((*time, *address, (*message).clone()));
             }
         }
         change.gone.extend(old.map(|(place, _)| place));
