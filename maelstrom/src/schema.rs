@@ -164,16 +164,32 @@ impl Test {
     /// # Errors
     /// Returns a phrase that completes "expected ...".
     pub fn check_reply(&self, request: &Json, reply: &Json) -> Result<(), String> {
+        self.check_keys(request, reply)?;
+        self.check_steps(list(&request["txn"]), list(&reply["txn"]))
+    }
+
+    /// Whether Maelstrom's client accepts a reply. It does not compare the steps of a transaction with those that it asked.
+    pub(crate) fn fits_schema(&self, request: &Json, reply: &Json) -> bool {
+        let is_step = |step: &Json| match list(step) {
+            [name, _, value] if name == "r" => self.is_result(value),
+            [name, _, _] => name.as_str() == self.workload.write_step(),
+            _ => false,
+        };
+        self.check_keys(request, reply).is_ok() && list(&reply["txn"]).iter().all(is_step)
+    }
+
+    /// Whether a transaction can read this value.
+    fn is_result(&self, value: &Json) -> bool {
+        self.workload != Workload::TxnListAppend || value.is_array() || value.is_null()
+    }
+
+    fn check_keys(&self, request: &Json, reply: &Json) -> Result<(), String> {
         let operation = kind(request);
         if kind(reply).strip_suffix("_ok") != Some(operation) {
             return Err(format!("the type `{operation}_ok`, not {}", brief(&reply["type"])));
         }
         let (_, fields) = fields(self.workload, operation);
-        check_fields(reply, fields, &["msg_id", "in_reply_to"], self.as_maelstrom)?;
-        if operation == "txn" {
-            self.check_steps(list(&request["txn"]), list(&reply["txn"]))?;
-        }
-        Ok(())
+        check_fields(reply, fields, &["msg_id", "in_reply_to"], self.as_maelstrom)
     }
 
     fn check_steps(&self, asked: &[Json], answered: &[Json]) -> Result<(), String> {
@@ -189,8 +205,7 @@ impl Test {
             let wrong =
                 |right| format!("step {number} of `txn` as {right}, not {}", brief(answered));
             if asked[0] == "r" {
-                let fits = |value: &Json| !has_lists || value.is_array() || value.is_null();
-                if !matches!(list(answered), [name, key, value] if name == "r" && *key == asked[1] && fits(value))
+                if !matches!(list(answered), [name, key, value] if name == "r" && *key == asked[1] && self.is_result(value))
                 {
                     let value = if has_lists { "list" } else { "value" };
                     return Err(wrong(format!(r#"["r",{},{value} or null]"#, brief(&asked[1]))));

@@ -29,7 +29,7 @@ pub struct Test {
     pub availability_ppb: Option<u64>,
     /// How long replicas may take to converge, in nanoseconds.
     pub settle: u64,
-    /// Whether only Maelstrom's more lenient rules apply.
+    /// Whether Maelstrom's own rules apply.
     pub as_maelstrom: bool,
 }
 

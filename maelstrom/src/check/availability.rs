@@ -43,7 +43,7 @@ pub(super) fn of_echoes(test: &Test, history: &[Operation], healed_at: Option<u6
 }
 
 /// Returns an unknown result for a history that is safe only because the nodes did nothing.
-pub(super) fn evidence(test: &Test, history: &[Operation], healed_at: Option<u64>) -> Checked {
+pub(super) fn evidence(history: &[Operation], healed_at: Option<u64>) -> Checked {
     let lacking = |what: &str| {
         Err(Finding::Unknown(format!(
             "{what}: look for errors and timeouts, or run more operations"
@@ -55,8 +55,8 @@ pub(super) fn evidence(test: &Test, history: &[Operation], healed_at: Option<u64
     let mut succeeded = BTreeMap::new();
     for operation in history {
         let name = match kind(&operation.request) {
-            "txn" if !test.as_maelstrom && !is_update(operation) => "read-only txn",
-            "txn" if !test.as_maelstrom => "txn with a write",
+            "txn" if !is_update(operation) => "read-only txn",
+            "txn" => "txn with a write",
             name => name,
         };
         *succeeded.entry(name).or_insert(false) |= operation.is_ok();
@@ -66,7 +66,7 @@ pub(super) fn evidence(test: &Test, history: &[Operation], healed_at: Option<u64
     }
     // A node may fail requests during a fault, so only requests after the last fault count against
     // it.
-    let Some(healed_at) = healed_at.filter(|_| !test.as_maelstrom) else { return Ok(()) };
+    let Some(healed_at) = healed_at else { return Ok(()) };
     let serving: BTreeSet<_> = history
         .iter()
         .filter(|operation| operation.is_ok())

@@ -75,6 +75,9 @@ pub(super) fn check(test: &Test, history: &[Operation], finals: &Finals) -> Chec
     reads.retain(|read| finals.includes(read));
     reads.sort_by_key(|read| read.invoked.position);
     check_finals(&adds, &answered(history, "add"), &reads)?;
+    if finals.satisfy_maelstrom(test, history) {
+        return Ok(());
+    }
     finals.require(test, "read", &reads)
 }
 

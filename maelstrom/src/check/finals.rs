@@ -43,6 +43,11 @@ impl Finals {
         matches!(*self, Self::From(time) if read.invoked.time >= time)
     }
 
+    /// Whether Maelstrom's rules apply, and a final read has ended. They give a verdict even if none was answered.
+    pub(super) fn satisfy_maelstrom(&self, test: &Test, history: &[Operation]) -> bool {
+        test.as_maelstrom && history.iter().any(|read| self.includes(read) && read.ended.is_some())
+    }
+
     /// Requires a final read of every node among these answered reads. Maelstrom's rules require
     /// only one, from any node. `what` names the read.
     pub(super) fn require(&self, test: &Test, what: &str, reads: &[&Operation]) -> Checked {

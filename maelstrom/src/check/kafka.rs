@@ -157,6 +157,13 @@ impl<'a> Log<'a> {
             let what = format!("the poll returned offset {offset} of {name} after offset {before}");
             return Err(violated("offsets increase", what, operation, &[]));
         }
+        // Maelstrom compares a poll only with the one before it. A first poll may pass over what any other returns.
+        let is_polled =
+            |offset: &i64| self.polls.iter().flat_map(Poll::offsets).any(|other| other == *offset);
+        let may_start_late = test.as_maelstrom
+            && from == 0
+            && contents.range(..first).all(|(offset, _)| is_polled(offset));
+        let from = if may_start_late { first } else { from };
         for (offset, (&next, &(_, other))) in poll.offsets().zip(contents.range(from..)) {
             if offset != next {
                 let what = format!(

@@ -110,11 +110,10 @@ fn input(request: &Json) -> Input {
     Input { key: canonical(&request["key"]), action }
 }
 
-/// Returns the output that a reply stands for. Under Maelstrom's rules, errors and null carry no information
+/// Returns the output that a reply stands for. Under Maelstrom's rules, null carries no information
 /// about the key.
 fn output(test: &Test, reply: &Json) -> Option<Output> {
     match kind(reply) {
-        "error" if test.as_maelstrom => None,
         "error" if reply["code"] == KEY_DOES_NOT_EXIST => Some(Output::Missing),
         "error" => Some(Output::Mismatch),
         "read_ok" if test.as_maelstrom && reply["value"].is_null() => None,

@@ -6,7 +6,10 @@
 mod availability;
 mod bridge;
 mod counter;
+mod cycle;
+mod elle;
 mod finals;
+mod jepsen;
 mod kafka;
 mod lin_kv;
 mod origin;
@@ -38,13 +41,16 @@ impl Test {
     /// of the last read that lacks the element. An element that the last read lacks has none.
     pub fn stable_latencies(&self, history: &[Operation]) -> Vec<u64> {
         match self.workload {
-            Workload::Broadcast | Workload::GSet => set::stable_latencies(self, history),
+            Workload::Broadcast | Workload::GSet => {
+                set::stable_latencies(self, &jepsen::recorded(self, history))
+            }
             _ => Vec::new(),
         }
     }
 
     fn check(&self, history: &[Operation], extent: Extent) -> Checked {
         self.validate().map_err(Finding::Unknown)?;
+        let (original, history) = (history, &*jepsen::recorded(self, history));
         history.iter().try_for_each(|operation| self.check_form(operation))?;
         let finals = Finals::new(self, history, extent);
         let rules = match self.workload {
@@ -55,11 +61,16 @@ impl Test {
             Workload::GCounter | Workload::PnCounter => counter::check(self, history, &finals),
             Workload::LinKv => lin_kv::check(self, history),
             Workload::Kafka => kafka::check(self, history, &finals),
+            Workload::TxnRwRegister if self.as_maelstrom => elle::check(self, history, extent),
             Workload::TxnListAppend | Workload::TxnRwRegister => txn::check(self, history, &finals),
         };
         let Extent::Whole { healed_at } = extent else { return rules };
+        if self.as_maelstrom {
+            let successes = jepsen::successes(self, history, original);
+            return worst([rules, successes, availability::share(self, history)]);
+        }
         worst([
-            availability::evidence(self, history, healed_at),
+            availability::evidence(history, healed_at),
             rules,
             availability::share(self, history),
             availability::of_echoes(self, history, healed_at),
@@ -69,7 +80,9 @@ impl Test {
     fn check_form(&self, operation: &Operation) -> Checked {
         let (request, reply) = (&operation.request, operation.reply());
         self.check_request(request).map_err(Finding::Unknown)?;
+        let may_differ = self.as_maelstrom && self.workload == Workload::TxnRwRegister;
         if !operation.is_ok()
+            || (may_differ && self.fits_schema(request, reply))
             || (kind(reply) == "error" && self.is_answer(request, int(&reply["code"])))
         {
             return Ok(());

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::json::{Atom, list};
-use crate::{Json, Operation, Test, Workload};
+use crate::{Finding, Json, Operation, Test, Workload};
 
 use super::{Checked, Finals, answered, of_kind, origin, violated};
 
@@ -26,6 +26,9 @@ impl<'a> Element<'a> {
 
     /// Returns the operation that obliges a final read to contain the element.
     fn promised_by(&self, test: &Test, read: &Operation) -> Option<&'a Operation> {
+        if test.as_maelstrom {
+            return self.known_by().filter(|known| known.precedes(read));
+        }
         // An add of unknown outcome can take effect late, and then needs time to spread.
         let has_spread =
             |seen: &&Operation| seen.end().time.saturating_add(test.settle) <= read.invoked.time;
@@ -121,12 +124,20 @@ impl<'a> Set<'a> {
 
 pub(super) fn check(test: &Test, history: &[Operation], finals: &Finals) -> Checked {
     let mut set = Set::new(test, history);
-    let mut reads = answered(history, "read");
+    let reads = answered(history, "read");
     let invented = set.observe(&reads);
-    if test.as_maelstrom {
-        // Maelstrom calls an element lost only if no later read has it, on whichever node.
-        reads = reads.into_iter().max_by_key(|read| read.invoked.position).into_iter().collect();
-    } else {
+    if finals.satisfy_maelstrom(test, history) {
+        // Jepsen's `set-full` calls an element lost only if no later read has it, on whichever node.
+        let last = reads.iter().max_by_key(|read| read.invoked.position);
+        last.map_or(Ok(()), |last| set.check_final(test, last))?;
+        if last.is_some_and(|last| set.presence(last).contains(&true)) {
+            return Ok(());
+        }
+        return Err(Finding::Unknown(
+            "no value was added and then read: run more operations".to_owned(),
+        ));
+    }
+    if !test.as_maelstrom {
         if let Some((value, read)) = invented {
             origin::written(&value, &[], read)?;
         }
@@ -160,6 +171,12 @@ pub(super) fn stable_latencies(test: &Test, history: &[Operation]) -> Vec<u64> {
     }
     // No read lacks the remaining elements.
     latencies.resize(latencies.len() + stable.len(), 0);
+    if test.as_maelstrom {
+        // Jepsen counts whole milliseconds.
+        for latency in &mut latencies {
+            *latency -= *latency % 1_000_000;
+        }
+    }
     latencies.sort_unstable();
     latencies
 }

@@ -76,7 +76,7 @@ pub(super) fn check(test: &Test, history: &[Operation], finals: &Finals) -> Chec
     Ok(())
 }
 
-fn writes(history: &[Operation]) -> Checked<Keys<'_>> {
+pub(super) fn writes(history: &[Operation]) -> Checked<Keys<'_>> {
     let mut keys = Keys::new();
     for operation in history {
         for step in steps(&operation.request).filter(|step| !step.is_read) {
@@ -232,8 +232,6 @@ fn check_level(test: &Test, history: &[Operation], model: &str, level: &str) -> 
         (family.judge)(&mut records, &options).map_err(|error| Finding::Unknown(error.message))?;
     match report.finding {
         orrery_check::Finding::Holds(_) => Ok(()),
-        // Maelstrom ignores a search over registers that it cannot finish.
-        orrery_check::Finding::Unknown(_) if test.as_maelstrom && !has_lists => Ok(()),
         orrery_check::Finding::Unknown(_) => Err(Finding::Unknown(format!(
             "the search for an order that satisfies {model} was too long: run fewer transactions"
         ))),

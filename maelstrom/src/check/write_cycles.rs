@@ -5,13 +5,13 @@
 //! They are searched separately. A replica may order a write before one that its transaction had
 //! read, and read uncommitted allows that.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use crate::Operation;
 use crate::json::{Atom, steps};
 
 use super::txn::Keys;
-use super::{Checked, violated};
+use super::{Checked, cycle, violated};
 
 /// How many edges of a cycle a message lists.
 const LISTED: usize = 4;
@@ -27,7 +27,9 @@ struct Edge<'a> {
 
 pub(super) fn check(transactions: &[&Operation], keys: &Keys<'_>) -> Checked {
     for edges in [after_reads(transactions, keys), before_finals(keys)] {
-        let cycle = find_cycle(&edges);
+        let cycle = cycle::find(&edges, |edge| {
+            (edge.earlier.invoked.position, edge.later.invoked.position)
+        });
         let witnesses = cycle.iter().map(|edge| edge.witness);
         let Some(wrong) = witnesses.max_by_key(|witness| witness.end().position) else { continue };
         let reasons = cycle.iter().take(LISTED).map(|Edge { key, earlier, later, .. }| {
@@ -66,33 +68,4 @@ fn before_finals<'a>(keys: &'a Keys<'a>) -> Vec<Edge<'a>> {
         edges.extend(overwritten.map(|earlier| Edge { key, earlier, later, witness }));
     }
     edges
-}
-
-/// Returns the edges of a cycle, or none. The depth-first search follows each edge once.
-fn find_cycle<'a>(edges: &'a [Edge<'a>]) -> Vec<&'a Edge<'a>> {
-    let id = |transaction: &Operation| transaction.invoked.position;
-    let mut unfollowed: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for edge in edges.iter().filter(|edge| id(edge.earlier) != id(edge.later)) {
-        unfollowed.entry(id(edge.earlier)).or_default().push(edge);
-    }
-    for root in edges.iter().map(|edge| id(edge.earlier)) {
-        let mut path: Vec<&Edge<'_>> = Vec::new();
-        let mut on_path = BTreeSet::from([root]);
-        while !on_path.is_empty() {
-            let tip = path.last().map_or(root, |edge| id(edge.later));
-            if let Some(edge) = unfollowed.get_mut(&tip).and_then(Vec::pop) {
-                path.push(edge);
-                if !on_path.insert(id(edge.later)) {
-                    return path
-                        .into_iter()
-                        .skip_while(|step| id(step.earlier) != id(edge.later))
-                        .collect();
-                }
-            } else {
-                on_path.remove(&tip);
-                path.pop();
-            }
-        }
-    }
-    Vec::new()
 }

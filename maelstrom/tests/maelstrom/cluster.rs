@@ -131,7 +131,10 @@ fn scripts() -> Vec<Script> {
 fn nodes_pass_only_if_they_replicate() {
     for script in scripts() {
         let test = script.test.clone();
-        assert_eq!(run(script.clone(), 1, 300).whole(), ["holds"; 2], "{test:?}");
+        // Maelstrom asks for every echo, whatever the availability.
+        let of_maelstrom =
+            if test.workload == Workload::Echo { "every echo returns" } else { "holds" };
+        assert_eq!(run(script.clone(), 1, 300).whole(), ["holds", of_maelstrom], "{test:?}");
         if test.workload != Workload::Echo {
             let verdict = run(script, 2, 100).verdict(WHOLE);
             assert!(verdict != "holds" && verdict != "unknown", "{test:?}");
@@ -156,7 +159,9 @@ fn nodes_that_do_nothing_never_pass() {
                 operation.outcome = outcome.clone();
             }
             assert_eq!(script.verdict(Extent::Prefix), "holds");
-            assert_eq!(script.whole(), ["unknown"; 2]);
+            let is_echo = script.test.workload == Workload::Echo;
+            let rule = if is_echo { "every echo returns" } else { "each type succeeds" };
+            assert_eq!(script.whole(), ["unknown", rule]);
         }
     }
 }
@@ -174,8 +179,11 @@ fn no_rearrangement_of_requests_blames_correct_nodes() {
                     left.swap_remove(below(left.len() as u64) as usize);
                 script = ask(script.wait(below(12)), &mut servers, client, Json::clone(&request));
             }
-            for verdict in script.whole() {
-                assert!(verdict == "holds" || verdict == "unknown", "{verdict}");
+            // Maelstrom itself fails a correct store if no `cas` or no `read` happens to succeed.
+            let is_store = script.test.workload == Workload::LinKv;
+            for (verdict, may_blame) in script.whole().into_iter().zip([false, is_store]) {
+                let is_unlucky = may_blame && verdict == "each type succeeds";
+                assert!(verdict == "holds" || verdict == "unknown" || is_unlucky, "{verdict}");
             }
         }
     }

@@ -69,3 +69,10 @@ fn a_listed_offset_was_committed() {
     assert_eq!(list(10), ["holds"; 2]);
     assert_eq!(list(20), ["no invented commits", "holds"]);
 }
+
+#[test]
+fn maelstrom_lets_a_first_poll_pass_over_what_another_returns() {
+    let late = || sent().poll(2, 0, &[[20, 8]]);
+    assert_eq!(late().prefix(), ["polls skip no message"; 2]);
+    assert_eq!(late().poll(1, 0, &[[10, 7]]).prefix(), ["polls skip no message", "holds"]);
+}

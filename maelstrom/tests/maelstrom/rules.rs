@@ -133,7 +133,10 @@ fn a_message_needs_a_sender() {
 #[test]
 fn an_unacknowledged_message_must_spread_once_it_is_read() {
     let unsure = || sent().push(1, broadcast(8), Outcome::Unknown);
-    assert_eq!(unsure().wait(10).has(1, &[7, 8]).has(2, &[7]).whole(), ["holds"; 2]);
+    assert_eq!(
+        unsure().wait(10).has(1, &[7, 8]).has(2, &[7]).whole(),
+        ["holds", "no lost messages"]
+    );
     assert_eq!(unsure().has(1, &[7, 8]).wait(10).has(2, &[7]).whole(), ["no lost messages"; 2]);
 }
 
@@ -205,6 +208,34 @@ fn errors_of_a_cas_are_results() {
         let cas = json!({"type": "cas", "key": key, "from": from, "to": 3});
         let script =
             Script::new(Workload::LinKv).done(1, write(1)).ok(2, cas, json!({"code": code}));
-        assert_eq!(script.whole(), [verdict, "holds"]);
+        assert_eq!(script.clone().prefix(), [verdict, "holds"]);
+        assert_eq!(script.whole(), [verdict, "each type succeeds"]);
     }
+}
+
+#[test]
+fn maelstrom_carries_on_after_a_malformed_reply() {
+    // Go leaves out an empty list that is marked `omitempty`.
+    let omitted = || sent().done(2, json!({"type": "read"})).wait(10);
+    assert_eq!(omitted().has(1, &[7]).whole(), ["well-formed replies", "holds"]);
+    assert_eq!(omitted().whole(), ["well-formed replies"; 2]);
+    let mut total = omitted().has(1, &[7]);
+    total.test.availability_ppb = Some(SECOND);
+    assert_eq!(total.whole()[1], "availability");
+}
+
+#[test]
+fn maelstrom_judges_without_an_answer_to_a_final_read() {
+    let silent =
+        |script: Script| script.wait(10).push(1, json!({"type": "read"}), Outcome::Unknown).whole();
+    assert_eq!(silent(sent().has(2, &[7])), ["unknown", "holds"]);
+    assert_eq!(silent(sent().has(2, &[])), ["unknown", "no lost messages"]);
+    assert_eq!(
+        silent(Script::new(Workload::GCounter).done(1, add(1)).counts(2, 0)),
+        ["unknown", "holds"]
+    );
+    assert_eq!(
+        Script::new(Workload::Broadcast).wait(10).has(1, &[]).has(2, &[]).whole(),
+        ["holds", "unknown"]
+    );
 }

@@ -46,7 +46,7 @@ fn only_read_uncommitted_sees_aborted_writes() {
     };
     assert_eq!(dirty(0).prefix(), ["holds"; 2]);
     assert_eq!(dirty(0).model("read-committed").prefix(), ["read-committed"; 2]);
-    assert_eq!(dirty(10).whole(), ["failed writes stay invisible", "holds"]);
+    assert_eq!(dirty(10).whole(), ["failed writes stay invisible", "unknown"]);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn read_committed_may_see_half_of_a_transaction() {
         .txn(1, json!([["w", 0, 1], ["w", 1, 1]]))
         .txn(2, json!([["r", 0, 1], ["r", 1, null]]));
     assert_eq!(half.clone().model("read-committed").prefix(), ["holds"; 2]);
-    assert_eq!(half.model("monotonic-atomic-view").prefix(), ["monotonic-atomic-view"; 2]);
+    assert_eq!(half.model("monotonic-atomic-view").prefix(), ["monotonic-atomic-view", "holds"]);
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn overwritten_reads_show_a_write_cycle() {
         first.txn(2, json!([["w", 1, 2], ["r", 0, 1], ["w", 0, 2]])).overlap().prefix()
     };
     assert_eq!(run(None), ["holds"; 2]);
-    assert_eq!(run(Some(2)), ["no write cycles (G0)", "holds"]);
+    assert_eq!(run(Some(2)), ["no write cycles (G0)", "read-uncommitted"]);
 }
 
 #[test]
@@ -140,5 +140,39 @@ fn final_reads_of_several_generations_take_part_in_the_order() {
             .txn(1, json!([["w", 100, 1]]));
         script.wait(10).txn(1, all.clone()).txn(2, all).whole()
     };
-    assert_eq!([verdict(1), verdict(2)], [["holds"; 2], ["serializable"; 2]]);
+    assert_eq!([verdict(1), verdict(2)], [["holds"; 2], ["serializable", "holds"]]);
+}
+
+#[test]
+fn each_anomaly_of_registers_has_the_weakest_model_that_elle_gives_it() {
+    let models = [
+        "read-uncommitted",
+        "read-committed",
+        "read-atomic",
+        "parallel-snapshot-isolation",
+        "snapshot-isolation",
+        "serializable",
+        "strong-session-serializable",
+        "strict-serializable",
+    ];
+    // The index of that model, the second client, and the two transactions.
+    for (weakest, client, pair) in [
+        (0, 2, r#"[[["r",0,1],["w",0,1]], []]"#),
+        (1, 2, r#"[[["w",0,1],["w",0,2]], [["r",0,1]]]"#),
+        (1, 2, r#"[[["w",0,1],["r",1,2]], [["w",1,2],["r",0,1]]]"#),
+        (2, 2, r#"[[["w",0,1],["r",0,null]], []]"#),
+        (3, 2, r#"[[["r",0,null],["w",0,1]], [["r",0,null],["w",0,2]]]"#),
+        (4, 2, r#"[[["w",0,1],["w",1,1]], [["r",0,1],["r",1,null]]]"#),
+        (5, 2, r#"[[["r",0,null],["w",1,1]], [["r",1,null],["w",0,1]]]"#),
+        (6, 1, r#"[[["w",0,1]], [["r",0,null]]]"#),
+        (7, 2, r#"[[["w",0,1]], [["r",0,null]]]"#),
+        (8, 2, r#"[[["r",0,0],["w",0,1]], [["r",0,1],["r",1,"none"]]]"#),
+    ] {
+        let [first, second]: [Json; 2] = serde_json::from_str(pair).unwrap();
+        let script = registers().txn(1, first).txn(client, second);
+        for (index, model) in models.into_iter().enumerate() {
+            let expected = if index < weakest { "holds" } else { model };
+            assert_eq!(script.clone().model(model).prefix()[1], expected, "{pair} under {model}");
+        }
+    }
 }
