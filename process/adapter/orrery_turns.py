@@ -228,19 +228,24 @@ class Turns:
 
     def _start_node(self, init: dict[str, Any]) -> None:
         self.init = init
+        self.init_reply = {"type": "init_ok", "in_reply_to": init["body"]["msg_id"]}
         install_random(init)
         self.clock.advance(init["now"])
         body = {key: init["body"][key] for key in ("type", "msg_id", "node_id", "node_ids")}
         self.unread += _encode({**init, "body": body})
 
     def on_output(self, data: bytes) -> None:
-        """Passes on what the program writes, except for its `init_ok`."""
+        """Passes on what the program writes, except for its answer to `init`."""
         data, self.partial_line = self.partial_line + data, b""
         while not self.initialized and b"\n" in data:
             line, _, data = data.partition(b"\n")
             with suppress(ValueError, LookupError, TypeError, RecursionError):
-                self.initialized = json.loads(line)["body"]["type"] == "init_ok"
+                message = json.loads(line)
+                body = dict(message["body"])
+                self.initialized = body.get("type") == "init_ok" or message["dest"] == self.init["src"]
             if self.initialized:
+                # The host checks these keys, as it does in real time.
+                self.init_reply = {key: body[key] for key in self.init_reply if key in body}
                 self.unread += self.held_requests
             else:
                 self.to_host.write(line + b"\n")
@@ -276,12 +281,12 @@ class Turns:
             self._send(type="cancel_timer", name=previous[0])
         if self.timer and self.timer != previous:
             self._send(type="set_timer", name=self.timer[0], after=min(self.timer[1] - scheduler.now, 1 << 53))
+        status = {} if self.initialized else {"starting": True}
         if self.first_turn:
             self.first_turn = False
-            request = self.init["body"]["msg_id"]
-            self._send(self.init["src"], type="init_ok", in_reply_to=request, turns=1, features=FEATURES)
+            self._send(self.init["src"], **self.init_reply, turns=1, features=FEATURES, **status)
         else:
-            self._send(type="turn_ok")
+            self._send("orrery", type="turn_ok", **status)
 
     def _receive(self) -> dict[str, Any]:
         """Returns the next message or timer. Other lines are answered without running the program."""

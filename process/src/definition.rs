@@ -25,7 +25,7 @@ use crate::parameters::Parameters;
 /// The most processes in a run. Each takes several of the 1,024 files that a program may usually open.
 const NODES: u32 = 100;
 
-const STATISTICS: [Statistic; 3] = [
+const STATISTICS: [Statistic; 4] = [
     Statistic {
         name: "msgs_per_op",
         scale: 100,
@@ -43,6 +43,12 @@ const STATISTICS: [Statistic; 3] = [
         scale: 1_000_000,
         unit: "ms",
         about: "all added values were in every read after this time",
+    },
+    Statistic {
+        name: "lag_max",
+        scale: 1_000_000,
+        unit: "ms",
+        about: "a run in real time was at most this far behind the clock",
     },
 ];
 
@@ -117,7 +123,9 @@ impl Definition<Member> for Processes {
         let messages = (100 * counters.total().sent).checked_div(counters.invoked);
         let of_test = |test: &Test| test.stable_latencies(&clients::operations(world.history()));
         let latencies = self.test().map(of_test).unwrap_or_default();
-        let values = [messages.as_ref(), latencies.get(latencies.len() / 2), latencies.last()];
+        let lag = self.run.as_ref().and_then(|run| run.lag.get()).map(|lag| lag.as_nanos());
+        let values =
+            [messages.as_ref(), latencies.get(latencies.len() / 2), latencies.last(), lag.as_ref()];
         values.map(|value| Some(value?.cast_signed())).to_vec()
     }
 

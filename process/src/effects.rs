@@ -56,7 +56,10 @@ impl ProcessNode {
         self.printed.push_str(&output.stderr);
         for line in &output.lines {
             let Err(breach) = self.carry_out_line(line, ctx) else { continue };
-            if self.run.program.command.is_lenient && self.stage == Stage::Ready {
+            // Maelstrom reads nothing more from a node that has used an unknown name.
+            let is_known =
+                [&line.src, &line.dest].iter().all(|name| self.run.names.find(name).is_some());
+            if self.run.program.command.is_lenient && self.stage == Stage::Ready && is_known {
                 let _ = writeln!(self.printed, "ignored: the node {}: {line}", breach.what);
             } else {
                 self.breach = Some(breach.quoting("it wrote", line));
@@ -72,6 +75,9 @@ impl ProcessNode {
         match (names.find(&line.src), names.find(&line.dest)) {
             (Some(Address::Client(client)), Some(Address::Node(to))) => {
                 ctx.send(to, Message::Forwarded(client, body()));
+            }
+            (Some(_), Some(Address::Client(client))) if self.run.program.command.is_lenient => {
+                self.reply(client, line, ctx)?;
             }
             _ if line.src != self.name => {
                 let expected = format!("`{}` as `src`, the `node_id` of `init`", self.name);
@@ -117,7 +123,8 @@ impl ProcessNode {
     }
 
     fn end_turn(&mut self, line: &Line) -> Result<(), Breach> {
-        let TurnEnd { role, epoch, state, .. } = line.read()?;
+        let TurnEnd { role, epoch, state, starting, .. } = line.read()?;
+        self.is_starting = starting;
         self.role = role.map_or(self.role, |role| intern(&role.to_lowercase()));
         self.epoch = epoch.unwrap_or(self.epoch);
         self.state = state.or(self.state.take());

@@ -63,7 +63,7 @@ fn brief(json: &Json, depth: usize) -> String {
 }
 
 /// The start of a program's text, without characters that a terminal would obey.
-fn text(text: &str) -> String {
+pub(crate) fn text(text: &str) -> String {
     let mut letters = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
     let start: String = letters.by_ref().take(LETTERS).collect();
     if letters.next().is_some() { start + ".." } else { start }

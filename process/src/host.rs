@@ -12,7 +12,7 @@ use orrery_maelstrom::{EVERY_ECHO, Extent};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::step::Event;
-use orrery_sim::{Node, NodeId, SimTime, World, WorldRef};
+use orrery_sim::{Duration, DurationRange, Law, Node, NodeId, SimTime, World, WorldRef};
 use serde_json::Value as Json;
 
 use crate::breach::Breach;
@@ -32,9 +32,9 @@ use crate::{AT_LIMIT, clients, lock, phases, probe, silence};
 pub(crate) struct Shared {
     /// The programs, by their command and their `config`.
     programs: Mutex<BTreeMap<(Command, String), Arc<Program>>>,
-    /// The last run in real time, with the text of its case. A command that makes a run again, to describe it or to
+    /// The last run in real time, with the text of its case and its lag. A command that makes a run again, to describe it or to
     /// write its history, must see the same run.
-    tape: Mutex<Option<(String, Tape)>>,
+    tape: Mutex<Option<(String, Tape, Duration)>>,
     /// The moment after which no program is waited for.
     #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
     pub end: OnceLock<orrery_sandbox::Instant>,
@@ -54,6 +54,7 @@ impl Processes {
         };
         let program = self.program(&names, &config)?;
         names.is_from_zero |= program.is_real_time();
+        names.is_from_zero = parameters.is_from_zero()?.unwrap_or(names.is_from_zero);
         let conversation = |id| Mutex::new(Conversation::new(Arc::clone(&program), names.of(id)));
         let conversations = NodeId::all(case.nodes).map(conversation).collect();
         let checker = parameters.checker()?.map(|command| {
@@ -62,7 +63,7 @@ impl Processes {
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
         });
-        Ok(Run { program, names, test, checker, config, conversations })
+        Ok(Run { program, names, test, checker, config, conversations, lag: OnceLock::new() })
     }
 
     fn limited(&self, command: Command) -> Command {
@@ -151,17 +152,45 @@ impl Host for Processes {
         if self.parameters.bound_clients.unwrap_or(run.test.is_some()) {
             world.bind_clients();
         }
+        if self.parameters.as_maelstrom == Some(true)
+            && let Some(pause) = case.clients.think.mean()
+        {
+            // As in `jepsen.generator/stagger`.
+            let longest = pause.as_nanos().saturating_mul(2) / u64::from(case.clients.count.max(1));
+            let gaps = DurationRange::new(Duration::ZERO, Duration::from_nanos(longest.max(2)));
+            world.stagger_clients(Law::Uniform(gaps)).expect("a new queue has room for a client");
+        }
         if !run.program.is_real_time() {
             return Tape::default();
         }
         let text = format!("{case:?}");
-        if let Some((_, tape)) = lock(&self.shared.tape).as_ref().filter(|(kept, _)| *kept == text)
-        {
-            return tape.clone();
-        }
-        let tape = Tape::record(world, case, &mut RealTime::new(&run.program.command));
-        *lock(&self.shared.tape) = Some((text, tape.clone()));
+        let kept = lock(&self.shared.tape).clone().filter(|(kept, ..)| *kept == text);
+        let (_, tape, lag) = kept.unwrap_or_else(|| {
+            let limit = self.parameters.lag_limit.unwrap_or(Duration::from_secs(1));
+            let mut outside = RealTime::new(&run.program.command, limit);
+            let tape = Tape::record(world, case, &mut outside);
+            lock(&self.shared.tape).insert((text, tape, outside.lag)).clone()
+        });
+        run.lag.get_or_init(|| lag);
         tape
+    }
+
+    fn standstill(&self, world: &World<AnyNode>, reactions: u64) -> Option<String> {
+        // A correct node may catch up on all operations in one instant, with a few messages on each link for each.
+        let links = u64::from(world.node_count()).pow(2);
+        let most = 10_000 + 10 * links * (world.counters().invoked + 1);
+        (most < reactions && self.parameters.real_time != Some(true)).then(|| {
+            format!(
+                "the clock stands still at {}: {most} messages and timers have caused each other, and none took time. \
+                 A node that polls without a pause needs `--latency 10`. Otherwise look for a message that is passed on for ever",
+                world.now()
+            )
+        })
+    }
+
+    /// Maelstrom stops its nodes after the final reads. Later messages would count in `msgs_per_op`.
+    fn ends_with_clients(&self) -> bool {
+        self.test().is_some_and(|test| test.as_maelstrom)
     }
 
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure> {
@@ -255,8 +284,10 @@ impl Host for Processes {
 /// The failure of a node that has had the whole run to answer `init` and the greeting, and has not.
 fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
     let mut nodes = world.up().filter_map(|(_, member)| member.process());
-    let node = nodes.find(|node| node.stage != Stage::Ready && world.incarnation(node.id) == 0)?;
-    let greeting = node.greeting().filter(|_| node.stage == Stage::Greeted);
+    let node = nodes.find(|node| {
+        (node.stage != Stage::Ready || node.is_starting) && world.incarnation(node.id) == 0
+    })?;
+    let greeting = node.greeting().filter(|_| node.stage == Stage::Greeted && !node.is_starting);
     let kind = greeting.as_ref().and_then(|body| body["type"].as_str()).unwrap_or("init");
     let breach = Breach::new(format!("has still not answered `{kind}`"), format!("`{kind}_ok`"));
     let violation = violation(node.id, world.now(), breach, "");

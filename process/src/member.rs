@@ -2,11 +2,13 @@
 
 use std::cmp::Ordering;
 use std::fmt;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
+use orrery_harness::host::OUTPUT;
 use orrery_maelstrom::{Services, Test};
 use orrery_sim::{
-    ClientId, Context, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start, Value,
+    ClientId, Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start,
+    Value,
 };
 use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
@@ -46,6 +48,8 @@ pub(crate) struct Run {
     pub config: Json,
     /// One for each node that runs the program.
     pub conversations: Vec<Mutex<Conversation>>,
+    /// After a run in real time: the longest that an event was overdue.
+    pub lag: OnceLock<Duration>,
 }
 
 /// The configuration of a node. No two are equal, so that the explorer never treats nodes as interchangeable: it cannot
@@ -111,7 +115,7 @@ impl Timer {
     fn key(&self) -> (&str, u64) {
         match self {
             Self::Named(name) => (name, 0),
-            Self::Output(number, _) => ("output", *number),
+            Self::Output(number, _) => (OUTPUT, *number),
         }
     }
 }
@@ -137,10 +141,14 @@ impl fmt::Debug for Timer {
 impl Serialize for Timer {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let kind = intern(self.key().0);
-        if serializer.is_human_readable() {
-            serializer.serialize_unit_variant("", 0, kind)
-        } else {
-            serializer.serialize_newtype_variant("", 0, kind, &self.key())
+        match self {
+            _ if !serializer.is_human_readable() => {
+                serializer.serialize_newtype_variant("", 0, kind, &self.key())
+            }
+            Self::Named(_) => serializer.serialize_unit_variant("", 0, kind),
+            Self::Output(_, output) => {
+                serializer.serialize_newtype_variant("", 0, kind, &output.title())
+            }
         }
     }
 }

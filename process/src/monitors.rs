@@ -48,7 +48,9 @@ impl Monitor<Member> for NodeProtocol {
             return Ok(());
         };
         let breach = node.breach.clone().map(|breach| breach.quoting("last input", &node.input));
-        let breach = breach.or_else(|| self.malformed_reply(node.run.test.as_ref()?, world));
+        // Under Maelstrom's rules, a malformed reply only makes the outcome of its operation unknown.
+        let test = node.run.test.as_ref().filter(|test| !test.as_maelstrom);
+        let breach = breach.or_else(|| self.malformed_reply(test?, world));
         breach.map_or(Ok(()), |breach| Err(violation(node.id, step.time, breach, &node.printed)))
     }
 }
@@ -57,6 +59,7 @@ impl Monitor<Member> for NodeProtocol {
 pub(crate) fn violation(node: NodeId, time: SimTime, breach: Breach, printed: &str) -> Violation {
     let mut facts = vec![format!("at {time}, {node} {}", breach.what)];
     facts.extend(breach.facts);
+    facts.extend(traces::refusal(printed).map(String::from));
     facts.extend(traces::excerpt(printed).map(|line| format!("stderr: {}", shortened(&line))));
     Violation {
         rule: NODE_PROTOCOL,

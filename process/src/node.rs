@@ -50,6 +50,8 @@ pub(crate) struct ProcessNode {
     /// The name of the node in the program.
     pub name: String,
     pub stage: Stage,
+    /// Whether the program behind an adapter has yet to answer `init`.
+    pub is_starting: bool,
     pub role: &'static str,
     pub epoch: u64,
     /// The last `state` at the end of a turn.
@@ -80,6 +82,7 @@ impl ProcessNode {
             id: start.id,
             name: run.names.of(start.id),
             stage: Stage::Init,
+            is_starting: false,
             role: "",
             epoch: 0,
             state: None,

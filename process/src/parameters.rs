@@ -46,6 +46,8 @@ pub(crate) struct Parameters {
     pub verify: Option<bool>,
     /// The real time that a turn may take, 5s if absent. The start may take twice as long.
     pub turn_limit: Option<Duration>,
+    /// How far a run in real time may fall behind the clock before it ends without a verdict; 1s if absent.
+    pub lag_limit: Option<Duration>,
     /// The memory of a process, in MiB.
     pub memory_limit: Option<u32>,
     /// The CPU time of a process in one run, in seconds.
@@ -74,8 +76,10 @@ pub(crate) struct Parameters {
     pub crash_node: Option<NodeId>,
     /// The workload of Maelstrom that generates and checks the clients' operations.
     pub workload: Option<String>,
-    /// Whether only Maelstrom's own, more lenient rules apply.
+    /// Whether Maelstrom's own rules, pace of requests and measurements apply.
     pub as_maelstrom: Option<bool>,
+    /// The names of the nodes in the program. They count up from n0 or from n1.
+    pub node_names: Option<Words>,
     /// The faults that come and go: partition, kill, pause.
     pub nemesis: Option<Words>,
     /// The mean time in seconds between two actions of the nemesis; 10 if absent.
@@ -128,6 +132,7 @@ impl Parameters {
     pub(crate) fn read(json: &Json) -> Result<Self, String> {
         let parameters = Self::deserialize(json).map_err(|error| error.to_string())?;
         parameters.nemeses()?;
+        parameters.is_from_zero()?;
         parameters.distribution()?;
         parameters.test(1, 1)?;
         if parameters.interval() < Duration::from_millis(10) {
@@ -141,6 +146,19 @@ impl Parameters {
 
     pub(crate) fn nemeses(&self) -> Result<Vec<Nemesis>, String> {
         names(self.nemesis.as_ref()).iter().map(|name| name.parse()).collect()
+    }
+
+    /// Whether the names of the nodes begin with n0, if they are given.
+    pub(crate) fn is_from_zero(&self) -> Result<Option<bool>, String> {
+        let names = names(self.node_names.as_ref());
+        let is_from_zero = names.first().map(|name| name == "n0");
+        let mut numbered = names.iter().zip(u32::from(is_from_zero != Some(true))..);
+        match numbered.find(|(name, number)| **name != format!("n{number}")) {
+            Some((name, _)) => Err(format!(
+                "a node cannot be called `{name}` here: count up from n0 or n1, as in `n1,n2,n3`"
+            )),
+            None => Ok(is_from_zero),
+        }
     }
 
     pub(crate) fn interval(&self) -> Duration {

@@ -130,8 +130,9 @@ pub(crate) fn plan_final_reads(case: &mut Case, test: &Test) {
     if case.stop_at < at {
         return;
     }
-    for node in NodeId::all(case.nodes) {
-        let client = ClientId((node.0 - 1) % count + 1);
+    // In Maelstrom, each client reads its own node.
+    for place in 0..if test.as_maelstrom { count } else { case.nodes } {
+        let (client, node) = (ClientId(place % count + 1), NodeId(place % case.nodes + 1));
         for operation in test.final_requests() {
             let request = Action::Request { client, operation, to: Some(Target::Node(node)) };
             case.plan.items.push(item(None, at, request));

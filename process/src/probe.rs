@@ -20,10 +20,13 @@ const REQUESTS: usize = 1_000;
 /// Starts the program as the first of these nodes, and offers it turns.
 pub(crate) fn program(command: Command, names: &Names, config: &Json) -> Program {
     let mut answer = offer_turns(&command, names, config);
-    // Some programs for Maelstrom exit at a key that they do not know. Unlike an accident, that happens every time.
-    if answer.has_exited && starts_without_offer(&command, names) {
-        answer = offer_turns(&command, names, config);
-        if answer.has_exited {
+    // Some programs for Maelstrom exit, complain or stay silent at a key that they do not know. Unlike an accident, that
+    // happens every time. Silence takes too long to be tried twice.
+    if answer.is_refusal && starts_without_offer(&command, names) {
+        if !answer.has_timed_out() {
+            answer = offer_turns(&command, names, config);
+        }
+        if answer.is_refusal {
             answer.mode = Mode::RealTime;
         }
     }
@@ -37,13 +40,20 @@ pub(crate) fn program(command: Command, names: &Names, config: &Json) -> Program
 /// How a program has answered the offer of turns.
 struct Answer {
     mode: Mode,
-    has_exited: bool,
+    /// Whether it started, and gave no answer.
+    is_refusal: bool,
     reusable: Option<Process>,
+}
+
+impl Answer {
+    fn has_timed_out(&self) -> bool {
+        matches!(&self.mode, Mode::Broken(Output { breach: Some(breach), .. }) if breach.is_at_limit)
+    }
 }
 
 fn offer_turns(command: &Command, names: &Names, config: &Json) -> Answer {
     let broken =
-        |output, has_exited| Answer { mode: Mode::Broken(output), has_exited, reusable: None };
+        |output, is_refusal| Answer { mode: Mode::Broken(output), is_refusal, reusable: None };
     let mut process = match command.start() {
         Ok(process) => process,
         Err(breach) => return broken(Output::of_breach(breach), false),
@@ -51,14 +61,18 @@ fn offer_turns(command: &Command, names: &Names, config: &Json) -> Answer {
     let offer = Offer { journal: vec![], restarts: 0, config };
     let (output, has_served) = initialize(command, &mut process, names, Some(offer));
     if output.breach.is_some() {
-        return broken(output, ends(&mut process, Duration::ZERO));
+        return broken(output, true);
     }
     let mode = mode(&mut process, output, has_served);
-    Answer { mode, has_exited: false, reusable: (!has_served).then_some(process) }
+    Answer { mode, is_refusal: false, reusable: (!has_served).then_some(process) }
 }
 
 /// What the `output` for `init` shows the program to be.
 fn mode(process: &mut Process, mut output: Output, has_served: bool) -> Mode {
+    // A program that makes its reply from the request repeats the offer without knowing it.
+    if output.lines.last().is_some_and(|line| line.body.json().get("journal").is_some()) {
+        return Mode::RealTime;
+    }
     let features = match output.lines.last().map(Line::read::<TurnEnd>) {
         Some(Ok(TurnEnd { turns: Some(1..), features, .. })) => features,
         Some(Err(breach)) => return Mode::Broken(Output::of_breach(breach)),
@@ -71,6 +85,9 @@ fn mode(process: &mut Process, mut output: Output, has_served: bool) -> Mode {
 
 fn starts_without_offer(command: &Command, names: &Names) -> bool {
     let names = Names { is_from_zero: true, ..names.clone() };
+    // A second start is quick, and a program that never answers has been waited for already.
+    let turn_limit = Duration::from_nanos(command.turn_limit.as_nanos() / 2);
+    let command = &Command { turn_limit, ..command.clone() };
     command.start().is_ok_and(|mut process| {
         let (output, _) = initialize(command, &mut process, &names, None);
         output.breach.is_none() && !ends(&mut process, SURVIVAL)

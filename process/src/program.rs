@@ -24,7 +24,7 @@ pub(crate) struct Command {
     pub launch: Launch,
     /// The real time that a turn may take.
     pub turn_limit: Duration,
-    /// Whether lines that are not messages are ignored.
+    /// Whether replies that no client waits for are ignored.
     pub is_lenient: bool,
     /// The moment after which no answer is awaited.
     pub end: Option<Instant>,
@@ -63,7 +63,7 @@ impl Command {
                 }
                 Ok(text) => {
                     bytes += size_of::<Line>() + text.len();
-                    output.add(&text, self.is_lenient);
+                    output.add(&text);
                 }
                 Err(silence) => {
                     // How much was written before the time ran out differs from run to run.

@@ -39,6 +39,9 @@ pub(crate) struct RealTime<'a> {
     outputs: Vec<(NodeId, AnyTimer)>,
     count: u64,
     next_check: Instant,
+    /// The longest that an event was overdue.
+    pub lag: orrery_sim::Duration,
+    lag_limit: orrery_sim::Duration,
 }
 
 struct Running {
@@ -60,7 +63,7 @@ impl Running {
                 Ok(text) => {
                     self.unfinished = None;
                     self.bytes += size_of::<Line>() + text.len();
-                    output.add(&text, command.is_lenient);
+                    output.add(&text);
                 }
                 Err(Silence::Timeout { partial }) => {
                     output.breach = self.stalled(&partial, now, command);
@@ -105,9 +108,19 @@ impl Running {
 }
 
 impl<'a> RealTime<'a> {
-    pub(crate) fn new(command: &'a Command) -> Self {
+    pub(crate) fn new(command: &'a Command, lag_limit: orrery_sim::Duration) -> Self {
         let (origin, nodes) = (Instant::now(), BTreeMap::new());
-        Self { command, origin, nodes, outputs: vec![], count: 0, next_check: origin }
+        let lag = orrery_sim::Duration::ZERO;
+        Self {
+            command,
+            origin,
+            nodes,
+            outputs: vec![],
+            count: 0,
+            next_check: origin,
+            lag,
+            lag_limit,
+        }
     }
 
     /// Starts a process, and waits for its first line.
@@ -161,6 +174,7 @@ impl Outside for RealTime<'_> {
             self.listen(self.origin + Duration::from_nanos(until.as_nanos()));
         }
         let now = SimTime::from_nanos(self.origin.elapsed().as_nanos() as u64);
+        self.lag = self.lag.max(now.since(until.min(now)));
         (now, std::mem::take(&mut self.outputs))
     }
 
@@ -177,6 +191,17 @@ impl Outside for RealTime<'_> {
             Some(Some(running)) => node.outbox.iter().for_each(|line| running.process.send(line)),
         }
         node.breach.is_none()
+    }
+
+    fn obstacle(&self, world: &World<AnyNode>) -> Option<String> {
+        (self.lag_limit < self.lag).then(|| {
+            let (limit, now, sent) = (self.lag_limit, world.now(), world.counters().total().sent);
+            format!(
+                "this machine fell more than {limit} behind the clock at {now}, after {sent} messages, so timeouts and \
+                 final reads would prove nothing: it is busy, or the nodes send too much. Lower `--rate`, or raise \
+                 `--set lag_limit={limit}`"
+            )
+        })
     }
 
     fn is_cancelled(&self) -> bool {

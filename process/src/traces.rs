@@ -23,6 +23,17 @@ pub(crate) fn excerpt(printed: &str) -> impl Iterator<Item = String> {
     exception(printed).into_iter().chain(lines).map(stable)
 }
 
+/// Explains an error of the system on standard error that the isolation may have caused.
+pub(crate) fn refusal(printed: &str) -> Option<&'static str> {
+    let printed = printed.to_lowercase();
+    let errors =
+        ["permission denied", "operation not permitted", "accessdenied", "eacces", "eperm"];
+    (cfg!(target_os = "linux") && errors.iter().any(|error| printed.contains(error))).then_some(
+        "nodes are isolated: they open no socket, and write files only in their working directory. \
+         Log to standard error, or to a relative path (docs/reference/isolation.md)",
+    )
+}
+
 /// The line without memory addresses, Java's identity hashes, Rust's thread ids, and the folder in which the sandbox
 /// provides modules.
 pub fn stable(line: &str) -> String {

@@ -8,6 +8,7 @@ use serde_json::{Value as Json, json};
 
 use crate::body::{Body, Raw};
 use crate::breach::Breach;
+use crate::figure::text;
 
 /// The address of timers, the journal and the end of a turn.
 pub(crate) const ORRERY: &str = "orrery";
@@ -150,6 +151,8 @@ pub(crate) struct TurnEnd {
     pub epoch: Option<u64>,
     pub state: Option<Raw>,
     pub saved: Option<Raw>,
+    /// Whether an adapter has answered `init` for a program that has not.
+    pub starting: bool,
 }
 
 /// What a program wrote in one turn, or at one moment in real time.
@@ -165,13 +168,34 @@ impl Output {
         Self { breach: Some(breach), ..Self::default() }
     }
 
-    /// Adds a line. If it is not a message, it is a breach; with `is_lenient` it counts as standard error instead.
-    pub(crate) fn add(&mut self, text: &str, is_lenient: bool) {
+    /// Adds a line. If it is not a message, it is a breach.
+    pub(crate) fn add(&mut self, text: &str) {
         match Line::parse(text) {
             Ok(line) => self.lines.push(line),
             Err(_) if text.trim().is_empty() => {}
-            Err(_) if is_lenient => self.stderr.extend([text, "\n"]),
             Err(breach) => self.breach = Some(breach),
+        }
+    }
+
+    /// The output in a few words. A reply to a client comes before other lines.
+    pub(crate) fn title(&self) -> String {
+        let to_client = self.lines.iter().find(|line| line.dest.starts_with('c'));
+        let Some(line) = to_client.or(self.lines.first()) else {
+            return String::from(if self.breach.is_some() {
+                "breaks the protocol"
+            } else {
+                "prints"
+            });
+        };
+        // A program's name of a node need not be the one that is shown.
+        let (verb, to) = match to_client {
+            Some(_) => ("replies", format!(" to {}", text(&line.dest))),
+            None if line.body.text().contains(r#""in_reply_to""#) => ("replies", String::new()),
+            None => ("sends", String::new()),
+        };
+        match self.lines.len() - 1 {
+            0 => format!("{verb} {}{to}", text(line.body.kind)),
+            more => format!("{verb} {}{to} (+{more})", text(line.body.kind)),
         }
     }
 

@@ -13,6 +13,9 @@ use crate::tree::Tree;
 use super::fields::{Fields, duration, list, millionths, node, time, whole};
 use super::law::law;
 
+/// The pause at a rate of 0: about thirty years.
+const NEVER: Duration = Duration::from_secs(1_000_000_000);
+
 /// Reads `clients`. `subject` checks their workload.
 pub(super) fn clients(
     tree: Option<&Tree>,
@@ -74,6 +77,9 @@ fn think(fields: &mut Fields<'_>, count: u32, problems: &mut Problems) -> Option
         problems.push(
             rate.problem("`rate` and `think` both set the pause").help("leave one of them out"),
         );
+    }
+    if matches!(rate.value, crate::tree::Value::Integer(0)) {
+        return Some(Law::Constant(NEVER));
     }
     let per_megasecond = millionths(rate, problems)?;
     let between = Duration::from_secs(1_000_000).as_nanos().checked_div(per_megasecond)?;

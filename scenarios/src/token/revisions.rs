@@ -58,6 +58,10 @@ const REVISIONS: &[Change] = &[
         &["multi-paxos"],
         "a leader that learns of decisions from another process goes on proposing",
     ),
+    Change {
+        scope: Scope::Scenarios(has_workload_of_maelstrom),
+        what: "with `--as-maelstrom`, clients share one schedule, and the run ends with their last operation",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
@@ -104,6 +108,12 @@ fn has_swarm_and_other_outages(document: &Tree) -> bool {
         .into_iter()
         .any(|key| get(&swarm.value, key))
         || items.iter().any(|item| ["crash", "wipe", "disk"].into_iter().any(|key| get(item, key)))
+}
+
+fn has_workload_of_maelstrom(document: &Tree) -> bool {
+    let parameters = document.as_table().and_then(|top| top.get("parameters")?.value.as_table());
+    compare::protocol_of(document).0 == Some("process")
+        && parameters.is_some_and(|parameters| parameters.get("workload").is_some())
 }
 
 fn affecting(changes: &[Change], document: &Tree) -> Vec<Change> {

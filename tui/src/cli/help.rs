@@ -9,7 +9,7 @@ use super::args::{Arguments, MAELSTROM, PROGRAM};
 /// The headings, each with its commands.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Learn", &["list", "lesson", "assignment", "test", "hint", "hand-in"]),
-    ("Run", &["run", "replay", "compare", "answers", "new", "serve", "client"]),
+    ("Run", &["run", "replay", "maelstrom", "compare", "answers", "new", "serve", "client"]),
     ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check"]),
     ("Inspect", &["tui", "why", "inevitable", "export", "link"]),
     ("Teach", &["course", "grade"]),
@@ -31,8 +31,8 @@ const FILE_EXAMPLES: Examples = [
 ];
 
 /// The commands that need the built-in protocols.
-const NEED_BUILTIN: [&str; 8] =
-    ["answers", "link", "assignment", "test", "hint", "hand-in", "course", "grade"];
+const NEED_BUILTIN: [&str; 9] =
+    ["maelstrom", "answers", "link", "assignment", "test", "hint", "hand-in", "course", "grade"];
 
 /// The commands that start a test of Maelstrom. The others take its settings too, but usually from a token.
 const START_TESTS: [&str; 4] = ["run", "sweep", "hunt", "tui"];
@@ -48,9 +48,12 @@ pub(super) fn command(is_builtin: bool) -> Command {
             Some(PROGRAM) => !is_builtin,
             _ => false,
         };
-        command
-            .hide(is_hidden)
-            .mut_args(|option| if is_useless(&option) { option.hide(true) } else { option })
+        command.hide(is_hidden).mut_args(|option| match option.get_id().as_str() {
+            _ if is_useless(&option) => option.hide(true),
+            // In other commands, `--nodes` may mean something else.
+            "node_names" => option.visible_alias("nodes"),
+            _ => option,
+        })
     });
     let template = template(&command, if is_builtin { &BUILTIN_EXAMPLES } else { &FILE_EXAMPLES });
     command.help_template(template)

@@ -22,6 +22,8 @@ mod lesson;
 mod lesson_text;
 mod link;
 mod list;
+#[cfg(feature = "builtin")]
+mod maelstrom;
 mod meanwhile;
 mod new;
 mod output;
@@ -212,6 +214,8 @@ impl Cli {
             Some(Command::List(list)) => list::list(self, &list, output),
             Some(Command::New(new)) => new::new(self, &new, output),
             Some(Command::Run(run)) => run::run(self, &run, output),
+            #[cfg(feature = "builtin")]
+            Some(Command::Maelstrom(command)) => maelstrom::execute(self, &command, output),
             Some(Command::Replay(replay)) => replay::replay(self, &replay, output),
             Some(Command::Sweep(sweep)) => sweep::sweep(self, &sweep, output),
             Some(Command::Answers(answers)) => answers::answers(self, &answers, output),

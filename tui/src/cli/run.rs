@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_check::finding::{Explanation, Finding};
 use orrery_check::formats;
@@ -36,14 +37,27 @@ struct Json<'a> {
 }
 
 pub(super) fn run(cli: &Cli, arguments: &Run, output: &mut Output) -> Result<Exit, CliError> {
-    let resolved = resolve(cli, &arguments.which)?.announced();
-    let exit = execute(&resolved, arguments, output)?;
+    run_resolved(cli, &resolve(cli, &arguments.which)?.announced(), arguments, output)
+}
+
+pub(super) fn run_resolved(
+    cli: &Cli,
+    resolved: &Resolved,
+    arguments: &Run,
+    output: &mut Output,
+) -> Result<Exit, CliError> {
+    let may_shrink = arguments.shrink && !resolved.is_real_time();
+    if arguments.shrink && !may_shrink {
+        Output::aside(&format!(
+            "note: `--shrink` is skipped, because it needs a run that repeats.\n{TURNS}"
+        ));
+    }
+    let exit = execute(resolved, arguments, output)?;
     // Only a failing run can be shrunk.
-    let has_failed = arguments.shrink
-        && !resolved.is_real_time()
-        && resolved.subject.run(&resolved.case, &RunOptions::default())?.verdict == Verdict::Fail;
-    if has_failed {
-        super::shrink::after_run(cli, &resolved, output)?;
+    if may_shrink
+        && resolved.subject.run(&resolved.case, &RunOptions::default())?.verdict == Verdict::Fail
+    {
+        super::shrink::after_run(cli, resolved, output)?;
     }
     Ok(exit)
 }
@@ -57,55 +71,70 @@ pub(super) fn execute(
     let started = std::time::Instant::now();
     let is_told = !(arguments.json || arguments.quiet);
     let (real_time, mut recording) = (resolved.is_real_time(), arguments.record.clone());
-    if real_time {
-        cancel_on_interrupt()?;
-    }
-    if real_time && recording.is_none() {
-        // The run comes first, so that one that is refused leaves no empty file.
-        resolved.subject.run(&resolved.case, &RunOptions::default())?;
-        recording = Some(super::tui::new_recording(&resolved.case)?);
-    }
+    cancel_on_interrupt(resolved)?;
+    let record = |path: &Path| -> Result<Report, CliError> {
+        Ok(recording::write(path, resolved.subject.record(&resolved.case, &resolved.source())?)?)
+    };
+    // In real time, the verdict does not wait for the recording.
+    let mut later = recording.take_if(|_| real_time);
     let report = match &recording {
-        Some(path) => {
-            recording::write(path, resolved.subject.record(&resolved.case, &resolved.source())?)?
-        }
+        Some(path) => record(path)?,
         None => resolved.subject.run(&resolved.case, &RunOptions::default())?,
     };
+    if real_time && later.is_none() {
+        let new = super::tui::new_recording(&resolved.case);
+        later =
+            new.inspect_err(|error| Output::aside(&format!("note: no recording: {error}"))).ok();
+    }
     let story = is_told.then(|| moments(resolved, &report)).transpose()?;
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
     let entries = entries.transpose()?;
-    if arguments.json {
-        let recording = recording.filter(|_| real_time).map(|path| path.display().to_string());
+    let printed = if arguments.json {
+        let recording = later.as_ref().map(|path| path.display().to_string());
         let stats = shown_statistics(&report);
-        output.json(&Json { report: &report, stats, wall_ns, real_time, recording })?;
-    } else if arguments.quiet {
-        output.line(report.verdict.to_string())?;
+        output
+            .json(&Json { report: &report, stats, wall_ns, real_time, recording })
+            .map_err(CliError::from)
     } else if let Some(moments) = &story {
-        let run = recording
-            .as_ref()
-            .filter(|_| real_time)
-            .map_or_else(|| report.token.clone(), shell_path);
-        tell(moments, resolved, &report, &run, output)?;
-        // A device or a pipe cannot be opened again.
-        if let Some(path) = recording.filter(|path| path.is_file() && !real_time) {
-            let (command, path) = (environment::command(), shell_path(path));
-            output.line(format!("  recorded: {command} tui {path}"))?;
-            output.line(format!("  prove it: {command} replay {path}"))?;
-        }
-        if let (Some(path), Some(entries)) = (&arguments.history, entries) {
-            let (command, path) = (environment::command(), shell_path(path));
-            output.line(format!("  history:  {} entries", story::grouped(entries as u64)))?;
-            let (model, asked) =
-                resolved.case.checks.judged().next().unwrap_or(("kv", LINEARIZABLE));
-            let asked = if asked == LINEARIZABLE { "" } else { &format!(" --consistency {asked}") };
-            if resolved.hosting.as_ref().is_none_or(|hosting| hosting.workload.is_none()) {
-                output
-                    .line(format!("  judge it: {command} check {path} --model {model}{asked}"))?;
-            }
+        let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
+        let history = arguments.history.as_deref().zip(entries);
+        tell(moments, resolved, &report, &run, output)
+            .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))
+    } else {
+        output.line(report.verdict.to_string()).map_err(CliError::from)
+    };
+    if let Some(path) = later {
+        // The run is kept even if nobody reads the output.
+        let _ = output.flush();
+        record(&path)?;
+    }
+    printed.map(|()| Exit::of(report.verdict, report.as_expected))
+}
+
+/// Says what can be done with the recording, and with the history of so many entries.
+fn tell_files(
+    resolved: &Resolved,
+    recording: Option<&Path>,
+    history: Option<(&Path, usize)>,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let command = environment::command();
+    // A device or a pipe cannot be opened again.
+    if let Some(path) = recording.filter(|path| path.is_file()).map(shell_path) {
+        output.line(format!("  recorded: {command} tui {path}"))?;
+        output.line(format!("  prove it: {command} replay {path}"))?;
+    }
+    if let Some((path, entries)) = history {
+        output.line(format!("  history:  {} entries", story::grouped(entries as u64)))?;
+        let (model, asked) = resolved.case.checks.judged().next().unwrap_or(("kv", LINEARIZABLE));
+        let asked = if asked == LINEARIZABLE { "" } else { &format!(" --consistency {asked}") };
+        if resolved.hosting.as_ref().is_none_or(|hosting| hosting.workload.is_none()) {
+            let path = shell_path(path);
+            output.line(format!("  judge it: {command} check {path} --model {model}{asked}"))?;
         }
     }
-    Ok(Exit::of(report.verdict, report.as_expected))
+    Ok(())
 }
 
 /// Makes Ctrl-C end a run in real time, which is then recorded and judged. A second Ctrl-C ends the program.
@@ -113,7 +142,12 @@ pub(super) fn execute(
     not(all(unix, feature = "builtin")),
     expect(clippy::unnecessary_wraps, reason = "it does nothing here")
 )]
-fn cancel_on_interrupt() -> std::io::Result<()> {
+pub(super) fn cancel_on_interrupt(resolved: &Resolved) -> std::io::Result<()> {
+    // A second pair of handlers would take the first Ctrl-C for the second.
+    static IS_REGISTERED: AtomicBool = AtomicBool::new(false);
+    if !resolved.is_real_time() || IS_REGISTERED.swap(true, Ordering::Relaxed) {
+        return Ok(());
+    }
     #[cfg(all(unix, feature = "builtin"))]
     {
         use signal_hook::{consts::SIGINT, flag};

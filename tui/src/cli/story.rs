@@ -42,6 +42,8 @@ const PICTURE: usize = 28;
 const LABEL: usize = 64;
 /// The largest number of leaders, partitions and outages in a drawing.
 const BANDS: usize = 6;
+/// The milliseconds from which the lag of a run in real time is reported.
+const NOTABLE_LAG: i64 = 50;
 
 /// The parts of a run's description: its header, and the important moments, which are selected while its rows are read.
 pub(super) struct Moments {
@@ -250,6 +252,13 @@ pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output)
         output.line(format!("  history:  {operations} operations completed, {word} ({model})"))?;
     }
     statistics(report, resolved, output)?;
+    let lag = report.stats.get("lag_max").filter(|_| resolved.is_real_time());
+    if let Some(lag @ NOTABLE_LAG..) = lag.map(|lag| lag.value / 1_000_000) {
+        let text = format!(
+            "  behind:   this machine was up to {lag} ms late, so the measured times are unreliable"
+        );
+        output.line(output.paint(Tone::Doubtful, &text))?;
+    }
     for goal in &report.goals {
         let how = match (goal.reached_at_ns, goal.reached_at_event) {
             (Some(time), Some(event)) => {

@@ -14,7 +14,7 @@ use orrery_scenarios::{Catalogue, PlanFile, Token};
 use crate::ui::model::Model;
 use crate::{terminal, ui};
 
-use super::args::{Class, Shorthands, Tui, Which};
+use super::args::{Class, Tui, Which};
 use super::kept::Kept;
 use super::output::Output;
 use super::resolve::{is_recording, resolve, unknown_protocol};
@@ -30,21 +30,7 @@ pub(super) fn bare(cli: &Cli, output: &mut Output) -> Result<Exit, CliError> {
         return Ok(Exit::AsExpected);
     }
     if terminal::has_screen() && std::io::stdin().is_terminal() {
-        let arguments = Tui {
-            what: None,
-            seed: None,
-            set: vec![],
-            shorthands: Shorthands::default(),
-            bugs: vec![],
-            plan: None,
-            at: None,
-            theme: None,
-            ascii: false,
-            beside: vec![],
-            fresh: false,
-            class: Class::default(),
-        };
-        return tui(cli, &arguments, output);
+        return tui(cli, &Tui::default(), output);
     }
     list::overview(cli, output)
 }

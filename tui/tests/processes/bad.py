@@ -41,18 +41,40 @@ def answer(client: str, request: dict[str, Any]) -> None:
         reply["in_reply_to"] += 100
     elif mistake == "malformed":
         del reply["echo"]
+    elif mistake == "log-file":
+        os.close(os.open(__file__ + ".log", os.O_CREAT))
+    elif mistake.startswith("say "):
+        print(mistake, file=sys.stderr)
+    elif mistake == "polls":
+        send("lin-tso", type="ts", msg_id=1)
     elif mistake == "clock":
         send("orrery", type="note", name="now", nanos=time.time_ns())
     send(client, **reply)
 
 
+def initialize(request: dict[str, Any]) -> None:
+    reply = {"type": "init_ok", "in_reply_to": 1, "turns": turns}
+    changes: dict[str, dict[str, Any]] = {
+        "repeats-init": {**request, **reply},
+        "init-type": {"type": "ok"},
+        "init-id": {"in_reply_to": 0},
+    }
+    if turns and mistake == "strict":
+        sys.exit("unknown key")
+    elif turns and mistake == "complains":
+        print("unknown key", flush=True)
+    elif mistake != "no-init" and not (turns and mistake == "skips"):
+        send(line["src"], **{**reply, **changes.get(mistake, {})})
+
+
 for line in map(json.loads, sys.stdin):
     if line["body"]["type"] == "init":
         turns = line["body"].get("turns")
-        if turns and mistake == "strict":
-            sys.exit("unknown key")
-        send(line["src"], type="init_ok", in_reply_to=1, turns=turns)
+        initialize(line["body"])
         continue
-    answer(line["src"], line["body"])
+    if line["src"] == "lin-tso":
+        send("lin-tso", type="ts", msg_id=1)
+    else:
+        answer(line["src"], line["body"])
     if turns:
-        send("orrery", type="turn_ok", state={"last": line["body"]["msg_id"]})
+        send("orrery", type="turn_ok", state={"last": line["body"].get("msg_id")})

@@ -2,7 +2,8 @@
 
 use crate::support::Folder;
 
-const ECHO: &str = "orrery run maelstrom/echo --node-count 1 --time-limit 0.2 --rate 50";
+const ECHO: &str =
+    "orrery run maelstrom/echo --node-count 1 --time-limit 0.2 --rate 50 --set lag_limit=60s";
 
 /// Each mistake of `bad.py`, with what the verdict must say.
 const MISTAKES: [(&str, &[&str]); 9] = [
@@ -66,7 +67,7 @@ fn a_node_that_hangs_in_real_time_does_not_pass() {
 #[test]
 fn an_interrupted_run_in_real_time_is_recorded_and_has_no_verdict() {
     let folder = Folder::python("interrupted");
-    let run = "orrery run maelstrom/echo --time-limit 600 --command 'python3 echo.py' --set real_time=true";
+    let run = "orrery run maelstrom/echo --time-limit 600 --command 'python3 echo.py' --set real_time=true --set lag_limit=60s";
     // The note about real time comes just before the run.
     let interrupt = "until [ -s note ]; do sleep 0.1; done; sleep 2; kill -INT $$";
     let line = format!("({interrupt}) & exec {run} --record run.orrery 2>note");
@@ -94,9 +95,9 @@ fn a_node_that_reads_the_clock_is_named_with_its_handler() {
 }
 
 #[test]
-fn maelstroms_rules_ignore_stray_lines_but_not_malformed_replies() {
+fn maelstroms_rules_ignore_only_replies_that_nobody_awaits() {
     let folder = Folder::python("lenient");
-    for (mistake, code) in [("nonsense", 0), ("twice", 0), ("malformed", 1)] {
+    for (mistake, code) in [("nonsense", 1), ("stranger", 1), ("twice", 0), ("malformed", 1)] {
         folder.run(
             &format!("{ECHO} --command 'python3 bad.py {mistake}' --as-maelstrom -q"),
             code,
@@ -107,11 +108,66 @@ fn maelstroms_rules_ignore_stray_lines_but_not_malformed_replies() {
 
 #[test]
 fn a_node_that_refuses_unknown_keys_runs_in_real_time() {
-    Folder::python("strict").run(
-        &format!("{ECHO} --command 'python3 bad.py strict'"),
+    let folder = Folder::python("strict");
+    for mistake in ["strict", "complains", "repeats-init"] {
+        folder.run(&format!("{ECHO} --command 'python3 bad.py {mistake}'"), 0, &["real time"]);
+    }
+}
+
+#[test]
+fn a_node_that_skips_lines_with_unknown_keys_runs_in_real_time() {
+    Folder::python("skips").run(
+        &format!("{ECHO} --command 'python3 bad.py skips'"),
         0,
         &["real time"],
     );
+}
+
+#[test]
+fn turns_hide_no_mistake_in_the_answer_to_init() {
+    let folder = Folder::python("init");
+    for (mistake, part) in [
+        ("no-init", "n1 has still not answered `init`"),
+        ("init-type", "expected `init_ok`"),
+        ("init-id", "with 1 as `in_reply_to`"),
+    ] {
+        folder.run(&format!("{ECHO} --turns --command 'python3 bad.py {mistake}'"), 1, &[part]);
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_refused_write_names_the_isolation() {
+    let run = format!("{ECHO} --command 'python3 bad.py log-file' || true");
+    let text = Folder::python("log-file").run(&run, 0, &[]);
+    assert!(text.contains("nodes are isolated") || text.contains("not isolated"), "{text}");
+}
+
+#[test]
+fn a_loop_of_messages_needs_a_latency() {
+    let (folder, run) =
+        (Folder::python("polls"), format!("{ECHO} --command 'python3 bad.py polls' --json"));
+    folder.run(&run, 3, &["the clock stands still", "--latency"]);
+    folder.run(&format!("{run} --latency 500"), 0, &[]);
+}
+
+#[test]
+fn a_machine_that_falls_behind_gives_no_verdict() {
+    let folder = Folder::python("behind");
+    let run = "orrery run maelstrom/echo --node-count 1 --time-limit 600 --command 'python3 echo.py' --set real_time=true";
+    let stall = "while kill -STOP $$; do sleep 1.5; kill -CONT $$; sleep 1; done";
+    let line = format!("({stall}) >/dev/null 2>&1 & exec {run}");
+    folder.run(&line, 3, &["this machine fell more than 1s behind", "behind:   "]);
+}
+
+#[test]
+fn real_time_shows_replies_and_gives_its_verdict_before_the_recording() {
+    let folder = Folder::python("replies");
+    let run = format!("{ECHO} --command 'python3 echo.py' --set real_time=true --shrink --record");
+    folder.run(&format!("{run} missing/run.orrery"), 2, &["valid (echo)"]);
+    folder.run(&format!("{run} run.orrery"), 0, &["`--shrink` is skipped"]);
+    let text = folder.run("orrery export jsonl run.orrery", 0, &["replies echo_ok to c1"]);
+    assert!(!text.contains("timer output"), "{text}");
 }
 
 #[test]
@@ -121,6 +177,7 @@ fn wrong_settings_say_what_would_be_right() {
         ("--nemesis flood", "partition, kill or pause"),
         ("--latency-dist normal", "exponential"),
         ("--availability 2", "from 0 to 1"),
+        ("--nodes a,b", "n1,n2,n3"),
         ("--topology star", "grid"),
         ("--node-count 5000", "at most 100"),
     ] {

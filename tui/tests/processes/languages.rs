@@ -9,7 +9,9 @@ fn examples_pass(folder: &Folder, [echo, broadcast, election]: [&str; 3]) {
     let faults = "--node-count 2 --rate 40 --time-limit 0.5 --set settle=2 --nemesis partition";
     run(format!("maelstrom/echo --command '{echo}' --node-count 1"));
     run(format!("maelstrom/broadcast --command '{broadcast}' {faults},kill"));
-    run(format!("maelstrom/broadcast --command '{broadcast}' {faults} --set real_time=true"));
+    run(format!(
+        "maelstrom/broadcast --command '{broadcast}' {faults} --set real_time=true --set lag_limit=60s"
+    ));
     run(format!("process/election --command '{election}' --seed 3"));
 }
 

@@ -76,7 +76,7 @@ fn unmodified_nodes_get_the_same_verdicts_in_real_time_and_in_turns() {
     for (workload, node, code) in
         [("broadcast", "flood", 1), ("broadcast", "threads", 0), ("g-counter", "counter", 0)]
     {
-        let options = "--node-count 2 --time-limit 1 --rate 60 --nemesis partition --set settle=2";
+        let options = "--node-count 2 --time-limit 1 --rate 60 --nemesis partition --set settle=2 --set lag_limit=60s";
         let run = format!("orrery run maelstrom/{workload} --bin 'python3 {node}.py' {options}");
         folder.run(&run, code, &["cannot be repeated from its seed", ".orrery"]);
         folder.run(&format!("{run} --turns -q"), code, &[]);
@@ -88,4 +88,62 @@ fn unmodified_nodes_get_the_same_verdicts_in_real_time_and_in_turns() {
         &["no lost messages"],
     );
     folder.run(&format!("orrery shrink {recording}"), 2, &["real time", "--turns"]);
+}
+
+#[test]
+fn commands_of_maelstrom_run_as_typed() {
+    let folder = Folder::python("typed");
+    folder.write("node", "#!/bin/sh\nexec python3 \"$(dirname \"$0\")/bad.py\" \"say $1\"\n");
+    let test = "chmod +x node && orrery maelstrom test --bin node --time-limit 1 --turns";
+    let logs = ["n1  say it's me", "n1  receive c1 echo", "n1  answer c1.1 echo_ok", "1 node,"];
+    let line =
+        format!("{test} -w echo --nodes n1 --log-stderr --log-net-send --log-net-recv \"it's me\"");
+    assert!(!folder.run(&line, 0, &logs).contains("calls n0"));
+    folder.run(
+        &format!("{test} -w echo --nodes n1 --node-count 2 --seed 7 --test-count 2"),
+        0,
+        &["calls n0", "seed 7, 2 nodes", "seed 8"],
+    );
+    folder.run(&format!("{test} --rate 0 -q"), 3, &[]);
+    folder.run(
+        &format!("{test} --rate 0 --nodes n1 --as-maelstrom"),
+        0,
+        &["0 operations completed, valid (lin-kv)"],
+    );
+    folder.run(&format!("{test} -w ecko"), 2, &["unique-ids"]);
+    folder.run("orrery maelstrom serve", 2, &["--record"]);
+}
+
+#[test]
+fn pace_and_numbers_are_maelstroms() {
+    let folder = Folder::python("pace");
+    folder.write(
+        "slow.py",
+        r#"import json, sys, threading
+def send(dest: str, **body: object) -> None: print(json.dumps({"src": "n0", "dest": dest, "body": body}))
+def beat() -> None: send("n0", type="beat"); threading.Timer(0.1, beat).start()
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    if body["type"] == "init":
+        send("c0", type="init_ok", in_reply_to=1)
+        beat()
+    elif body["type"] == "echo":
+        reply = {"type": "echo_ok", "in_reply_to": body["msg_id"], "echo": body["echo"]}
+        threading.Timer(0.5, send, [message["src"]], reply).start()
+"#,
+    );
+    // A client completes at most two operations a second. Below that, slow replies do not lower the rate.
+    for (clients, operations) in [(5, 39..=40), (20, 108..=132)] {
+        let test = "orrery maelstrom test -w echo --bin 'python3 slow.py' --node-count 1 --time-limit 4 --rate 30";
+        let line =
+            format!("{test} --concurrency {clients} --turns --as-maelstrom --json 2>/dev/null");
+        let report: serde_json::Value = serde_json::from_str(&folder.run(&line, 0, &[])).unwrap();
+        let count = report["stats"]["operations"].to_string();
+        assert!(
+            operations.contains(&count.trim_end_matches(".0").parse().unwrap_or(0)),
+            "{report}"
+        );
+        // Messages count until the last reply.
+        assert!((40..=46).contains(&report["messages"].as_u64().unwrap()), "{report}");
+    }
 }

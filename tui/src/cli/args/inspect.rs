@@ -73,7 +73,7 @@ fn place(text: &str) -> Result<Place, String> {
     text.parse()
 }
 
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(in crate::cli) struct Tui {
     /// A scenario's name, the token of a run, or a path to a .toml file, a recording or the progress file of a sweep
     /// [default: a list to choose from]

@@ -49,6 +49,10 @@ pub(super) enum Command {
     New(New),
     /// Run a scenario once and report what happened
     Run(Run),
+    /// Take the commands of Maelstrom and Gossip Glomers as they are typed
+    #[cfg(feature = "builtin")]
+    #[command(subcommand)]
+    Maelstrom(super::maelstrom::Command),
     /// Repeat a run from its token, or from its recording to compare every event
     Replay(Replay),
     /// Run a scenario under many seeds, on all cores
@@ -142,7 +146,7 @@ pub(super) struct Which {
 }
 
 /// A number of things, at least one, that may be written as `1_000_000`.
-fn count(text: &str) -> Result<u64, String> {
+pub(super) fn count(text: &str) -> Result<u64, String> {
     let number = text.replace('_', "").parse().ok().filter(|number| 0 < *number);
     number.ok_or_else(|| String::from("write a number from 1, as in 1_000_000"))
 }

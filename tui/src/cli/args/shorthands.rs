@@ -16,16 +16,16 @@ macro_rules! shorthands {
             conformance: bool,
             /// The program that each node runs, with its arguments
             #[arg(long, visible_alias = "bin", value_name = "COMMAND", help_heading = PROGRAM)]
-            command: Option<String>,
+            pub command: Option<String>,
             /// Run an unmodified Python node for Maelstrom in simulated time, so that runs repeat and shrink
             #[arg(long, help_heading = PROGRAM)]
             turns: bool,
-            /// Apply only Maelstrom's own, more lenient rules
+            /// Judge, pace and measure the test as Maelstrom does
             #[arg(long, help_heading = PROGRAM)]
             as_maelstrom: bool,
             $(
                 #[arg(long, value_name = $value, help = $help, help_heading = MAELSTROM, hide_short_help = true)]
-                $field: Option<String>,
+                pub $field: Option<String>,
             )*
         }
 
@@ -39,6 +39,7 @@ macro_rules! shorthands {
 
 shorthands! {
     node_count "N" "The number of nodes"
+    node_names "n1,n2,.." "The names of the nodes, in place of their number"
     time_limit "SECONDS" "How long clients make requests"
     rate "N" "The requests per second of all clients together"
     concurrency "N" "The number of clients; 2n is two for each node"
@@ -64,7 +65,13 @@ impl Shorthands {
             ("turns", switch(self.turns)),
             ("as_maelstrom", switch(self.as_maelstrom)),
         ];
-        let all = switches.into_iter().chain(self.settings());
+        // As in Maelstrom, a number of nodes overrides their names.
+        let mut settings = self.clone();
+        settings.node_names.take_if(|_| self.node_count.is_some());
+        if let Some(names) = &settings.node_names {
+            settings.node_count = Some(names.split_terminator(',').count().to_string());
+        }
+        let all = switches.into_iter().chain(settings.settings());
         let given =
             all.filter_map(|(key, value)| Some(Override { key: key.into(), value: value? }));
         given.chain(set.iter().cloned()).collect()

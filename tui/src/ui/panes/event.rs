@@ -125,6 +125,10 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
             let copy = if *is_copy { " (a copy)" } else { "" };
             format!("{}{to}{} {}{copy} {fate}", message.from, message.to, row.title)
         }
+        // The output of a program in real time reaches the engine as a timer.
+        RowKind::Timer if !row.title.starts_with("timer ") => {
+            words::with_node(&row.title, row.node)
+        }
         RowKind::Timer => format!("{} comes due", words::with_node(&row.title, row.node)),
         RowKind::Synced => format!("the disk of {node} has written"),
         RowKind::Ask { client, attempt: 1 } => format!("client {client} asks {node}"),
