@@ -35,6 +35,17 @@ fn is_frame_of_node_js(line: &str) -> bool {
             .any(|word| word.starts_with("node:") || word.starts_with("orrery:"))
 }
 
+/// Explains an error of the system on standard error that the isolation may have caused.
+pub(crate) fn refusal(printed: &str) -> Option<&'static str> {
+    let printed = printed.to_lowercase();
+    let errors =
+        ["permission denied", "operation not permitted", "accessdenied", "eacces", "eperm"];
+    (cfg!(target_os = "linux") && errors.iter().any(|error| printed.contains(error))).then_some(
+        "nodes are isolated: they open no socket, and write files only in their working directory. \
+         Log to standard error, or to a relative path (docs/reference/isolation.md)",
+    )
+}
+
 /// The line without memory addresses, Java's identity hashes, Rust's thread ids, and the folder in which the sandbox
 /// provides modules.
 pub fn stable(line: &str) -> String {

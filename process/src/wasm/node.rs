@@ -134,7 +134,7 @@ impl Node {
         for line in self.instance.take_lines().split(|byte| *byte == b'\n') {
             let text = str::from_utf8(line)
                 .map_err(|_| Breach::not_text(&String::from_utf8_lossy(line)))?;
-            output.add(text, shared.command.is_lenient);
+            output.add(text);
             output.breach.take().map_or(Ok(()), Err)?;
         }
         self.steps_left = self.steps_left.checked_sub(steps).ok_or_else(|| Breach {
