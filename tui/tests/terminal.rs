@@ -151,6 +151,18 @@ fn it_opens_on_the_violation_of_a_planted_bug() {
 }
 
 #[test]
+fn one_command_shrinks_a_failure_and_opens_it() {
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let mut terminal =
+        Terminal::open_in(folder, &["run", "raft/figure-8", "--bug", "R1", "--shrink", "--tui"]);
+    terminal.wait_for("j/k step");
+    terminal.wait_for("Leader Completeness");
+    terminal.press("q");
+    terminal.wait_for("see why:");
+    assert_eq!(terminal.closed(), 1);
+}
+
+#[test]
 fn a_run_that_was_changed_is_written_and_made_again_from_its_token() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("changed");
     let _ = std::fs::remove_dir_all(&folder);

@@ -71,7 +71,7 @@ pub(crate) fn prepared(of: &dyn Definition, case: &Case) -> Result<Arc<dyn Defin
     let case = &mut without_faults(case, CLIENTS);
     if host.hosting(case).map_err(Error)?.is_real_time {
         return Err(Error(String::from(
-            "only a program that takes turns can be served: add `--turns` for a Python program, or use a library: `orrery new node --help`",
+            "only a program that takes turns can be served: add `--turns` for Python or Node.js, or use a library: `orrery new node --help`",
         )));
     }
     host.prepare(case).map_err(Error)

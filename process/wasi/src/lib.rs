@@ -1,7 +1,4 @@
-//! Runs WebAssembly programs for WASI (preview 1) in simulated time.
-//!
-//! An [`Instance`] gets its clock, its random bytes and its input from the caller, and can reach nothing else. It runs until
-//! it waits. So its output is a function of its [`Module`], its seed and the calls of its methods.
+#![doc = include_str!("../README.md")]
 
 mod clock;
 mod go;

@@ -32,6 +32,7 @@ pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Resu
         record: None,
         history: None,
         shrink: false,
+        tui: false,
     };
     run::execute(&resolved, &run, output)
 }

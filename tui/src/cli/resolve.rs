@@ -17,11 +17,7 @@ use super::{Cli, CliError, environment};
 pub(super) const REAL_TIME: &str =
     "the program runs in real time, so a run cannot be repeated from its seed";
 /// The way out of real time.
-pub(super) const TURNS: &str = if cfg!(windows) {
-    "Use a library: `orrery new node --help`"
-} else {
-    "Add `--turns` for a Python program, or use a library: `orrery new node --help`"
-};
+pub(super) const TURNS: &str = "Add `--turns` for Python, Node.js or the folder of a Go program, or use a library: `orrery new node --help`";
 
 /// A run with its scenario, its protocol and its case.
 pub(super) struct Resolved {

@@ -16,7 +16,7 @@ use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
 use serde::Serialize;
 
-use super::args::Run;
+use super::args::{Run, Tui};
 use super::output::{Output, Tone};
 use super::resolve::{REAL_TIME, Resolved, TURNS, resolve};
 use super::story::Moments;
@@ -57,7 +57,11 @@ pub(super) fn run_resolved(
     if may_shrink
         && resolved.subject.run(&resolved.case, &RunOptions::default())?.verdict == Verdict::Fail
     {
-        super::shrink::after_run(cli, resolved, output)?;
+        let token = super::shrink::after_run(cli, resolved, output)?;
+        if arguments.tui {
+            let at = Some(String::from("violation"));
+            super::tui::tui(cli, &Tui { what: Some(token), at, ..Tui::default() }, output)?;
+        }
     }
     Ok(exit)
 }

@@ -78,16 +78,18 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
 }
 
 /// Shrinks the run and writes the scenario to a file in the current folder, for commands that end with a failing run.
+/// Returns its token.
 pub(super) fn after_run(
     cli: &Cli,
     resolved: &Resolved,
     output: &mut Output,
-) -> Result<(), CliError> {
+) -> Result<String, CliError> {
     let out = default_path(resolved);
     let shrunk = search(resolved, shrink::RUNS, false)?;
     let token = write(cli, resolved, &shrunk, &out)?;
     output.line("")?;
-    tell(resolved, &shrunk, &out.display().to_string(), &token, output)
+    tell(resolved, &shrunk, &out.display().to_string(), &token, output)?;
+    Ok(token)
 }
 
 /// The smallest run that fails in the same way.

@@ -8,6 +8,7 @@ use orrery_scenarios::Override;
 use super::{Seeds, Shorthands, Which};
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(in crate::cli) struct Run {
     #[command(flatten)]
     pub which: Which,
@@ -26,6 +27,9 @@ pub(in crate::cli) struct Run {
     /// If the run fails, make it as small as possible and write it as a scenario, as `orrery shrink` does
     #[arg(long, conflicts_with_all = ["json", "quiet"])]
     pub shrink: bool,
+    /// Then open the smallest run in the debugger
+    #[arg(long, requires = "shrink")]
+    pub tui: bool,
 }
 
 #[derive(Debug, Args)]
