@@ -1,18 +1,17 @@
 //! Federated averaging: clients train a model on their own data, and a server averages their models.
 //!
 //! **Source:** H. B. McMahan et al., "Communication-Efficient Learning of Deep Networks from Decentralized Data",
-//! AISTATS 2017, algorithm 1, with all clients in every round.
-//!
-//! The model is one number x. The data of a client give it the loss `curvature` (x − `optimum`)² / 2.
+//! AISTATS 2017, algorithm 1.
+#![doc = include_str!("details.md")]
 
 use super::RETRY;
+use super::learner::Learner;
+use super::regression::{Examples, Loss, Model};
 use crate::prelude::*;
 
-const SERVER: NodeId = NodeId(1);
+pub(super) const SERVER: NodeId = NodeId(1);
 /// The number 1 in a [`Model`].
-const ONE: i64 = 1_000_000_000_000_000;
-/// Training has converged when a round moves the model by at most this many of its smallest units.
-const TOLERANCE: u64 = 10;
+pub(super) const ONE: i64 = 1_000_000_000_000_000;
 /// The minimum distance of rate × curvature from 0 and from 2. Training at this bound takes some 500,000 rounds.
 const MARGIN: i64 = ONE / 20_000;
 
@@ -23,16 +22,17 @@ easy_bugs! {
     Y62: "the server accepts an update of an earlier round",
         breaks ["Exact Average"] of "McMahan et al. 2017, algorithm 1",
         found by ["learning/average-chaos"];
+    Y65: "a client that cannot finish a round sends its examples to the server",
+        breaks ["Raw Data Stays Local"] of "McMahan et al. 2017",
+        found by ["learning/average", "learning/average-chaos"];
 }
 
 /// Federated averaging.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FederatedAveraging;
 
-type Ctx<'a> = Context<'a, FederatedAveraging>;
-
 impl Protocol for FederatedAveraging {
-    type Config = Arc<Parameters>;
+    type Config = Arc<Config>;
     type Message = Message;
     type Timer = Retry;
     type Record = Checkpoint;
@@ -44,13 +44,13 @@ impl Protocol for FederatedAveraging {
 /// The data of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct Dataset {
+pub(super) struct Dataset {
     /// The second derivative of its loss.
-    curvature: Millionths,
-    /// The model with the least loss on these data.
-    optimum: Millionths,
+    pub(super) curvature: Millionths,
+    /// The intercept with the least loss on these data.
+    pub(super) optimum: Millionths,
     /// Its weight in the average.
-    examples: u32,
+    pub(super) examples: u32,
 }
 
 /// A learning rate. It may exceed 1.
@@ -78,13 +78,25 @@ impl Rate {
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
     /// The steps of gradient descent that a client takes in a round.
-    steps: u32,
+    pub(super) steps: u32,
     /// The learning rate. Its product with each curvature must be below 2.
     rate: Rate,
     /// Training ends after this many rounds if it has not converged before.
-    rounds: u32,
+    pub(super) rounds: u32,
     /// The data of `n2`, `n3` and so on. A list that is too short is repeated.
     data: Vec<Dataset>,
+    /// The number of features of an example. The model has a slope for each, and an intercept.
+    pub(super) features: u32,
+    /// The most clients that a round asks. All, if absent.
+    pub(super) sample: Option<u32>,
+    /// The probability that a client drops out of a round.
+    pub(super) dropout: Probability,
+    /// `sample` and `dropout` apply to this many rounds. Later ones wait for all clients, so that training converges.
+    partial_rounds: u32,
+    /// How long the server waits before it ends a partial round, or asks again.
+    pub(super) deadline: Duration,
+    /// Whether clients train. Otherwise they upload their examples, and the server trains.
+    pub(super) federated: bool,
 }
 
 impl Default for Parameters {
@@ -98,6 +110,12 @@ impl Default for Parameters {
                 optimum: Millionths::ONE,
                 examples: 1,
             }],
+            features: 0,
+            sample: None,
+            dropout: Probability::ratio(0, 1),
+            partial_rounds: 1_000,
+            deadline: RETRY,
+            federated: true,
         }
     }
 }
@@ -108,51 +126,39 @@ impl Parameters {
     }
 
     /// Rate × curvature: the share of the way to the optimum that one step covers, in units of a model.
-    fn stride(&self, data: &Dataset) -> i128 {
-        self.rate.billionths().saturating_mul(data.curvature.0.into())
+    pub(super) fn stride(&self, curvature: i128) -> i128 {
+        self.rate.billionths().saturating_mul(curvature)
     }
 
-    /// `ClientUpdate` of algorithm 1.
-    fn train(&self, client: NodeId, mut model: Model) -> Model {
-        let data = self.data_of(client);
-        let optimum = i128::from(data.optimum.0) * i128::from(BILLION);
-        for _ in 0..self.steps {
-            let change = self.stride(data) * (i128::from(model.0) - optimum) / i128::from(ONE);
-            model.0 -= change as i64;
-        }
-        model
-    }
-
-    /// The mean of the clients' models, weighted by their examples.
-    fn average(&self, updates: &[(NodeId, Model)]) -> Model {
-        let weight = |client| i128::from(self.data_of(client).examples);
-        let sum: i128 = updates.iter().map(|(id, model)| weight(*id) * i128::from(model.0)).sum();
-        Model((sum / updates.iter().map(|(id, _)| weight(*id)).sum::<i128>()) as i64)
+    /// Whether a round may end without some of the clients.
+    pub(super) const fn is_partial(&self, round: u32) -> bool {
+        round <= self.partial_rounds && (self.sample.is_some() || !self.dropout.is_never())
     }
 }
 
-/// A number with 15 decimal places. It prints with six.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Model(i64);
-
-impl fmt::Display for Model {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let size = Millionths((self.0.unsigned_abs() + BILLION / 2) / BILLION);
-        write!(f, "{}{size}", if self.0 < 0 { "-" } else { "" })
-    }
+/// What a node has at its start.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Config {
+    pub(super) parameters: Arc<Parameters>,
+    /// The examples of a client, and the loss on them.
+    pub(super) own: Option<(Arc<Examples>, Loss)>,
+    /// The loss on all data. It is the experimenter's measure, and no message or decision depends on it.
+    pub(super) benchmark: Loss,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
     Train { round: u32, model: Model },
-    Update { round: u32, model: Model },
+    Update { round: u32, model: Model, examples: u32 },
+    Upload(Arc<Examples>),
 }
 
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Train { round, model } => write!(f, "Train {model}, round {round}"),
-            Self::Update { round, model } => write!(f, "Update {model}, round {round}"),
+            Self::Upload(data) => write!(f, "Upload {} examples", data.count),
+            Self::Update { round, model, .. } => write!(f, "Update {model}, round {round}"),
         }
     }
 }
@@ -162,11 +168,19 @@ pub struct Retry;
 
 /// The completed rounds and their result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Checkpoint(u32, Model);
+pub struct Checkpoint {
+    pub(super) round: u32,
+    pub(super) model: Model,
+    /// For statistics: the centrally trained model, and the reports of all rounds.
+    pub(super) central: Model,
+    pub(super) reports: u32,
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
-    Averaged { round: u32, before: Model, model: Model },
+    Averaged { round: u32, before: Model, model: Model, clients: Vec<NodeId> },
+    Evaluated { round: u32, loss: Millionths, central: Millionths },
+    DroppedOut { round: u32 },
     Finished { rounds: u32, model: Model, has_converged: bool },
 }
 
@@ -174,6 +188,8 @@ impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Averaged { round, model, .. } => write!(f, "Averaged {model}, round {round}"),
+            Self::Evaluated { loss, central, .. } => write!(f, "Evaluated {loss}/{central}"),
+            Self::DroppedOut { round } => write!(f, "DroppedOut of round {round}"),
             Self::Finished { model, .. } => write!(f, "Finished at {model}"),
         }
     }
@@ -192,162 +208,106 @@ impl Registration for FederatedAveraging {
         notes: Note::VARIANTS,
         ..Vocabulary::EMPTY
     });
-    const BUGS: &'static [Bug] = &[Y10, Y62];
+    const BUGS: &'static [Bug] = &[Y10, Y62, Y65];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        decimal("fixed_point", "the model to which training converged"),
+        decimal("fixed_point", "the intercept to which training converged"),
         count("rounds", "rounds until the end of training"),
+        decimal("loss", "the loss of the model on the data of all clients"),
+        decimal("central_loss", "the loss after as many steps on one machine with all data"),
+        decimal("reports", "clients that reported in time, per round"),
+        count("uploads", "messages with raw data"),
     ];
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Config>>, String> {
         check_range("nodes", nodes, 2..=1_000)?;
         check_range("steps", parameters.steps, 1..=100_000)?;
         check_range("rounds", parameters.rounds, 1..=1_000_000)?;
+        check_range("features", parameters.features, 0..=16)?;
+        check_range("sample", parameters.sample.unwrap_or(1), 1..=1_000)?;
+        let dropout = Millionths(parameters.dropout.as_ppb() / 1_000);
+        check_range("dropout", dropout, Millionths(0)..=Millionths(990_000))?;
+        check_range("deadline", parameters.deadline, TIMER)?;
         if parameters.data.is_empty() {
             return Err("`data` is empty: describe the data of at least one client".into());
         }
         for data in &parameters.data {
             check_range("optimum", data.optimum, Millionths(0)..=Millionths(100_000_000))?;
             check_range("examples", data.examples, 1..=1_000_000_000)?;
-            if !(MARGIN.into()..=(2 * ONE - MARGIN).into()).contains(&parameters.stride(data)) {
+            let stride = parameters.stride(data.curvature.0.into());
+            if !(MARGIN.into()..=(2 * ONE - MARGIN).into()).contains(&stride) {
                 return Err(format!(
                     "training does not converge with this `rate` and the curvature {}: their product must be from 0.00005 to 1.99995",
                     data.curvature
                 ));
             }
         }
-        Ok(shared(parameters, nodes))
+        let examples = |id| Arc::new(Examples::of(id, parameters.data_of(id), parameters.features));
+        let data: Vec<_> = NodeId::all(nodes).skip(1).map(examples).collect();
+        let losses: Vec<_> = data.iter().map(|data| data.loss()).collect();
+        let benchmark = Loss::pooled(&losses);
+        let server = Config { parameters: Arc::new(parameters.clone()), own: None, benchmark };
+        let owned = [None].into_iter().chain(data.into_iter().zip(losses).map(Some));
+        Ok(owned.map(|own| Arc::new(Config { own, ..server.clone() })).collect())
     }
 
-    fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Learner>>> {
-        vec![Invariant::always("Exact Average", "McMahan et al. 2017, algorithm 1", exact_average)]
+    fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Learner>>> {
+        if !parameters.federated {
+            return vec![];
+        }
+        vec![
+            Invariant::always("Raw Data Stays Local", "McMahan et al. 2017", stays_local),
+            Invariant::always("Exact Average", "McMahan et al. 2017, algorithm 1", exact_average),
+        ]
     }
 
     fn is_measured(note: &Note) -> bool {
         matches!(note, Note::Finished { .. })
     }
 
-    fn statistics(_: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        let Some(Note::Finished { rounds, model, has_converged }) = notes.last().map(|e| &e.note)
-        else {
-            return vec![None; 2];
+    fn statistics(world: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        let mut all = match notes.last().map(|entry| &entry.note) {
+            Some(Note::Finished { rounds, model, has_converged }) => {
+                let intercept = (model.0[0] + 500_000) / 1_000_000;
+                vec![has_converged.then_some(intercept), Some((*rounds).into())]
+            }
+            _ => vec![None; 2],
         };
-        vec![has_converged.then_some((model.0 + 500_000) / 1_000_000), Some((*rounds).into())]
+        let server = world.node(SERVER);
+        all.extend([0, 1].map(|which| ratio(server?.losses()[which].0, Millionths::ONE.0)));
+        all.push(server.and_then(|it| ratio(it.done.reports, it.done.round)));
+        all.push(sent(world, &["Upload"]));
+        all
     }
 }
 
-/// A round must have the same result as one machine that has the data of all clients.
+/// No examples are sent, whether or not they would arrive. All other messages have room only for a model and counts.
+fn stays_local(
+    (): &mut (),
+    step: &Step<FederatedAveraging>,
+    world: WorldRef<'_, Learner>,
+) -> Facts {
+    let sender = step.handled_by.filter(|_| Some(0) < sent(world, &["Upload"]));
+    sender.map(|id| (id, String::from("sends its examples"))).into_iter().collect()
+}
+
+/// A round must have the same result as one machine that has the data of its clients. A full round has all clients.
 fn exact_average(
     (): &mut (),
     step: &Step<FederatedAveraging>,
     world: WorldRef<'_, Learner>,
 ) -> Facts {
-    let Some(&Note::Averaged { round, before, model }) = step.notes.first() else { return vec![] };
-    let (parameters, clients) = (world.config(SERVER), NodeId::all(world.node_count()).skip(1));
-    let updates: Vec<_> = clients.map(|id| (id, parameters.train(id, before))).collect();
-    let right = parameters.average(&updates);
-    let error = model.0 - right.0;
+    let Some(Note::Averaged { round, before, model, clients }) = step.notes.first() else {
+        return vec![];
+    };
+    let parameters = &world.config(SERVER).parameters;
+    let updates: Vec<_> = NodeId::all(world.node_count())
+        .filter(|id| !parameters.is_partial(*round) || clients.contains(id))
+        .filter_map(|id| world.config(id).own.as_ref())
+        .map(|(data, loss)| (data.count, loss.train(before.clone(), parameters)))
+        .collect();
+    let right = Model::average(&updates);
+    let error = model.0.iter().zip(&right.0).map(|(a, b)| a.abs_diff(*b)).max().unwrap_or(0);
     let fact = || format!("ends round {round} with {model}, {error}e-15 from the average {right}");
-    if model == right { vec![] } else { vec![(SERVER, fact())] }
-}
-
-/// The server or a client.
-#[derive(Clone, Debug, Serialize)]
-pub struct Learner {
-    #[serde(skip)]
-    parameters: Arc<Parameters>,
-    id: NodeId,
-    round: u32,
-    model: Model,
-    /// The server's model of the round before.
-    previous: Option<Model>,
-    /// The updates that the server has for this round.
-    updates: Vec<(NodeId, Model)>,
-}
-
-impl Node for Learner {
-    type Protocol = FederatedAveraging;
-
-    fn on_start(start: Start<'_, FederatedAveraging>, ctx: &mut Ctx<'_>) -> Self {
-        let Checkpoint(round, model) =
-            start.journal.records().next_back().cloned().unwrap_or_default();
-        let (parameters, id) = (start.config.clone(), start.id);
-        let mut node = Self { parameters, id, round, model, previous: None, updates: vec![] };
-        if id == SERVER {
-            node.round += 1;
-            node.ask_clients(ctx);
-        }
-        node
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
-        match message {
-            Message::Train { round, model } => {
-                (self.round, self.model) = (round, self.parameters.train(self.id, model));
-                ctx.send(SERVER, Message::Update { round, model: self.model });
-            }
-            Message::Update { round, .. } if round != self.round && !ctx.bug(&Y62) => {}
-            Message::Update { .. } if self.has_update_of(from) && !ctx.bug(&Y10) => {}
-            Message::Update { model, .. } => {
-                self.updates.push((from, model));
-                if self.updates.len() + 1 == ctx.node_count() as usize {
-                    self.end_round(ctx);
-                }
-            }
-        }
-    }
-
-    fn on_timer(&mut self, Retry: Retry, ctx: &mut Ctx<'_>) {
-        self.ask_clients(ctx);
-    }
-
-    fn role(&self) -> &'static str {
-        if self.id == SERVER { "server" } else { "client" }
-    }
-
-    fn sketch(&self) -> Option<Sketch> {
-        let sketch = Sketch::new().column("round", self.round).column("model", self.model);
-        if self.id != SERVER {
-            return Some(sketch.column("own optimum", self.parameters.data_of(self.id).optimum));
-        }
-        let updates = listed(Tone::Good, self.updates.iter().map(|(client, _)| client));
-        let thousandths = self.model.0 / (ONE / 1_000);
-        Some(sketch.column("updates", updates).curve("model x 1000", Combine::Sum, thousandths))
-    }
-
-    fn label(data: Labelled<'_, FederatedAveraging>) -> Option<String> {
-        label(data)
-    }
-}
-
-impl Learner {
-    fn has_update_of(&self, client: NodeId) -> bool {
-        self.updates.iter().any(|(sender, _)| *sender == client)
-    }
-
-    fn ask_clients(&self, ctx: &mut Ctx<'_>) {
-        for client in ctx.others().filter(|client| !self.has_update_of(*client)) {
-            ctx.send(client, Message::Train { round: self.round, model: self.model });
-        }
-        ctx.set_timer(Retry, RETRY);
-    }
-
-    /// The last round keeps its updates, so that repeated ones are still recognised.
-    fn end_round(&mut self, ctx: &mut Ctx<'_>) {
-        let (round, before) = (self.round, self.model);
-        let model = self.parameters.average(&self.updates);
-        ctx.note(Note::Averaged { round, before, model });
-        // Rounding can make a model alternate between two values for ever.
-        let has_converged = model.0.abs_diff(before.0) <= TOLERANCE || self.previous == Some(model);
-        (self.previous, self.model) = (Some(before), model);
-        if has_converged || self.parameters.rounds <= round {
-            ctx.cancel_timer(Retry);
-            return ctx.note(Note::Finished { rounds: round, model, has_converged });
-        }
-        ctx.checkpoint(vec![Checkpoint(round, model)]);
-        ctx.sync();
-        self.round += 1;
-        self.updates.clear();
-        self.ask_clients(ctx);
-    }
+    if error == 0 { vec![] } else { vec![(SERVER, fact())] }
 }

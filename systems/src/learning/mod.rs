@@ -2,6 +2,8 @@
 
 mod all_reduce;
 mod average;
+mod learner;
+mod regression;
 
 use orrery_sim::Duration;
 

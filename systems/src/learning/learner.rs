@@ -1,0 +1,199 @@
+//! The server and the clients.
+
+use orrery_sim::figure::MOST;
+
+use super::average::{Checkpoint, Config, FederatedAveraging, Message, Note, Retry};
+use super::average::{ONE, SERVER, Y10, Y62, Y65};
+use super::regression::{Examples, Loss, Model, rounded};
+use crate::prelude::*;
+
+type Ctx<'a> = Context<'a, FederatedAveraging>;
+
+/// The most that the last round moves the intercept, and a slope. Only the intercept is a statistic.
+const TOLERANCE: [u64; 2] = [10, ONE.unsigned_abs() / 10_000_000];
+
+/// The server or a client.
+#[derive(Clone, Debug, Serialize)]
+pub struct Learner {
+    #[serde(skip)]
+    config: Arc<Config>,
+    id: NodeId,
+    round: u32,
+    model: Model,
+    /// The server's model of the round before, if all clients took part.
+    previous: Option<Model>,
+    /// The clients of this round, those that have reported, and their examples and models.
+    sample: Vec<NodeId>,
+    reported: Vec<NodeId>,
+    updates: Vec<(u32, Model)>,
+    /// The raw data that the node has received.
+    collected: BTreeMap<NodeId, Arc<Examples>>,
+    pub(super) done: Checkpoint,
+    /// What the figure shows for the last rounds.
+    #[serde(skip)]
+    shown: BTreeMap<u32, Cell>,
+}
+
+impl Node for Learner {
+    type Protocol = FederatedAveraging;
+
+    fn on_start(start: Start<'_, FederatedAveraging>, ctx: &mut Ctx<'_>) -> Self {
+        let zero = Model(vec![0; start.config.parameters.features as usize + 1]);
+        let first = Checkpoint { model: zero.clone(), central: zero, ..Checkpoint::default() };
+        let done = start.journal.records().next_back().cloned().unwrap_or(first);
+        let mut node = Self {
+            config: start.config.clone(),
+            id: start.id,
+            round: 0,
+            model: done.model.clone(),
+            previous: None,
+            sample: vec![],
+            reported: vec![],
+            updates: vec![],
+            collected: BTreeMap::new(),
+            done,
+            shown: BTreeMap::new(),
+        };
+        if node.id == SERVER {
+            node.begin_round(ctx);
+        }
+        node
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Train { round, model } => return self.train(round, model, ctx),
+            _ if !self.sample.contains(&from) => return,
+            _ if self.reported.contains(&from) && !ctx.bug(&Y10) => return,
+            Message::Update { round, .. } if round != self.round && !ctx.bug(&Y62) => return,
+            Message::Update { model, examples, .. } => self.updates.push((examples, model)),
+            Message::Upload(data) => _ = self.collected.insert(from, data),
+        }
+        self.reported.push(from);
+        if self.reported.len() == self.sample.len() {
+            self.end_round(ctx);
+        }
+    }
+
+    fn on_timer(&mut self, Retry: Retry, ctx: &mut Ctx<'_>) {
+        if !self.config.parameters.is_partial(self.round) {
+            self.ask_clients(ctx);
+        } else if self.reported.is_empty() {
+            self.begin_round(ctx);
+        } else {
+            self.end_round(ctx);
+        }
+    }
+
+    fn role(&self) -> &'static str {
+        if self.id == SERVER { "server" } else { "client" }
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        let held = self.config.own.iter().map(|own| &own.0).chain(self.collected.values());
+        let sketch = Sketch::new()
+            .column("examples", held.map(|data| u64::from(data.count)).sum::<u64>())
+            .column("model", &self.model)
+            .strip("round", 1..u64::from(self.round) + 1, |round| {
+                let cell = self.shown.get(&(round as u32))?.clone();
+                Some(Slot { cell, stage: Stage::Accepted })
+            });
+        if self.id != SERVER {
+            return Some(sketch.dot("client (blank: not sampled)"));
+        }
+        let sketch = sketch.dot(Tone::Series(0).on("server (loss/central loss)"));
+        Some(sketch.curve("loss x 1000", Combine::Sum, self.losses()[0].0 / 1_000))
+    }
+
+    fn label(data: Labelled<'_, FederatedAveraging>) -> Option<String> {
+        match data {
+            Labelled::Record(done) => Some(format!("Checkpoint of round {}", done.round)),
+            _ => label(data),
+        }
+    }
+}
+
+impl Learner {
+    /// The loss on all data of the server's model, and of the centrally trained one.
+    pub(super) fn losses(&self) -> [Millionths; 2] {
+        [&self.done.model, &self.done.central].map(|model| self.config.benchmark.of(model))
+    }
+
+    fn show(&mut self, cell: Cell) {
+        self.shown.insert(self.round, cell);
+        if MOST < self.shown.len() {
+            self.shown.pop_first();
+        }
+    }
+
+    fn train(&mut self, round: u32, model: Model, ctx: &mut Ctx<'_>) {
+        let Config { parameters, own: Some((data, loss)), .. } = &*self.config else { return };
+        self.round = round;
+        let drops = parameters.is_partial(round) && happens(parameters.dropout, ctx);
+        if drops && !ctx.bug(&Y65) {
+            ctx.note(Note::DroppedOut { round });
+            self.show(Tone::Warning.on("dropout"));
+        } else if drops || !parameters.federated {
+            ctx.send(SERVER, Message::Upload(data.clone()));
+            self.show(Tone::Bad.on("raw data"));
+        } else {
+            self.model = loss.train(model, parameters);
+            let (model, examples) = (self.model.clone(), data.count);
+            ctx.send(SERVER, Message::Update { round, model, examples });
+            self.show(Tone::Good.on("update"));
+        }
+    }
+
+    fn begin_round(&mut self, ctx: &mut Ctx<'_>) {
+        let parameters = &self.config.parameters;
+        (self.round, self.sample) = (self.done.round + 1, ctx.others().collect());
+        let size = parameters.sample.filter(|_| parameters.is_partial(self.round));
+        while size.is_some_and(|size| (size as usize) < self.sample.len()) {
+            self.sample.remove(ctx.below(self.sample.len() as u64) as usize);
+        }
+        self.updates.clear();
+        self.ask_clients(ctx);
+    }
+
+    fn ask_clients(&self, ctx: &mut Ctx<'_>) {
+        for client in self.sample.iter().filter(|client| !self.reported.contains(client)) {
+            ctx.send(*client, Message::Train { round: self.round, model: self.model.clone() });
+        }
+        ctx.set_timer(Retry, self.config.parameters.deadline);
+    }
+
+    fn end_round(&mut self, ctx: &mut Ctx<'_>) {
+        let Config { parameters, benchmark, .. } = &*self.config.clone();
+        let (round, before) = (self.round, self.model.clone());
+        let model = if self.updates.is_empty() {
+            let parts: Vec<_> = self.collected.values().map(|data| data.loss()).collect();
+            Loss::pooled(&parts).train(before.clone(), parameters)
+        } else {
+            Model::average(&self.updates)
+        };
+        let (clients, is_full) =
+            (std::mem::take(&mut self.reported), !parameters.is_partial(round));
+        let is_still = |i: usize| {
+            model.0[i].abs_diff(before.0[i]) <= TOLERANCE[i.min(1)]
+                // Rounding can make a weight alternate between two values for ever.
+                || self.previous.as_ref().is_some_and(|it| it.0[i] == model.0[i])
+        };
+        let has_converged = is_full && (0..model.0.len()).all(is_still);
+        (self.previous, self.model) = (is_full.then(|| before.clone()), model.clone());
+        let central = benchmark.train(self.done.central.clone(), parameters);
+        let reports = self.done.reports + clients.len() as u32;
+        self.done = Checkpoint { round, model: model.clone(), central, reports };
+        let [loss, central] = self.losses();
+        self.show(format!("{}/{}", rounded(loss, 2), rounded(central, 2)).into());
+        ctx.note(Note::Averaged { round, before, model: model.clone(), clients });
+        ctx.note(Note::Evaluated { round, loss, central });
+        if has_converged || parameters.rounds <= round {
+            self.sample.clear();
+            ctx.cancel_timer(Retry);
+            return ctx.note(Note::Finished { rounds: round, model, has_converged });
+        }
+        ctx.checkpoint(vec![self.done.clone()]);
+        ctx.sync();
+        self.begin_round(ctx);
+    }
+}
