@@ -57,6 +57,7 @@ pub fn registry() -> Registry {
         .with(registered::<orrery_systems::placement::Placement>())
         .with(registered::<orrery_systems::store::replica_set::ReplicaSet>())
         .with(registered::<orrery_systems::store::ring::Ring>())
+        .with(registered::<orrery_systems::store::cassandra::Cassandra>())
         .with(registered::<orrery_systems::store::quorum_age::QuorumAge>())
         .with(registered::<orrery_systems::store::shards::Shards>())
         .with(registered::<orrery_systems::store::durability::Durability>())

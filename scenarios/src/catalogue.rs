@@ -334,6 +334,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "compute/vote",
     "compute/vote-chaos",
     "learning/average",
+    "learning/phones",
     "learning/average-chaos",
     "learning/all-reduce",
     "learning/all-reduce-chaos",
@@ -355,6 +356,8 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "store/rollback",
     "store/replica-set-chaos",
     "store/ring",
+    "store/last-write",
+    "store/staleness",
     "store/quorum-age",
     "store/partition",
     "store/ring-chaos",
@@ -365,6 +368,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "store/self-healing",
     "store/durability",
     "store/hospital",
+    "store/region-outage",
     "store/hospital-chaos",
 ];
 

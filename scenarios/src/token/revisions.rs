@@ -58,6 +58,8 @@ const REVISIONS: &[Change] = &[
         &["multi-paxos"],
         "a leader that learns of decisions from another process goes on proposing",
     ),
+    of(&["records"], "copies carry the entries of a record, and clients read them"),
+    of(&["federated-averaging"], "an update carries a vector and its number of examples"),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.

@@ -40,6 +40,13 @@ fn learning_agrees_with_theory() {
     let fixed_point = [(b + 4.0 * c) / (a + b + c), 7.0 / 3.0];
     check("learning/average", &["steps=3", "rate=0.8"], 2, "fixed_point", fixed_point);
     check("learning/average", &["steps=1", "rate=1.2"], 2, "fixed_point", [7.0 / 3.0, 5.0 / 3.0]);
+    check("learning/average", &["federated=false"], 2, "fixed_point", [7.0 / 3.0, 2.21]);
+    check("learning/phones", &["dropout=0.5"], 100, "reports", [32.0 / 15.0, 2.0]);
+    // The model is the optimum of one random client.
+    let one = ["features=0", "sample=1", "steps=500", "rounds=1"];
+    check("learning/average", &one, 200, "loss", [28.0 / 9.0, 13.0 / 9.0]);
+    let exact = measure("learning/phones", &["steps=1", "partial_rounds=0"], None, 1).stats;
+    assert!((exact["loss"].mean - exact["central_loss"].mean).abs() < 2e-6);
     check("learning/all-reduce", &["nodes=7"], 2, "traffic", [12.0 / 7.0, 6.0]);
 }
 

@@ -37,4 +37,16 @@ orrery_protocols::easy_bugs! {
     Y50: "a server drops a spare copy when it sends it, before the owners have reported it",
         breaks ["Enough Copies Remain"] of "DeCandia et al. 2007, section 4.6: hinted handoff",
         found by ["store/hospital-chaos"];
+    Y51: "a server fetches a record from another region for its client",
+        breaks ["Records Stay in Their Region"] of "data residency applies to reads too",
+        found by ["store/hospital", "store/hospital-chaos"];
+    Y52: "a server takes the answer to one read for that to another",
+        breaks ["Reads Return What Was Written"] of "a reply belongs to one request",
+        found by ["store/hospital-chaos"];
+    Y53: "a replica applies a hint without comparing timestamps",
+        breaks ["Last Write Wins"] of "a hint keeps the timestamp of its write",
+        found by ["store/ring-chaos"];
+    Y54: "a coordinator counts its hints towards every consistency level",
+        breaks ["Strict Quorums Meet"] of "no read finds a hint",
+        found by ["store/ring-chaos"];
 }

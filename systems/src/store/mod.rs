@@ -1,6 +1,7 @@
 //! Databases: how they replicate, shard, repair and place their data.
 
 mod bugs;
+pub mod cassandra;
 pub mod durability;
 
 mod oplog;
@@ -11,10 +12,20 @@ pub mod ring;
 pub mod shards;
 
 use orrery_protocols::kit::check_durations;
+use orrery_sim::client::HistoryKind;
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
-use orrery_sim::registration::{FaultModel, Workload};
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::registration::{FaultModel, Statistic, Workload};
+use orrery_sim::{Duration, Node, NodeId, WorldRef};
+
+use crate::numbers::{decimal, ratio_down};
+
+const SUCCEEDED: Statistic = decimal("succeeded", "operations that succeeded, of those that ended");
+
+fn succeeded<N: Node>(world: WorldRef<'_, N>) -> Option<i64> {
+    let ends = || world.history().iter().filter(|it| !matches!(it.what, HistoryKind::Invoke(_)));
+    ratio_down(ends().filter(|it| matches!(it.what, HistoryKind::Ok(_))).count(), ends().count())
+}
 
 /// Refuses periods of timers that would flood a run or overflow a clock.
 fn check_periods(periods: &[(&str, Duration)]) -> Result<(), String> {

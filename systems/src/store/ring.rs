@@ -1,11 +1,11 @@
-//! A ring with tunable quorums, as Cassandra's users know it. The nodes and invariants are those of
+//! A ring with tunable quorums and siblings. The nodes and invariants are those of
 //! [`orrery_protocols::dynamo`]. This registration measures what a choice of R and W costs: stale reads and refused
 //! operations.
 
 use std::collections::BTreeMap;
 
 use orrery_protocols::dynamo::{Dynamo, Name, Note, Operation, Parameters, Server, Settings};
-use orrery_sim::client::{Generator, HistoryKind};
+use orrery_sim::client::Generator;
 use orrery_sim::registration::{NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, Registration, Vocabulary, WorldRef};
 
@@ -20,13 +20,13 @@ impl Registration for Ring {
     type Parameters = Parameters;
 
     const NAME: &'static str = "quorum-ring";
-    const SUMMARY: &'static str = "tunable quorums on the Dynamo store, as in Cassandra";
+    const SUMMARY: &'static str = "tunable quorums on the Dynamo store, with their cost";
     const VOCABULARY: Option<Vocabulary> = Dynamo::VOCABULARY;
     const BUGS: &'static [Bug] = &[];
     const PROBES: &'static [&'static str] = Dynamo::PROBES;
     const STATISTICS: &'static [Statistic] = &[
         decimal("stale", "reads that missed a write which was acknowledged before they began"),
-        decimal("succeeded", "operations that succeeded, of those that ended"),
+        super::SUCCEEDED,
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
@@ -38,10 +38,7 @@ impl Registration for Ring {
     }
 
     fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Dynamo>]) -> Vec<Option<i64>> {
-        let ends =
-            || world.history().iter().filter(|it| !matches!(it.what, HistoryKind::Invoke(_)));
-        let served = ends().filter(|entry| matches!(entry.what, HistoryKind::Ok(_)));
-        vec![stale(notes), ratio_down(served.count(), ends().count())]
+        vec![stale(notes), super::succeeded(world)]
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

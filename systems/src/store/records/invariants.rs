@@ -6,16 +6,21 @@ use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
 use super::wire::{Note, Record};
-use super::{Records, Server};
+use super::{Parameters, Records, Server};
 
 type World<'a> = WorldRef<'a, Server>;
+/// Entries, each after the key of its record.
+type Written = Vec<(String, String)>;
 
-pub(super) fn all() -> Vec<Box<dyn Monitor<Server>>> {
-    vec![
+pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
+    let mut all = vec![
         Invariant::always("Records Stay in Their Region", "data residency", stay_in_region),
         Invariant::always("Enough Copies Remain", "Dynamo, section 4.6", enough_remain),
         Invariant::always("No Record Is Lost", "GFS, section 4.3", none_is_lost),
-    ]
+        Invariant::always("Reads Return What Was Written", "integrity", read_as_written),
+    ];
+    all.retain(|it| parameters.residency || it.name() != "Records Stay in Their Region");
+    all
 }
 
 /// No node has a record of another region, or has heard of its key from a peer. Receivers filter nothing, so every copy and
@@ -24,8 +29,12 @@ fn stay_in_region((): &mut (), step: &Step<Records>, world: World<'_>) -> Facts 
     let Some(server) = step.handled_by.and_then(|id| world.node(id)) else { return vec![] };
     let Event::Arrive { message, .. } = &step.event else { return vec![] };
     let peer = &server.peers[message.from.index()];
-    let reported = peer.keys.iter().flat_map(|keys| keys.iter()).chain(&peer.stored);
-    let mut known = server.records.keys().chain(reported);
+    let reported = peer.keys.iter().flat_map(|keys| keys.keys()).chain(peer.stored.keys());
+    let read = step.notes.iter().filter_map(|note| match note {
+        Note::Served { key } | Note::Read { key, .. } => Some(key),
+        _ => None,
+    });
+    let mut known = server.records.keys().chain(reported).chain(read);
     let foreign = known.find(|key| !server.parameters.permits(server.id, key));
     let region = server.parameters.region(server.id);
     let fact =
@@ -38,10 +47,11 @@ fn enough_remain(wipes: &mut usize, step: &Step<Records>, world: World<'_>) -> F
     *wipes += usize::from(is_wipe(step));
     let Some(id) = step.handled_by else { return vec![] };
     let fact = |note: &Note| {
-        let Note::Dropped { key } = note else { return None };
+        let Note::Dropped { key, entries } = note else { return None };
         let parameters = world.config(id);
-        let others = NodeId::all(parameters.servers()).filter(|other| *other != id);
-        let left = others.filter(|other| is_on_disk(*other, key, world)).count();
+        let others = || NodeId::all(parameters.servers()).filter(|other| *other != id);
+        let holders = |entry| others().filter(|it| is_on_disk(*it, key, entry, world)).count();
+        let left = entries.iter().map(String::as_str).map(holders).min()?;
         (left + *wipes < parameters.copies as usize).then(|| {
             (id, format!("drops {key}, of which {left} of {} copies remain", parameters.copies))
         })
@@ -49,26 +59,44 @@ fn enough_remain(wipes: &mut usize, step: &Step<Records>, world: World<'_>) -> F
     step.notes.iter().filter_map(fact).collect()
 }
 
-/// After the loss of a disk, every acknowledged record is still on another.
-fn none_is_lost(acknowledged: &mut Vec<String>, step: &Step<Records>, world: World<'_>) -> Facts {
+/// After the loss of a disk, every acknowledged entry is still on another.
+fn none_is_lost(acknowledged: &mut Written, step: &Step<Records>, world: World<'_>) -> Facts {
     for note in &step.notes {
-        if let Note::Acknowledged { key } = note {
-            acknowledged.push(key.clone());
+        if let Note::Acknowledged { key, value } = note {
+            acknowledged.push((key.clone(), value.clone()));
         }
     }
     let Some(id) = step.event.node().filter(|_| is_wipe(step)) else { return vec![] };
     let nodes = || NodeId::all(world.node_count());
-    let lost = acknowledged.iter().filter(|key| !nodes().any(|node| is_on_disk(node, key, world)));
-    lost.map(|key| (id, format!("had the last copy of {key}"))).collect()
+    let lost =
+        acknowledged.iter().filter(|it| !nodes().any(|id| is_on_disk(id, &it.0, &it.1, world)));
+    lost.map(|(key, entry)| (id, format!("had the last copy of `{entry}` in {key}"))).collect()
+}
+
+/// A read returns only entries that a client has put into that record.
+fn read_as_written(written: &mut Written, step: &Step<Records>, _: World<'_>) -> Facts {
+    let Some(id) = step.handled_by else { return vec![] };
+    let mut read = vec![];
+    for note in &step.notes {
+        match note {
+            Note::Accepted { key, value } => written.push((key.clone(), value.clone())),
+            Note::Read { key, entries } => {
+                read.extend(entries.iter().map(|it| (key.clone(), it.clone())));
+            }
+            _ => {}
+        }
+    }
+    read.retain(|entry| !written.contains(entry));
+    read.iter().map(|(key, it)| (id, format!("reads `{it}`, which nobody put in {key}"))).collect()
 }
 
 fn is_wipe(step: &Step<Records>) -> bool {
     matches!(&step.event, Event::Deed(outcome) if outcome.kind() == Some(ActionKind::Wipe))
 }
 
-fn is_on_disk(node: NodeId, key: &str, world: World<'_>) -> bool {
+fn is_on_disk(node: NodeId, key: &str, entry: &str, world: World<'_>) -> bool {
     world.journal(node).entries().flatten().fold(false, |has, record| match record {
-        Record::Keep(kept) => has || kept == key,
+        Record::Keep(kept, entries) => has || (kept == key && entries.contains(entry)),
         Record::Drop(dropped) => has && dropped != key,
     })
 }

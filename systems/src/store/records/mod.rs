@@ -1,4 +1,4 @@
-//! The write path of a store of immutable records that heals itself and obeys data residency. Each record has `copies` owners. A silent owner
+//! A store of append-only records that heals itself and obeys data residency. Each record has `copies` owners. A silent owner
 //! gets a stand-in with a hint, a dead one is replaced, and an archive keeps a backup. A record with a region in its key
 //! stays in that region on all of these paths.
 //!
@@ -7,13 +7,15 @@
 //!
 //! **System model:** crash-recovery, asynchronous, fair-loss links, no master. Fewer than `copies` disks are lost before
 //! their records are copied again.
+#![doc = include_str!("details.md")]
 
 mod invariants;
+mod read;
 mod repair;
 mod server;
 mod wire;
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use schemars::JsonSchema;
@@ -28,10 +30,10 @@ use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef,
 };
 
-use super::{bugs, check_periods, crash_recovery, kinds};
+use super::{SUCCEEDED, bugs, check_periods, crash_recovery, kinds, succeeded};
 use crate::numbers::{check_range, decimal, ratio_down};
 use server::Server;
-use wire::{Message, Note, Operation, Purpose, Record, Timer};
+use wire::{Entries, Message, Note, Operation, Purpose, Record, Timer};
 
 /// The names of the regions.
 const REGIONS: [&str; 3] = ["eu", "us", "asia"];
@@ -58,6 +60,10 @@ pub struct Parameters {
     dead_after: Duration,
     /// The most copies that a node sends per heartbeat for repairs, hints and backups.
     batch: u32,
+    /// Whether the records of a dead server get new owners.
+    healing: bool,
+    /// Whether a record with a region in its key must stay there.
+    residency: bool,
     /// The number of nodes.
     #[serde(skip)]
     nodes: u32,
@@ -66,7 +72,17 @@ pub struct Parameters {
 impl Default for Parameters {
     fn default() -> Self {
         let (heartbeat, dead_after) = (Duration::from_millis(200), Duration::from_secs(2));
-        Self { regions: 1, copies: 3, backups: false, heartbeat, dead_after, batch: 4, nodes: 0 }
+        Self {
+            regions: 1,
+            copies: 3,
+            backups: false,
+            heartbeat,
+            dead_after,
+            batch: 4,
+            healing: true,
+            residency: true,
+            nodes: 0,
+        }
     }
 }
 
@@ -75,8 +91,13 @@ impl Parameters {
         REGIONS[node.index() % self.regions as usize]
     }
 
-    /// Whether a node may have a record, or even its key. The part of the key before a `/` restricts it to a region.
+    /// Whether a node may have a record, or even its key.
     fn permits(&self, node: NodeId, key: &str) -> bool {
+        !self.residency || self.is_home(node, key)
+    }
+
+    /// The part of a key before a `/` names its region.
+    fn is_home(&self, node: NodeId, key: &str) -> bool {
         key.split_once('/').is_none_or(|(region, _)| region == self.region(node))
     }
 
@@ -91,16 +112,19 @@ impl Parameters {
 
     /// The preference list of a record: the servers that may have it, from its place on their ring.
     fn preference(&self, key: &str) -> Vec<NodeId> {
-        let stir = |hash: u64, byte| {
-            (hash ^ hash >> 29 ^ u64::from(byte)).wrapping_mul(0x9E37_79B9_7F4A_7C15)
-        };
-        let hash = (key.bytes().chain([0]).fold(0, stir) >> 32) as usize;
+        let hash = (checksum(key) >> 32) as usize;
         let mut ring: Vec<_> = NodeId::all(self.servers()).collect();
         ring.retain(|server| self.permits(*server, key));
         let place = hash.checked_rem(ring.len()).unwrap_or(0);
         ring.rotate_left(place);
         ring
     }
+}
+
+fn checksum(text: &str) -> u64 {
+    let stir =
+        |hash: u64, byte| (hash ^ hash >> 29 ^ u64::from(byte)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    text.bytes().chain([0]).fold(0, stir)
 }
 
 impl Protocol for Records {
@@ -110,7 +134,7 @@ impl Protocol for Records {
     type Record = Record;
     type Note = Note;
     type Operation = Operation;
-    type Output = ();
+    type Output = wire::Output;
 }
 
 impl Registration for Records {
@@ -127,7 +151,7 @@ impl Registration for Records {
         operations: Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
-    const BUGS: &'static [Bug] = &[bugs::Y13, bugs::Y49, bugs::Y50];
+    const BUGS: &'static [Bug] = &[bugs::Y13, bugs::Y49, bugs::Y50, bugs::Y51, bugs::Y52];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
         count("records", "records that were acknowledged"),
@@ -137,6 +161,8 @@ impl Registration for Records {
         decimal("recopied", "copies that repairs made, per record"),
         time("repair_time", "time from the first server that was declared dead to the last repair"),
         count("missing", "copies that the live servers lack at the end"),
+        decimal("unreadable", "records of which no live node has a copy at the end"),
+        SUCCEEDED,
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
@@ -153,30 +179,32 @@ impl Registration for Records {
         Ok(vec![Parameters { nodes, ..*parameters }; nodes as usize])
     }
 
-    fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Server>>> {
-        invariants::all()
+    fn monitors(parameters: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Server>>> {
+        invariants::all(parameters)
     }
 
     fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let parameters = world.config(NodeId(1));
-        let (mut records, mut kept, mut death) = (BTreeSet::new(), vec![], None);
+        let (mut records, mut kept, mut death) = (BTreeMap::<_, Entries>::new(), vec![], None);
         for entry in notes {
             match &entry.note {
-                Note::Acknowledged { key } => _ = records.insert(key.clone()),
+                Note::Acknowledged { key, value } => {
+                    records.entry(key).or_default().insert(value.clone());
+                }
                 Note::Kept { key, purpose } => {
-                    kept.push((*purpose, parameters.permits(entry.node, key), entry.time));
+                    kept.push((*purpose, parameters.is_home(entry.node, key), entry.time));
                 }
                 Note::Dead { .. } => death = death.or(Some(entry.time)),
-                Note::Dropped { .. } => {}
+                _ => {}
             }
         }
         let made = |purpose| kept.iter().filter(move |copy| copy.0 == purpose);
         let repair_time =
             death.zip(made(Purpose::Repair).next_back()).map(|(death, last)| last.2.since(death));
-        let missing = records.iter().map(|key| {
-            let holders = world
-                .up()
-                .filter(|(id, it)| !parameters.is_archive(*id) && it.records.contains_key(key));
+        let is_gone = |key: &str| world.up().all(|(_, it)| !it.data.contains_key(key));
+        let missing = records.iter().map(|(key, entries)| {
+            let is_whole = |it: &Server| it.data.get(*key).is_some_and(|it| entries.is_subset(it));
+            let holders = world.up().filter(|(id, it)| !parameters.is_archive(*id) && is_whole(it));
             (parameters.copies as usize).saturating_sub(holders.count())
         });
         let number = |count: usize| i64::try_from(count).ok();
@@ -188,17 +216,26 @@ impl Registration for Records {
             ratio_down(made(Purpose::Repair).count(), records.len()),
             repair_time.and_then(|time| time.as_nanos().try_into().ok()),
             number(missing.sum()),
+            ratio_down(records.keys().filter(|key| is_gone(key)).count(), records.len()),
+            succeeded(world),
         ]
     }
 
-    /// `put` stores an unrestricted record, and the name of a region a restricted one.
+    /// `put` stores an unrestricted record, and the name of a region a restricted one. `get` and `get_eu` read them.
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
-        let (kinds, keys) = (kinds(workload, &["put", "eu", "us", "asia"])?, workload.keys.into());
-        Ok(Arc::new(move |_, _, draw| {
+        let known = ["put", "eu", "us", "asia", "get", "get_eu", "get_us", "get_asia"];
+        let (kinds, keys) = (kinds(workload, &known)?, workload.keys.into());
+        Ok(Arc::new(move |client, turn, draw| {
             let (kind, number) = (kinds(draw), draw.below(keys) + 1);
-            let key =
-                if kind == "put" { format!("k{number}") } else { format!("{kind}/k{number}") };
-            Some(Operation::Put { key })
+            let key = match kind.trim_start_matches("get_") {
+                "put" | "get" => format!("k{number}"),
+                region => format!("{region}/k{number}"),
+            };
+            Some(if kind.starts_with("get") {
+                Operation::Get { key }
+            } else {
+                Operation::Put { key, value: format!("{client}.{turn}") }
+            })
         }))
     }
 

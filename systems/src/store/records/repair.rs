@@ -33,13 +33,18 @@ impl Server {
             let sent = copies.len().min(budget);
             budget -= sent;
             for (to, purpose) in copies.into_iter().take(sent) {
-                ctx.send(to, Message::Copy { key: key.clone(), purpose, sent: self.now() });
+                let entries = self.data[&key].clone();
+                ctx.send(
+                    to,
+                    Message::Copy { key: key.clone(), entries, purpose, sent: self.now() },
+                );
             }
             // All owners precede this server in the preference list. So however old their reports are, the first
             // `copies` holders of a record never drop it.
             if is_spare && (is_complete || (0 < sent && ctx.bug(&Y50))) {
+                let entries = self.data[&key].clone();
                 self.record(Record::Drop(key.clone()), ctx);
-                ctx.note(Note::Dropped { key });
+                ctx.note(Note::Dropped { key, entries });
             }
         }
     }
@@ -76,13 +81,13 @@ impl Server {
         Work { copies, holders: holders.len(), is_spare, is_complete }
     }
 
-    /// Whether a node has one of this node's records; `None` if it is silent or has not reported yet.
+    /// Whether a node has all entries of one of this node's records; `None` if it is silent or has not reported yet.
     fn has(&self, node: NodeId, key: &str) -> Option<bool> {
         if node == self.id {
             return Some(true);
         }
         let peer = &self.peers[node.index()];
         let keys = peer.keys.as_ref().filter(|_| self.is_up(node))?;
-        Some(keys.contains(key) || peer.stored.contains(key))
+        Some(self.is_listed(key, keys) || self.is_listed(key, &peer.stored))
     }
 }

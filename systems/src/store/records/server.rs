@@ -1,6 +1,6 @@
 //! A server or an archive: its records, what it knows of its peers, and the operations of clients.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::Serialize;
@@ -9,22 +9,24 @@ use orrery_protocols::figure::{self, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start};
 
-use crate::store::{bugs::Y13, include};
+use crate::store::{bugs::Y13, bugs::Y51, include};
 
+use super::read::Read;
+use super::wire::{Entries, Inventory, Output, Sums};
 use super::wire::{Message, Note, Operation, Purpose, Record, Stamp, Timer};
-use super::{Ctx, Parameters, Records};
+use super::{Ctx, Parameters, Records, checksum};
 
 /// After this many heartbeats without one from a peer, writes go to a stand-in.
-const SUSPECT: u64 = 3;
+pub(super) const SUSPECT: u64 = 3;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Peer {
     /// The node's own heartbeats since the peer's last one. So a node that was paused declares nobody dead.
     silence: u64,
     /// The records in the peer's latest heartbeat.
-    pub(super) keys: Option<Arc<BTreeSet<String>>>,
+    pub(super) keys: Option<Arc<Inventory>>,
     /// The copies that it has acknowledged since.
-    pub(super) stored: BTreeSet<String>,
+    pub(super) stored: Inventory,
     /// The peer's time in that heartbeat.
     sent: Stamp,
     /// This node's time that the heartbeat echoes.
@@ -38,6 +40,7 @@ pub(super) struct Peer {
 struct Pending {
     id: OperationId,
     key: String,
+    value: String,
     answered: Vec<NodeId>,
     since: u64,
 }
@@ -50,13 +53,15 @@ pub struct Server {
     restarts: u32,
     /// The number of its heartbeats so far.
     pub(super) beats: u64,
-    /// Each record, with the heartbeat at which it came.
+    /// Each record, with the heartbeat at which its last entry came.
     pub(super) records: BTreeMap<String, u64>,
+    pub(super) data: BTreeMap<String, Entries>,
     /// The copies of its records that live owners or archives lacked at the last heartbeat.
     pub(super) lacking: usize,
     /// The number of its records that it does not own.
     pub(super) spare: usize,
     pending: Vec<Pending>,
+    pub(super) reads: Vec<Read>,
     pub(super) peers: Vec<Peer>,
 }
 
@@ -70,9 +75,11 @@ impl Node for Server {
             restarts: start.incarnation,
             beats: 0,
             records: BTreeMap::new(),
+            data: BTreeMap::new(),
             lacking: 0,
             spare: 0,
             pending: vec![],
+            reads: vec![],
             peers: vec![Peer::default(); ctx.node_count() as usize],
         };
         for record in start.journal.records() {
@@ -92,17 +99,24 @@ impl Node for Server {
                     *peer = Peer { keys, sent, echo, dead_at, ..Peer::default() };
                 }
             }
-            Message::Copy { key, purpose, sent } => {
-                if !self.records.contains_key(&key) {
-                    self.record(Record::Keep(key.clone()), ctx);
+            Message::Copy { key, entries, purpose, sent } => {
+                let checksums = checksums(&entries);
+                if self.data.get(&key).is_none_or(|own| !entries.is_subset(own)) {
+                    self.record(Record::Keep(key.clone(), entries), ctx);
                     ctx.note(Note::Kept { key: key.clone(), purpose });
                 }
-                ctx.send(from, Message::Stored { key, echo: sent });
+                ctx.send(from, Message::Stored { key, checksums, echo: sent });
             }
-            Message::Stored { key, echo } => {
-                self.on_stored(from, &key, echo, ctx);
-                self.peers[from.index()].stored.insert(key);
+            Message::Stored { key, checksums, echo } => {
+                self.on_stored(from, &key, &checksums, echo, ctx);
+                self.peers[from.index()].stored.entry(key).or_default().extend(checksums);
             }
+            Message::Fetch { id, key } => {
+                let entries = self.data.get(&key).cloned().unwrap_or_default();
+                ctx.send(from, Message::Fetched { id, entries });
+                ctx.note(Note::Served { key });
+            }
+            Message::Fetched { id, entries } => self.on_fetched(from, id, entries, ctx),
         }
     }
 
@@ -121,6 +135,7 @@ impl Node for Server {
         }
         self.repair(ctx);
         self.send_heartbeats(ctx);
+        self.retry_reads(ctx);
         let is_overdue = |it: &mut Pending| it.since + 2 * SUSPECT < self.beats;
         self.pending.extract_if(.., is_overdue).for_each(|overdue| ctx.give_up(overdue.id));
         for pending in self.pending.iter().filter(|pending| pending.since + 1 < self.beats) {
@@ -130,12 +145,17 @@ impl Node for Server {
 
     /// A record does not travel to the client's server. The client is sent to a server that may have it.
     fn on_operation(&mut self, id: OperationId, operation: Operation, ctx: &mut Ctx<'_>) {
-        let Operation::Put { key } = operation;
+        let (key, value) = match operation {
+            Operation::Put { key, value } => (key, Some(value)),
+            Operation::Get { key } => (key, None),
+        };
         let preference = self.parameters.preference(&key);
         if preference.is_empty() {
             ctx.fail(id);
-        } else if preference.contains(&self.id) {
-            let pending = Pending { id, key, answered: vec![], since: self.beats };
+        } else if preference.contains(&self.id) || (value.is_none() && ctx.bug(&Y51)) {
+            let Some(value) = value else { return self.read(id, key, ctx) };
+            ctx.note(Note::Accepted { key: key.clone(), value: value.clone() });
+            let pending = Pending { id, key, value, answered: vec![], since: self.beats };
             self.ask(&pending, ctx);
             self.pending.push(pending);
         } else {
@@ -149,17 +169,28 @@ impl Node for Server {
 
     fn sketch(&self) -> Option<Sketch> {
         let region = self.parameters.region(self.id);
-        let foreign = self.records.keys().filter(|key| !self.parameters.permits(self.id, key));
+        let foreign = self.records.keys().filter(|key| !self.parameters.is_home(self.id, key));
         let silent = NodeId::all(self.parameters.nodes).filter(|peer| !self.is_up(*peer));
         let silent =
             silent.map(|peer| format!("{peer}{}", if self.is_dead(peer) { " dead" } else { "?" }));
         let count = |count: usize| Cell::or_dash((0 < count).then(|| Tone::Warning.on(count)));
+        let state = match (foreign.clone().next(), self.lacking, self.spare) {
+            (Some(_), ..) => Tone::Bad.on("with foreign records"),
+            (_, 1.., _) => Tone::Good.on("sending copies"),
+            (.., 1..) => Tone::Warning.on("standing in"),
+            _ => Tone::Plain.on("with own records only"),
+        };
+        // Records that a plan names come before the numbered ones of the workload.
+        let first = self.data.iter().min_by_key(|(key, _)| key.ends_with(char::is_numeric));
+        let first = first.and_then(|(key, entries)| Some(format!("{key}: {}", entries.first()?)));
         let sketch = Sketch::new()
+            .dot(state)
             .column("region", Tone::Series((self.id.0 % self.parameters.regions).into()).on(region))
             .column("records", self.records.len())
+            .column("an entry", Cell::or_dash(first))
             .column("spare", count(self.spare))
             .column("to copy", count(self.lacking))
-            .column("foreign", listed(Tone::Bad, foreign))
+            .column("foreign", count(foreign.count()))
             .column("silent", listed(Tone::Warning, silent))
             .curve("copies", Combine::Sum, self.records.len());
         Some(sketch)
@@ -180,7 +211,13 @@ impl Server {
     pub(super) fn is_confirmed(&self, node: NodeId, key: &str) -> bool {
         let Peer { keys, echo, dead_at, .. } = &self.peers[node.index()];
         let since = Stamp { beats: self.records[key].max(*dead_at), ..self.now() };
-        self.is_up(node) && since < *echo && keys.as_ref().is_some_and(|keys| keys.contains(key))
+        self.is_up(node) && since < *echo && keys.as_ref().is_some_and(|it| self.is_listed(key, it))
+    }
+
+    /// Whether an inventory has all entries of one of this node's records.
+    pub(super) fn is_listed(&self, key: &str, inventory: &Inventory) -> bool {
+        let mut own = self.data[key].iter();
+        inventory.get(key).is_some_and(|theirs| own.all(|entry| theirs.contains(&checksum(entry))))
     }
 
     pub(super) fn is_up(&self, node: NodeId) -> bool {
@@ -189,7 +226,9 @@ impl Server {
 
     fn is_dead(&self, node: NodeId) -> bool {
         let silence = self.peers[node.index()].silence;
-        SUSPECT < silence && self.parameters.dead_after < self.parameters.heartbeat * silence
+        self.parameters.healing
+            && SUSPECT < silence
+            && self.parameters.dead_after < self.parameters.heartbeat * silence
     }
 
     /// The first `copies` servers of a preference list that are not dead.
@@ -207,15 +246,18 @@ impl Server {
 
     fn apply(&mut self, record: Record) {
         match record {
-            Record::Keep(key) => self.records.insert(key, self.beats),
-            Record::Drop(key) => self.records.remove(&key),
+            Record::Keep(key, entries) => {
+                self.data.entry(key.clone()).or_default().extend(entries);
+                self.records.insert(key, self.beats)
+            }
+            Record::Drop(key) => self.data.remove(&key).and(self.records.remove(&key)),
         };
     }
 
     fn send_heartbeats(&self, ctx: &mut Ctx<'_>) {
         let for_region = |node| {
-            let keys = self.records.keys().filter(|key| self.parameters.permits(node, key));
-            Arc::new(keys.cloned().collect())
+            let keys = self.data.iter().filter(|(key, _)| self.parameters.permits(node, key));
+            Arc::new(keys.map(|(key, entries)| (key.clone(), checksums(entries))).collect())
         };
         let lists: Vec<_> = NodeId::all(self.parameters.regions).map(for_region).collect();
         for peer in ctx.others() {
@@ -237,23 +279,36 @@ impl Server {
             .filter(|(server, _)| self.is_up(*server))
             .take(self.parameters.copies as usize);
         for (server, purpose) in targets.filter(|(server, _)| !pending.answered.contains(server)) {
-            ctx.send(server, Message::Copy { key: pending.key.clone(), purpose, sent: self.now() });
+            let (key, entries) = (pending.key.clone(), [pending.value.clone()].into());
+            ctx.send(server, Message::Copy { key, entries, purpose, sent: self.now() });
         }
     }
 
     /// A write is done when `copies` servers have it, as owners or as stand-ins. An answer to an earlier write of the
     /// key does not count, because its disk may be lost by now.
-    fn on_stored(&mut self, from: NodeId, key: &str, echo: Stamp, ctx: &mut Ctx<'_>) {
+    fn on_stored(
+        &mut self,
+        from: NodeId,
+        key: &str,
+        stored: &Sums,
+        echo: Stamp,
+        ctx: &mut Ctx<'_>,
+    ) {
         let (copies, is_server) =
             (self.parameters.copies as usize, !self.parameters.is_archive(from));
         let restarts = self.restarts;
         let is_done = |it: &mut Pending| {
             let is_answer = it.key == key && Stamp { restarts, beats: it.since } <= echo;
-            is_server && is_answer && copies <= include(&mut it.answered, from)
+            let has_entry = stored.contains(&checksum(&it.value));
+            is_server && is_answer && has_entry && copies <= include(&mut it.answered, from)
         };
-        for Pending { id, key, .. } in self.pending.extract_if(.., is_done) {
-            ctx.note(Note::Acknowledged { key });
-            ctx.complete(id, ());
+        for Pending { id, key, value, .. } in self.pending.extract_if(.., is_done) {
+            ctx.note(Note::Acknowledged { key, value });
+            ctx.complete(id, Output::Done);
         }
     }
+}
+
+fn checksums(entries: &Entries) -> Sums {
+    entries.iter().map(|entry| checksum(entry)).collect()
 }

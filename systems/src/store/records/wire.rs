@@ -1,14 +1,21 @@
-//! The messages, records, notes and operations of the record store, with labels. A key stands for its whole record.
+//! The messages, records, notes and operations of the record store, with labels.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::figure::Facts;
-use orrery_sim::NodeId;
+use orrery_protocols::figure::{Facts, few};
+use orrery_sim::{NodeId, OperationId};
+
+/// The content of a record. Entries are added, and never changed.
+pub(super) type Entries = BTreeSet<String>;
+
+/// The checksums of the entries of each record.
+pub(super) type Inventory = BTreeMap<String, Sums>;
+pub(super) type Sums = BTreeSet<u64>;
 
 /// Why a node gets a copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display)]
@@ -38,9 +45,11 @@ pub struct Stamp {
 /// proves that the message is younger than that.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
-    Heartbeat { keys: Arc<BTreeSet<String>>, sent: Stamp, echo: Stamp },
-    Copy { key: String, purpose: Purpose, sent: Stamp },
-    Stored { key: String, echo: Stamp },
+    Heartbeat { keys: Arc<Inventory>, sent: Stamp, echo: Stamp },
+    Copy { key: String, entries: Entries, purpose: Purpose, sent: Stamp },
+    Stored { key: String, checksums: Sums, echo: Stamp },
+    Fetch { id: OperationId, key: String },
+    Fetched { id: OperationId, entries: Entries },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, VariantNames)]
@@ -50,15 +59,18 @@ pub enum Timer {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
-    Keep(String),
+    Keep(String, Entries),
     Drop(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
-    Acknowledged { key: String },
+    Accepted { key: String, value: String },
+    Acknowledged { key: String, value: String },
+    Served { key: String },
+    Read { key: String, entries: Entries },
     Kept { key: String, purpose: Purpose },
-    Dropped { key: String },
+    Dropped { key: String, entries: Entries },
     Dead { peer: NodeId },
 }
 
@@ -66,19 +78,42 @@ pub enum Note {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
-    /// Stores a record, which never changes afterwards.
+    /// Adds an entry to a record.
     Put {
         /// Its key.
         key: String,
+        /// The entry.
+        #[serde(default)]
+        value: String,
     },
+    /// Reads the entries of a record.
+    Get {
+        /// Its key.
+        key: String,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Output {
+    Done,
+    Entries(Entries),
+}
+
+impl Facts for Output {
+    fn facts(&self) -> String {
+        if let Self::Entries(entries) = self { few(entries) } else { String::new() }
+    }
 }
 
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
             Self::Heartbeat { keys, .. } => format!("{} keys", keys.len()),
-            Self::Copy { key, purpose, .. } => format!("{key}, {purpose}"),
-            Self::Stored { key, .. } => key.clone(),
+            Self::Copy { key, entries, purpose, .. } => {
+                format!("{key}, {purpose}: {}", few(entries))
+            }
+            Self::Fetched { entries, .. } => few(entries),
+            Self::Stored { key, .. } | Self::Fetch { key, .. } => key.clone(),
         }
     }
 }
@@ -87,7 +122,7 @@ impl Facts for Timer {}
 
 impl Facts for Record {
     fn facts(&self) -> String {
-        let (Self::Keep(key) | Self::Drop(key)) = self;
+        let (Self::Keep(key, _) | Self::Drop(key)) = self;
         key.clone()
     }
 }
@@ -95,7 +130,11 @@ impl Facts for Record {
 impl Facts for Note {
     fn facts(&self) -> String {
         match self {
-            Self::Acknowledged { key } | Self::Dropped { key } => key.clone(),
+            Self::Accepted { key, value } | Self::Acknowledged { key, value } => {
+                format!("{key}: {value}")
+            }
+            Self::Read { key, entries } => format!("{key}: {}", few(entries)),
+            Self::Served { key } | Self::Dropped { key, .. } => key.clone(),
             Self::Kept { key, purpose } => format!("{key}, {purpose}"),
             Self::Dead { peer } => peer.to_string(),
         }
@@ -104,7 +143,7 @@ impl Facts for Note {
 
 impl Facts for Operation {
     fn facts(&self) -> String {
-        let Self::Put { key } = self;
+        let (Self::Put { key, .. } | Self::Get { key }) = self;
         key.clone()
     }
 }

@@ -1,0 +1,128 @@
+//! The invariants. None of them relies on correct clocks.
+
+use orrery_protocols::figure::or;
+use orrery_sim::plan::ActionKind::{Calm, Heal, Moment, Release, Request, Restart, Resume};
+use orrery_sim::step::Event;
+use orrery_sim::{ClientId, OperationId, SimTime};
+
+use super::wire::{Note, Version, Via};
+use super::{Cassandra, Parameters, Server};
+use crate::prelude::*;
+
+type World<'a> = WorldRef<'a, Server>;
+type Versions = BTreeMap<String, Version>;
+type Held = BTreeMap<NodeId, Versions>;
+
+pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
+    let mut all = vec![Invariant::with_end("Replicas Converge", "anti-entropy", calm, converge)];
+    if parameters.last_write_wins {
+        all.push(Invariant::always("Last Write Wins", "Lakshman and Malik 2010", last_wins));
+        all.push(Invariant::always("Strict Quorums Meet", "R + W > N", quorums_meet));
+    }
+    all
+}
+
+/// A replica replaces a version only by one that wins against it.
+fn last_wins(held: &mut Held, step: &Step<Cassandra>, world: World<'_>) -> Facts {
+    let Some((id, server)) = step.handled_by.and_then(|id| Some((id, world.node(id)?))) else {
+        return vec![];
+    };
+    let held = held.entry(id).or_default();
+    let fact = |note: &Note| {
+        let Note::Stored { key, version, via } = note else { return None };
+        let newer = held.get(key).filter(|old| version < *old)?;
+        Some((id, format!("replaces {key}={newer} by {version}, which came by {via}")))
+    };
+    let facts = step.notes.iter().filter_map(fact).collect();
+    if *held != server.keys {
+        held.clone_from(&server.keys);
+    }
+    facts
+}
+
+#[derive(Clone, Default, Serialize)]
+struct Promises {
+    /// For each key and number of replicas, the newest version that a finished request has left on that many.
+    stored: BTreeMap<String, BTreeMap<u32, Option<Version>>>,
+    /// Each client's latest read, and the version that it must find.
+    owed: BTreeMap<ClientId, (OperationId, Option<Version>)>,
+    /// The newest tombstones that were removed. Nothing is promised about versions up to them.
+    collected: Versions,
+}
+
+/// A read of R replicas finds what an earlier write, or an earlier read with repair, has left on more than N − R.
+fn quorums_meet(memory: &mut Promises, step: &Step<Cassandra>, world: World<'_>) -> Facts {
+    let Some(node) = step.handled_by else { return vec![] };
+    let Parameters { n, sloppy, read_repair, .. } = *world.config(node);
+    let Promises { stored, owed, collected } = memory;
+    for note in &step.notes {
+        let (key, replicas, version) = match note {
+            Note::Reads { id, key, replicas }
+                if owed.get(&id.client).is_none_or(|it| it.0 < *id) =>
+            {
+                let met = stored.get(key).into_iter().flat_map(|it| it.range(n - replicas + 1..));
+                owed.insert(id.client, (*id, met.filter_map(|it| it.1.clone()).max()));
+                continue;
+            }
+            Note::Collected { key, version } if collected.get(key) < Some(version) => {
+                collected.insert(key.clone(), version.clone());
+                continue;
+            }
+            Note::Acknowledged { key, version, replicas, .. } if !sloppy => {
+                (key, replicas, Some(version))
+            }
+            Note::Read { id, key, found, replicas } => {
+                let due =
+                    owed.get(&id.client).filter(|it| it.0 == *id).and_then(|it| it.1.as_ref());
+                if found.as_ref().max(collected.get(key)) < due {
+                    let [found, due] = [found.as_ref(), due].map(|it| or(it, "nothing"));
+                    let read = format!("reads {key}={found} from {replicas} of {n} replicas");
+                    return vec![(node, format!("{read}, after a request had ended with {due}"))];
+                }
+                (key, replicas, found.as_ref().filter(|_| read_repair))
+            }
+            _ => continue,
+        };
+        let newest = stored.entry(key.clone()).or_default().entry(*replicas).or_default();
+        *newest = newest.take().max(version.cloned());
+    }
+    vec![]
+}
+
+/// Keeps the time since which there was no fault, and no write, hint or removal of a tombstone has changed a replica.
+fn calm(since: &mut Option<SimTime>, step: &Step<Cassandra>, _: World<'_>) -> Facts {
+    let is_write = |note: &Note| {
+        matches!(note, Note::Stored { via: Via::Write | Via::Hint, .. } | Note::Collected { .. })
+    };
+    if let Event::Deed(outcome) = &step.event {
+        *since = match outcome.kind() {
+            Some(Calm) => Some(step.time),
+            Some(Resume | Restart | Heal | Release | Request | Moment) => {
+                since.and(Some(step.time))
+            }
+            _ => None,
+        };
+    } else if step.notes.iter().any(is_write) {
+        *since = since.and(Some(step.time));
+    }
+    vec![]
+}
+
+/// After four calm rounds of anti-entropy, each with a round trip, all live replicas of a key have the same value.
+#[expect(clippy::ref_option, reason = "the signature of a check at the end")]
+fn converge(since: &Option<SimTime>, world: World<'_>) -> Facts {
+    let parameters = world.config(NodeId(1));
+    let round = parameters.anti_entropy.as_nanos().saturating_add(parameters.timeout.as_nanos());
+    if since.is_none_or(|since| world.now().since(since).as_nanos() / 4 < round) {
+        return vec![];
+    }
+    let mut facts = vec![];
+    for (id, server) in world.up() {
+        for (key, version) in server.keys.iter().filter(|(_, version)| !version.is_tombstone) {
+            let mut others = parameters.replicas(key, world.node_count());
+            others.retain(|it| world.node(*it).is_some_and(|it| it.keys.get(key) != Some(version)));
+            facts.extend(others.iter().map(|it| (id, format!("has {key}={version}, unlike {it}"))));
+        }
+    }
+    facts
+}
