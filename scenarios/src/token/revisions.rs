@@ -62,6 +62,8 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(has_workload_of_maelstrom),
         what: "with `--as-maelstrom`, clients share one schedule, and the run ends with their last operation",
     },
+    of(&["records"], "copies carry the entries of a record, and clients read them"),
+    of(&["federated-averaging"], "an update carries a vector and its number of examples"),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
