@@ -38,6 +38,29 @@ pub fn size_of<T: Serialize + ?Sized>(data: &T) -> u64 {
     size
 }
 
+/// So many bytes of a message whose content does not matter. They fill the bandwidth of a link, and take no memory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Padding(u32);
+
+impl Padding {
+    const NAME: &str = "orrery::Padding";
+
+    /// A padding of this size.
+    pub const fn new(bytes: u32) -> Self {
+        Self(bytes)
+    }
+}
+
+impl Serialize for Padding {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            return serializer.serialize_u32(self.0);
+        }
+        // This call gives `Counter` a name and a number at once.
+        serializer.serialize_unit_variant(Self::NAME, self.0, "Padding")
+    }
+}
+
 const UNNAMED: Kind = Kind { index: 0, name: "value" };
 
 /// The error type of serializers that cannot fail themselves.
@@ -194,9 +217,13 @@ impl Serializer for Counter<'_> {
         serialize_u32(u32): 4, serialize_u64(u64): 8, serialize_u128(u128): 16, serialize_f32(f32): 4,
         serialize_f64(f64): 8, serialize_char(char): 4, serialize_none(): TAG, serialize_unit(): 0,
         serialize_unit_struct(&'static str): 0,
-        serialize_unit_variant(&'static str, u32, &'static str): TAG,
     }
 
+    #[inline]
+    fn serialize_unit_variant(self, name: &str, index: u32, _: &str) -> Result<(), Refused> {
+        *self.0 += if name == Padding::NAME { index.into() } else { TAG };
+        Ok(())
+    }
     fn is_human_readable(&self) -> bool {
         false
     }

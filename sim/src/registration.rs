@@ -59,6 +59,8 @@ pub trait Registration: Send + Sync + 'static {
     const ADMINISTRATIVE: &'static [&'static str] = &[];
     /// The statistics that it reports in addition to the engine's own.
     const STATISTICS: &'static [Statistic];
+    /// The statistics that it reports for each of its [parts](Self::parts), under names such as `db.utilisation`.
+    const PART_STATISTICS: &'static [Statistic] = &[];
 
     /// Computes a summary of a node, so that monitors are called only after events that concern them. Without it, they
     /// are called after every event. All monitors of the protocol must keep the promise described at [`Summarize`].
@@ -91,6 +93,17 @@ pub trait Registration: Send + Sync + 'static {
         _world: WorldRef<'_, Self::Node>,
         _notes: &[NoteEntry<ProtocolOf<Self>>],
     ) -> Vec<Option<i64>> {
+        vec![]
+    }
+
+    /// The name and the number of nodes of each part, if the parameters divide the nodes into parts. The first part begins
+    /// at `n1`. A scenario may then leave `nodes` out, and name nodes by their parts. The parameters are not checked yet.
+    fn parts(_parameters: &Self::Parameters) -> Vec<(String, u32)> {
+        vec![]
+    }
+
+    /// The values of [`Registration::PART_STATISTICS`] for each part.
+    fn part_statistics(_world: WorldRef<'_, Self::Node>) -> Vec<Vec<Option<i64>>> {
         vec![]
     }
 
@@ -170,6 +183,14 @@ pub struct Statistic {
 }
 
 impl Statistic {
+    /// A statistic of [parts](Registration::parts). Reports name the part for which it is 1.
+    pub const BOTTLENECK: Self = Self {
+        name: "bottleneck",
+        scale: 1,
+        unit: "",
+        about: "1 for the part that is closest to its capacity",
+    };
+
     /// How often the leader or the group of participants changed after the first decision, whatever the protocol calls
     /// this. All protocols that are compared by this statistic report it under this name.
     pub const ELECTIONS: Self = Self {

@@ -106,6 +106,18 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
         world: WorldRef<'_, N>,
         notes: &mut dyn Iterator<Item = NoteEntry<N::Protocol>>,
     ) -> Vec<Option<i64>>;
+    /// As [`Registration::parts`].
+    fn parts(&self) -> Vec<(String, u32)> {
+        vec![]
+    }
+    /// As [`Registration::PART_STATISTICS`].
+    fn part_statistics(&self) -> &'static [Statistic] {
+        &[]
+    }
+    /// As [`Registration::part_statistics`].
+    fn measure_parts(&self, _world: WorldRef<'_, N>) -> Vec<Vec<Option<i64>>> {
+        vec![]
+    }
     /// As [`Registration::is_measured`].
     fn is_measured(&self, _note: &<N::Protocol as Protocol>::Note) -> bool {
         true
@@ -304,6 +316,15 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         R::is_core(&self.0, nodes, set)
     }
+    fn parts(&self) -> Vec<(String, u32)> {
+        R::parts(&self.0)
+    }
+    fn part_statistics(&self) -> &'static [Statistic] {
+        R::PART_STATISTICS
+    }
+    fn measure_parts(&self, world: WorldRef<'_, R::Node>) -> Vec<Vec<Option<i64>>> {
+        R::part_statistics(world)
+    }
     fn has_core(&self, world: WorldRef<'_, R::Node>) -> Option<bool> {
         R::has_core(world)
     }
@@ -409,6 +430,15 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         self.0.is_core(nodes, set)
+    }
+    fn parts(&self) -> Vec<(String, u32)> {
+        self.0.parts()
+    }
+    fn part_statistics(&self) -> &'static [Statistic] {
+        self.0.part_statistics()
+    }
+    fn measure_parts(&self, world: WorldRef<'_, AnyNode>) -> Vec<Vec<Option<i64>>> {
+        self.0.measure_parts(world.known())
     }
     fn has_core(&self, world: WorldRef<'_, AnyNode>) -> Option<bool> {
         self.0.has_core(world.known())

@@ -63,7 +63,16 @@ pub fn measure(
     ];
     let clients = of_clients(world, until.min(world.now()));
     let measured = definition.measure(world.into(), &mut notes.iter().cloned());
-    named(engine, clients, definition.statistics(), &measured)
+    let mut all = named(engine, clients, definition.statistics(), &measured);
+    for ((part, _), values) in definition.parts().iter().zip(definition.measure_parts(world.into()))
+    {
+        for (&Statistic { name, scale, .. }, value) in
+            definition.part_statistics().iter().zip(values)
+        {
+            all.extend(value.map(|value| (format!("{part}.{name}"), Measured { value, scale })));
+        }
+    }
+    all
 }
 
 /// Combines values with the names of their statistics. It does not depend on the protocol, so it is compiled once.

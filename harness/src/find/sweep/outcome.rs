@@ -63,18 +63,31 @@ pub struct Column {
     pub unit: String,
 }
 
+impl Column {
+    /// All statistics of runs with these parameters: the engine's, the protocol's, and those of each part.
+    pub fn all(subject: &dyn Subject, parameters: &serde_json::Value) -> Vec<Self> {
+        let column = |prefix: &str, known: &orrery_sim::registration::Statistic| Self {
+            name: format!("{prefix}{}", known.name),
+            scale: known.scale,
+            unit: known.unit.into(),
+        };
+        let mut all: Vec<_> = subject.statistics().iter().map(|known| column("", known)).collect();
+        let divided = subject.definition().filter(|known| !known.part_statistics().is_empty());
+        if let Some(Ok(definition)) = divided.map(|known| known.with(parameters)) {
+            for prefix in definition.parts().into_iter().map(|(part, _)| part + ".") {
+                all.extend(definition.part_statistics().iter().map(|known| column(&prefix, known)));
+            }
+        }
+        all
+    }
+}
+
 impl SweepHeader {
     /// The header for a sweep of `case`.
     pub(super) fn of(subject: &dyn Subject, case: &Case, seeds: &Range<u64>, shard: Shard) -> Self {
         let chosen = &case.checks.statistics;
-        let statistics = subject.statistics().into_iter();
-        let shown = statistics
-            .filter(|known| chosen.is_empty() || chosen.iter().any(|name| name == known.name));
-        let column = |known: orrery_sim::registration::Statistic| Column {
-            name: known.name.into(),
-            scale: known.scale,
-            unit: known.unit.into(),
-        };
+        let mut statistics = Column::all(subject, &case.parameters);
+        statistics.retain(|known| chosen.is_empty() || chosen.contains(&known.name));
         Self {
             orrery_sweep: FORMAT,
             engine: crate::view::recording::engine(),
@@ -89,7 +102,7 @@ impl SweepHeader {
             probes: subject.probes().iter().map(|name| (*name).to_string()).collect(),
             sometimes: case.checks.sometimes.clone(),
             harmless: case.checks.harmless.iter().map(|family| family.name().into()).collect(),
-            statistics: shown.map(column).collect(),
+            statistics,
         }
     }
 
