@@ -6,6 +6,7 @@ use orrery_harness::case::{Checks, Goal, HistoryCheck, Lasting, Narration};
 use orrery_harness::history::{self, MODELS};
 use orrery_harness::report::Verdict;
 use orrery_harness::subject::Subject;
+use orrery_harness::sweep::Column;
 use orrery_sim::ledger::Family;
 
 use crate::error::Problems;
@@ -66,9 +67,9 @@ pub(super) fn checks(
         checks.harmless = trees.filter_map(|tree| family(tree, problems)).collect();
     }
     if let Some(stats) = fields.get("stats") {
-        let known = subject.map(Subject::statistics);
+        let known = subject.map(|subject| Column::all(subject, parameters));
         let known: Option<Vec<&str>> =
-            known.as_ref().map(|known| known.iter().map(|statistic| statistic.name).collect());
+            known.as_ref().map(|known| known.iter().map(|statistic| &*statistic.name).collect());
         checks.statistics = names(stats, "`stats`", "statistic", known.as_deref(), problems);
     }
     fields.finish(problems);

@@ -5,8 +5,9 @@ use orrery_sim::{Bandwidth, Link, Links, NodeId, Order};
 use crate::error::{Problem, Problems};
 use crate::tree::{Entry, Tree, Value};
 
-use super::fields::{Fields, boolean, list, node, one_or_more, probability};
+use super::fields::{Fields, boolean, list, probability};
 use super::law::{burst, law};
+use super::parts::Parts;
 use super::size;
 
 /// The keys that a file has for a link. Missing ones keep their previous value.
@@ -122,6 +123,7 @@ pub(super) fn links(
     default: Option<&Tree>,
     overrides: Option<&Tree>,
     nodes: Option<u32>,
+    parts: &Parts,
     problems: &mut Problems,
 ) -> Links {
     if let Some(mut fields) = default.and_then(|tree| Fields::of(tree, "`link`", problems)) {
@@ -134,15 +136,21 @@ pub(super) fn links(
         }
     }
     for tree in overrides.map(|tree| list(tree, "`links`", problems)).unwrap_or_default() {
-        link_override(&mut links, tree, nodes, problems);
+        link_override(&mut links, tree, nodes, parts, problems);
     }
     links
 }
 
-fn link_override(links: &mut Links, tree: &Tree, nodes: Option<u32>, problems: &mut Problems) {
+fn link_override(
+    links: &mut Links,
+    tree: &Tree,
+    nodes: Option<u32>,
+    parts: &Parts,
+    problems: &mut Problems,
+) {
     let Some(mut fields) = Fields::of(tree, "an entry of `links`", problems) else { return };
-    let from = ends(&mut fields, "from", tree, nodes, problems);
-    let to = ends(&mut fields, "to", tree, nodes, problems);
+    let from = ends(&mut fields, "from", tree, nodes, parts, problems);
+    let to = ends(&mut fields, "to", tree, nodes, parts, problems);
     let both = fields.get("both").and_then(|tree| boolean(tree, problems)).unwrap_or(false);
     let written = Written::of(&mut fields);
     fields.finish(problems);
@@ -168,6 +176,7 @@ fn ends(
     key: &'static str,
     entry: &Tree,
     nodes: Option<u32>,
+    parts: &Parts,
     problems: &mut Problems,
 ) -> Vec<NodeId> {
     let Some(tree) = fields.get(key) else {
@@ -180,6 +189,6 @@ fn ends(
         Value::Text(_) if tree.as_text() == Some("all") => {
             NodeId::all(nodes.unwrap_or(0)).collect()
         }
-        _ => one_or_more(tree).iter().filter_map(|tree| node(tree, nodes, problems)).collect(),
+        _ => parts.nodes(tree, nodes, problems),
     }
 }

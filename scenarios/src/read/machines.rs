@@ -5,10 +5,9 @@ use orrery_sim::{Clock, Correction, DamageBudget, Disk, Duration, WallClock};
 use crate::error::Problems;
 use crate::tree::Tree;
 
-use super::fields::{
-    Fields, drift, duration, list, needed, node, one_or_more, probability, signed_duration, whole,
-};
+use super::fields::{Fields, drift, duration, list, needed, probability, signed_duration, whole};
 use super::law::law;
+use super::parts::Parts;
 
 /// The two clocks of each node.
 pub(super) struct Clocks {
@@ -17,7 +16,12 @@ pub(super) struct Clocks {
 }
 
 /// Reads `clocks`. Nodes that the list does not name have perfect clocks.
-pub(super) fn clocks(tree: Option<&Tree>, nodes: Option<u32>, problems: &mut Problems) -> Clocks {
+pub(super) fn clocks(
+    tree: Option<&Tree>,
+    nodes: Option<u32>,
+    parts: &Parts,
+    problems: &mut Problems,
+) -> Clocks {
     let count = nodes.unwrap_or(0) as usize;
     let mut clocks = Clocks { monotonic: vec![Clock::default(); count], wall: vec![] };
     for entry in tree.map(|tree| list(tree, "`clocks`", problems)).unwrap_or_default() {
@@ -29,8 +33,7 @@ pub(super) fn clocks(tree: Option<&Tree>, nodes: Option<u32>, problems: &mut Pro
             let message = "this clock belongs to no node";
             problems.push(entry.problem(message).help("write `node = \"n1\"` or a list of nodes"));
         }
-        let owners = named.map(one_or_more).unwrap_or_default();
-        let owners: Vec<_> = owners.iter().filter_map(|tree| node(tree, nodes, problems)).collect();
+        let owners = named.map(|tree| parts.nodes(tree, nodes, problems)).unwrap_or_default();
         let offset = fields.get("offset").and_then(|tree| signed_duration(tree, problems));
         let drift = fields.get("drift").and_then(|tree| drift(tree, problems));
         let wall = fields.get("wall").and_then(|tree| wall(tree, problems));

@@ -11,6 +11,7 @@ mod machines;
 mod names;
 mod order;
 mod parameters;
+mod parts;
 mod plan;
 mod predicate;
 mod size;
@@ -28,10 +29,11 @@ use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 use crate::command::{CHECKER, COMMAND};
 use crate::error::{Problem, Problems};
 use crate::plan_file::PlanFile;
-use crate::tree::Tree;
+use crate::tree::{Tree, Value};
 use orrery_sim::suggest::did_you_mean;
 
 use names::Named;
+use parts::Parts;
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, text, whole};
 pub(crate) use parameters::parameter_names;
@@ -57,6 +59,7 @@ pub(crate) struct Header {
 /// The context that the parts of a document are read in.
 pub(crate) struct Surroundings<'a> {
     pub nodes: Option<u32>,
+    pub parts: &'a Parts,
     pub clients: u32,
     pub subject: Option<&'a dyn Subject>,
     /// The items of the plan by name.
@@ -163,7 +166,7 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
     let Some(mut fields) = Fields::of(document, SCENARIO, problems) else {
         return Header::default();
     };
-    let is_known = |tree: &Tree| matches!(tree.value, crate::tree::Value::Integer(1));
+    let is_known = |tree: &Tree| matches!(tree.value, Value::Integer(1));
     match fields.get("format") {
         Some(tree) if !is_known(tree) => {
             let message = format!("this version of Orrery reads format 1, not {}", tree.shown());
@@ -220,24 +223,32 @@ pub(crate) fn case(
         problems
             .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
     }
-    let nodes = fields.get("nodes");
-    if nodes.is_none() {
+    let parts = &Parts::of(
+        document.as_table().and_then(|table| Some(&table.get("parameters")?.value)),
+        subject,
+    );
+    let derived = parts.total().and_then(|total| {
+        Some(Tree::new(fields.entry("parameters")?.key_place.clone(), Value::Integer(total.into())))
+    });
+    let count = fields.get("nodes").or(derived.as_ref());
+    if count.is_none() {
         problems.push(missing("nodes", "say how many there are: `nodes = 3`"));
     }
-    let nodes = nodes.and_then(|tree| node_count(tree, problems));
+    let nodes = count.and_then(|tree| node_count(tree, problems));
     let stop_at = fields.get("stop_at");
     if stop_at.is_none() {
         problems.push(missing("stop_at", "say when the run ends: `stop_at = \"10s\"`"));
     }
     let stop_at = stop_at.and_then(|tree| fields::time(tree, problems));
     let budget = fields.get("event_budget").and_then(|tree| whole(tree, 1, problems));
-    let counted = nodes.zip(fields.get("nodes"));
+    let counted = nodes.zip(count);
     let parameters = parameters::parameters(fields.entry("parameters"), counted, subject, problems);
     let bugs = bugs(fields.get("bugs"), subject, problems);
     let tie = fields.get("tie").and_then(|tree| tie(tree, problems)).unwrap_or_default();
     let links = geography::wide(fields.get("topology"), fields.get("geography"), nodes, problems);
-    let links = links::links(links, fields.get("link"), fields.get("links"), nodes, problems);
-    let clocks = machines::clocks(fields.get("clocks"), nodes, problems);
+    let links =
+        links::links(links, fields.get("link"), fields.get("links"), nodes, parts, problems);
+    let clocks = machines::clocks(fields.get("clocks"), nodes, parts, problems);
     let disk = machines::disk(fields.get("disk"), problems);
     let clients = clients::clients(fields.get("clients"), nodes, subject, problems);
     let swarm = swarm::swarm(fields.get("swarm"), nodes, stop_at, problems);
@@ -248,6 +259,7 @@ pub(crate) fn case(
     let least = swarm.as_ref().and_then(|swarm| swarm.nodes_at_least).or(nodes);
     let around = Surroundings {
         nodes: least,
+        parts,
         clients: clients.count,
         subject,
         items: plans.names,
@@ -339,6 +351,7 @@ fn plans<'t>(
 /// Surroundings without a scenario, which accept every name.
 const ANYTHING: Surroundings<'_> = Surroundings {
     nodes: None,
+    parts: Parts::NONE,
     clients: u32::MAX,
     subject: None,
     items: BTreeMap::new(),

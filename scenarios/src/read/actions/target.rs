@@ -11,7 +11,14 @@ use orrery_sim::suggest::{closest, quoted_list};
 use super::super::Surroundings;
 use super::super::fields::{is_in_run, one_or_more, text};
 
-/// A node id, `ITEM.node`, or the word for a role.
+/// The nodes of the part that `tree` names. A role of the same name takes precedence.
+fn of_part(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Vec<NodeId>> {
+    let written = tree.as_text()?.trim();
+    let role = around.vocabulary().and_then(|vocabulary| meant(written, vocabulary.roles));
+    if role.is_some() { None } else { around.parts.named(tree, problems) }
+}
+
+/// A node id, a node of a part, `ITEM.node`, or the word for a role.
 pub(super) fn target(
     tree: &Tree,
     around: &Surroundings<'_>,
@@ -21,6 +28,13 @@ pub(super) fn target(
     if let Ok(id) = written.parse::<NodeId>() {
         return is_in_run(id, around.nodes, problems, |message| tree.problem(message))
             .then_some(Target::Node(id));
+    }
+    if let Some(nodes) = of_part(tree, around, problems) {
+        if let count @ 2.. = nodes.len() {
+            let help = format!("name one of them, from `{written}[1]` to `{written}[{count}]`");
+            problems.push(tree.problem(format!("`{written}` has {count} nodes")).help(help));
+        }
+        return nodes.first().copied().map(Target::Node);
     }
     if let Some((item, field)) = written.split_once('.') {
         if field != "node" {
@@ -58,6 +72,7 @@ pub(super) fn target(
                 "write a node (`n1`), a role (`leader`), or the node of an item (`crash.node`)",
             ),
         };
+        let help = around.parts.hint(written).filter(|_| near.is_none()).unwrap_or(help);
         problems.push(tree.problem(format!("`{written}` is not a node")).help(help));
     }
     role.map(|role| Target::Role(role.into()))
@@ -68,5 +83,9 @@ pub(super) fn targets(
     around: &Surroundings<'_>,
     problems: &mut Problems,
 ) -> Vec<Target> {
-    one_or_more(tree).iter().filter_map(|tree| target(tree, around, problems)).collect()
+    let read = |tree| match of_part(tree, around, problems) {
+        Some(nodes) => nodes.into_iter().map(Target::Node).collect(),
+        None => Vec::from_iter(target(tree, around, problems)),
+    };
+    one_or_more(tree).iter().flat_map(read).collect()
 }

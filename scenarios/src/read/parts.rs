@@ -1,0 +1,79 @@
+//! The names that a protocol's parts give to its nodes: `web` for all nodes of a part, and `web[2]` for its second one.
+
+use orrery_harness::subject::Subject;
+use orrery_sim::NodeId;
+use orrery_sim::suggest::did_you_mean;
+
+use crate::error::Problems;
+use crate::tree::Tree;
+
+use super::fields::{node, one_or_more};
+
+/// The name and the number of nodes of each part.
+pub(crate) struct Parts(Vec<(String, u32)>);
+
+impl Parts {
+    pub(super) const NONE: &Self = &Self(Vec::new());
+
+    /// The parts that the parameters describe, if they can be read.
+    pub(super) fn of(parameters: Option<&Tree>, subject: Option<&dyn Subject>) -> Self {
+        let read = || {
+            let (subject, mut json) = (subject?, parameters?.to_json());
+            // An unknown parameter is reported once, and not again for each name of a part.
+            let known = super::parameter_names(subject);
+            json.as_object_mut()?.retain(|key, _| known.contains(key));
+            Some(subject.definition()?.with(&json).ok()?.parts())
+        };
+        Self(read().unwrap_or_default())
+    }
+
+    /// The number of nodes in all parts, if there are any.
+    pub(super) fn total(&self) -> Option<u32> {
+        self.0.iter().map(|(_, count)| *count).reduce(u32::saturating_add)
+    }
+
+    /// What to write for a name that no part has, if there are parts.
+    pub(super) fn hint(&self, written: &str) -> Option<String> {
+        let names: Vec<&str> = self.0.iter().map(|(name, _)| name.as_str()).collect();
+        (!names.is_empty()).then(|| did_you_mean(written, &names, "parts"))
+    }
+
+    /// The nodes that `tree` names; `None` if it names no part. A wrong number is reported, and names no node.
+    pub(super) fn named(&self, tree: &Tree, problems: &mut Problems) -> Option<Vec<NodeId>> {
+        let written =
+            tree.as_text().map(str::trim).filter(|text| text.parse::<NodeId>().is_err())?;
+        let numbered = written.strip_suffix(']').and_then(|rest| rest.split_once('['));
+        let name = numbered.map_or(written, |(name, _)| name);
+        let index = self.0.iter().position(|(known, _)| known == name)?;
+        let before = self.0[..index].iter().map(|(_, count)| *count).fold(0, u32::saturating_add);
+        let (count, id) = (self.0[index].1, |number| NodeId(before.saturating_add(number)));
+        let Some((_, number)) = numbered else { return Some((1..=count).map(id).collect()) };
+        let number = number.parse().ok().filter(|number| (1..=count).contains(number));
+        if number.is_none() {
+            let help = format!("its nodes are `{name}[1]` to `{name}[{count}]`");
+            problems.push(tree.problem(format!("`{name}` has no node `{written}`")).help(help));
+        }
+        Some(number.map(id).into_iter().collect())
+    }
+
+    /// A node, a part, or a list of these.
+    pub(super) fn nodes(
+        &self,
+        tree: &Tree,
+        nodes: Option<u32>,
+        problems: &mut Problems,
+    ) -> Vec<NodeId> {
+        let mut all = vec![];
+        for tree in one_or_more(tree) {
+            let word = tree.as_text().filter(|text| text.trim().parse::<NodeId>().is_err());
+            if let Some(named) = self.named(tree, problems) {
+                all.extend(named);
+            } else if let Some((word, hint)) = word.zip(word.and_then(|word| self.hint(word))) {
+                problems.push(tree.problem(format!("`{word}` is not a node")).help(hint));
+            } else {
+                all.extend(node(tree, nodes, problems));
+            }
+        }
+        all
+    }
+}
