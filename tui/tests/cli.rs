@@ -578,6 +578,18 @@ fn tables_show_the_digits_of_small_numbers() {
 }
 
 #[test]
+fn a_run_names_the_bottleneck_and_a_comparison_draws_several_statistics() {
+    let text = out(&orrery(&["run", "service/capacity", "--set", "requests=300"]));
+    assert!(text.contains("p95 (s)") && text.contains("bottleneck: db"), "{text}");
+    let command = "compare service/capacity --vary connections=1,8 --plot db.p95,goodput";
+    let text = out(&orrery(&command.split(' ').collect::<Vec<_>>()));
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for expected in ["bottleneck db web", "mean of db.p95 (s)", "mean of goodput"] {
+        assert!(text.contains(expected), "{text}");
+    }
+}
+
+#[test]
 fn a_link_names_the_run_its_violation_and_the_site() {
     let link = |more: &[&str]| orrery(&[&["link", "raft/figure-8", "--bug", "R1"], more].concat());
     let text = out(&link(&["--site", "https://lab.example/ds/#run=ping/hello"]));

@@ -79,6 +79,8 @@ fn statistics_agree_with_their_formulas_and_not_with_wrong_ones() {
             che(300, 40.0),
             che(300, 60.0),
         ),
+        ("edge", "sites=1 keep=2 outage=0s", "offloaded", 1.0 / 7.0, 0.25),
+        ("capacity", "rate=120", "db.utilisation", 0.3, 0.6),
         ("hedge", "after=0.6", "latency", 1.0 - exp(-0.6) / 2.0, 1.0 - exp(-0.6)),
         ("fan-out", "calls=7 slow=5%", "slow_share", 1.0 - 0.95_f64.powi(7), 0.05),
         ("quorum", "replicas=4 quorum=2", "latency", 1.0 / 4.0 + 1.0 / 3.0, 1.0 / 4.0),
@@ -109,6 +111,12 @@ fn thresholds_are_exact() {
         ("payment", "idempotent=false", "duplicates", 1.0),
         ("rollout", "devices=300 bricked=0", "updated", 1.0),
         ("rollout", "devices=300 bricked=1", "updated", 0.01),
+        ("rollout", "devices=20 bricked=0", "readings", 200.0),
+        ("rollout", "devices=20 bricked=0", "lost", 0.0),
+        ("rollout", "devices=20 bricked=0 outage=2min buffer=false", "lost", 40.0),
+        ("rollout", "devices=40 parameters.parts.updater.waves=[1]", "rolled_back", 1.0),
+        ("edge", "sites=1 keep=1", "succeeded", 1.0),
+        ("edge", "sites=1 compare=edge", "moved", 0.0),
         ("data-cost", "capacity=0 requests=100", "cost", 0.5001 * (0.02 + 0.09)),
     ] {
         assert_near(mean(name, settings, statistic), expected, 1e-9);
@@ -120,6 +128,9 @@ fn each_protection_improves_its_statistic() {
     for (name, statistic, lower, higher) in [
         ("flood", "succeeded", "compare=unprotected", ""),
         ("layers", "wasted", "", "drop_late=false"),
+        ("edge", "refused", "sites=1 check.stats=[]", "sites=1 check.stats=[] fallback=false"),
+        ("edge", "latency", "compare=upload", "compare=upload uplink=250kB/s"),
+        ("rollout", "dead", "devices=40", "devices=40 watchdog=none"),
         ("breaker", "p99", "", "failures=1000"),
         ("reconnect", "elapsed", "devices=400", "devices=400 jitter=false"),
         ("autoscale", "refused", "boot=0s", "boot=30s"),
@@ -331,4 +342,53 @@ fn the_advice_for_an_overload_works() {
     let advice = refusal.split("`--set ").nth(1).and_then(|rest| rest.split('`').next()).unwrap();
     assert!(case(&["utilisation=1.2", advice]).is_ok(), "{advice}");
     assert!(case(&["service=2s"]).unwrap_err().contains("`parameters.parts.web.service`"));
+}
+
+/// Users call two web servers, which call a cache without room, which calls a database.
+fn shop(web: &str, cache: &str, db: &str, more: &str) -> Result<Report, String> {
+    let parts = format!(
+        "{{ name = 'users', kind = 'source', rate = 100, arrival = 'constant', until = '5s', calls = 'web' }},
+        {{ name = 'web', kind = 'server', count = 2, service = '1ms', calls = 'redis', {web} }},
+        {{ name = 'redis', kind = 'cache', capacity = 0, calls = 'db', {cache} }},
+        {{ name = 'db', kind = 'store', {db} }}"
+    );
+    compose(5, &parts, more)
+}
+
+#[test]
+fn the_bottleneck_is_the_part_that_needs_more_workers() {
+    for (web, cache, db, part, throughput) in [
+        // All workers of `web` are taken in each case.
+        ("workers = 4", "service = '1ms'", "service = '20ms'", "db", 50.0),
+        ("workers = 4", "service = '50ms', workers = 2", "service = '1ms'", "redis", 40.0),
+        ("workers = 1", "service = '1ms'", "service = '78ms', workers = 9", "web", 25.0),
+    ] {
+        // The idle time until the last item of the plan does not count.
+        let report = shop(web, cache, db, "plan = [{ at = '1h', calm = true }]").unwrap();
+        assert_near(value(&report, &format!("{part}.bottleneck")), 1.0, 0.0);
+        assert_near(value(&report, &format!("{part}.throughput")), throughput, 0.1);
+        assert_near(value(&report, "web.utilisation") + value(&report, "web.blocked"), 1.0, 0.02);
+    }
+}
+
+#[test]
+fn the_name_of_a_part_stands_for_its_nodes() {
+    let run = |one: &str, all: &str| {
+        let more = format!(
+            "plan = [{{ at = '1s', pause = '{one}' }}, {{ at = '2s', cut.groups = [{all}] }}]
+            links = [{{ from = 'n1', to = {all}, latency = '3ms' }}]
+            clocks = [{{ node = {all}, drift = '10%' }}]"
+        );
+        shop("workers = 1", "ttl = 1", "workers = 1", &more).map(|report| report.digest)
+    };
+    assert_eq!(run("web[2]", "'web'").unwrap(), run("n3", "['n2', 'n3']").unwrap());
+    assert_eq!(run("db", "['web[1]']").unwrap(), run("n5", "'n2'").unwrap());
+    for (one, all, expected) in [
+        ("web", "'db'", "`web` has 2 nodes"),
+        ("web[3]", "'db'", "`web[1]` to `web[2]`"),
+        ("db", "'reddis'", "did you mean `redis`"),
+    ] {
+        let error = run(one, all).unwrap_err();
+        assert!(error.contains(expected), "{error}");
+    }
 }

@@ -12,6 +12,7 @@ use orrery_sim::Duration;
 use super::bugs::{Y1, Y9, Y22};
 use super::figure::Row;
 use super::keys::{Keys, UNLIMITED};
+use super::meter::Load;
 use super::node::{Behaviour, Io, Job, NUMBERS_PER_START};
 use super::wire::{Answer, Note, Record, Request, RequestId, Status, Timer};
 
@@ -79,7 +80,7 @@ impl Broker {
             match record {
                 Record::Accepted(request) => broker.accept(*request),
                 Record::Delivered { sequence } => _ = broker.pending.remove(sequence),
-                Record::Applied(_) | Record::Revoked { .. } => {}
+                _ => {}
             }
         }
         if io.ctx.bug(&Y9) {
@@ -160,6 +161,11 @@ impl Behaviour for Broker {
     fn on_alarm(&mut self, _timer: Timer, sequence: u64, io: &mut Io<'_, '_>) {
         self.ready.push_front(sequence);
         self.deliver(io);
+    }
+
+    fn load(&self, _calling: u64) -> Load {
+        let (workers, queued) = (Some(self.settings.prefetch), Some(self.ready.len() as u64));
+        Load { workers, working: 0, blocked: self.open, queued }
     }
 
     fn row(&self) -> Row {

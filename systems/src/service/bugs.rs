@@ -33,7 +33,13 @@ orrery_protocols::easy_bugs! {
         breaks ["Halt on Failure"] of "Beyer et al. 2016, chapter 27", found by ["service/rollout"];
     Y24: "a server does not free its worker when a call fails",
         breaks ["Conservation"] of "Nygard, Release It!", found by ["service/breaker"];
+    Y25: "a device deletes a reading from its disk when it sends it",
+        breaks ["No Lost Reading"] of "MQTT 3.1.1, section 4.3.2", found by ["service/fleet-chaos"];
+    Y26: "a recalled device rolls back only until its next restart",
+        breaks ["Recall Is Final"] of "A/B updates", found by ["service/fleet-chaos"];
+    Y27: "a site takes a request back after a timeout, but not while its breaker is open",
+        breaks ["Site Autonomy"] of "Satyanarayanan 2017", found by ["service/edge-chaos"];
 }
 
 pub(super) const ALL: &[Bug] =
-    &[Y1, Y4, Y5, Y6, Y7, Y8, Y9, Y11, Y12, Y15, Y20, Y21, Y22, Y23, Y24];
+    &[Y1, Y4, Y5, Y6, Y7, Y8, Y9, Y11, Y12, Y15, Y20, Y21, Y22, Y23, Y24, Y25, Y26, Y27];

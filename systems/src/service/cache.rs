@@ -3,20 +3,21 @@
 //! **Sources:** RFC 9111, section 4.2 (freshness and age); RFC 5861 (stale-while-revalidate); Nishtala et al., *Scaling
 //! Memcache at Facebook*, 2013 (stale sets and thundering herds).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
 use orrery_protocols::figure::few;
-use orrery_sim::{Duration, LocalTime};
+use orrery_sim::{Duration, Law, LocalTime};
 
 use super::bugs::{Y7, Y15};
 use super::eviction::{Contents, Eviction, Stored};
 use super::figure::Row;
 use super::keys::{Keys, UNLIMITED};
+use super::meter::Load;
 use super::node::{Behaviour, Io, Job};
 use super::warm::{self, Feed};
-use super::wire::{Answer, Note, Status};
+use super::wire::{Answer, Note, Status, Timer};
 
 const POLICIES: [(&str, Eviction); 4] = [
     ("lru", Eviction::Lru),
@@ -36,6 +37,8 @@ pub(super) struct Settings {
     /// How long after its `ttl` a copy is still served while a new one is fetched.
     pub(super) grace: Duration,
     coalesces: bool,
+    /// The workers and the time of a look-up, if it takes any. A miss frees its worker before the fetch.
+    service: Option<(u64, Law)>,
     pub(super) is_warm: bool,
     /// What a warm cache has seen before the run.
     pub(super) feeds: Vec<Feed>,
@@ -44,12 +47,14 @@ pub(super) struct Settings {
 impl Settings {
     pub(super) fn read(keys: &mut Keys<'_>) -> Self {
         keys.depend("stale_while_revalidate", "ttl");
+        keys.depend("workers", "service");
         Self {
             capacity: keys.limit("capacity", 0).unwrap_or(UNLIMITED),
             eviction: keys.word("policy", &POLICIES).unwrap_or(Eviction::Lru),
             ttl: keys.duration("ttl"),
             grace: keys.duration("stale_while_revalidate").unwrap_or_default(),
             coalesces: keys.flag("coalesce").unwrap_or(false),
+            service: keys.law("service").map(|law| (keys.limit("workers", 1).unwrap_or(1), law)),
             is_warm: keys.flag("warm").unwrap_or(false),
             feeds: vec![],
         }
@@ -68,6 +73,11 @@ pub(super) struct Cache {
     open: u64,
     reads: u64,
     hits: u64,
+    #[serde(skip_serializing_if = "VecDeque::is_empty")]
+    queue: VecDeque<Job>,
+    /// The jobs of the workers, by the numbers of their alarms.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    working: BTreeMap<u64, Job>,
 }
 
 impl Cache {
@@ -75,7 +85,8 @@ impl Cache {
         let warm = if is_restart { None } else { warm::contents(&settings.feeds, io.ctx) };
         let contents = warm.unwrap_or_else(|| Contents::new(settings.eviction, settings.capacity));
         let (floors, fetching) = (BTreeMap::new(), BTreeMap::new());
-        Self { settings: settings.clone(), contents, floors, fetching, open: 0, reads: 0, hits: 0 }
+        let (settings, queue, working) = (settings.clone(), VecDeque::new(), BTreeMap::new());
+        Self { settings, contents, floors, fetching, open: 0, reads: 0, hits: 0, queue, working }
     }
 
     pub(super) fn purge(&mut self, key: u32, version: u64, io: &mut Io<'_, '_>) {
@@ -130,10 +141,21 @@ impl Cache {
             io.note(Note::Evicted { key });
         }
     }
-}
 
-impl Behaviour for Cache {
-    fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
+    /// Gives the next job to a worker, if one is free.
+    fn begin(&mut self, io: &mut Io<'_, '_>) {
+        if let Some((workers, law)) = &self.settings.service
+            && (self.working.len() as u64) < *workers
+            && let Some(job) = self.queue.pop_front()
+        {
+            let number = self.working.last_key_value().map_or(0, |(last, _)| last + 1);
+            let time = io.draw(law);
+            io.set(Timer::Work, time, number);
+            self.working.insert(number, job);
+        }
+    }
+
+    fn look_up(&mut self, job: Job, io: &mut Io<'_, '_>) {
         let is_read = !job.request.is_write;
         self.reads += u64::from(is_read);
         let is_hit = is_read && self.serve(&job, io);
@@ -149,6 +171,23 @@ impl Behaviour for Cache {
             self.open += 1;
             io.call(job);
         }
+    }
+}
+
+impl Behaviour for Cache {
+    fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
+        if self.settings.service.is_none() {
+            return self.look_up(job, io);
+        }
+        self.queue.push_back(job);
+        self.begin(io);
+    }
+
+    fn on_alarm(&mut self, _timer: Timer, number: u64, io: &mut Io<'_, '_>) {
+        if let Some(job) = self.working.remove(&number) {
+            self.look_up(job, io);
+        }
+        self.begin(io);
     }
 
     fn on_result(&mut self, job: Job, mut answer: Answer, io: &mut Io<'_, '_>) {
@@ -174,9 +213,16 @@ impl Behaviour for Cache {
         }
     }
 
+    fn load(&self, _calling: u64) -> Load {
+        let Some((workers, _)) = self.settings.service else { return Load::default() };
+        let queued = Some(self.queue.len() as u64);
+        Load { workers: Some(workers), working: self.working.len() as u64, blocked: 0, queued }
+    }
+
     fn row(&self) -> Row {
         let percent = (self.hits * 100).checked_div(self.reads).unwrap_or(0);
         let state = format!("{percent}% hit: {}", few(self.contents.keys()));
-        Row { busy: self.open, state, ..Row::default() }
+        let Load { working, queued, .. } = self.load(0);
+        Row { busy: self.open + working, limit: None, queue: queued, state }
     }
 }

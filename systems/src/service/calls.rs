@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_sim::measure::Padding;
 use orrery_sim::{Duration, NodeId};
 
 use super::agenda::Alarm;
@@ -24,7 +25,8 @@ use super::wire::{Answer, Message, Note, Status, Timer};
 #[derive(Clone, Copy)]
 pub(super) enum Target {
     Calls,
-    Authority,
+    /// The authority of a guard, or the part to which a server offloads.
+    Aside,
 }
 
 /// A job that waits for its calls.
@@ -89,7 +91,7 @@ impl Calls {
         job.deadline = job.deadline.into_iter().chain(local).min();
         let rest = match target {
             Target::Calls => 0..self.part.calls.len(),
-            Target::Authority => self.part.calls.len()..self.routes.len(),
+            Target::Aside => self.part.calls.len()..self.routes.len(),
         };
         self.proceed(Join { job, rest, needed: 0, spare: 0, answer: Answer::default() }, io);
     }
@@ -187,7 +189,12 @@ impl Calls {
         let route = &mut self.routes[call.route];
         route.occupy(server, call.route as u64, io);
         io.common.unanswered += 1;
-        let message = Message::Request { request, call: number, attempt, left };
+        let message = if self.part.offload.is_some() && call.route == self.part.calls.len() {
+            let bytes = Padding::new(route.policy.tariff.sends as u32);
+            Message::Offload { request, call: number, attempt, left, bytes }
+        } else {
+            Message::Request { request, call: number, attempt, left }
+        };
         io.ctx.send(route.policy.to.node(server), message);
     }
 

@@ -6,16 +6,18 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::{Duration, NodeId, Probability};
 
 use orrery_sim::suggest::did_you_mean;
 
 use super::keys::Keys;
-use super::policy::{self, Policy};
+use super::policy::{self, Balance, Policy};
 use super::tally::Measured;
-use super::{broker, cache, gate, guard, replayer, rollout, server, sizing, source};
+use super::{broker, cache, device, gate, guard, replayer, rollout, server, sizing, source};
 
 const NODES_MAX: u64 = 100_000;
+/// The most bytes of an offloaded request.
+const OFFLOAD_MAX: u64 = 1_000_000_000;
 const PARTS_MAX: usize = 200;
 
 /// The kinds of part. A node has the kind of its part as its role.
@@ -34,6 +36,7 @@ pub(super) enum Kind {
     Authority,
     Replayer,
     Rollout,
+    Device,
 }
 
 impl Kind {
@@ -41,9 +44,9 @@ impl Kind {
         self.into()
     }
 
-    /// Whether the part makes requests of its own, and takes none.
+    /// Whether the part makes requests of its own, and serves none.
     const fn is_origin(self) -> bool {
-        matches!(self, Self::Source | Self::Rollout)
+        matches!(self, Self::Source | Self::Rollout | Self::Device)
     }
 }
 
@@ -129,6 +132,7 @@ pub(super) enum Settings {
     Guard(guard::Settings),
     Replayer(replayer::Settings),
     Rollout(rollout::Settings),
+    Device(Arc<device::Settings>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -139,6 +143,10 @@ pub(super) struct Part {
     pub(super) calls: Vec<Arc<Policy>>,
     /// The part that a guard asks about tokens.
     pub(super) authority: Option<Arc<Policy>>,
+    /// The part that takes the requests which a server does not keep.
+    pub(super) offload: Option<Arc<Policy>>,
+    /// Whether the system has devices. The figure is then about them.
+    pub(super) has_fleet: bool,
     pub(super) is_parallel: bool,
     pub(super) deadline: Option<Duration>,
     /// Whether it puts the time of its wall clock on each attempt.
@@ -148,7 +156,7 @@ pub(super) struct Part {
 
 impl Part {
     pub(super) fn policies(&self) -> impl Iterator<Item = &Arc<Policy>> {
-        self.calls.iter().chain(&self.authority)
+        self.calls.iter().chain(&self.authority).chain(&self.offload)
     }
 
     fn read(address: &Address, mut keys: Keys<'_>, directory: &Directory) -> Result<Self, String> {
@@ -161,6 +169,8 @@ impl Part {
             settings: settings(address, &mut keys, directory),
             calls: vec![],
             authority: None,
+            offload: None,
+            has_fleet: directory.has(Kind::Device),
             is_parallel: false,
             deadline: None,
             signs: kind.is_origin() && directory.has(Kind::Guard),
@@ -192,7 +202,20 @@ impl Part {
             keys.refuse(is_wrong || 1 < asked.len(), text);
             self.authority = asked.pop();
         }
-        for callee in self.calls.iter().filter(|policy| policy.to.kind.is_origin()) {
+        if self.address.kind == Kind::Server {
+            self.offload = read_offload(keys, directory);
+        }
+        if let (Settings::Rollout(rollout), [call]) = (&mut self.settings, &self.calls[..])
+            && call.to.kind == Kind::Device
+        {
+            let is_direct =
+                (call.balance, call.fan_out, call.share) == (Balance::Key, 1, Probability::ALWAYS);
+            let text =
+                "must reach each device once: remove `balance`, `choices`, `fan_out` and `share`";
+            keys.refuse(!is_direct, text);
+            return rollout.aim_at(call, keys);
+        }
+        for callee in self.policies().filter(|policy| policy.to.kind.is_origin()) {
             let callee = callee.to.place();
             keys.refuse(
                 true,
@@ -200,6 +223,18 @@ impl Part {
             );
         }
     }
+}
+
+fn read_offload(keys: &mut Keys<'_>, directory: &Directory) -> Option<Arc<Policy>> {
+    let mut calls = policy::read(keys, "offload", directory);
+    let call = calls.pop()?;
+    let text = "has a wrong `offload`: write one call with a `timeout` and no `share`, as in { to = \"cloud\", timeout = \"1s\" }";
+    keys.refuse(
+        !calls.is_empty() || call.timeout.is_none() || call.share != Probability::ALWAYS,
+        text,
+    );
+    keys.refuse(OFFLOAD_MAX < call.tariff.sends, "sends too much in `offload`: write at most 1GB");
+    Some(call)
 }
 
 fn settings(address: &Address, keys: &mut Keys<'_>, directory: &Directory) -> Settings {
@@ -215,6 +250,7 @@ fn settings(address: &Address, keys: &mut Keys<'_>, directory: &Directory) -> Se
         Kind::Guard => Settings::Guard(guard::Settings::read(keys)),
         Kind::Replayer => Settings::Replayer(replayer::Settings::read(keys)),
         Kind::Rollout => Settings::Rollout(rollout::Settings::read(keys)),
+        Kind::Device => Settings::Device(Arc::new(device::Settings::read(keys))),
     }
 }
 
@@ -235,7 +271,7 @@ pub(super) fn configs(written: &[Json], nodes: u32) -> Result<Vec<Config>, Strin
     let needed: u64 = parts.iter().map(|part| u64::from(part.address.count)).sum();
     if needed != u64::from(nodes) {
         return Err(format!(
-            "the parts have {needed} nodes, and the scenario has {nodes}: write `nodes = {needed}`"
+            "the parts have {needed} nodes, and the scenario has {nodes}: write `nodes = {needed}`, or leave it out"
         ));
     }
     let copies = |part: Part| {
@@ -243,6 +279,17 @@ pub(super) fn configs(written: &[Json], nodes: u32) -> Result<Vec<Config>, Strin
         vec![Config(Arc::new(part)); count]
     };
     Ok(parts.into_iter().flat_map(copies).collect())
+}
+
+/// The name and the count of each part. A wrong count reads as 1, and [`parts`] reports it.
+pub(super) fn sizes(written: &[Json]) -> Vec<(String, u32)> {
+    let name = |table: &Json| table["name"].as_str().unwrap_or_default().into();
+    written.iter().map(|table| (name(table), count(table).unwrap_or(1))).collect()
+}
+
+fn count(table: &Json) -> Option<u32> {
+    let count = table.get("count").map_or(Some(1), super::keys::whole)?;
+    (1..=NODES_MAX).contains(&count).then_some(count as u32)
 }
 
 fn default(nodes: u32) -> [Json; 2] {
@@ -294,15 +341,14 @@ fn address(table: &Json, earlier: &[Address]) -> Result<Address, String> {
             did_you_mean(word, Kind::VARIANTS, "kinds")
         ));
     };
-    let count = table.get("count").map_or(Some(1), super::keys::whole);
-    let Some(count) = count.filter(|count| (1..=NODES_MAX).contains(count)) else {
+    let Some(count) = count(table) else {
         let count = &table["count"];
         return Err(format!(
             "the part `{name}` cannot have `count = {count}`: write a whole number from 1 to {NODES_MAX}"
         ));
     };
     let first = earlier.last().map_or(NodeId(1), |last| last.node(last.count));
-    Ok(Address { name: name.into(), kind, index, first, count: count as u32 })
+    Ok(Address { name: name.into(), kind, index, first, count })
 }
 
 /// Refuses cycles, and parts that no request can reach.
@@ -352,7 +398,7 @@ fn check_cycles(
 pub(super) fn reached(parts: &[Part], from: usize) -> Vec<bool> {
     let (mut is_reached, mut open) = (vec![false; parts.len()], vec![from]);
     while let Some(index) = open.pop() {
-        let callees = parts[index].calls.iter().map(|policy| policy.to.index);
+        let callees = parts[index].policies().map(|policy| policy.to.index);
         open.extend(callees.filter(|callee| !std::mem::replace(&mut is_reached[*callee], true)));
     }
     is_reached

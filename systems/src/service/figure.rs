@@ -14,6 +14,7 @@ pub(super) const CROWD: u32 = 16;
 const BAR: u64 = 6;
 /// The most characters of the last column. A wider one would not fit a terminal.
 const STATE: usize = 24;
+const BUFFERED: &str = "buffered readings";
 
 /// What a kind of part shows.
 #[derive(Default)]
@@ -38,8 +39,27 @@ pub(super) fn sketch(member: &Member, row: Row) -> Sketch {
         .column("ok", counted(member.common.ok, Tone::Good))
         .column("failed", counted(member.common.failed, Tone::Bad));
     let links: Vec<String> = member.calls.routes.iter().filter_map(link).collect();
-    let state = if links.is_empty() { state } else { links.join(", ") };
+    let mut state = if links.is_empty() { state } else { links.join(", ") };
+    if let State::Server(server) = &member.state
+        && let Some((offload, uplink)) = server.offload.as_ref().zip(member.calls.routes.last())
+    {
+        let word = if uplink.is_closed() { "uplink" } else { "no uplink" };
+        state = format!("{word}, {} away", offload.away);
+        sketch = sketch
+            .column("offloaded", counted(offload.answered, Tone::Good))
+            .column("fell back", counted(offload.taken_back, Tone::Warning))
+            .curve("offloaded", Combine::Sum, offload.answered)
+            .curve("fell back", Combine::Sum, offload.taken_back);
+    }
     sketch = sketch.column("state", clipped(&state));
+    let part = &member.part.0;
+    if let State::Device(device) = &member.state {
+        return sketch.curve(BUFFERED, Combine::Sum, device.buffer.len()).dot(device.dot());
+    }
+    if part.has_fleet {
+        // The first curve of the first node is the one that the figure shows.
+        sketch = sketch.curve(BUFFERED, Combine::Sum, 0);
+    }
     if matches!(member.state, State::Source(_) | State::Rollout(_)) {
         sketch = sketch.curve("open requests", Combine::Sum, busy);
         sketch = sketch.curve("failed requests", Combine::Sum, member.common.failed);
@@ -52,6 +72,7 @@ pub(super) fn sketch(member: &Member, row: Row) -> Sketch {
         sketch = sketch.curve("servers", Combine::Sum, autoscaler.active);
     }
     match (busy, queue) {
+        _ if part.has_fleet => sketch.dot(Tone::Faint.on(&part.address.name)),
         _ if !member.is_in_crowd => sketch,
         (_, Some(1..)) => sketch.dot(Tone::Warning.on("with a queue")),
         (1.., _) => sketch.dot(Tone::Good.on("busy")),
@@ -119,7 +140,10 @@ const fn word(status: Status) -> &'static str {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::Request { request: id, left: None, .. } => request(id),
+            Self::Recall | Self::Reverted => String::new(),
+            Self::Request { request: id, left: None, .. } | Self::Offload { request: id, .. } => {
+                request(id)
+            }
             Self::Request { request: id, left: Some(left), .. } => {
                 format!("{}, {} left", request(id), short(*left))
             }
@@ -139,6 +163,10 @@ impl Facts for Record {
     fn facts(&self) -> String {
         match self {
             Self::Applied(id) | Self::Accepted(id) => request(id),
+            Self::Reading { number } => format!("#{number}"),
+            Self::Slot { firmware } => format!("{firmware:?}"),
+            Self::Reached { devices } => format!("{devices} devices"),
+            Self::Decided { is_halted } => if *is_halted { "to halt" } else { "to keep" }.into(),
             Self::Delivered { sequence } => format!("message {sequence}"),
             Self::Revoked { token } => format!("token of {token}"),
         }
@@ -153,9 +181,16 @@ impl Facts for Note {
             Self::Retried { number, attempt } => format!("#{number}, attempt {attempt}"),
             Self::Hedged { number }
             | Self::Expired { number }
+            | Self::Offloaded { number }
+            | Self::FellBack { number }
             | Self::Repeated { number }
             | Self::Redelivered { number } => format!("#{number}"),
-            Self::BreakerOpened | Self::BreakerHalfOpen | Self::BreakerClosed => String::new(),
+            Self::BreakerOpened
+            | Self::BreakerHalfOpen
+            | Self::BreakerClosed
+            | Self::Offline
+            | Self::Updated
+            | Self::Bricked => String::new(),
             Self::Queued { length } => format!("{length}, the most so far"),
             Self::Scaled { before, servers } => format!("from {before} to {servers}"),
             Self::ColdStart { instances } | Self::Reclaimed { instances } => {
@@ -169,6 +204,10 @@ impl Facts for Note {
             Self::Admitted { id, token, .. } => format!("{id}, token of {token}"),
             Self::Denied { number, reason } => format!("#{number} {reason:?}").to_lowercase(),
             Self::Revoked { token } => format!("token of {token}"),
+            Self::Recalled { device } => device.to_string(),
+            Self::Settled { recalled } => format!("{recalled} recalled"),
+            Self::Online { buffered } => format!("with {buffered} buffered"),
+            Self::RolledBack { by } => format!("by {by}"),
             Self::Wave { devices, .. } => format!("of {devices}"),
             Self::Halted { updated, failed } => format!("{failed} of {updated} failed"),
         }

@@ -10,6 +10,7 @@ use orrery_sim::{Duration, LocalTime};
 use super::bugs::Y20;
 use super::figure::Row;
 use super::keys::{Keys, MILLION, UNLIMITED};
+use super::meter::Load;
 use super::node::{Behaviour, Io, Job};
 use super::source::RATE_MAX;
 use super::wire::{Answer, Status};
@@ -87,6 +88,11 @@ impl Gate {
         Self { settings, started, buckets: BTreeMap::new(), tokens: None, worst_window: 0, open: 0 }
     }
 
+    /// The rate of all its buckets together.
+    pub(super) fn total_rate(&self) -> Option<u128> {
+        Some(u128::from(self.settings.rate?) * self.buckets.len().max(1) as u128)
+    }
+
     fn take_token(&mut self, job: &Job, io: &Io<'_, '_>) -> bool {
         let Some(rate) = self.settings.rate else { return true };
         let (now, full) = (io.now(), self.settings.full(rate));
@@ -115,6 +121,7 @@ impl Behaviour for Gate {
     fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
         if self.open < self.settings.concurrency && self.take_token(&job, io) {
             self.open += 1;
+            io.common.meter.tokens += 1;
             io.call(job);
         } else {
             io.reply(&job, Status::Refused);
@@ -124,6 +131,10 @@ impl Behaviour for Gate {
     fn on_result(&mut self, job: Job, answer: Answer, io: &mut Io<'_, '_>) {
         self.open -= 1;
         io.reply(&job, answer);
+    }
+
+    fn load(&self, _calling: u64) -> Load {
+        Load { workers: Some(self.settings.concurrency), blocked: self.open, ..Load::default() }
     }
 
     fn row(&self) -> Row {

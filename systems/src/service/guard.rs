@@ -97,7 +97,7 @@ impl Behaviour for Guard {
         }
         self.open += 1;
         job.tag = ASKING;
-        io.ask_authority(job);
+        io.call_aside(job);
     }
 
     fn on_result(&mut self, job: Job, answer: Answer, io: &mut Io<'_, '_>) {

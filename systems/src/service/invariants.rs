@@ -15,7 +15,7 @@ use super::policy::{Balance, Policy};
 use super::route::Circuit;
 use super::statistics::{confirmed, recorded};
 use super::wire::{Note, RequestId};
-use super::{Service, World, server, sizing, store};
+use super::{Service, World, fleet, server, sizing, store};
 
 /// An invariant about the state of one node.
 #[derive(Clone, Serialize)]
@@ -101,6 +101,17 @@ pub(super) fn of(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
     local("Halt on Failure", "Beyer et al. 2016, chapter 27", halt, &|part| {
         part.address.kind == Kind::Rollout
     });
+    local("Site Autonomy", "Satyanarayanan 2017", autonomy, &|part| {
+        server_of(part).and_then(|server| server.offload).is_some_and(|rule| rule.falls_back)
+    });
+    all.extend(across_nodes(parts));
+    all
+}
+
+/// The invariants that relate several nodes.
+fn across_nodes(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
+    let any = |is: &dyn Fn(&Part) -> bool| parts.is_empty() || parts.iter().any(is);
+    let mut all = vec![];
     let has_ttl =
         any(&|part| matches!(&part.settings, Settings::Cache(cache) if cache.ttl.is_some()));
     if parts.is_empty() || has_ttl && has_one_history(parts) {
@@ -120,6 +131,14 @@ pub(super) fn of(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
             after,
             |(), world| lost(world),
         ));
+        if any(&|part| matches!(&part.settings, Settings::Device(device) if device.buffers)) {
+            let (name, source) = ("No Lost Reading", "MQTT 3.1.1, section 4.3.2");
+            all.push(Invariant::with_end(name, source, after, |(), world| fleet::lost(world)));
+        }
+    }
+    if any(&|part| matches!(&part.settings, Settings::Rollout(rollout) if rollout.fleet.is_some()))
+    {
+        all.push(Invariant::always("Recall Is Final", "A/B updates", fleet::recall_is_final));
     }
     all
 }
@@ -132,7 +151,7 @@ fn store_of(part: &Part) -> Option<&store::Settings> {
     server_of(part)?.store.as_ref()
 }
 
-fn is_durable(part: &Part) -> bool {
+pub(super) fn is_durable(part: &Part) -> bool {
     match part.settings {
         Settings::Broker(broker) => broker.guarantee != Guarantee::AtMostOnce,
         _ => part.address.kind == Kind::Store,
@@ -142,7 +161,7 @@ fn is_durable(part: &Part) -> bool {
 /// Whether one node makes all versions of a key, so that versions can be compared.
 fn has_one_history(parts: &[Part]) -> bool {
     let mut calls =
-        parts.iter().flat_map(|part| &part.calls).filter(|policy| policy.to.kind == Kind::Store);
+        parts.iter().flat_map(Part::policies).filter(|policy| policy.to.kind == Kind::Store);
     parts.iter().filter_map(store_of).count() == 1
         && calls.all(|policy| {
             policy.to.count == 1 || policy.balance == Balance::Key && policy.fan_out == 1
@@ -166,7 +185,8 @@ fn conservation(member: &Member, _: &Step<Service>) -> Option<String> {
         State::Server(state) => {
             let (queued, tasks, busy) = (state.queue.len() as u64, state.tasks(), state.busy);
             let server::Settings { workers, queue, is_blocking, .. } = *state.settings;
-            let working = if is_blocking { tasks } else { tasks - calling };
+            let working = if is_blocking { tasks } else { tasks + state.away() - calling };
+            let tasks = tasks + state.away();
             if state.received != ended + queued + tasks {
                 Some(format!(
                     "received {} requests, ended {ended} and has {}",
@@ -240,6 +260,15 @@ fn purged(member: &Member, step: &Step<Service>) -> Option<String> {
     Some(format!(
         "served version {version} of key {key} after a purge of all below version {floor}"
     ))
+}
+
+/// Each offloaded request is still away, has been served there, or is back at its site.
+fn autonomy(member: &Member, _: &Step<Service>) -> Option<String> {
+    let State::Server(server) = &member.state else { return None };
+    let offload = server.offload.as_ref()?;
+    let failed = offload.sent - offload.away - offload.answered - offload.taken_back;
+    (0 < failed)
+        .then(|| "failed a request that it could not offload, without trying it here".into())
 }
 
 fn halt(member: &Member, step: &Step<Service>) -> Option<String> {

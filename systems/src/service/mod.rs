@@ -5,8 +5,8 @@
 //! file, and `calls.rs` has what all callers share: timeouts, retries, hedging and fan-out. `details.md` has the
 //! formulas and the invariants.
 //!
-//! **System model:** nodes crash and restart, and links lose, duplicate and reorder messages. Only stores, brokers and
-//! authorities write to their disks. Clocks may have any offset, but they do not drift.
+//! **System model:** nodes crash and restart, and links lose, duplicate and reorder messages. Only stores, brokers,
+//! authorities and fleets write to their disks. Clocks may have any offset, but they do not drift.
 
 mod agenda;
 mod authority;
@@ -16,14 +16,18 @@ mod bugs;
 mod cache;
 mod calls;
 mod compose;
+mod device;
 mod eviction;
 mod figure;
+mod fleet;
 mod function;
 mod gate;
 mod guard;
 mod invariants;
 mod keys;
+mod meter;
 mod node;
+mod offload;
 mod policy;
 mod popularity;
 mod replayer;
@@ -96,6 +100,7 @@ impl Registration for Service {
     const BUGS: &'static [Bug] = bugs::ALL;
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = statistics::ALL;
+    const PART_STATISTICS: &'static [Statistic] = meter::ALL;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         compose::configs(&parameters.parts, nodes)
@@ -111,6 +116,14 @@ impl Registration for Service {
 
     fn statistics(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         statistics::measure(world)
+    }
+
+    fn parts(parameters: &Parameters) -> Vec<(String, u32)> {
+        compose::sizes(&parameters.parts)
+    }
+
+    fn part_statistics(world: World<'_>) -> Vec<Vec<Option<i64>>> {
+        meter::measure(world)
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

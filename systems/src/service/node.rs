@@ -13,10 +13,12 @@ use super::broker::Broker;
 use super::cache::Cache;
 use super::calls::{Calls, Target};
 use super::compose::{Config, Settings};
+use super::device::{Device, Flash};
 use super::figure::{self, Row};
 use super::gate::Gate;
 use super::guard::Guard;
 use super::keys::LONGEST;
+use super::meter::{Load, Meter};
 use super::replayer::Replayer;
 use super::rollout::Rollout;
 use super::server::Server;
@@ -67,6 +69,10 @@ pub(super) trait Behaviour {
     fn on_result(&mut self, job: Job, answer: Answer, io: &mut Io<'_, '_>);
     /// An alarm that the part has set is due.
     fn on_alarm(&mut self, _timer: Timer, _number: u64, _io: &mut Io<'_, '_>) {}
+    /// What it holds, while so many of its jobs wait for calls.
+    fn load(&self, _calling: u64) -> Load {
+        Load::default()
+    }
     /// The node's row of the figure.
     fn row(&self) -> Row;
 }
@@ -92,9 +98,14 @@ pub(super) struct Common {
     /// The jobs that it ended with success, and the others.
     pub(super) ok: u64,
     pub(super) failed: u64,
-    /// The hits among the reads of a cache, or the cold starts among the jobs of a function.
+    /// The hits among the reads of a cache, the cold starts of a function, or the requests that a server offloaded.
     #[serde(skip)]
     pub(super) sample: Sample,
+    #[serde(skip)]
+    pub(super) meter: Meter,
+    /// Its place among the nodes of its part, from 0.
+    #[serde(skip)]
+    pub(super) place: u32,
 }
 
 /// All that a part can do.
@@ -137,9 +148,9 @@ impl Io<'_, '_> {
         self.common.handovers.push_back(Handover::Call(job, Target::Calls));
     }
 
-    /// Asks the part's `authority` about a job. [`Behaviour::on_result`] follows.
-    pub(super) fn ask_authority(&mut self, job: Job) {
-        self.common.handovers.push_back(Handover::Call(job, Target::Authority));
+    /// Calls the part's `authority` or `offload` for a job. [`Behaviour::on_result`] follows.
+    pub(super) fn call_aside(&mut self, job: Job) {
+        self.common.handovers.push_back(Handover::Call(job, Target::Aside));
     }
 
     /// Reports that the calls for a job have ended.
@@ -152,6 +163,19 @@ impl Io<'_, '_> {
         let answer = answer.into();
         *if answer.status == Status::Ok { &mut self.common.ok } else { &mut self.common.failed } +=
             1;
+        let (now, meter) = (self.now(), &mut self.common.meter);
+        meter.used = now;
+        if !meter.is_warm && self.common.sample.follows_warm_up(job.request.id) {
+            meter.reset(now);
+            meter.is_warm = true;
+        } else if answer.status == Status::Ok {
+            meter.times.add(now.since(job.arrived));
+        }
+        self.answer(job, answer);
+    }
+
+    /// Answers the caller of a job, and counts nothing.
+    pub(super) fn answer(&mut self, job: &Job, answer: Answer) {
         if let Some(Caller { node, call, attempt }) = job.caller {
             self.ctx.send(node, Message::Reply { id: job.request.id, answer, call, attempt });
         }
@@ -180,6 +204,7 @@ pub(super) enum State {
     Guard(Guard),
     Replayer(Replayer),
     Rollout(Rollout),
+    Device(Box<Device>),
 }
 
 /// Evaluates `$then` with `$kind` bound to the state of whichever kind.
@@ -194,6 +219,7 @@ macro_rules! with_kind {
             State::Guard($kind) => $then,
             State::Replayer($kind) => $then,
             State::Rollout($kind) => $then,
+            State::Device($kind) => $then,
         }
     };
 }
@@ -227,6 +253,8 @@ impl Member {
                 }
             }
         }
+        let load = with_kind!(&self.state, kind => kind.load(self.calls.jobs()));
+        self.common.meter.set(load, ctx.now());
     }
 }
 
@@ -236,6 +264,8 @@ impl Node for Member {
     fn on_start(start: Start<'_, Service>, ctx: &mut Ctx<'_>) -> Self {
         let part = &start.config.0;
         let mut common = Common { sample: Sample::of(&part.measured), ..Common::default() };
+        common.place = start.id.0 - part.address.first.0;
+        common.meter.reset(ctx.now());
         let io = &mut Io { ctx, common: &mut common };
         let first = u64::from(start.incarnation) * NUMBERS_PER_START;
         let is_restart = 0 < start.incarnation;
@@ -250,7 +280,12 @@ impl Node for Member {
             Settings::Broker(settings) => State::Broker(Broker::new(*settings, records, io)),
             Settings::Guard(settings) => State::Guard(Guard::new(*settings, is_restart, io)),
             Settings::Replayer(settings) => State::Replayer(Replayer::new(settings)),
-            Settings::Rollout(settings) => State::Rollout(Rollout::new(settings, first, io)),
+            Settings::Rollout(settings) => {
+                State::Rollout(Rollout::new(settings, first, records, io))
+            }
+            Settings::Device(settings) => {
+                State::Device(Device::new(settings, &Flash::read(records), io).into())
+            }
         };
         let (calls, is_in_crowd) = (Calls::new(part, first), figure::CROWD < ctx.node_count());
         let mut member = Self { part: start.config.clone(), state, calls, common, is_in_crowd };
@@ -260,7 +295,8 @@ impl Node for Member {
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         self.handle(ctx, |state, calls, io| match message {
-            Message::Request { request, call, attempt, left } => {
+            Message::Request { request, call, attempt, left }
+            | Message::Offload { request, call, attempt, left, .. } => {
                 let job = Job {
                     caller: Some(Caller { node: from, call, attempt }),
                     deadline: left.map(|left| io.now() + left),
@@ -271,6 +307,11 @@ impl Node for Member {
             Message::Reply { answer, call, attempt, .. } => {
                 calls.on_reply(from, call, attempt, answer, io);
             }
+            Message::Recall | Message::Reverted => match state {
+                State::Device(device) => device.recall(from, io),
+                State::Rollout(rollout) => rollout.on_reverted(from, io),
+                _ => {}
+            },
             Message::Purge { key, version } => {
                 if let State::Cache(cache) = state {
                     cache.purge(key, version, io);

@@ -39,13 +39,16 @@ pub(super) enum Balance {
     /// The least loaded of so many different nodes, drawn at random.
     Choices(u64),
     Key,
+    /// The node with the same place in its part as the caller.
+    Local,
 }
 
-const BALANCES: [(&str, Balance); 4] = [
+const BALANCES: [(&str, Balance); 5] = [
     ("round-robin", Balance::RoundRobin),
     ("random", Balance::Choices(1)),
     ("shortest", Balance::Choices(UNLIMITED)),
     ("key", Balance::Key),
+    ("local", Balance::Local),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -159,8 +162,12 @@ impl Policy {
 fn read_balance(to: &Address, keys: &mut Keys<'_>) -> Balance {
     keys.exclude("balance", "choices");
     let chosen = keys.word("balance", &BALANCES).or(keys.limit("choices", 1).map(Balance::Choices));
-    // The nodes of a store are shards.
-    let usual = if to.kind == Kind::Store { Balance::Key } else { Balance::RoundRobin };
+    // The nodes of a store are shards, and the key of an update is the number of its device.
+    let usual = if matches!(to.kind, Kind::Store | Kind::Device) {
+        Balance::Key
+    } else {
+        Balance::RoundRobin
+    };
     let balance = chosen.unwrap_or(usual);
     let is_stale = keys.duration("stale").is_some_and(|stale| Duration::ZERO < stale);
     let text =

@@ -92,6 +92,7 @@ impl Route {
         let server = match self.policy.balance {
             _ if active == 1 => return 0,
             Balance::Key => return (key - 1) % active,
+            Balance::Local => io.common.place % active,
             Balance::RoundRobin => {
                 let server = self.turn % active;
                 self.turn = server + 1;

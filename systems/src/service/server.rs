@@ -13,7 +13,9 @@ use super::compose::{Directory, Kind};
 use super::figure::Row;
 use super::function::{self, Instances};
 use super::keys::{Keys, UNLIMITED};
+use super::meter::Load;
 use super::node::{Behaviour, Io, Job};
+use super::offload::{self, Offload};
 use super::slab::Slab;
 use super::store::{self, Store};
 use super::wire::{Answer, Note, Record, Status, Timer};
@@ -42,6 +44,7 @@ pub(super) struct Settings {
     function: Option<function::Settings>,
     pub(super) store: Option<store::Settings>,
     authority: Option<authority::Settings>,
+    pub(super) offload: Option<offload::Settings>,
 }
 
 impl Settings {
@@ -57,8 +60,9 @@ impl Settings {
         let may_call = matches!(kind, Kind::Server | Kind::Function);
         let order = keys.word("order", &[("fifo", Order::Fifo), ("lifo", Order::Lifo)]);
         let workers = if kind == Kind::Function { UNLIMITED } else { 1 };
+        let workers = keys.limit("workers", 1).unwrap_or(workers);
         Self {
-            workers: keys.limit("workers", 1).unwrap_or(workers),
+            workers,
             queue: keys.limit("queue", 0).unwrap_or(UNLIMITED),
             order: order.unwrap_or(Order::Fifo),
             service: keys.law("service").unwrap_or_default(),
@@ -72,6 +76,9 @@ impl Settings {
             store: (kind == Kind::Store).then(|| store::Settings::read(keys, directory)),
             authority: (kind == Kind::Authority)
                 .then(|| authority::Settings::read(keys, directory)),
+            offload: (kind == Kind::Server)
+                .then(|| offload::Settings::read(keys, workers))
+                .flatten(),
         }
     }
 
@@ -109,6 +116,8 @@ pub(super) struct Server {
     instances: Option<Instances>,
     pub(super) store: Option<Store>,
     authority: Option<Authority>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) offload: Option<Offload>,
 }
 
 impl Server {
@@ -133,6 +142,7 @@ impl Server {
                 .authority
                 .as_ref()
                 .map(|authority| Authority::new(authority, records, io)),
+            offload: settings.offload.map(Offload::new),
         }
     }
 
@@ -219,11 +229,13 @@ impl Server {
             self.begin(job, true, io);
         }
     }
-}
 
-impl Behaviour for Server {
-    fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
-        self.received += 1;
+    /// The jobs that it has offloaded and still waits for.
+    pub(super) fn away(&self) -> u64 {
+        self.offload.as_ref().map_or(0, |offload| offload.away)
+    }
+
+    fn admit(&mut self, job: Job, io: &mut Io<'_, '_>) {
         if self.busy < self.settings.workers {
             self.begin(job, false, io);
         } else if (self.queue.len() as u64) < self.settings.queue {
@@ -236,8 +248,24 @@ impl Behaviour for Server {
             io.reply(&job, Status::Refused);
         }
     }
+}
+
+impl Behaviour for Server {
+    fn on_request(&mut self, job: Job, io: &mut Io<'_, '_>) {
+        self.received += 1;
+        let held = self.busy + self.queue.len() as u64;
+        if !self.offload.as_mut().is_some_and(|offload| offload.takes(job, held, io)) {
+            self.admit(job, io);
+        }
+    }
 
     fn on_result(&mut self, job: Job, answer: Answer, io: &mut Io<'_, '_>) {
+        if let Some(offload) = self.offload.as_mut().filter(|_| job.tag == offload::TAG) {
+            if offload.gives_back(&job, answer, io) {
+                self.admit(job, io);
+            }
+            return;
+        }
         self.end(job.tag, Some(answer), io);
         if self.settings.is_blocking && !(answer.status != Status::Ok && io.ctx.bug(&Y24)) {
             self.free_worker(io);
@@ -250,6 +278,12 @@ impl Behaviour for Server {
             (Timer::Revoke, _, Some(authority)) => authority.revoke(number, io),
             _ => self.on_work_done(number, io),
         }
+    }
+
+    fn load(&self, calling: u64) -> Load {
+        let blocked = if self.settings.is_blocking { calling - self.away() } else { 0 };
+        let (workers, queued) = (Some(self.settings.workers), Some(self.queue.len() as u64));
+        Load { workers, working: self.busy - blocked, blocked, queued }
     }
 
     fn row(&self) -> Row {

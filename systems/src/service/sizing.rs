@@ -24,13 +24,17 @@ const WARM_UP: &str = "WARM_UP";
 
 pub(super) fn complete(parts: &mut [Part]) -> Result<(), String> {
     for index in 0..parts.len() {
+        let keeper = keeper(parts, index, &mut vec![false; parts.len()]);
+        if let Settings::Device(device) = &mut parts[index].settings {
+            Arc::make_mut(device).keeper.clone_from(&keeper);
+        }
         let Settings::Source(written) = &parts[index].settings else { continue };
         let mut settings = source::Settings::clone(written);
         let place = parts[index].address.place();
         let key = format!("parameters.parts.{}.warm_up", parts[index].address.name);
         size(&mut settings, parts, index)
             .map_err(|mistake| format!("{place} {}", mistake.replace(WARM_UP, &key)))?;
-        settings.keeper = keeper(parts, index, &mut vec![false; parts.len()]);
+        settings.keeper = keeper;
         parts[index].settings = Settings::Source(Arc::new(settings));
     }
     let counted = sources(parts).filter(|(_, source)| source.is_measured);
@@ -150,7 +154,7 @@ fn warm_up(pool: &Pool<'_>, rate: Rate, sources: u128) -> Result<u64, &'static s
     let idle = ONE.saturating_sub(arrivals.saturating_mul(sources * pool.fan_out) / pool.workers);
     let unbounded =
         (0 < idle).then(|| 12 * ONE / idle + 16 * ONE * ONE / (idle * idle) / pool.sharing);
-    let queue = pool.settings.queue;
+    let queue = pool.settings.queue.min(pool.settings.offload.map_or(UNLIMITED, |rule| rule.keep));
     let bounded = (queue != UNLIMITED).then(|| 16 * (u128::from(queue) + 1).pow(2));
     let Some(service_times) = unbounded.into_iter().chain(bounded).min() else {
         return Err(
@@ -171,6 +175,7 @@ fn keeper(parts: &[Part], index: usize, is_visited: &mut [bool]) -> Option<Addre
     certain.map(|policy| &policy.to).find_map(|to| match &parts[to.index].settings {
         Settings::Broker(_) => Some(to.clone()),
         _ if to.kind == Kind::Store => Some(to.clone()),
+        _ if parts[to.index].offload.is_some() => None,
         _ if std::mem::replace(&mut is_visited[to.index], true) => None,
         _ => keeper(parts, to.index, is_visited),
     })

@@ -127,7 +127,7 @@ pub(super) struct Source {
     pub(super) ended: u64,
     /// The requests after which it stops.
     limit: u64,
-    is_stopped: bool,
+    pub(super) is_stopped: bool,
     /// The place of the current rate in the settings.
     step: usize,
     /// What rounding the last gap to nanoseconds has left over.

@@ -6,13 +6,13 @@ use orrery_protocols::kit::count;
 use orrery_sim::registration::Statistic;
 use orrery_sim::{Duration, NodeId};
 
-use super::World;
 use super::compose::Kind;
 use super::node::State;
 use super::route::Route;
 use super::source::Source;
 use super::tally::{Tally, percentile};
 use super::wire::{Record, RequestId};
+use super::{World, fleet, meter};
 use crate::numbers::{decimal, decimal_in, ratio};
 
 pub(super) const ALL: &[Statistic] = &[
@@ -39,18 +39,29 @@ pub(super) const ALL: &[Statistic] = &[
     decimal("cost", "the price of that data"),
     count("applied", "writes that took effect at stores"),
     count("duplicates", "writes that took effect a second time"),
-    count("lost", "acknowledged writes that no store has"),
+    count("lost", "acknowledged writes and dropped readings that no store has"),
     decimal("wasted", "share of the servers' jobs that ended after their deadline"),
     decimal("jobs", "jobs per request at the servers that call nobody"),
     count("worst_window", "the most requests that a token bucket admitted in one window"),
     count("intrusions", "successful requests with a stolen token, and successful replays"),
     decimal("updated", "share of the fleet that a rollout sent its update to"),
+    count("readings", "readings that devices took"),
+    count("buffered", "readings that are still on their devices"),
+    decimal("rolled_back", "share of the devices that returned to their old firmware"),
+    decimal("dead", "share of the devices whose new firmware still hangs"),
+    decimal(
+        "offloaded",
+        "share of their requests that servers with `offload` had served elsewhere",
+    ),
+    decimal_in("goodput", "req/s", "successful requests per second, at the sources"),
 ];
 
 /// The values of [`ALL`].
 pub(super) fn measure(world: World<'_>) -> Vec<Option<i64>> {
     let values = of_requests(world).into_iter().chain(of_routes(world));
-    let values = values.chain(of_stores(world)).chain(of_others(world));
+    let values =
+        values.chain(of_stores(world)).chain(of_others(world)).chain(fleet::measure(world));
+    let values = values.chain([sampled(world, Kind::Server), meter::goodput(world)]);
     values.map(|value| i64::try_from(value?).ok()).collect()
 }
 
@@ -98,10 +109,12 @@ fn sampled(world: World<'_>, kind: Kind) -> Option<u128> {
 fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
     let measured = sources(world).filter(|(_, source)| source.settings.is_measured);
     let measured: Vec<_> = measured.map(|(id, source)| (source, open(world, id, source))).collect();
-    let tallies: Vec<&Tally> = measured.iter().map(|(source, _)| &source.tally).collect();
+    let mut tallies: Vec<&Tally> = measured.iter().map(|(source, _)| &source.tally).collect();
+    tallies.extend(fleet::up(world).map(|device| &device.tally));
+    let buffered: u128 = fleet::up(world).map(|device| device.buffer.len() as u128).sum();
     let sum = |of: fn(&Tally) -> u128| tallies.iter().map(|tally| of(tally)).sum::<u128>();
     let unanswered = |of: fn(&Open) -> u128| measured.iter().map(|pair| of(&pair.1)).sum::<u128>();
-    let requests = sum(|tally| tally.requests.into()) + unanswered(|open| open.requests);
+    let requests = sum(|tally| tally.requests.into()) + unanswered(|open| open.requests) + buffered;
     let (ok, slow) = (sum(|tally| tally.ok.into()), sum(|tally| tally.slow.into()));
     let has_limit = measured.iter().any(|(source, _)| source.settings.slow_after.is_some());
     let is_healthy = |(source, open): &(&Source, Open)| {
@@ -109,7 +122,7 @@ fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
     };
     [
         sum(|tally| tally.latency).checked_div(ok),
-        percentile(&tallies, 99).map(u128::from),
+        percentile(tallies.iter().map(|tally| &tally.histogram), 99),
         sum(|tally| tally.sojourn).checked_div(ok),
         tallies.iter().filter_map(|tally| tally.elapsed()).max().map(|time| time.as_nanos().into()),
         ratio(ok, requests),
@@ -124,7 +137,8 @@ fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
 fn of_routes(world: World<'_>) -> [Option<u128>; 4] {
     let routes = || world.up().flat_map(|(_, member)| &member.calls.routes);
     let sum = |of: fn(&Route) -> u128| routes().map(of).sum::<u128>();
-    let bytes = Some(sum(Route::bytes)).filter(|bytes| 0 < *bytes);
+    let has_sizes = routes().any(|route| 0 < route.policy.tariff.sends);
+    let bytes = Some(sum(Route::bytes)).filter(|bytes| 0 < *bytes || has_sizes);
     [
         ratio(sum(|route| route.extra.into()), sum(|route| route.calls.into())),
         routes().flat_map(|route| &route.autoscaler).map(|autoscaler| autoscaler.peak.into()).max(),
@@ -137,7 +151,7 @@ fn of_routes(world: World<'_>) -> [Option<u128>; 4] {
 pub(super) fn recorded(world: World<'_>, node: NodeId) -> impl Iterator<Item = RequestId> {
     world.journal(node).as_written().filter_map(|record| match record {
         Record::Applied(request) | Record::Accepted(request) => Some(request.id),
-        Record::Delivered { .. } | Record::Revoked { .. } => None,
+        _ => None,
     })
 }
 
@@ -161,12 +175,14 @@ fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
         anywhere.extend(here);
     }
     let writes = sources(world).flat_map(|(id, source)| confirmed(id, source));
+    let readings = fleet::released(world).filter(|(_, device)| device.keeper.is_some());
+    let writes = writes.chain(readings.map(|(id, _)| id));
     let lost = writes.filter(|write| !anywhere.contains(write)).count();
     [applied, duplicates, lost as u128].map(Some)
 }
 
 fn of_others(world: World<'_>) -> [Option<u128>; 5] {
-    let issued: u64 = sources(world).map(|(_, source)| source.issued).sum();
+    let mut issued: u64 = sources(world).map(|(_, source)| source.issued).sum();
     let (mut wasted, mut worked, mut jobs, mut updated, mut devices) = (0, 0, 0, 0, 0);
     let (mut worst_window, mut intrusions) = (None, None);
     for (_, member) in world.up() {
@@ -181,9 +197,10 @@ fn of_others(world: World<'_>) -> [Option<u128>; 5] {
             State::Source(source) if source.settings.stolen.is_some() => {
                 *intrusions.get_or_insert(0) += member.common.ok;
             }
+            State::Device(device) => issued += device.taken,
             State::Replayer(replayer) => *intrusions.get_or_insert(0) += replayer.accepted,
             State::Rollout(rollout) => {
-                updated += rollout.updated;
+                updated += rollout.reached;
                 devices += rollout.settings.devices;
             }
             _ => {}

@@ -1,5 +1,6 @@
 //! What nodes measure about requests.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -35,6 +36,13 @@ impl Sample {
             .any(|(nodes, warm_up)| nodes.contains(&id.source.0) && *warm_up < number)
     }
 
+    /// Whether the request comes after a warm-up.
+    pub(super) fn follows_warm_up(&self, id: RequestId) -> bool {
+        let mut sources = self.measured.iter();
+        sources.any(|(nodes, warm_up)| 0 < *warm_up && nodes.contains(&id.source.0))
+            && self.counts(id)
+    }
+
     pub(super) fn add(&mut self, id: RequestId, is_marked: bool) {
         if self.counts(id) {
             self.all += 1;
@@ -58,7 +66,7 @@ pub(super) struct Tally {
     pub(super) sojourn: u128,
     /// When the first request began and the last one ended.
     span: Option<(LocalTime, LocalTime)>,
-    histogram: Vec<u32>,
+    pub(super) histogram: Histogram,
 }
 
 impl Tally {
@@ -80,9 +88,7 @@ impl Tally {
             self.longest = self.longest.max(latency);
             self.latency += u128::from(latency.as_nanos());
             self.sojourn += u128::from(answer.sojourn.as_nanos());
-            let class = class(latency.as_nanos());
-            self.histogram.resize(self.histogram.len().max(class + 1), 0);
-            self.histogram[class] = self.histogram[class].saturating_add(1);
+            self.histogram.add(latency);
         }
     }
 
@@ -99,22 +105,39 @@ impl Tally {
     }
 }
 
-/// The latency in nanoseconds that this percentage of the successful requests of all tallies did not exceed.
-pub(super) fn percentile(tallies: &[&Tally], percent: u64) -> Option<u64> {
-    let rank = (tallies.iter().map(|tally| tally.ok).sum::<u64>() * percent).div_ceil(100);
-    let classes = tallies.iter().map(|tally| tally.histogram.len()).max()?;
-    let mut below = 0;
-    let class = (0..classes).find(|class| {
-        let counts = tallies.iter().filter_map(|tally| tally.histogram.get(*class));
-        below += counts.copied().map(u64::from).sum::<u64>();
-        rank <= below
-    })?;
-    Some(middle(class as u64))
+/// How many times fell into each class. It has only the classes that occur, because each of many devices has one.
+#[derive(Clone, Default)]
+pub(super) struct Histogram(BTreeMap<u16, u64>);
+
+impl Histogram {
+    pub(super) fn add(&mut self, time: Duration) {
+        *self.0.entry(class(time.as_nanos())).or_default() += 1;
+    }
+
+    pub(super) fn len(&self) -> u64 {
+        self.0.values().sum()
+    }
 }
 
-fn class(nanos: u64) -> usize {
+/// The time in nanoseconds that this percentage of the times in all histograms did not exceed.
+pub(super) fn percentile<'a>(
+    all: impl Iterator<Item = &'a Histogram>,
+    percent: u64,
+) -> Option<u128> {
+    let mut classes: Vec<_> = all.flat_map(|histogram| &histogram.0).collect();
+    classes.sort_unstable();
+    let rank = (classes.iter().map(|(_, count)| *count).sum::<u64>() * percent).div_ceil(100);
+    let mut below = 0;
+    let (class, _) = classes.into_iter().find(|(_, count)| {
+        below += *count;
+        rank <= below
+    })?;
+    Some(middle((*class).into()).into())
+}
+
+fn class(nanos: u64) -> u16 {
     let shift = nanos.max(1).ilog2().saturating_sub(PRECISION);
-    ((u64::from(shift) << PRECISION) + (nanos >> shift)) as usize
+    ((u64::from(shift) << PRECISION) + (nanos >> shift)) as u16
 }
 
 const fn middle(class: u64) -> u64 {

@@ -5,7 +5,10 @@ use std::fmt;
 use serde::Serialize;
 use strum::VariantNames;
 
+use orrery_sim::measure::Padding;
 use orrery_sim::{Duration, NodeId, WallTime};
+
+use super::device::Firmware;
 
 /// The name of a request in the whole system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -88,11 +91,15 @@ impl From<Status> for Answer {
 
 /// `call` and `attempt` tell the caller which of its requests a reply answers. `left` is the time until the deadline,
 /// so clocks need not agree. A `Purge` tells a cache that all versions below this one are obsolete.
+/// An `Offload` is a request with its data. A `Recall` tells a device to return to its old firmware, which `Reverted` confirms.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
     Request { request: Request, call: u64, attempt: u32, left: Option<Duration> },
     Reply { id: RequestId, answer: Answer, call: u64, attempt: u32 },
     Purge { key: u32, version: u64 },
+    Offload { request: Request, call: u64, attempt: u32, left: Option<Duration>, bytes: Padding },
+    Recall,
+    Reverted,
 }
 
 /// The kinds of entry in a node's [agenda](super::agenda).
@@ -110,15 +117,24 @@ pub enum Timer {
     Revoke,
     Replay,
     Wave,
+    Recall,
+    Sense,
+    Reconnect,
+    Install,
+    Watchdog,
 }
 
-/// What stores, brokers and authorities keep on disk.
+/// What stores, brokers, authorities, devices and their rollouts keep on disk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Record {
     Applied(Request),
     Accepted(Request),
     Delivered { sequence: u64 },
     Revoked { token: NodeId },
+    Reading { number: u64 },
+    Slot { firmware: Firmware },
+    Reached { devices: u64 },
+    Decided { is_halted: bool },
 }
 
 /// Why a guard rejects a request.
@@ -137,6 +153,9 @@ pub enum Reason {
 /// - `Written`: a write is on disk. `Repeated`: a store or a broker recognized an idempotency key.
 /// - `Admitted`: a guard passed on a request that had arrived `waited` ago.
 /// - `Wave`: a rollout updates more `devices`. Of the `updated` ones before them, `healthy` answered with success.
+/// - `Recalled`: a device has confirmed the recall. `Settled`: all have, or the last wave was healthy.
+/// - `Online`, `Offline`: an upload of a device ended differently from the one before.
+/// - `FellBack`: a server does the work for a request that it could not offload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Note {
     Unserved { number: u64, status: Status },
@@ -163,4 +182,13 @@ pub enum Note {
     Revoked { token: NodeId },
     Wave { devices: u64, updated: u64, healthy: u64 },
     Halted { updated: u64, failed: u64 },
+    Recalled { device: NodeId },
+    Settled { recalled: u64 },
+    Online { buffered: u64 },
+    Offline,
+    Updated,
+    Bricked,
+    RolledBack { by: &'static str },
+    Offloaded { number: u64 },
+    FellBack { number: u64 },
 }

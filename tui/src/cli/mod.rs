@@ -25,6 +25,7 @@ mod list;
 mod meanwhile;
 mod new;
 mod output;
+mod parts;
 mod plot;
 #[cfg(feature = "real")]
 mod real;

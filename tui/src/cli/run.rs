@@ -215,6 +215,7 @@ fn tell(
             output.line("  The story of a run this long is left out. The debugger shows it.")?;
         }
         story::figure(moments, output)?;
+        super::parts::table(report, resolved, output)?;
         output.line("")?;
         story::verdict(report, output)?;
         story::numbers(report, resolved, output)?;

@@ -274,9 +274,9 @@ pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output)
 
 /// The statistics that the scenario names.
 fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
-    let known = resolved.subject.statistics();
+    let known = orrery_harness::sweep::Column::all(&*resolved.subject, &resolved.case.parameters);
     let shown = |name: &String| {
-        let unit = known.iter().find(|statistic| statistic.name == name)?.unit;
+        let unit = &known.iter().find(|statistic| statistic.name == *name)?.unit;
         let measured = report.stats.get(name)?;
         let value = super::digits::significant(super::run::in_unit(measured), 3, 0);
         Some(format!("{name} {value} {unit}").trim_end().to_string())

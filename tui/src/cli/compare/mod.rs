@@ -5,9 +5,8 @@ mod table;
 use std::collections::BTreeMap;
 
 use orrery_harness::Verdict;
-use orrery_harness::sweep::{FailedSeed, Shard, Summary, Sweep, SweepOptions, SweepReport};
+use orrery_harness::sweep::{Column, FailedSeed, Shard, Summary, Sweep, SweepOptions, SweepReport};
 use orrery_scenarios::Override;
-use orrery_sim::registration::Statistic;
 use serde::Serialize;
 
 use super::args::{Compare, Which};
@@ -41,7 +40,7 @@ struct Row {
     stats: BTreeMap<String, Summary>,
     failures: Vec<FailedSeed>,
     #[serde(skip)]
-    known: Vec<Statistic>,
+    known: Vec<Column>,
 }
 
 /// The complete result, as printed by `--json`.
@@ -58,7 +57,8 @@ pub(super) fn compare(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     let contestants = contestants(cli, arguments)?;
-    let plotted = arguments.plot.statistic(contestants.iter().map(|(_, resolved)| resolved))?;
+    let runs = contestants.iter().map(|(_, resolved)| resolved);
+    let plotted = arguments.plot.statistics(runs, arguments.vary.is_some())?;
     let values = varied(arguments)?;
     let is_alone = contestants.len() == values.len();
     let mut counted = Vec::new();
@@ -82,7 +82,7 @@ pub(super) fn compare(
         let token = |seed: u64| resolved.token(seed);
         let sweep = Sweep::new(&*resolved.subject, &case, seeds.clone(), Shard::WHOLE, &options);
         let (report, counts) =
-            sweep.run_counting(&token, plotted.map(|statistic| statistic.name))?;
+            sweep.run_counting(&token, plotted.first().map(|statistic| &*statistic.name))?;
         let name = match &arguments.vary {
             None => entry.clone(),
             Some(vary) if is_alone => format!("{}={}", vary.key, values[place]),
@@ -101,11 +101,18 @@ pub(super) fn compare(
     } else {
         table::tell(&rows, &seeds, &environment::command(), output)?;
     }
-    if let Some(statistic) = &plotted {
+    if let Some(statistic) = plotted.first() {
         let entries: Vec<_> =
             counted.iter().map(|(name, counts)| (name.as_str(), counts)).collect();
         let plots = match &arguments.vary {
-            Some(vary) => Plot::means(statistic, (&vary.key, &values), &entries),
+            Some(vary) => {
+                let lines = |statistic: &Column| {
+                    let means = rows.iter().map(|row| row.mean(&statistic.name));
+                    let means: Vec<_> = entries.iter().map(|(name, _)| *name).zip(means).collect();
+                    Plot::means(statistic, (&vary.key, &values), &means)
+                };
+                plotted.iter().flat_map(lines).collect()
+            }
             None => Plot::distributions(statistic, &entries),
         };
         arguments.plot.show(&plots, output)?;
@@ -194,9 +201,12 @@ fn row(
     first: u64,
     report: SweepReport,
 ) -> Row {
-    let is_shown = |statistic: &Statistic| {
-        chosen.is_empty() || chosen.iter().any(|name| name == statistic.name)
-    };
+    // The statistics of parts come last. They are many, so the table has only those that the scenario names.
+    let mut known = Column::all(&*resolved.subject, &resolved.case.parameters);
+    match chosen {
+        [] => known.truncate(resolved.subject.statistics().len()),
+        _ => known.retain(|statistic| chosen.contains(&statistic.name)),
+    }
     let stats = &report.stats;
     Row {
         name,
@@ -209,7 +219,7 @@ fn row(
         messages_per_operation: ratio(stats, "messages", "operations"),
         bytes_per_operation: ratio(stats, "bytes", "operations"),
         forced_writes_per_operation: ratio(stats, "forced_writes", "operations"),
-        known: resolved.subject.statistics().into_iter().filter(is_shown).collect(),
+        known,
         counts: report.counts,
         stats: report.stats,
         failures: report.failures,

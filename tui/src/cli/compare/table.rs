@@ -4,12 +4,13 @@ use std::fmt::Display;
 use std::ops::Range;
 
 use orrery_harness::statistics::ENGINE;
+use orrery_harness::sweep::Column;
 use orrery_sim::registration::Statistic;
 
 use super::Row;
-use crate::cli::CliError;
 use crate::cli::digits::significant;
 use crate::cli::output::{Output, Tone};
+use crate::cli::{CliError, parts, plot};
 
 /// The width of the terminal.
 const WIDTH: usize = 80;
@@ -113,26 +114,26 @@ fn lines(rows: &[Row]) -> Vec<Line> {
         lines.push(line("elections after first", mean(Statistic::ELECTIONS.name)));
     }
     lines.extend(own(rows));
+    lines.push(line(Statistic::BOTTLENECK.name, |row| {
+        parts::bottleneck(row.stats.iter().map(|(name, runs)| (name, runs.mean)))
+    }));
     lines.retain(|line| rows.iter().any(|row| (line.cell)(row).is_some()));
     lines
 }
 
 /// The protocols' own statistics, each once.
 fn own(rows: &[Row]) -> Vec<Line> {
-    let mut known: Vec<Statistic> = Vec::new();
+    let mut known: Vec<Column> = Vec::new();
     for statistic in rows.iter().flat_map(|row| &row.known) {
         let is_common = statistic.name == Statistic::ELECTIONS.name
             || ENGINE.iter().any(|engine| engine.name == statistic.name);
         if !is_common && !known.iter().any(|known| known.name == statistic.name) {
-            known.push(*statistic);
+            known.push(statistic.clone());
         }
     }
     let described = known.into_iter().map(|statistic| {
-        let label = match statistic.unit {
-            "" => statistic.name.to_string(),
-            unit => format!("{} ({unit})", statistic.name),
-        };
-        line(&label, move |row| row.mean(statistic.name).map(shown))
+        let label = plot::title(&statistic.name, &statistic.unit);
+        line(&label, move |row| row.mean(&statistic.name).map(shown))
     });
     described.collect()
 }

@@ -1,4 +1,4 @@
-//! `--plot`: one statistic of many runs, as histograms and lines.
+//! `--plot`: statistics of many runs, as histograms and lines.
 
 mod svg;
 mod text;
@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use orrery_harness::figure::chart::{decimal, range};
-use orrery_sim::registration::Statistic;
+use orrery_harness::sweep::Column;
 
 use super::CliError;
 use super::output::Output;
@@ -19,7 +19,7 @@ const BINS: i128 = 30;
 #[derive(Debug, clap::Args)]
 #[group(skip)]
 pub(super) struct Options {
-    /// Draw this statistic over the runs
+    /// Draw this statistic over the runs. `compare --vary` takes several: p99,goodput
     #[arg(long, value_name = "STATISTIC", conflicts_with = "json")]
     pub plot: Option<String>,
     /// With --plot: also write the drawing to this file
@@ -43,23 +43,29 @@ pub(super) struct Plot {
 }
 
 impl Options {
-    /// The statistic to draw, which one of the `runs` must report.
-    pub(super) fn statistic<'a>(
+    /// The statistics to draw. One of the `runs` must report each.
+    pub(super) fn statistics<'a>(
         &self,
         runs: impl IntoIterator<Item = &'a Resolved>,
-    ) -> Result<Option<Statistic>, CliError> {
-        let Some(name) = &self.plot else { return Ok(None) };
-        let all = runs.into_iter().flat_map(|run| run.subject.statistics());
-        let known: BTreeMap<&str, Statistic> =
-            all.map(|statistic| (statistic.name, statistic)).collect();
-        let found =
-            known.values().find(|statistic| statistic.name.eq_ignore_ascii_case(name)).copied();
-        found.map(Some).ok_or_else(|| {
-            let names = known.into_keys().collect::<Vec<_>>().join(", ");
-            CliError::Input(format!(
-                "`{name}` is not a statistic here: --plot takes one of {names}"
-            ))
-        })
+        takes_several: bool,
+    ) -> Result<Vec<Column>, CliError> {
+        let Some(names) = &self.plot else { return Ok(vec![]) };
+        if names.contains(',') && !takes_several {
+            let text = "only `compare --vary` draws several statistics: give --plot one";
+            return Err(CliError::Input(text.into()));
+        }
+        let all = runs.into_iter().flat_map(|run| Column::all(&*run.subject, &run.case.parameters));
+        let known: BTreeMap<_, _> = all.map(|column| (column.name.clone(), column)).collect();
+        let find = |name: &str| {
+            let found = known.values().find(|column| column.name.eq_ignore_ascii_case(name));
+            found.cloned().ok_or_else(|| {
+                let names = known.keys().cloned().collect::<Vec<_>>().join(", ");
+                CliError::Input(format!(
+                    "`{name}` is not a statistic here: --plot takes one of {names}"
+                ))
+            })
+        };
+        names.split(',').map(str::trim).map(find).collect()
     }
 
     /// Prints the plots, and writes their file.
@@ -84,16 +90,14 @@ impl Options {
     }
 }
 
-fn title(statistic: &Statistic) -> String {
-    match statistic.unit {
-        "" => statistic.name.to_string(),
-        unit => format!("{} ({unit})", statistic.name),
-    }
+/// The name of a statistic with its unit.
+pub(super) fn title(name: &str, unit: &str) -> String {
+    if unit.is_empty() { name.into() } else { format!("{name} ({unit})") }
 }
 
 impl Plot {
     /// One histogram for each entry, all with the same bins, and then their cumulative distributions.
-    pub(super) fn distributions(statistic: &Statistic, entries: &[(&str, &Counts)]) -> Vec<Self> {
+    pub(super) fn distributions(statistic: &Column, entries: &[(&str, &Counts)]) -> Vec<Self> {
         let values =
             || entries.iter().flat_map(|(_, runs)| runs.keys()).map(|value| i128::from(*value));
         let Some((low, high)) = values().min().zip(values().max()) else { return vec![] };
@@ -110,6 +114,7 @@ impl Plot {
             series,
             scale: 1,
         };
+        let what = title(&statistic.name, &statistic.unit);
         let (mut plots, mut shares) = (vec![], vec![]);
         for (name, counts) in entries {
             let up_to = |bin: i128| -> i64 {
@@ -118,38 +123,37 @@ impl Plot {
                 below.map(|(_, runs)| runs.cast_signed()).sum()
             };
             let bars = bins.clone().map(|bin| Some(up_to(bin) - up_to(bin - 1))).collect();
-            let title = format!("{name}: runs by {}", title(statistic));
+            let title = format!("{name}: runs by {what}");
             plots.push(plot(title, true, vec![(String::from(*name), bars)]));
             let share = bins.clone().map(|bin| (100 * up_to(bin)).checked_div(up_to(*bins.end())));
             shares.push((String::from(*name), share.collect()));
         }
-        plots.push(plot(format!("cumulative % of runs by {}", title(statistic)), false, shares));
+        plots.push(plot(format!("cumulative % of runs by {what}"), false, shares));
         plots
     }
 
     /// One line for each entry: its mean at each value of the setting `key`.
+    #[expect(clippy::float_arithmetic, clippy::cast_precision_loss, reason = "a drawn decimal")]
     pub(super) fn means(
-        statistic: &Statistic,
+        statistic: &Column,
         (key, values): (&str, &[String]),
-        entries: &[(&str, &Counts)],
+        entries: &[(&str, Option<f64>)],
     ) -> Vec<Self> {
-        // In thousandths, so that a mean of small counts keeps its decimals.
-        let mean = |(_, counts): &(&str, &Counts)| {
-            let sum: i128 =
-                counts.iter().map(|(value, runs)| i128::from(*value) * i128::from(*runs)).sum();
-            (1_000 * sum).checked_div(counts.values().sum::<u64>().into())?.try_into().ok()
-        };
-        let line = |points: &[(&str, &Counts)]| {
+        // A mean of small counts keeps three decimals.
+        let scale = statistic.scale.saturating_mul(1_000);
+        let mean =
+            |(_, mean): &(&str, Option<f64>)| mean.map(|mean| (mean * scale as f64).round() as i64);
+        let line = |points: &[(&str, Option<f64>)]| {
             (points[0].0.to_string(), points.iter().map(mean).collect())
         };
         let plot = Self {
-            title: format!("mean of {} by {key}", title(statistic)),
+            title: format!("mean of {} by {key}", title(&statistic.name, &statistic.unit)),
             has_bars: false,
             places: values.to_vec(),
             series: entries.chunks(values.len()).map(line).collect(),
-            scale: statistic.scale.saturating_mul(1_000),
+            scale,
         };
-        if entries.iter().all(|(_, counts)| counts.is_empty()) { vec![] } else { vec![plot] }
+        if entries.iter().all(|(_, mean)| mean.is_none()) { vec![] } else { vec![plot] }
     }
 
     /// The range of the vertical axis, and its bounds as text, the upper one first.
@@ -170,24 +174,26 @@ fn exact(value: i128, scale: u64) -> String {
 mod tests {
     use super::*;
 
-    const DELAY: Statistic = Statistic { name: "delay", scale: 10, unit: "ms", about: "" };
+    fn delay() -> Column {
+        Column { name: "delay".into(), scale: 10, unit: "ms".into() }
+    }
 
     #[test]
     fn histograms_share_round_bins_and_count_every_run_once() {
         let (one, other) = (Counts::from([(-1, 1), (0, 2), (4, 1)]), Counts::from([(100, 5)]));
-        let plots = Plot::distributions(&DELAY, &[("one", &one), ("other", &other)]);
+        let plots = Plot::distributions(&delay(), &[("one", &one), ("other", &other)]);
         assert_eq!(plots[0].places[..3], ["-0.5", "0", "0.5"]);
         assert_eq!(plots[0].series[0].1[..3], [1, 3, 0].map(Some));
         assert_eq!(plots[1].series[0].1.last(), Some(&Some(5)));
         assert_eq!(plots[2].series[0].1[..2], [25, 100].map(Some));
-        assert_eq!(Plot::distributions(&DELAY, &[("none", &Counts::new())]), []);
+        assert_eq!(Plot::distributions(&delay(), &[("none", &Counts::new())]), []);
     }
 
     #[test]
     fn a_line_has_the_means_and_a_gap_where_no_run_has_a_value() {
-        let (one, none) = (Counts::from([(1, 3), (2, 1)]), Counts::new());
         let values = [String::from("3"), String::from("<5>")];
-        let plots = Plot::means(&DELAY, ("nodes", &values), &[("a&b", &one), ("a&b", &none)]);
+        let plots =
+            Plot::means(&delay(), ("nodes", &values), &[("a&b", Some(0.125)), ("a&b", None)]);
         assert_eq!(plots[0].series[0].1, [Some(1_250), None]);
         assert!(text::lines(&plots[0], true)[1].trim_start().starts_with("0.125|"));
         assert!(roxmltree::Document::parse(&svg::file(&plots)).is_ok());

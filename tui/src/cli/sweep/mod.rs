@@ -37,11 +37,11 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         ..Which::default()
     };
     let mut resolved = resolve(cli, &which)?.announced();
-    let plotted = arguments.plot.statistic([&resolved])?;
+    let plotted = arguments.plot.statistics([&resolved], false)?.pop();
     // A scenario that names statistics reports only those.
     let named = &mut resolved.case.checks.statistics;
     if !named.is_empty() {
-        named.extend(plotted.map(|statistic| statistic.name.to_string()));
+        named.extend(plotted.iter().map(|statistic| statistic.name.clone()));
     }
     if let Some(system) = arguments.emit {
         return emit::emit(cli, &resolved, arguments, system, output);
@@ -78,7 +78,8 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     bar.reset_eta();
     let (header, before) = (sweep.header().clone(), sweep.done());
     let started = std::time::Instant::now();
-    let result = sweep.run_counting(&|seed| resolved.token(seed), plotted.map(|curve| curve.name));
+    let result = sweep
+        .run_counting(&|seed| resolved.token(seed), plotted.as_ref().map(|curve| &*curve.name));
     bar.finish_and_clear();
     let (mut report, counts) = result?;
     report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
