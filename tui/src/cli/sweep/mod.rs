@@ -85,9 +85,8 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     report::print(&header, &report, (arguments.json, arguments.quiet), output)?;
     if let Some(statistic) = &plotted {
-        arguments
-            .plot
-            .show(&Plot::distributions(statistic, &[(&report.scenario, &counts)]), output)?;
+        let plots = Plot::distributions(statistic, &[(&report.scenario, &counts)]);
+        arguments.plot.show(&plots, output)?;
     }
     if !is_silent {
         output.flush()?;
