@@ -27,6 +27,7 @@ mod maelstrom;
 mod meanwhile;
 mod new;
 mod output;
+mod parts;
 mod plot;
 #[cfg(feature = "real")]
 mod real;
