@@ -163,6 +163,18 @@ pub enum Combine {
     Spread,
 }
 
+/// The way of a request across the ring, from the node that sketches it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Path {
+    /// A figure shows only the path with the highest rank, such as the time of its last hop.
+    pub rank: u64,
+    /// The line below the ring.
+    pub caption: String,
+    /// The end of each hop, and its label.
+    pub hops: Vec<(NodeId, Cell)>,
+}
+
 /// One node's part of the figure. Its name, its role and whether it is down are drawn without being asked for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -181,6 +193,17 @@ pub struct Sketch {
     pub edges: Vec<(NodeId, Cell)>,
     /// Its values for the curves.
     pub curves: Vec<(String, Combine, i64)>,
+    /// What it has at positions of the ring, such as keys.
+    pub marks: Vec<(u32, Cell)>,
+    /// Its path across the ring.
+    pub path: Option<Path>,
+    /// Its words for the stages of boxes.
+    pub legend: Vec<(Stage, &'static str)>,
+}
+
+fn angle(position: u64, size: u128) -> u32 {
+    let size = size.max(1);
+    (u128::from(position) % size * u128::from(TURN) / size) as u32
 }
 
 impl Sketch {
@@ -208,6 +231,12 @@ impl Sketch {
         self
     }
 
+    /// Says what the borders of boxes mean, in place of the words of a replicated log. Only these stages are explained.
+    pub fn legend(mut self, words: &[(Stage, &'static str)]) -> Self {
+        self.legend.extend(words);
+        self
+    }
+
     /// Draws the node as a dot in a crowd. The nodes in each state are counted, now and over time, so there should be few
     /// states.
     pub fn dot(mut self, state: impl Into<Cell>) -> Self {
@@ -227,8 +256,19 @@ impl Sketch {
 
     /// Places the node on a ring with `size` positions. A node may have several.
     pub fn on_ring(mut self, position: u64, size: u128) -> Self {
-        let size = size.max(1);
-        self.positions.push((u128::from(position) % size * u128::from(TURN) / size) as u32);
+        self.positions.push(angle(position, size));
+        self
+    }
+
+    /// Writes short texts inside a ring with `size` positions. Only the first [`MOST`] are read.
+    pub fn marks(mut self, size: u128, marks: impl IntoIterator<Item = (u64, Cell)>) -> Self {
+        self.marks.extend(marks.into_iter().take(MOST).map(|(at, cell)| (angle(at, size), cell)));
+        self
+    }
+
+    /// Draws a [`Path`] across the ring, unless another node has one of a higher `rank`.
+    pub fn path(mut self, rank: u64, caption: String, hops: Vec<(NodeId, Cell)>) -> Self {
+        self.path = Some(Path { rank, caption, hops });
         self
     }
 

@@ -205,6 +205,7 @@ impl Node for Worker {
                 some => Slot::new(some, Tone::Plain, Stage::Accepted),
             })
         });
+        let sketch = sketch.legend(&[(Stage::Accepted, "partial sum"), (Stage::Applied, "total")]);
         let complete = self.summands.iter().filter(|summands| **summands == workers).count();
         Some(sketch.curve("complete chunks", Combine::Sum, complete))
     }

@@ -106,6 +106,7 @@ impl Node for Miner {
                 listed(Tone::Warning, self.spreading.iter().map(|block| block.height)),
             )
             .strip("by", 1..blocks.len() as u64 + 1, slot)
+            .legend(&[(Stage::Accepted, "unconfirmed"), (Stage::Committed, "confirmed")])
             .curve("height", Combine::Highest, blocks.len());
         Some(sketch)
     }

@@ -63,7 +63,7 @@ pub(super) fn pictures(model: &Model, before: Option<&Figure>) -> [Picture; 3] {
         if 32 < figure.nodes.len() { (figure.nodes.len().isqrt() / 2 + 6).min(50) } else { 34 };
     let layout =
         Layout { width: 100, height, is_ascii: true, against: before, ..Layout::default() };
-    let circle = Circle::of(&figure).as_ref().map(circle).unwrap_or_default();
+    let circle = Circle::of(&figure).map(|shown| circle(&shown, &figure)).unwrap_or_default();
     let chart = model.chart(&figure).as_ref().map(chart).unwrap_or_default();
     [nodes(&figure.nodes_grid(&layout)), circle, chart]
 }
@@ -154,7 +154,7 @@ fn shape(span: &Span, top: usize, height: usize) -> String {
     }
 }
 
-fn circle(circle: &Circle<'_>) -> Picture {
+fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
     let centre = CIRCLE + 50;
     let size = 2 * centre.unsigned_abs() as usize;
     let mut picture = Picture { width: size, height: size, elements: vec![] };
@@ -183,6 +183,20 @@ fn circle(circle: &Circle<'_>) -> Picture {
         };
         let arrow = format!("<path class='edge' d='M{x} {y}L{tip}M{left}L{tip}L{right}'/>");
         picture.add(label.tone, &(words + &arrow));
+    }
+    let is_legible = figure.marks().count() <= 40;
+    for (position, mark) in figure.marks() {
+        let [(x, y), (to_x, to_y), (text_x, text_y)] =
+            [0, 10, 25].map(|depth| at(*position, CIRCLE - depth));
+        let name = escaped(if is_legible { &mark.text } else { "" });
+        let text = format!("<text class='c s' x='{text_x}' y='{text_y}' dy='5'>{name}</text>");
+        picture.add(mark.tone, &format!("{text}<path class='edge' d='M{x} {y}L{to_x} {to_y}'/>"));
+    }
+    if let Some((_, path)) = figure.path() {
+        let text = escaped(&path.caption);
+        picture
+            .add(Tone::Plain, &format!("<text class='c s' x='{centre}' y='{size}'>{text}</text>"));
+        picture.height += MARGIN;
     }
     for (position, node, tone) in &circle.places {
         let ((x, y), (name_x, name_y)) = (at(*position, CIRCLE), at(*position, CIRCLE + 27));

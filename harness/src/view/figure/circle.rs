@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, TURN, Tone};
 
-use super::grid::{Grid, Span};
+use super::grid::{Grid, Span, clipped};
 use super::{Figure, Layout, crowd};
 
 /// The radius in which [`point`] measures.
@@ -16,6 +16,8 @@ const NODES: usize = 128;
 const EDGES: usize = 24;
 /// The fewest and the most lines of a circle made of characters.
 const LINES: (usize, usize) = (7, 21);
+/// The distances from the centre at which a mark looks for room, in percent of the radius.
+const DEPTHS: [i64; 3] = [80, 62, 44];
 
 /// A ring or a graph.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +47,8 @@ impl<'a> Circle<'a> {
     /// `None` if the figure has neither positions nor edges, or too many nodes.
     pub fn of(figure: &'a Figure) -> Option<Self> {
         let nodes = Some(&figure.nodes).filter(|nodes| nodes.len() <= NODES)?;
-        let is_ring = nodes.iter().any(|node| !node.sketch.positions.is_empty());
+        let is_ring = nodes.iter().any(|node| !node.sketch.positions.is_empty())
+            || figure.marks().next().is_some();
         let mut places = vec![];
         for (node, index) in nodes.iter().zip(0..) {
             let even = [index * TURN / nodes.len() as u32];
@@ -60,15 +63,24 @@ impl<'a> Circle<'a> {
                 outgoing.filter_map(|(to, label)| Some((place(node.id)?, place(*to)?, label))),
             );
         }
+        if let Some((mut from, path)) = figure.path() {
+            for (to, label) in &path.hops {
+                let ends = place(from).zip(place(*to)).filter(|_| from != *to);
+                edges.extend(ends.map(|(start, end)| (start, end, label)));
+                from = *to;
+            }
+        }
         places
             .retain(|(at, ..)| is_ring || edges.iter().any(|(from, to, _)| at == from || at == to));
         (is_ring || !edges.is_empty()).then_some(Self { is_ring, places, edges })
     }
 
     /// The circle in characters; `None` if it would not be legible in this room.
-    pub(super) fn grid(&self, width: usize, height: usize, layout: &Layout<'_>) -> Option<Grid> {
-        let wanted = (self.places.len() + 2).clamp(LINES.0, LINES.1);
-        let lines = wanted.min(height).min(width.saturating_sub(2) / 3);
+    pub(super) fn grid(&self, figure: &Figure, layout: &Layout<'_>) -> Option<Grid> {
+        let path = figure.path().map(|(_, path)| path);
+        let wanted = (self.places.len() + figure.marks().count() + 2).clamp(LINES.0, LINES.1);
+        let height = layout.height.saturating_sub(path.iter().len());
+        let lines = wanted.min(height).min(layout.width.saturating_sub(2) / 3);
         let has_edges = self.edges.len() <= EDGES;
         if lines < LINES.0 || !self.is_ring && (!has_edges || 2 * lines < self.places.len()) {
             return None;
@@ -84,7 +96,7 @@ impl<'a> Circle<'a> {
         for position in (0..TURN).step_by(100).filter(|_| self.is_ring) {
             signs.insert(cell(point(position)), (Tone::Faint, dot));
         }
-        let mut heads = vec![];
+        let (mut heads, dot) = (vec![], if path.is_some() { '*' } else { dot });
         for (from, to, label) in self.edges.iter().filter(|_| has_edges) {
             let ((x, y), (to_x, to_y)) = (point(*from), point(*to));
             let along = |step: i64| cell((x + (to_x - x) * step / 24, y + (to_y - y) * step / 24));
@@ -92,21 +104,49 @@ impl<'a> Circle<'a> {
             heads.push((along(15), (label.tone, arrow(to_x - x, to_y - y, layout.is_ascii))));
         }
         signs.extend(heads);
-        let span = |((y, x), (tone, sign))| ((y, x), Span::new(x, tone, sign));
-        let mut spans: BTreeMap<(usize, usize), Span> = signs.into_iter().map(span).collect();
-        for (position, id, tone) in &self.places {
-            let (y, x) = cell(point(*position));
-            let name = Span { node: Some(*id), tone: *tone, ..Span::heading(x, id.to_string()) };
-            let is_free = |other: &Span| other.end() <= x || name.end() <= other.x;
-            spans.retain(|(line, _), other| *line != y || is_free(other));
-            spans.insert((y, x), name);
+        let mut spans = self.texts(figure, &cell);
+        for ((y, x), (tone, sign)) in signs {
+            put(&mut spans, y, Span::new(x, tone, sign), 0);
         }
         let mut grid = Grid::default();
         for ((y, _), span) in spans {
             grid.put(y, span);
         }
+        if let Some(path) = path {
+            let caption = clipped(&path.caption, layout.width);
+            grid.put(grid.height(), Span::new(0, Tone::Plain, caption));
+        }
         Some(grid)
     }
+
+    /// The names and the marks that have room. The nodes on the path come first.
+    fn texts(&self, figure: &Figure, cell: &dyn Fn((i64, i64)) -> (usize, usize)) -> Spans {
+        let (mut spans, mut places, path) = (Spans::new(), self.places.clone(), figure.path());
+        places.sort_by_key(|(_, id, _)| {
+            path.is_some_and(|(from, path)| from == *id || path.hops.iter().any(|hop| hop.0 == *id))
+        });
+        for (position, id, tone) in places.into_iter().rev() {
+            let (y, x) = cell(point(position));
+            let name = Span { node: Some(id), tone, ..Span::heading(x, id.to_string()) };
+            put(&mut spans, y, name, 0);
+        }
+        for (position, mark) in figure.marks() {
+            let (x, y) = point(*position);
+            let mut cells = DEPTHS.iter().map(|depth| cell((x * depth / 100, y * depth / 100)));
+            cells.any(|(y, x)| put(&mut spans, y, Span::of(x.saturating_sub(1), mark, 5), 1));
+        }
+        spans
+    }
+}
+
+/// Spans by line and column.
+type Spans = BTreeMap<(usize, usize), Span>;
+
+/// Adds `span` to line `y`, if that leaves `gap` columns to all others.
+fn put(spans: &mut Spans, y: usize, span: Span, gap: usize) -> bool {
+    let mut line = spans.range((y, 0)..(y + 1, 0)).map(|(_, other)| other);
+    line.all(|other| other.end() + gap <= span.x || span.end() + gap <= other.x)
+        && spans.insert((y, span.x), span).is_none()
 }
 
 fn arrow(right: i64, down: i64, is_ascii: bool) -> char {

@@ -12,7 +12,7 @@ mod table;
 use std::rc::Rc;
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::figure::{Cell, Sketch, Tone};
+use orrery_sim::figure::{Cell, Path, Sketch, Tone};
 use orrery_sim::{Node, NodeId, Value, World};
 
 use crate::run::panics;
@@ -127,19 +127,30 @@ impl Figure {
         CROWDED < self.nodes.len() || self.nodes.iter().any(|node| node.sketch.dot.is_some())
     }
 
+    /// The marks that nodes which are up have on the ring.
+    pub fn marks(&self) -> impl Iterator<Item = &(u32, Cell)> {
+        self.nodes.iter().filter(|node| !node.is_down).flat_map(|node| &node.sketch.marks)
+    }
+
+    /// The path that the ring shows, and the node at which it begins.
+    pub fn path(&self) -> Option<(NodeId, &Path)> {
+        let up = self.nodes.iter().filter(|node| !node.is_down);
+        let paths = up.filter_map(|node| Some((node.id, node.sketch.path.as_ref()?)));
+        paths.max_by_key(|(_, path)| path.rank)
+    }
+
     /// The whole figure. Its ring or graph and its chart are left out if there is no room for them.
     pub fn grid(&self, layout: &Layout<'_>) -> Grid {
         let mut grid = self.nodes_grid(layout);
         let spare = |grid: &Grid| layout.width.saturating_sub(grid.width() + GAP);
         let reserved = self.chart_width(layout);
         if let Some(circle) = circle::Circle::of(self) {
-            let beside = circle.grid(spare(&grid).saturating_sub(reserved), layout.height, layout);
+            let drawn = |width, height| circle.grid(self, &Layout { width, height, ..*layout });
+            let beside = drawn(spare(&grid).saturating_sub(reserved), layout.height);
             let free = layout.height.saturating_sub(grid.height() + 1);
             match beside {
                 Some(circle) => grid.put_beside(GAP, circle),
-                None => {
-                    grid.put_below(1, circle.grid(grid.width(), free, layout).unwrap_or_default());
-                }
+                None => grid.put_below(1, drawn(grid.width(), free).unwrap_or_default()),
             }
         }
         if let Some(chart) = layout.chart.filter(|_| chart::NARROWEST <= spare(&grid)) {

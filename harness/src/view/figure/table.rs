@@ -229,19 +229,28 @@ impl Table<'_> {
         grid
     }
 
+    /// The words that the nodes have for their stages, or else those of a log for the stages in use.
+    fn stages(&self) -> Vec<(Stage, &'static str)> {
+        let declared = distinct(self.rows.iter().flat_map(|node| &node.sketch.legend).copied());
+        let strips = self.rows.iter().flat_map(|node| &node.sketch.strips);
+        let stages = strips.flat_map(|strip| strip.slots.iter().flatten()).map(|slot| slot.stage);
+        let mut stages = distinct([Stage::Accepted].into_iter().chain(stages));
+        if !declared.is_empty() || stages.len() == 1 {
+            return declared;
+        }
+        stages.sort_unstable();
+        stages.into_iter().map(|stage| (stage, border(stage).2)).collect()
+    }
+
     /// Says how many nodes have no room, and explains the borders of boxes.
     fn legend(&self, nodes: usize) -> Grid {
         let mut grid = Grid::default();
         if self.rows.len() < nodes {
             grid.put(0, Span::new(0, Tone::Faint, format!("{} of {nodes} nodes", self.rows.len())));
         }
-        let strips = self.rows.iter().flat_map(|node| &node.sketch.strips);
-        let stages = strips.flat_map(|strip| strip.slots.iter().flatten()).map(|slot| slot.stage);
-        let mut stages = distinct([Stage::Accepted].into_iter().chain(stages));
-        stages.sort_unstable();
-        for stage in stages.iter().filter(|_| 1 < stages.len()) {
+        for (stage, words) in &self.stages() {
             let x = grid.width() + 2 * GAP;
-            let words = Span::new(x + 4, Tone::Faint, border(*stage).2);
+            let words = Span::new(x + 4, Tone::Faint, clipped(words, CELL));
             if words.end() <= self.layout.width {
                 grid.put(0, boxed(x, &Slot::new(' ', Tone::Faint, *stage), 1));
                 grid.put(0, words);

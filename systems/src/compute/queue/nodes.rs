@@ -156,7 +156,9 @@ impl Node for Member {
 
     fn sketch(&self) -> Option<Sketch> {
         let tokens = |jobs: usize, slot: &dyn Fn(usize) -> Option<Slot>| {
-            Sketch::new().strip("token of job", 0..jobs as u64, |job| slot(job as usize))
+            Sketch::new()
+                .strip("token of job", 0..jobs as u64, |job| slot(job as usize))
+                .legend(&[(Stage::Accepted, "leased, or x for parked"), (Stage::Applied, "done")])
         };
         Some(match self {
             Self::Queue(queue) => tokens(queue.jobs.len(), &|job| queue.jobs[job].slot())

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_protocols::figure::{self, Facts, stage};
 use orrery_protocols::kv::{Command, Operation, Reply, Request, Store};
-use orrery_sim::figure::{Cell, Combine, Slot, Tone};
+use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
 use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sketch, Start};
 
 use crate::store::bugs::Y42;
@@ -106,6 +106,7 @@ impl Node for Member {
                 let term = self.group.entry(index as usize)?.term;
                 Some(Slot::new(term, Tone::Series(term), stage(index, commit as u64, 0)))
             })
+            .legend(&[(Stage::Accepted, "written"), (Stage::Committed, "majority-committed")])
             .curve("replication lag", Combine::Spread, log.len());
         Some(sketch)
     }
