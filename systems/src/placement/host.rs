@@ -5,10 +5,12 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use orrery_sim::figure::{Combine, Tone};
+use orrery_protocols::figure::author;
+use orrery_sim::figure::{Combine, MOST, Tone};
 use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, Sketch, Start};
 
-use super::{CONTROLLER, Parameters, Placement, scheme::owners};
+use super::scheme::{Scheme, owners, ring};
+use super::{CONTROLLER, Parameters, Placement};
 
 orrery_protocols::easy_bugs! {
     Y84: "a server deletes keys when it sends them to their new server, before they are stored there",
@@ -60,6 +62,8 @@ pub enum Note {
 pub struct Host {
     #[serde(skip)]
     parameters: Parameters,
+    #[serde(skip)]
+    nodes: u32,
     /// The highest epoch in its journal.
     pub(super) epoch: u32,
     pub(super) keys: BTreeSet<u32>,
@@ -75,7 +79,8 @@ impl Node for Host {
 
     fn on_start(start: Start<'_, Placement>, ctx: &mut Ctx<'_>) -> Self {
         let keys = (0..if start.id == CONTROLLER { start.config.keys } else { 0 }).collect();
-        let mut host = Self { parameters: *start.config, keys, ..Self::default() };
+        let mut host =
+            Self { parameters: *start.config, nodes: ctx.node_count(), keys, ..Self::default() };
         start.journal.records().for_each(|record| host.apply(record));
         if start.id == CONTROLLER {
             host.begin(host.epoch.max(1), ctx);
@@ -135,7 +140,23 @@ impl Node for Host {
         let bar = "#".repeat((self.keys.len() * 90).div_ceil(self.parameters.keys as usize));
         let sketch = Sketch::new().column("keys", self.keys.len()).column("new", self.received[1]);
         let sketch = sketch.curve("most keys", Combine::Highest, self.keys.len());
-        Some(sketch.column("load", Tone::Good.on(format!("{bar:.30}"))))
+        let sketch = sketch.column("load", Tone::Good.on(format!("{bar:30.30}")));
+        let Parameters { scheme, points, .. } = self.parameters;
+        let servers = self.nodes + self.epoch.max(1) - 3;
+        let has_ring = matches!(scheme, Scheme::Ring | Scheme::Bounded);
+        Some(match self.salt {
+            Some(salt) if has_ring && (servers * points) as usize <= MOST => {
+                let name = |node| author(node).on(node);
+                let ring = ring(&self.parameters, salt, servers).into_iter();
+                sketch.marks(1 << 64, ring.map(|(at, server)| (at, name(NodeId(server + 2)))))
+            }
+            None if scheme == Scheme::Bounded => {
+                let room = self.parameters.capacity(servers).saturating_sub(self.keys.len() as u64);
+                sketch
+                    .column("room", if room == 0 { Tone::Warning.on("full") } else { room.into() })
+            }
+            _ => sketch,
+        })
     }
 
     fn label(data: Labelled<'_, Placement>) -> Option<String> {

@@ -15,7 +15,19 @@ pub(super) fn of(scheme: Scheme) -> Vec<Box<dyn Monitor<Host>>> {
     if matches!(scheme, Scheme::Ring | Scheme::Rendezvous) {
         all.push(Invariant::always("Minimal Movement", source, minimal_movement));
     }
+    if scheme == Scheme::Bounded {
+        all.push(Invariant::always("Bounded Load", "Mirrokni et al. 2018", bounded_load));
+    }
     all
+}
+
+/// When an epoch ends, no server has more keys than its capacity.
+fn bounded_load((): &mut (), step: &Step<Placement>, world: World<'_>) -> Facts {
+    let [Note::Balanced { epoch }, ..] = step.notes[..] else { return vec![] };
+    let most = world.config(CONTROLLER).capacity(world.node_count() + epoch - 3);
+    let over = world.up().filter(|(_, host)| most < host.keys.len() as u64);
+    over.map(|(id, host)| (id, format!("has {} keys, but is full at {most}", host.keys.len())))
+        .collect()
 }
 
 /// A node deletes keys only when their new server has them in its journal.

@@ -81,7 +81,10 @@ impl Registration for Placement {
     const BUGS: &'static [Bug] = &[host::Y84, host::Y85, host::Y86];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        decimal("spread", "standard deviation of the servers' shares, divided by their mean"),
+        decimal(
+            "spread",
+            "standard deviation of the servers' numbers of keys, divided by their mean",
+        ),
         decimal("variance", "the square of the spread"),
         decimal("peak", "keys of the fullest server, divided by the mean"),
         decimal("moved", "share of the keys that move when a server joins"),
@@ -112,18 +115,14 @@ impl Registration for Placement {
 /// The statistics, from the keys that the servers received in each epoch. `None` until both epochs have ended.
 fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
     let parameters = world.config(CONTROLLER);
-    let controller = world
+    world
         .node(CONTROLLER)
         .filter(|controller| controller.epoch == 2 && controller.open.is_empty())?;
     let hosts = NodeId::all(world.node_count()).skip(1).map(|id| Some(world.node(id)?.received));
     let received: Vec<[u64; 2]> = hosts.collect::<Option<_>>()?;
     let (servers, keys) = (world.node_count() - 2, parameters.keys.into());
-    let mut shares: Vec<u64> =
-        received.iter().take(servers as usize).map(|counts| counts[0]).collect();
+    let shares: Vec<u64> = received.iter().take(servers as usize).map(|counts| counts[0]).collect();
     let peak = ratio(shares.iter().max()? * u64::from(servers), keys);
-    if parameters.scheme == Scheme::Ring {
-        shares = scheme::arcs(&scheme::ring(parameters, controller.salt?, servers), servers);
-    }
     let sum = |power| shares.iter().map(|share| u128::from(*share).pow(power)).sum::<u128>();
     let (square, scale) = (sum(1).pow(2), u128::from(BILLION));
     let variance = ((u128::from(servers) * sum(2) - square) * scale).checked_div(square)?;

@@ -68,14 +68,3 @@ pub(super) fn owners(parameters: &Parameters, salt: u64, servers: u32) -> Vec<No
     };
     keys.filter_map(place).collect()
 }
-
-/// The length of the arcs that each server owns, on a ring of 2^32 positions.
-pub(super) fn arcs(ring: &[(u64, u32)], servers: u32) -> Vec<u64> {
-    let (mut arcs, mut last) = (vec![0; servers as usize], 0);
-    for (point, server) in ring {
-        arcs[*server as usize] += (point >> 32) - std::mem::replace(&mut last, point >> 32);
-    }
-    // The first arc wraps around.
-    arcs[ring[0].1 as usize] += (1 << 32) - last;
-    arcs
-}
