@@ -58,6 +58,7 @@ const REVISIONS: &[Change] = &[
         &["multi-paxos"],
         "a leader that learns of decisions from another process goes on proposing",
     ),
+    of(&["dht"], "nodes store values, and do not repeat their look-ups after a late restart"),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.

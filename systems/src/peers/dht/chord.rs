@@ -8,13 +8,15 @@
 
 use serde::Serialize;
 
-use orrery_protocols::figure::listed;
+use orrery_protocols::figure::{author, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
-use orrery_sim::{NodeId, Sketch};
+use orrery_sim::{LocalTime, NodeId, Sketch};
 
 use super::calls::Calls;
 use super::directory::Contact;
-use super::peer::{Message, Note, Rules};
+use super::lookup::{Aim, Results, Rules};
+use super::peer::{Message, Note};
+use super::store::Store;
 use super::{Ctx, Parameters};
 
 orrery_protocols::easy_bugs! {
@@ -45,6 +47,13 @@ pub(super) struct Chord {
     refreshed: usize,
     calls: Calls<Purpose>,
     mask: u64,
+    #[serde(skip)]
+    replicas: usize,
+    #[serde(skip)]
+    results: Results,
+    /// For the figure: the time of the last step of a look-up, that look-up, and the owner if it has ended.
+    #[serde(skip)]
+    shown: Option<(LocalTime, Lookup, Option<NodeId>)>,
 }
 
 #[derive(Clone, Serialize)]
@@ -57,18 +66,48 @@ enum Purpose {
 }
 
 /// Look-ups are iterative: the node that began one asks each node on the path, except those that did not answer.
-#[derive(Clone, Default, Serialize)]
+#[derive(Clone, Serialize)]
 struct Lookup {
+    aim: Aim,
+    began: LocalTime,
     key: u64,
     /// The finger that the result is for.
     finger: Option<usize>,
     hops: u32,
+    /// The nodes that it has asked since one last failed to answer.
+    path: Vec<NodeId>,
     avoid: Vec<NodeId>,
 }
 
+impl Lookup {
+    fn new(key: u64, aim: Aim, ctx: &Ctx<'_>) -> Self {
+        Self { aim, began: ctx.now(), key, finger: None, hops: 0, path: vec![], avoid: vec![] }
+    }
+}
+
 impl Rules for Chord {
-    fn look_up(&mut self, key: u64, ctx: &mut Ctx<'_>) {
-        self.begin(Lookup { key, ..Lookup::default() }, ctx);
+    fn id(&self) -> u64 {
+        self.me.id
+    }
+
+    fn results(&mut self) -> Results {
+        std::mem::take(&mut self.results)
+    }
+
+    fn distance(&self, key: u64, id: u64) -> u64 {
+        id.wrapping_sub(key) & self.mask
+    }
+
+    fn neighbours(&self) -> Vec<NodeId> {
+        vec![self.successors[0].node]
+    }
+
+    fn is_due(&self, key: u64, newcomer: Contact) -> bool {
+        self.distance(key, newcomer.id) < self.distance(key, self.me.id)
+    }
+
+    fn look_up(&mut self, key: u64, aim: Aim, ctx: &mut Ctx<'_>) {
+        self.begin(Lookup::new(key, aim, ctx), ctx);
     }
 
     fn maintain(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
@@ -82,18 +121,18 @@ impl Rules for Chord {
         } else if self.calls.open.is_empty() {
             // The node joins by a look-up of itself. The ring may still list it from before a crash.
             let (key, avoid) = (self.me.id, vec![self.me.node]);
-            self.ask(entry, Lookup { key, avoid, ..Lookup::default() }, ctx);
+            self.ask(entry, Lookup { avoid, ..Lookup::new(key, Aim::Tables, ctx) }, ctx);
         }
     }
 
     fn receive(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         match message {
-            Message::Hop { call, next, is_owner, skipped } => {
+            Message::Hop { call, next, is_owner, replicas, skipped } => {
                 let Some(Purpose::Lookup(lookup)) = self.calls.answered(call, ctx) else { return };
                 if self.successors.is_empty() {
                     self.skipped = skipped;
                 }
-                self.follow(lookup, (next, is_owner), ctx);
+                self.follow(lookup, (next, is_owner), &replicas, ctx);
             }
             Message::Links { call, before, after, skipped } => {
                 let Some(Purpose::Stabilise(asked)) = self.calls.answered(call, ctx) else {
@@ -120,7 +159,8 @@ impl Rules for Chord {
                 let passed = self.gap(key).saturating_add(1)..self.gap(next.id);
                 let skipped =
                     self.known().filter(|contact| passed.contains(&self.gap(contact.id))).collect();
-                ctx.send(from, Message::Hop { call, next, is_owner, skipped });
+                let replicas = self.replicas((next, is_owner), &avoid);
+                ctx.send(from, Message::Hop { call, next, is_owner, replicas, skipped });
             }
             Message::Stabilise { call } => {
                 let (before, after) = (self.predecessor, self.successors.clone());
@@ -143,6 +183,7 @@ impl Rules for Chord {
         match (call.purpose, self.successors.as_slice()) {
             (Purpose::Lookup(mut lookup), [_, ..]) => {
                 lookup.avoid.push(call.to);
+                lookup.path.clear();
                 self.begin(lookup, ctx);
             }
             (Purpose::Stabilise(dead), &[first, second, ..]) if dead == first => {
@@ -183,10 +224,13 @@ impl Chord {
             refreshed: 0,
             calls,
             mask,
+            replicas: parameters.replicas(),
+            results: vec![],
+            shown: None,
         }
     }
 
-    pub(super) fn sketch(&self) -> Sketch {
+    pub(super) fn sketch(&self, store: &Store) -> Sketch {
         let mut fingers: Vec<_> = self.fingers.iter().flatten().map(|finger| finger.node).collect();
         fingers.dedup();
         let before = Some(self.predecessor.node).filter(|node| *node != self.me.node);
@@ -195,7 +239,37 @@ impl Chord {
         let after = listed(Tone::Plain, self.successors.iter().map(|contact| contact.node));
         let sketch =
             sketch.column("successors", after).column("fingers", listed(Tone::Plain, fingers));
-        sketch.on_ring(self.me.id, u128::from(self.mask) + 1)
+        let is_first_owner =
+            |key: &&u64| before.is_none() || self.gap(self.predecessor.id) < self.gap(**key);
+        let own = store.values.keys().filter(is_first_owner).count();
+        let keys = Cell::or_dash(
+            (!store.values.is_empty()).then(|| format!("{own}+{}", store.values.len() - own)),
+        );
+        let marks = store
+            .values
+            .keys()
+            .filter(is_first_owner)
+            .map(|key| (*key, author(self.me.node).on(key)));
+        let size = u128::from(self.mask) + 1;
+        self.sketch_path(sketch.column("keys", keys).on_ring(self.me.id, size).marks(size, marks))
+    }
+
+    fn sketch_path(&self, sketch: Sketch) -> Sketch {
+        let Some((time, Lookup { aim, key, path, .. }, owner)) = &self.shown else { return sketch };
+        let nodes: Vec<_> =
+            [&self.me.node].into_iter().chain(path).map(NodeId::to_string).collect();
+        let end = owner.map_or(String::new(), |owner| format!(", at {owner}"));
+        let caption = format!("{} {key}: {}{end}", aim.word().unwrap_or(""), nodes.join(">"));
+        let hops =
+            path.iter().zip(1..).map(|(node, hop)| (*node, Tone::Warning.on(format!("hop {hop}"))));
+        let hops = hops.chain(owner.map(|owner| (owner, Tone::Good.on(""))));
+        sketch.path(time.as_nanos().unsigned_abs(), caption, hops.collect())
+    }
+
+    /// If `next` owns a key, the successors behind it that store its value too.
+    fn replicas(&self, (next, is_owner): (Contact, bool), avoid: &[NodeId]) -> Vec<Contact> {
+        let is_replica = |it: &Contact| is_owner && *it != next && !avoid.contains(&it.node);
+        self.successors.iter().copied().filter(is_replica).take(self.replicas - 1).collect()
     }
 
     /// Its successors, and the nodes that they skip.
@@ -221,18 +295,34 @@ impl Chord {
 
     fn begin(&mut self, lookup: Lookup, ctx: &mut Ctx<'_>) {
         let hop = self.route(lookup.key, &lookup.avoid, ctx);
-        self.follow(lookup, hop, ctx);
+        let replicas = self.replicas(hop, &lookup.avoid);
+        self.follow(lookup, hop, &replicas, ctx);
     }
 
-    fn follow(&mut self, lookup: Lookup, (next, is_owner): (Contact, bool), ctx: &mut Ctx<'_>) {
-        let (Lookup { key, hops, .. }, is_joining) = (&lookup, self.successors.is_empty());
+    fn follow(
+        &mut self,
+        mut lookup: Lookup,
+        (next, is_owner): (Contact, bool),
+        replicas: &[Contact],
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Lookup { aim, key, hops, began, .. } = lookup;
+        let (is_joining, took) = (self.successors.is_empty(), ctx.now().since(began));
+        if aim.word().is_some() {
+            lookup.path.extend((!is_owner).then_some(next.node));
+            self.shown = Some((ctx.now(), lookup.clone(), is_owner.then_some(next.node)));
+        }
         match lookup.finger {
             _ if !is_owner => self.ask(next.node, lookup, ctx),
             _ if is_joining && ctx.bug(&C10) => self.adopt(next, &[], vec![], ctx),
             // The node is a member only when it has its successor's list, so that it survives the loss of that successor.
             _ if is_joining => self.stabilise(next, ctx),
             Some(bit) => self.fingers[bit] = Some(next),
-            None => ctx.note(Note::Found { key: *key, owners: vec![next.node], hops: *hops }),
+            None if aim == Aim::Tables => {}
+            None if aim == Aim::Find => {
+                ctx.note(Note::Found { key, owners: vec![next.node], hops, took })
+            }
+            None => self.results.push((aim, key, [&[next], replicas].concat())),
         }
     }
 
@@ -307,7 +397,8 @@ impl Chord {
         self.refreshed = near.max((self.refreshed + 1) % bits);
         if self.refreshed < bits {
             let key = self.me.id.wrapping_add(1 << self.refreshed) & self.mask;
-            self.begin(Lookup { key, finger: Some(self.refreshed), ..Lookup::default() }, ctx);
+            let finger = Some(self.refreshed);
+            self.begin(Lookup { finger, ..Lookup::new(key, Aim::Tables, ctx) }, ctx);
         }
     }
 }

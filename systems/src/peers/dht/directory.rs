@@ -9,6 +9,7 @@ use orrery_sim::NodeId;
 
 use super::chord::SUCCESSORS;
 use super::{Ctx, Parameters};
+use crate::peers::sample;
 use crate::placement::hash;
 
 /// The node that keeps the directory.
@@ -61,12 +62,7 @@ impl Directory {
         for bit in (0..self.bits).rev() {
             let far;
             (near, far) = halves(near, id, bit);
-            // Floyd's sampling needs one draw for each element of the sample.
-            let start = contacts.len();
-            for last in far.len().saturating_sub(size as usize)..far.len() {
-                let drawn = far[ctx.below(last as u64 + 1) as usize];
-                contacts.push(if contacts[start..].contains(&drawn) { far[last] } else { drawn });
-            }
+            contacts.extend(sample(far.len(), size, ctx).into_iter().map(|place| far[place]));
         }
         contacts
     }

@@ -1,5 +1,6 @@
 //! The invariants. A look-up is checked in logarithmic time, and the whole ring only after a fault or a new successor.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::Serialize;
@@ -13,15 +14,15 @@ use super::calls::ATTEMPTS;
 use super::chord::Chord;
 use super::directory::{Contact, Directory, KEEPER, halves};
 use super::peer::{Note, Peer, Timer};
-use super::{Algorithm, Dht};
+use super::{Algorithm, Dht, Parameters};
 
 /// The rounds of repair after which tables must be correct again.
 const ROUNDS: u64 = 10;
 
 type World<'a> = WorldRef<'a, Peer>;
 
-pub(super) fn of(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Peer>>> {
-    match algorithm {
+pub(super) fn of(parameters: &Parameters) -> Vec<Box<dyn Monitor<Peer>>> {
+    let mut all = match parameters.algorithm {
         Algorithm::Chord => vec![
             Invariant::always("One Ordered Ring", "Zave 2017", one_ordered_ring),
             Invariant::always("Correct Owner", "Stoica et al. 2001", correct_answer),
@@ -31,7 +32,18 @@ pub(super) fn of(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Peer>>> {
             Invariant::always("Closest Nodes", "Maymounkov and Mazières 2002", correct_answer),
             Invariant::always("Live Contacts Stay", "Maymounkov and Mazières 2002", contacts_stay),
         ],
+    };
+    if 0 < parameters.values {
+        let source = "Stoica et al. 2001";
+        all.push(Invariant::always("Copied Before Deleted", source, copied_before_deleted));
+        all.push(Invariant::with_end(
+            "Values At Their Owners",
+            source,
+            Values::after,
+            Values::at_end,
+        ));
     }
+    all
 }
 
 /// The true identifiers, and the time of the last fault, join or wrong suspicion.
@@ -46,7 +58,7 @@ impl Churn {
         }
         let is_churn = |note: &Note| match note {
             Note::Suspected { peer } => is_member(world, *peer),
-            _ => *note == Note::Joined,
+            _ => matches!(note, Note::Joined | Note::Left),
         };
         let is_change = match step.event {
             Event::Deed(_) => true,
@@ -76,26 +88,125 @@ fn is_member(world: World<'_>, node: NodeId) -> bool {
 fn correct_answer(churn: &mut Churn, step: &Step<Dht>, world: World<'_>) -> Facts {
     churn.watch(step, world);
     let Some(Note::Found { key, owners, .. }) = step.notes.last() else { return vec![] };
-    let Some((Directory { all, bits, .. }, id)) = churn.settled(world).zip(step.handled_by) else {
-        return vec![];
-    };
-    let mut truth = vec![];
-    if world.config(id).algorithm == Algorithm::Chord {
-        let (before, after) = all.split_at(all.partition_point(|contact| contact.id < *key));
-        let mut clockwise = after.iter().chain(before).map(|contact| contact.node);
-        truth.extend(clockwise.find(|node| is_member(world, *node)));
-    } else {
-        closest(all, *key, *bits, world, &mut truth);
-    }
-    let is_cut = || {
-        !world.closed_pairs().is_empty()
-            || !world.clogged_pairs().is_empty()
-            || 0 < world.kept_back()
-    };
-    if *owners == truth || is_cut() || world.up().any(|(node, _)| world.is_paused(node)) {
+    let Some((directory, id)) = churn.settled(world).zip(step.handled_by) else { return vec![] };
+    let Parameters { algorithm, bucket, .. } = *world.config(id);
+    let count = if algorithm == Algorithm::Chord { 1 } else { bucket as usize };
+    let truth = true_owners(directory, *key, count, world);
+    if *owners == truth || is_cut(world) {
         return vec![];
     }
     vec![(id, format!("found {} for the key {key}, which belongs to {}", few(owners), few(truth)))]
+}
+
+fn is_cut(world: World<'_>) -> bool {
+    !world.closed_pairs().is_empty()
+        || !world.clogged_pairs().is_empty()
+        || 0 < world.kept_back()
+        || world.up().any(|(node, _)| world.is_paused(node))
+}
+
+fn true_owners(directory: &Directory, key: u64, count: usize, world: World<'_>) -> Vec<NodeId> {
+    let (Directory { all, bits, .. }, mut truth) = (directory, vec![]);
+    if world.config(KEEPER).algorithm == Algorithm::Chord {
+        let (before, after) = all.split_at(all.partition_point(|contact| contact.id < key));
+        let clockwise = after.iter().chain(before).map(|contact| contact.node);
+        return clockwise.filter(|node| is_member(world, *node)).take(count).collect();
+    }
+    closest(all, key, *bits, world, &mut truth);
+    truth.truncate(count);
+    truth
+}
+
+/// For each key, the nodes that have stored it and have not deleted it. They may have crashed since.
+type Keepers = BTreeMap<u64, BTreeSet<NodeId>>;
+
+/// A deletion leaves `replicas` copies. So a value is lost only if as many nodes crash or leave with it.
+fn copied_before_deleted(keepers: &mut Keepers, step: &Step<Dht>, world: World<'_>) -> Facts {
+    let Some(id) = step.handled_by else { return vec![] };
+    for note in &step.notes {
+        if let Note::Stored { key } = *note {
+            keepers.entry(key).or_default().insert(id);
+        } else if let Note::Deleted { key } = *note {
+            let (left, needed) = (keepers.entry(key).or_default(), world.config(id).replicas());
+            left.remove(&id);
+            if left.len() < needed {
+                return vec![(
+                    id,
+                    format!(
+                        "deleted the key {key}, which leaves {} of {needed} copies",
+                        left.len()
+                    ),
+                )];
+            }
+        }
+    }
+    vec![]
+}
+
+#[derive(Clone, Default, Serialize)]
+struct Values {
+    churn: Churn,
+    /// The keys whose puts have ended.
+    put: BTreeSet<u64>,
+    /// The open gets that began after their put, in a settled network.
+    binding: BTreeSet<u32>,
+}
+
+impl Values {
+    /// A get never returns a wrong value. In a settled network, it finds a value of which any node has a copy.
+    fn after(&mut self, step: &Step<Dht>, world: World<'_>) -> Facts {
+        self.churn.watch(step, world);
+        let Some(id) = step.handled_by else { return vec![] };
+        for note in &step.notes {
+            let is_settled = self.churn.settled(world).is_some();
+            match *note {
+                Note::Put { key, .. } => _ = self.put.insert(key),
+                Note::Asked { get, key } if is_settled && self.put.contains(&key) => {
+                    _ = self.binding.insert(get)
+                }
+                Note::Got { key, value, .. }
+                    if world.config(id).key(value, world.node_count()) != key =>
+                {
+                    return vec![(id, format!("got v{value}, which is not the value of {key}"))];
+                }
+                Note::Got { get, .. } => _ = self.binding.remove(&get),
+                Note::Missed { get, key }
+                    if self.binding.remove(&get) && is_settled && !is_cut(world) =>
+                {
+                    let holders =
+                        world.up().filter(|(_, peer)| peer.store.values.contains_key(&key));
+                    return holders
+                        .map(|(node, _)| {
+                            (node, format!("has the key {key}, which {id} did not find"))
+                        })
+                        .collect();
+                }
+                _ => {}
+            }
+        }
+        vec![]
+    }
+
+    /// At the end of a settled run, each value that survives is at all its owners, and nowhere else.
+    fn at_end(&self, world: World<'_>) -> Facts {
+        let Some(directory) = self.churn.settled(world).filter(|_| !is_cut(world)) else {
+            return vec![];
+        };
+        let mut holders = BTreeMap::<u64, Vec<NodeId>>::new();
+        for (id, peer) in world.up() {
+            for key in peer.store.values.keys().filter(|key| self.put.contains(key)) {
+                holders.entry(*key).or_default().push(id);
+            }
+        }
+        let misplaced = |(key, holders): (u64, Vec<NodeId>)| {
+            let owners = true_owners(directory, key, world.config(KEEPER).replicas(), world);
+            let lacks = owners.iter().find(|it| !holders.contains(it)).map(|it| (*it, "lacks"));
+            let keeps = holders.iter().find(|it| !owners.contains(it)).map(|it| (*it, "keeps"));
+            let (node, verb) = lacks.or(keeps)?;
+            Some((node, format!("{verb} the key {key}, which belongs to {}", few(owners))))
+        };
+        holders.into_iter().filter_map(misplaced).collect()
+    }
 }
 
 /// Appends the members among `contacts`, the closest to `key` first, until there are k. They differ in the last `bits`.
@@ -128,7 +239,7 @@ fn members(world: World<'_>) -> Vec<&Chord> {
 /// A skipped node counts as a successor, because it is asked in every round once the nodes before it are silent.
 fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
     let is_changed = matches!(step.event, Event::Deed(_))
-        || step.notes.iter().any(|note| matches!(note, Note::Successor { .. }));
+        || step.notes.iter().any(|note| matches!(note, Note::Successor { .. } | Note::Left));
     if !is_changed || world.up().any(|(_, peer)| !peer.joins && !peer.is_member()) {
         return vec![];
     }

@@ -1,17 +1,21 @@
 //! Kademlia: the distance of two identifiers is their exclusive or, and a key belongs to the k closest nodes.
 //!
 //! **Source:** P. Maymounkov and D. Mazières, *Kademlia: A Peer-to-peer Information System Based on the XOR Metric*, 2002. A
-//! look-up asks one node at a time (alpha = 1).
+//! look-up asks up to `alpha` of the k closest nodes at a time. A get does not end early at a node with the value, and caches nothing.
+
+use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_protocols::figure::listed;
+use orrery_protocols::figure::{few, listed};
 use orrery_sim::figure::{Combine, Tone};
-use orrery_sim::{NodeId, Sketch};
+use orrery_sim::{LocalTime, NodeId, Sketch};
 
 use super::calls::Calls;
 use super::directory::Contact;
-use super::peer::{Message, Note, Rules};
+use super::lookup::{Aim, Results, Rules};
+use super::peer::{Message, Note};
+use super::store::Store;
 use super::{Ctx, Parameters};
 
 orrery_protocols::easy_bugs! {
@@ -30,11 +34,19 @@ pub(super) struct Kademlia {
     calls: Calls<Purpose>,
     bits: u32,
     k: usize,
+    alpha: usize,
+    /// The open look-ups by their numbers.
+    lookups: BTreeMap<u64, Lookup>,
+    begun: u64,
+    #[serde(skip)]
+    replicas: usize,
+    #[serde(skip)]
+    results: Results,
 }
 
 #[derive(Clone, Serialize)]
 enum Purpose {
-    Lookup(Lookup),
+    Lookup(u64),
     /// The newcomer, if there is one, replaces the contact if that is dead.
     Ping(Option<Contact>),
 }
@@ -42,15 +54,40 @@ enum Purpose {
 #[derive(Clone, Serialize)]
 struct Lookup {
     key: u64,
-    is_workload: bool,
+    aim: Aim,
+    began: LocalTime,
     /// The nodes that it has heard of, the closest first, each with the length of the chain of referrals to it.
     shortlist: Vec<(Contact, u32)>,
+    /// The nodes whose calls have ended.
     asked: Vec<NodeId>,
+    awaited: Vec<NodeId>,
 }
 
 impl Rules for Kademlia {
-    fn look_up(&mut self, key: u64, ctx: &mut Ctx<'_>) {
-        self.begin(key, true, ctx);
+    fn id(&self) -> u64 {
+        self.me.id
+    }
+
+    fn results(&mut self) -> Results {
+        std::mem::take(&mut self.results)
+    }
+
+    fn distance(&self, key: u64, id: u64) -> u64 {
+        key ^ id
+    }
+
+    fn neighbours(&self) -> Vec<NodeId> {
+        self.contacts.iter().map(|known| known.node).collect()
+    }
+
+    fn is_due(&self, key: u64, newcomer: Contact) -> bool {
+        let known = self.contacts.iter().chain([&self.me]);
+        known.filter(|known| known.id ^ key < newcomer.id ^ key).count() < self.replicas
+    }
+
+    fn look_up(&mut self, key: u64, aim: Aim, ctx: &mut Ctx<'_>) {
+        let number = self.open(key, aim, vec![(self.me, 0)], ctx);
+        self.advance(number, self.me.node, &self.contacts.clone(), ctx);
     }
 
     /// Pings all contacts, and refreshes the buckets. The calls to `entry` reunite the sides of a healed partition.
@@ -64,13 +101,13 @@ impl Rules for Kademlia {
         let Some(near) = self.contacts.iter().map(|known| self.bucket_of(known)).min() else {
             return;
         };
-        self.begin(self.me.id, false, ctx);
+        self.look_up(self.me.id, Aim::Tables, ctx);
         if self.has_joined {
             self.rejoin(entry, ctx);
         }
         for number in near + 1..self.bits {
             if self.bucket(number).count() < self.k {
-                self.begin(self.me.id ^ (1 << number | ctx.below(1 << number)), false, ctx);
+                self.look_up(self.me.id ^ (1 << number | ctx.below(1 << number)), Aim::Tables, ctx);
             }
         }
     }
@@ -86,7 +123,7 @@ impl Rules for Kademlia {
             Message::Pong { call, id } => {
                 self.insert(sender(id));
                 if self.calls.answered(call, ctx).is_some() && !self.has_joined {
-                    self.begin(self.me.id, false, ctx);
+                    self.look_up(self.me.id, Aim::Tables, ctx);
                 }
             }
             Message::FindNode { call, id, key } => {
@@ -110,9 +147,10 @@ impl Rules for Kademlia {
         let Some(call) = self.calls.expired(call, ctx) else { return };
         self.evict(call.to, ctx);
         match call.purpose {
-            Purpose::Lookup(mut lookup) => {
+            Purpose::Lookup(number) => {
+                let Some(lookup) = self.lookups.get_mut(&number) else { return };
                 lookup.shortlist.retain(|(known, _)| known.node != call.to);
-                self.advance(lookup, call.to, &[], ctx);
+                self.advance(number, call.to, &[], ctx);
             }
             Purpose::Ping(newcomer) => _ = newcomer.map(|newcomer| self.insert(newcomer)),
         }
@@ -136,18 +174,30 @@ impl Kademlia {
             calls,
             bits,
             k,
+            alpha: parameters.alpha as usize,
+            lookups: BTreeMap::new(),
+            begun: 0,
+            replicas: parameters.replicas(),
+            results: vec![],
         }
     }
 
-    pub(super) fn sketch(&self) -> Sketch {
+    pub(super) fn sketch(&self, store: &Store) -> Sketch {
         let id = format!("{:01$b}", self.me.id, self.bits as usize);
         let columns = ["far half", "quarter", "eighth", "nearer"].into_iter().zip(1..);
         let sketch = Sketch::new().curve("contacts", Combine::Sum, self.contacts.len());
-        columns.fold(sketch.column("id", format!("{id:.8}")), |sketch, (heading, depth)| {
-            let is_in = |known: &&Contact| (self.bits - self.bucket_of(known)).min(4) == depth;
-            let nodes = self.contacts.iter().filter(is_in).map(|known| known.node);
-            sketch.column(heading, listed(Tone::Plain, nodes))
-        })
+        let shown = self.lookups.values().find_map(|it| Some((it.aim.word()?, &it.awaited)));
+        let asks = shown.map_or(String::new(), |(word, nodes)| format!("{word}: {}", few(nodes)));
+        let values = listed(Tone::Good, store.values.values().map(|value| format!("v{value}")));
+        let sketch = sketch.column("id", format!("{id:.8}")).column("values", values);
+        columns.fold(
+            sketch.column("asks", Tone::Warning.on(format!("{asks:13}"))),
+            |sketch, (heading, depth)| {
+                let is_in = |known: &&Contact| (self.bits - self.bucket_of(known)).min(4) == depth;
+                let nodes = self.contacts.iter().filter(is_in).map(|known| known.node);
+                sketch.column(heading, listed(Tone::Plain, nodes))
+            },
+        )
     }
 
     /// Bucket `i` covers the distances from `2^i` to below `2^(i+1)`.
@@ -205,19 +255,22 @@ impl Kademlia {
     /// Looks up its own identifier from `entry` alone. A look-up from its own contacts never leaves a group of k close
     /// nodes, even if that group lacks a neighbour.
     fn rejoin(&mut self, entry: NodeId, ctx: &mut Ctx<'_>) {
-        let (id, asked) = (self.me.id, vec![self.me.node]);
-        let lookup = Lookup { key: id, is_workload: false, shortlist: vec![], asked };
+        let (id, lookup) = (self.me.id, self.open(self.me.id, Aim::Tables, vec![], ctx));
         let request = |call| Message::FindNode { call, id, key: id };
         self.calls.send(entry, Purpose::Lookup(lookup), request, ctx);
     }
 
-    fn begin(&mut self, key: u64, is_workload: bool, ctx: &mut Ctx<'_>) {
-        let lookup = Lookup { key, is_workload, shortlist: vec![(self.me, 0)], asked: vec![] };
-        self.advance(lookup, self.me.node, &self.contacts.clone(), ctx);
+    fn open(&mut self, key: u64, aim: Aim, shortlist: Vec<(Contact, u32)>, ctx: &Ctx<'_>) -> u64 {
+        let (began, asked, awaited) = (ctx.now(), vec![self.me.node], vec![]);
+        self.begun += 1;
+        self.lookups.insert(self.begun, Lookup { key, aim, began, shortlist, asked, awaited });
+        self.begun
     }
 
-    /// Adds the nodes that `from` named, and asks the closest new one. The look-up ends when the k closest have answered.
-    fn advance(&mut self, mut lookup: Lookup, from: NodeId, named: &[Contact], ctx: &mut Ctx<'_>) {
+    /// Adds the nodes that `from` named, and asks the closest new ones. The look-up ends when the k closest have answered.
+    fn advance(&mut self, number: u64, from: NodeId, named: &[Contact], ctx: &mut Ctx<'_>) {
+        let Some(mut lookup) = self.lookups.remove(&number) else { return };
+        lookup.awaited.retain(|node| *node != from);
         let (key, id, list) = (lookup.key, self.me.id, &mut lookup.shortlist);
         lookup.asked.push(from);
         let hops =
@@ -227,13 +280,24 @@ impl Kademlia {
         list.sort_by_key(|(known, _)| known.id ^ key);
         list.dedup_by_key(|(known, _)| *known);
         let closest = || list.iter().map(|(known, _)| known).take(self.k);
-        let awaited = if ctx.bug(&Y82) { 1 } else { self.k };
-        if let Some(&Contact { node, .. }) = closest().take(awaited).find(is_new) {
-            let request = |call| Message::FindNode { call, id, key };
-            self.calls.send(node, Purpose::Lookup(lookup), request, ctx);
-        } else if lookup.is_workload {
-            let owners = closest().map(|known| known.node).collect();
-            ctx.note(Note::Found { key, owners, hops: list[0].1 });
+        let needed = if ctx.bug(&Y82) { 1 } else { self.k };
+        let missing: Vec<_> =
+            closest().take(needed).filter(is_new).map(|known| known.node).collect();
+        for node in &missing {
+            if lookup.awaited.len() < self.alpha && !lookup.awaited.contains(node) {
+                lookup.awaited.push(*node);
+                let request = |call| Message::FindNode { call, id, key };
+                self.calls.send(*node, Purpose::Lookup(number), request, ctx);
+            }
+        }
+        if !missing.is_empty() {
+            self.lookups.insert(number, lookup);
+        } else if lookup.aim == Aim::Find {
+            let (owners, took) =
+                (closest().map(|known| known.node).collect(), ctx.now().since(lookup.began));
+            ctx.note(Note::Found { key, owners, hops: list[0].1, took });
+        } else if lookup.aim != Aim::Tables {
+            self.results.push((lookup.aim, key, closest().copied().collect()));
         } else if !std::mem::replace(&mut self.has_joined, true) {
             ctx.note(Note::Joined);
         }

@@ -1,12 +1,17 @@
-//! Distributed hash tables: nodes and keys have identifiers, and a look-up finds the node that owns a key. Values are left
-//! out. A node that crashes loses its tables, and joins again with the same identifier.
+//! Distributed hash tables: nodes and keys have identifiers, and a look-up finds the nodes that store a key's value.
+//! A node that crashes or leaves loses its tables and values, and joins again with the same identifier.
+//!
+#![doc = include_str!("details.md")]
 
 mod calls;
 mod chord;
 mod directory;
 mod invariants;
 mod kademlia;
+mod lookup;
 mod peer;
+mod statistics;
+mod store;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -16,7 +21,8 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Context, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
 
-use crate::numbers::{check_range, decimal, ratio};
+use crate::numbers::check_range;
+use crate::prelude::TIMER;
 use peer::{Message, Note, Peer, Timer};
 
 type Ctx<'a> = Context<'a, Dht>;
@@ -54,6 +60,20 @@ pub struct Parameters {
     timeout: Duration,
     /// The size of Kademlia's buckets, k.
     bucket: u32,
+    /// The number of nodes that a Kademlia look-up asks at a time, among the k closest.
+    alpha: u32,
+    /// The number of values that the nodes put at the start. There is at most one for each identifier.
+    values: u32,
+    /// The number of gets of random values. They are spread over `span`, from the first second on.
+    gets: u32,
+    /// The number of nodes that store a value. If absent, it is 3 for Chord and `bucket` for Kademlia.
+    replicas: Option<u32>,
+    /// Whether values move to nodes that join, and are copied again in each period.
+    repair: bool,
+    /// The mean of the exponential time for which a node stays, from the first second on. If absent, no node leaves.
+    session: Option<Duration>,
+    /// How long a node that has left stays away.
+    downtime: Duration,
 }
 
 impl Default for Parameters {
@@ -70,6 +90,13 @@ impl Default for Parameters {
             period,
             timeout,
             bucket,
+            alpha: 1,
+            values: 0,
+            gets: 0,
+            replicas: None,
+            repair: true,
+            session: None,
+            downtime: Duration::from_secs(1),
         }
     }
 }
@@ -80,6 +107,21 @@ impl Parameters {
         let least = nodes.next_power_of_two().ilog2().max(1);
         let usual = if self.algorithm == Algorithm::Chord { (2 * least).max(8) } else { 32 };
         self.bits.unwrap_or(if self.full { least } else { usual })
+    }
+
+    fn replicas(&self) -> usize {
+        let usual = if self.algorithm == Algorithm::Chord { 3 } else { self.bucket };
+        self.replicas.unwrap_or(usual) as usize
+    }
+
+    fn values(&self, nodes: u32) -> u32 {
+        self.values.min(1 << self.bits(nodes).min(31))
+    }
+
+    /// The key of a value, by Fibonacci hashing. The factor is odd, so different values have different keys.
+    fn key(&self, value: u32, nodes: u32) -> u64 {
+        let factor = 0x9E37_79B9_7F4A_7C15_u64 >> (64 - self.bits(nodes)) | 1;
+        factor.wrapping_mul(u64::from(value) + 1) & self.mask(nodes)
     }
 
     /// The highest identifier.
@@ -108,14 +150,14 @@ impl Registration for Dht {
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["outside", "joining", "member"],
         messages: <Message as strum::VariantNames>::VARIANTS,
-        timers: &["Hello", "Lookup", "Maintain", "Call"],
-        notes: &["Found", "Joined", "Suspected", "Successor", "Evicted"],
+        timers: &["Hello", "Lookup", "Maintain", "Call", "Put", "Get", "Leave"],
+        notes: <Note as strum::VariantNames>::VARIANTS,
         ..Vocabulary::EMPTY
     });
     const BUGS: &'static [Bug] =
-        &[chord::C10, kademlia::C11, chord::Y80, chord::Y81, kademlia::Y82];
+        &[chord::C10, kademlia::C11, chord::Y80, chord::Y81, kademlia::Y82, store::Y87];
     const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] = &[decimal("hops", "mean path length of a look-up")];
+    const STATISTICS: &'static [Statistic] = statistics::ALL;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { span, period, timeout, full, .. } = *parameters;
@@ -125,6 +167,17 @@ impl Registration for Dht {
         check_range("lookups", parameters.lookups, 1..=1_000_000)?;
         check_range("joiners", parameters.joiners, 0..=nodes - 1)?;
         check_range("bucket", parameters.bucket, 1..=((1 << 21) / nodes).min(256))?;
+        check_range("alpha", parameters.alpha, 1..=256)?;
+        check_range("values", parameters.values, 0..=100_000)?;
+        check_range("gets", parameters.gets, 0..=1_000_000)?;
+        let (most, limit) = match parameters.algorithm {
+            Algorithm::Chord => (chord::SUCCESSORS, "the length of a successor list"),
+            Algorithm::Kademlia => (parameters.bucket as usize, "which is `bucket`"),
+        };
+        check_range("replicas", parameters.replicas(), 1..=most)
+            .map_err(|why| format!("{why}, {limit}"))?;
+        parameters.session.map_or(Ok(()), |session| check_range("session", session, TIMER))?;
+        check_range("downtime", parameters.downtime, TIMER)?;
         check_durations(&[("span", span), ("period", period), ("timeout", timeout)])?;
         if period.min(timeout) < Duration::from_millis(1) {
             return Err("`period` or `timeout` is too short: write at least `1ms`".into());
@@ -139,16 +192,11 @@ impl Registration for Dht {
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
-        invariants::of(parameters.algorithm)
+        invariants::of(parameters)
     }
 
-    fn statistics(_: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        let add = |(sum, count), entry: &NoteEntry<Self>| match entry.note {
-            Note::Found { hops, .. } => (sum + u64::from(hops), count + 1),
-            _ => (sum, count),
-        };
-        let (hops, lookups) = notes.iter().fold((0, 0), add);
-        vec![ratio(hops, lookups)]
+    fn statistics(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+        statistics::measure(world, notes)
     }
 
     /// Chord needs a live node in every successor list, so few nodes may be down at a time.

@@ -1,11 +1,13 @@
 //! A swarm: `n1` has a file, and the peers that download it upload its pieces to each other.
 //!
-//! **Sources:** B. Cohen, P2PECON 2003, for hashes of pieces and rarest first. J.
+//! **Sources:** B. Cohen, P2PECON 2003, for the protocol. J.
 //! Mundinger, R. Weber and G. Weiss, *Optimal Scheduling of Peer-to-Peer File Dissemination*, 2008, for the model: a node
-//! uploads one piece at a time, all uplinks are equally fast, and downloads are not limited.
+//! uploads one piece at a time, all uplinks are equally fast, and downloads are not limited. Only the strategy
+//! `bittorrent` may have a faster seed, and limits downloads.
 
 mod peer;
 mod plan;
+mod torrent;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -13,9 +15,10 @@ use serde::{Deserialize, Serialize};
 use orrery_protocols::kit::{Invariant, only_delays};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
 
 use crate::numbers::{check_range, decimal, ratio};
+use crate::prelude::TIMER;
 use peer::{Message, Note, Peer, Timer, UPLOAD};
 
 /// The protocol and its registration.
@@ -31,6 +34,19 @@ enum Strategy {
     Server,
     /// A node sends the piece that the fewest of its neighbours have.
     Rarest,
+    /// Peers meet through a tracker, request pieces, and choke those who give nothing back.
+    Bittorrent,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+enum Pick {
+    /// One of those that the fewest neighbours have.
+    Rarest,
+    /// Any missing piece.
+    Random,
+    /// The first missing piece.
+    InOrder,
 }
 
 /// The parameters that a scenario may set.
@@ -41,11 +57,58 @@ pub struct Parameters {
     strategy: Strategy,
     /// The number of pieces of the file.
     pieces: u32,
+    /// The piece that a peer requests. This and the following parameters are for the strategy `bittorrent`.
+    pick: Pick,
+    /// Whether a node chokes neighbours. Otherwise it serves all.
+    choking: bool,
+    /// The number of neighbours that a node unchokes, besides the optimistic one.
+    slots: u32,
+    /// The time between two rounds in which a node chooses them.
+    rechoke: Duration,
+    /// The number of addresses that a new peer wants from the tracker.
+    neighbours: u32,
+    /// The number of peers that never upload. They are the last nodes.
+    free_riders: u32,
+    /// How many times as fast as a peer `n1` uploads. If it is the bottleneck, all peers wait for the same pieces.
+    seed_speed: u32,
+    /// The number of pieces that a peer downloads at a time.
+    downloads: u32,
 }
 
 impl Default for Parameters {
     fn default() -> Self {
-        Self { strategy: Strategy::Rarest, pieces: 16 }
+        Self {
+            strategy: Strategy::Rarest,
+            pieces: 16,
+            pick: Pick::Rarest,
+            choking: true,
+            slots: 3,
+            rechoke: UPLOAD * 2,
+            neighbours: 8,
+            free_riders: 0,
+            seed_speed: 1,
+            downloads: 3,
+        }
+    }
+}
+
+impl Parameters {
+    fn speed(&self, id: NodeId) -> u32 {
+        if self.strategy == Strategy::Bittorrent && id.0 == 1 { self.seed_speed } else { 1 }
+    }
+
+    /// `n1` must upload the file once, and all uplinks together once for each peer. With equal uplinks, the copies of the last
+    /// piece can at most double in each step.
+    fn lower_bound(&self, nodes: u32) -> Option<i64> {
+        let (peers, speed) = (nodes - 1, self.speed(NodeId(1)));
+        let uplinks = NodeId::all(nodes).filter(|id| !self.is_free_rider(*id, nodes));
+        let doublings = if speed == 1 { peers.ilog2() } else { 0 };
+        let seed: Option<i64> = ratio(self.pieces + doublings, self.pieces * speed);
+        seed.max(ratio(peers, uplinks.map(|id| self.speed(id)).sum()))
+    }
+
+    fn is_free_rider(&self, id: NodeId, nodes: u32) -> bool {
+        self.strategy == Strategy::Bittorrent && nodes - self.free_riders < id.0
     }
 }
 
@@ -68,15 +131,22 @@ impl Registration for Swarm {
     const SUMMARY: &'static str = "peers download a file from each other";
     const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
         roles: &["seed", "leecher"],
-        messages: &["Have", "Piece"],
-        timers: &["Uploaded", "Announce"],
-        notes: &["Stored", "Rejected", "Completed"],
+        messages: <Message as strum::VariantNames>::VARIANTS,
+        timers: &["Uploaded", "Announce", "Rechoke"],
+        notes: &["Stored", "Rejected", "Completed", "Serving"],
         ..Vocabulary::EMPTY
     });
-    const BUGS: &'static [Bug] = &[peer::Y83];
+    const BUGS: &'static [Bug] = &[peer::Y83, torrent::Y88];
     const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] =
-        &[decimal("completion", "time until all peers have the file, in uploads of the file")];
+    const STATISTICS: &'static [Statistic] = &[
+        decimal("completion", "time until all peers have the file, in uploads of the file"),
+        decimal("lower_bound", "a time before which no strategy completes"),
+        decimal(
+            "sharer_time",
+            "mean time until a peer that uploads has the file, in the same unit",
+        ),
+        decimal("rider_time", "mean time until a free rider has the file, in the same unit"),
+    ];
 
     fn set_up(
         parameters: &Parameters,
@@ -84,11 +154,21 @@ impl Registration for Swarm {
     ) -> Result<Vec<(Parameters, plan::Uploads)>, String> {
         check_range("peers", nodes.saturating_sub(1), 1..=1 << 16)?;
         check_range("pieces", parameters.pieces, 1..=64)?;
+        check_range("seed_speed", parameters.seed_speed, 1..=100)?;
+        check_range("downloads", parameters.downloads, 1..=64)?;
+        check_range("slots", parameters.slots, 1..=256)?;
+        check_range("rechoke", parameters.rechoke, UPLOAD..=*TIMER.end())?;
+        check_range("neighbours", parameters.neighbours, 1..=256)?;
+        check_range("free_riders", parameters.free_riders, 0..=nodes - 1)?;
         Ok(plan::of(*parameters, nodes).into_iter().map(|uploads| (*parameters, uploads)).collect())
     }
 
-    fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
-        vec![Invariant::always("Genuine Pieces", "Cohen 2003", peer::genuine_pieces)]
+    fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
+        let mut all = vec![Invariant::always("Genuine Pieces", "Cohen 2003", peer::genuine_pieces)];
+        if parameters.strategy == Strategy::Bittorrent {
+            all.push(Invariant::always("Choked Peers Wait", "Cohen 2003", peer::choked_wait));
+        }
+        all
     }
 
     fn is_measured(note: &Note) -> bool {
@@ -98,12 +178,26 @@ impl Registration for Swarm {
     fn statistics(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let is_seed = |id| world.node(id).is_some_and(Peer::is_complete);
         let last = notes.last().filter(|_| NodeId::all(world.node_count()).all(is_seed));
-        let unit = UPLOAD * u64::from(world.config(NodeId(1)).0.pieces);
-        vec![last.and_then(|last| ratio(last.time.as_nanos(), unit.as_nanos()))]
+        let (parameters, nodes) = (world.config(NodeId(1)).0, world.node_count());
+        let unit = UPLOAD.as_nanos() * u64::from(parameters.pieces);
+        let mean = |of_riders| {
+            let group =
+                notes.iter().filter(|it| parameters.is_free_rider(it.node, nodes) == of_riders);
+            let sum: u128 = group.clone().map(|it| u128::from(it.time.as_nanos())).sum();
+            last.and(ratio(sum, group.count() as u128 * u128::from(unit)))
+        };
+        let bound = parameters.lower_bound(nodes);
+        vec![
+            last.and_then(|last| ratio(last.time.as_nanos(), unit)),
+            bound,
+            mean(false),
+            mean(true),
+        ]
     }
 
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
         let all = FaultModel { families: Family::CRASH_RECOVERY.to_vec(), ..only_delays(nodes) };
-        if parameters.strategy == Strategy::Rarest { all } else { only_delays(nodes) }
+        let is_planned = matches!(parameters.strategy, Strategy::Optimal | Strategy::Server);
+        if is_planned { only_delays(nodes) } else { all }
     }
 }

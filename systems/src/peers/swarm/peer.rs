@@ -1,12 +1,14 @@
-//! A node of a swarm. The uploader chooses the piece; requests and choking are left out.
+//! A node of a swarm. It stores and uploads pieces. `torrent.rs` says which, or else the uploader chooses them.
 
 use serde::Serialize;
 
+use orrery_protocols::figure::few;
 use orrery_protocols::kit::Facts;
 use orrery_sim::figure::{Combine, Slot, Stage, Tone};
 use orrery_sim::random::Draw;
 use orrery_sim::{Context, Duration, Labelled, Node, NodeId, Sketch, Start, Step, WorldRef};
 
+use super::torrent::{Torrent, one_of};
 use super::{Parameters, Strategy, Swarm, plan::Uploads};
 use crate::placement::hash;
 
@@ -18,19 +20,26 @@ orrery_protocols::easy_bugs! {
 /// How long the upload of one piece takes.
 pub(super) const UPLOAD: Duration = Duration::from_millis(100);
 
-type Ctx<'a> = Context<'a, Swarm>;
+pub(super) type Ctx<'a> = Context<'a, Swarm>;
 
 /// A set of pieces has one bit for each piece. In the original file, the content of a piece is its number.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
     Have { pieces: u64 },
     Piece { piece: u32, data: u64 },
+    Announce { wanted: u32 },
+    Peers { peers: Vec<NodeId> },
+    Bitfield { pieces: u64 },
+    Unchoke,
+    Request { piece: u32 },
+    Choke,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum Timer {
     Uploaded,
     Announce,
+    Rechoke,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -38,6 +47,7 @@ pub enum Note {
     Stored { piece: u32 },
     Rejected { piece: u32 },
     Completed,
+    Serving { peer: NodeId, piece: u32 },
 }
 
 #[derive(Clone, Serialize)]
@@ -47,25 +57,41 @@ pub struct Peer {
     /// The neighbours, each with the pieces that it has announced or has been sent since.
     neighbours: Vec<(NodeId, u64)>,
     plan: Uploads,
+    #[serde(skip)]
+    upload_time: Duration,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    torrent: Option<Torrent>,
 }
 
 impl Node for Peer {
     type Protocol = Swarm;
 
     fn on_start(start: Start<'_, Swarm>, ctx: &mut Ctx<'_>) -> Self {
-        let (Parameters { strategy, pieces }, plan) = start.config.clone();
+        let (parameters @ Parameters { strategy, pieces, .. }, plan) = start.config.clone();
         let mut data: Vec<_> =
             (0..pieces).map(|piece| (start.id.0 == 1).then_some(piece.into())).collect();
         start.journal.records().for_each(|(piece, content)| data[*piece as usize] = Some(*content));
-        let mut peer = Self { data, upload: None, neighbours: vec![], plan };
+        let upload_time =
+            Duration::from_nanos(UPLOAD.as_nanos().div_ceil(parameters.speed(start.id).into()));
+        let mut peer =
+            Self { data, upload: None, neighbours: vec![], plan, upload_time, torrent: None };
         if strategy == Strategy::Rarest {
             peer.announce(3, ctx);
+        } else if strategy == Strategy::Bittorrent {
+            peer.torrent = Some(Torrent::start(parameters, peer.set(), ctx));
         }
         peer.use_uplink(ctx);
         peer
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        if let Message::Piece { piece, data } = message {
+            self.store(from, piece, data, ctx);
+        }
+        if let Some(torrent) = &mut self.torrent {
+            torrent.receive(from, &message, ctx);
+            return self.use_uplink(ctx);
+        }
         let coming = self.upload.filter(|(to, _)| *to == from).map_or(0, |(_, piece)| 1 << piece);
         match (message, self.neighbours.iter_mut().find(|(neighbour, _)| *neighbour == from)) {
             (Message::Have { pieces }, Some((_, known))) => *known = pieces | coming,
@@ -73,13 +99,15 @@ impl Node for Peer {
                 self.neighbours.push((from, pieces));
                 ctx.send(from, self.have());
             }
-            (Message::Piece { piece, data }, _) => self.store(piece, data, ctx),
+            _ => {}
         }
         self.use_uplink(ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
-        if timer == Timer::Announce {
+        if let (Timer::Rechoke, Some(torrent)) = (timer, &mut self.torrent) {
+            torrent.begin_round(ctx);
+        } else if timer == Timer::Announce {
             // The wait has timed out. The peer announces its pieces again, and looks for one more neighbour.
             self.announce(1, ctx);
         } else if let Some((to, piece)) = self.upload.take() {
@@ -99,20 +127,34 @@ impl Node for Peer {
 
     fn sketch(&self) -> Option<Sketch> {
         let upload = self.upload.map_or(String::new(), |(to, piece)| format!("{piece} to {to}"));
-        let slot = |at| self.data[at as usize].map(|_| Slot::new('#', Tone::Good, Stage::Applied));
+        let requested = self.torrent.as_ref().map_or(0, Torrent::requested);
+        let slot = |at: u64| match self.data[at as usize] {
+            Some(_) => Some(Slot::new('#', Tone::Good, Stage::Applied)),
+            None => {
+                (requested >> at & 1 == 1).then(|| Slot::new(' ', Tone::Warning, Stage::Accepted))
+            }
+        };
         let sketch = Sketch::new().column("uploads", format!("{upload:9}"));
         let sketch = sketch.curve("copies of pieces", Combine::Sum, self.pieces().count());
+        let sketch = match &self.torrent {
+            Some(torrent) => torrent.sketch(sketch).legend(&[(Stage::Accepted, "requested")]),
+            None => sketch,
+        };
+        let sketch = sketch.legend(&[(Stage::Applied, "downloaded and verified")]);
         Some(sketch.strip("", 0..self.data.len() as u64, slot))
     }
 
     fn label(data: Labelled<'_, Swarm>) -> Option<String> {
-        match data {
-            Labelled::Message(Message::Piece { piece, .. }) => Some(format!("Piece {piece}")),
-            Labelled::Message(Message::Have { pieces }) => {
-                Some(format!("Have {}", pieces.count_ones()))
-            }
-            _ => None,
-        }
+        let Labelled::Message(message) = data else { return None };
+        Some(match message {
+            Message::Piece { piece, .. } => format!("Piece {piece}"),
+            Message::Request { piece } => format!("Request {piece}"),
+            Message::Have { pieces } => format!("Have {}", pieces.count_ones()),
+            Message::Bitfield { pieces } => format!("Bitfield {}", pieces.count_ones()),
+            Message::Announce { wanted } => format!("Announce wants {wanted}"),
+            Message::Peers { peers } => format!("Peers {}", few(peers)),
+            Message::Unchoke | Message::Choke => return None,
+        })
     }
 }
 
@@ -125,8 +167,12 @@ impl Peer {
         self.data.iter().zip(0..).filter_map(|(data, piece)| data.map(|_| piece))
     }
 
+    fn set(&self) -> u64 {
+        self.pieces().map(|piece| 1_u64 << piece).sum()
+    }
+
     fn have(&self) -> Message {
-        Message::Have { pieces: self.pieces().map(|piece| 1_u64 << piece).sum() }
+        Message::Have { pieces: self.set() }
     }
 
     /// Tells the neighbours and some random `strangers` which pieces the node has.
@@ -141,7 +187,7 @@ impl Peer {
         }
     }
 
-    /// Begins the next upload of the plan, or sends the rarest piece to a random neighbour that lacks it.
+    /// Serves the next request, begins the next upload of the plan, or sends the rarest piece to a random neighbour that lacks it.
     fn use_uplink(&mut self, ctx: &mut Ctx<'_>) {
         if self.upload.is_some() {
             return;
@@ -153,8 +199,10 @@ impl Peer {
         let rarest = self.pieces().filter(|piece| Some(lacking(*piece).count()) == most);
         let choices: Uploads =
             rarest.flat_map(|at| lacking(at).map(move |neighbour| (neighbour.0, at))).collect();
-        let drawn =
-            (!choices.is_empty()).then(|| choices[ctx.below(choices.len() as u64) as usize]);
+        let drawn = match &mut self.torrent {
+            Some(torrent) => torrent.next_upload(ctx),
+            None => one_of(&choices, ctx),
+        };
         self.upload =
             drawn.or_else(|| self.plan.pop_if(|upload| self.data[upload.1 as usize].is_some()));
         let Some((to, piece)) = self.upload else { return };
@@ -162,10 +210,10 @@ impl Peer {
             .iter_mut()
             .filter(|neighbour| neighbour.0 == to)
             .for_each(|neighbour| neighbour.1 |= 1 << piece);
-        ctx.set_timer(Timer::Uploaded, UPLOAD);
+        ctx.set_timer(Timer::Uploaded, self.upload_time);
     }
 
-    fn store(&mut self, piece: u32, data: u64, ctx: &mut Ctx<'_>) {
+    fn store(&mut self, from: NodeId, piece: u32, data: u64, ctx: &mut Ctx<'_>) {
         // Every peer has the hashes of all pieces from the description of the file.
         if hash(0, data) != hash(0, piece.into()) && !ctx.bug(&Y83) {
             ctx.note(Note::Rejected { piece });
@@ -176,9 +224,34 @@ impl Peer {
             if self.is_complete() {
                 ctx.note(Note::Completed);
             }
-            self.announce(0, ctx);
+            match &mut self.torrent {
+                Some(torrent) => torrent.stored(from, piece, ctx),
+                None => self.announce(0, ctx),
+            }
         }
     }
+}
+
+/// A node serves only neighbours that it has unchoked, and these fit into its slots and the optimistic one.
+pub(super) fn choked_wait((): &mut (), step: &Step<Swarm>, world: WorldRef<'_, Peer>) -> Facts {
+    let (Some(id), Some(Note::Serving { peer, .. })) = (step.handled_by, step.notes.last()) else {
+        return vec![];
+    };
+    let Some(torrent) = world.node(id).and_then(|node| node.torrent.as_ref()) else {
+        return vec![];
+    };
+    let Parameters { choking, slots, .. } = world.config(id).0;
+    let fits = !choking || torrent.unchoked.len() <= slots as usize + 1;
+    if fits && torrent.unchoked.contains(peer) {
+        return vec![];
+    }
+    vec![(
+        id,
+        format!(
+            "uploads to {peer}, has unchoked {}, and has {slots} + 1 slots",
+            few(&torrent.unchoked)
+        ),
+    )]
 }
 
 /// Every piece that a peer stores equals the piece of the original file.

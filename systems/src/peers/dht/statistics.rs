@@ -1,0 +1,51 @@
+//! What a run measures.
+
+use std::collections::BTreeMap;
+
+use orrery_protocols::kit::time;
+use orrery_sim::WorldRef;
+use orrery_sim::registration::{NoteEntry, Statistic};
+
+use super::Dht;
+use super::peer::{Note, Peer};
+use crate::numbers::{decimal, ratio};
+
+pub(super) const ALL: &[Statistic] = &[
+    decimal("hops", "mean path length of a look-up"),
+    time("lookup_time", "mean duration of a look-up"),
+    decimal("found", "share of the gets that return their value"),
+    decimal("moved", "mean share of the values that a node is handed when it joins"),
+    decimal("copies", "mean number of copies of a value"),
+    decimal("lost", "share of the values that were put and have no copy"),
+];
+
+pub(super) fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Dht>]) -> Vec<Option<i64>> {
+    let [mut lookups, mut all_hops, mut nanos, mut got, mut missed, mut joins, mut moved] = [0; 7];
+    let mut copies = BTreeMap::new();
+    for entry in notes {
+        match entry.note {
+            Note::Found { hops, took, .. } => {
+                lookups += 1;
+                all_hops += u128::from(hops);
+                nanos += u128::from(took.as_nanos());
+            }
+            Note::Got { .. } => got += 1,
+            Note::Missed { .. } => missed += 1,
+            Note::Joined => joins += 1,
+            Note::Moved { keys, .. } => moved += keys as u128,
+            Note::Put { key, .. } => _ = copies.insert(key, 0),
+            _ => {}
+        }
+    }
+    for key in world.up().flat_map(|(_, peer)| peer.store.values.keys()) {
+        copies.entry(*key).and_modify(|count| *count += 1);
+    }
+    vec![
+        ratio(all_hops, lookups),
+        nanos.checked_div(lookups).and_then(|mean| mean.try_into().ok()),
+        ratio(got, got + missed),
+        ratio(moved, joins * copies.len() as u128),
+        ratio(copies.values().sum(), copies.len()),
+        ratio(copies.values().filter(|count| **count == 0).count(), copies.len()),
+    ]
+}
