@@ -64,6 +64,7 @@ const REVISIONS: &[Change] = &[
     },
     of(&["records"], "copies carry the entries of a record, and clients read them"),
     of(&["federated-averaging"], "an update carries a vector and its number of examples"),
+    of(&["dht"], "nodes store values, and do not repeat their look-ups after a late restart"),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
