@@ -69,8 +69,7 @@ fn offer_turns(command: &Command, names: &Names, config: &Json) -> Answer {
 
 /// What the `output` for `init` shows the program to be.
 fn mode(process: &mut Process, mut output: Output, has_served: bool) -> Mode {
-    // A program that makes its reply from the request repeats the offer without knowing it.
-    if output.lines.last().is_some_and(|line| line.body.json().get("journal").is_some()) {
+    if output.lines.last().is_some_and(Line::repeats_offer) {
         return Mode::RealTime;
     }
     let features = match output.lines.last().map(Line::read::<TurnEnd>) {

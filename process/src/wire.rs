@@ -70,6 +70,11 @@ impl Line {
         self.dest == SETUP || self.body.kind == "init_ok"
     }
 
+    /// Whether it only seems to accept turns, because the program has made its reply from the request.
+    pub(crate) fn repeats_offer(&self) -> bool {
+        self.body.json().get("journal").is_some()
+    }
+
     pub(crate) fn ends_turn(&self) -> bool {
         self.body.kind == "turn_ok"
     }

@@ -17,7 +17,7 @@ use serde_json::Value as Json;
 use crate::lock;
 use crate::names::Names;
 use crate::program::{Command, Embedded, Mode, Program, TakeTurn};
-use crate::wire::{self, Line, Offer, Output, SETUP, Stamp, TurnEnd};
+use crate::wire::{self, Offer, Output, SETUP, Stamp, TurnEnd};
 use node::Node;
 
 /// The most bytes of output that a program keeps for later runs.
@@ -74,7 +74,8 @@ fn offer_turns(shared: &Shared, names: &Names, config: &Json) -> Option<Vec<Stri
     let init = wire::init(&name, &names.all(), Some(offer));
     let init = wire::input(SETUP, &name, Some(Stamp::default()), 0, &init);
     let output = Node::start(shared, &init).ok()?.turn(shared, &init);
-    let TurnEnd { turns, mut features, .. } = output.lines.last().map(Line::read)?.ok()?;
+    let reply = output.lines.last().filter(|line| !line.repeats_offer())?;
+    let TurnEnd { turns, mut features, .. } = reply.read().ok()?;
     features.retain(|feature| feature != "reuse" && feature != "batch");
     turns.map(|_| features)
 }
