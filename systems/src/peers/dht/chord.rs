@@ -320,7 +320,7 @@ impl Chord {
             Some(bit) => self.fingers[bit] = Some(next),
             None if aim == Aim::Tables => {}
             None if aim == Aim::Find => {
-                ctx.note(Note::Found { key, owners: vec![next.node], hops, took })
+                ctx.note(Note::Found { key, owners: vec![next.node], hops, took });
             }
             None => self.results.push((aim, key, [&[next], replicas].concat())),
         }

@@ -162,7 +162,7 @@ impl Values {
             match *note {
                 Note::Put { key, .. } => _ = self.put.insert(key),
                 Note::Asked { get, key } if is_settled && self.put.contains(&key) => {
-                    _ = self.binding.insert(get)
+                    _ = self.binding.insert(get);
                 }
                 Note::Got { key, value, .. }
                     if world.config(id).key(value, world.node_count()) != key =>

@@ -200,7 +200,7 @@ impl Torrent {
             Message::Unchoke => neighbour.unchokes_me = true,
             Message::Choke => (neighbour.unchokes_me, neighbour.requested) = (false, None),
             Message::Request { .. } if !self.unchoked.contains(&from) => {
-                ctx.send(from, Message::Choke)
+                ctx.send(from, Message::Choke);
             }
             Message::Request { piece } if self.have >> piece & 1 == 1 => {
                 match self.queue.iter_mut().find(|(node, _)| *node == from) {
@@ -234,6 +234,8 @@ impl Torrent {
                 (!stays, Reverse(if is_seed { 0 } else { it.credit }), it.served, it.lot)
             });
             ranked.truncate(slots as usize);
+        } else if !self.is_free_rider {
+            ranked = self.neighbours.iter().collect();
         }
         let mut chosen: BTreeSet<NodeId> = ranked.into_iter().map(|(node, _)| *node).collect();
         if self.optimistic.is_none() {
