@@ -1,6 +1,5 @@
 //! What nodes measure about requests.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -12,6 +11,7 @@ use super::wire::{Answer, RequestId, Status};
 
 /// Each doubling of the latency has 2^7 classes in the histogram, so a percentile is off by at most 0.4 %.
 const PRECISION: u32 = 7;
+const CLASSES: usize = 1 << PRECISION;
 
 /// The nodes of each source whose requests count in statistics, with the length of its warm-up.
 pub(super) type Measured = Arc<[(Range<u32>, u64)]>;
@@ -105,17 +105,29 @@ impl Tally {
     }
 }
 
-/// How many times fell into each class. It has only the classes that occur, because each of many devices has one.
+/// How many times fell into each class. It has only the doublings that occur, because each of many devices has one.
 #[derive(Clone, Default)]
-pub(super) struct Histogram(BTreeMap<u16, u64>);
+pub(super) struct Histogram(Vec<Option<Box<[u32; CLASSES]>>>);
 
 impl Histogram {
     pub(super) fn add(&mut self, time: Duration) {
-        *self.0.entry(class(time.as_nanos())).or_default() += 1;
+        let class = class(time.as_nanos());
+        self.0.resize(self.0.len().max(class / CLASSES + 1), None);
+        let counts = self.0[class / CLASSES].get_or_insert_with(|| Box::new([0; CLASSES]));
+        counts[class % CLASSES] = counts[class % CLASSES].saturating_add(1);
+    }
+
+    /// The classes that occur, each with its count.
+    fn classes(&self) -> impl Iterator<Item = (u64, u64)> {
+        let doublings = (0..).step_by(CLASSES).zip(&self.0);
+        let all = doublings.filter_map(|(first, counts)| Some((first..).zip(counts.as_deref()?)));
+        all.flatten()
+            .filter(|(_, count)| 0 < **count)
+            .map(|(class, count)| (class, (*count).into()))
     }
 
     pub(super) fn len(&self) -> u64 {
-        self.0.values().sum()
+        self.classes().map(|(_, count)| count).sum()
     }
 }
 
@@ -124,7 +136,7 @@ pub(super) fn percentile<'a>(
     all: impl Iterator<Item = &'a Histogram>,
     percent: u64,
 ) -> Option<u128> {
-    let mut classes: Vec<_> = all.flat_map(|histogram| &histogram.0).collect();
+    let mut classes: Vec<_> = all.flat_map(Histogram::classes).collect();
     classes.sort_unstable();
     let rank = (classes.iter().map(|(_, count)| *count).sum::<u64>() * percent).div_ceil(100);
     let mut below = 0;
@@ -132,12 +144,12 @@ pub(super) fn percentile<'a>(
         below += *count;
         rank <= below
     })?;
-    Some(middle((*class).into()).into())
+    Some(middle(class).into())
 }
 
-fn class(nanos: u64) -> u16 {
+fn class(nanos: u64) -> usize {
     let shift = nanos.max(1).ilog2().saturating_sub(PRECISION);
-    ((u64::from(shift) << PRECISION) + (nanos >> shift)) as u16
+    ((u64::from(shift) << PRECISION) + (nanos >> shift)) as usize
 }
 
 const fn middle(class: u64) -> u64 {
