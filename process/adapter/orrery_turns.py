@@ -242,7 +242,8 @@ class Turns:
             with suppress(ValueError, LookupError, TypeError, RecursionError):
                 message = json.loads(line)
                 body = dict(message["body"])
-                self.initialized = body.get("type") == "init_ok" or message["dest"] == self.init["src"]
+                is_answer = self.first_turn and message.get("dest") == self.init["src"]
+                self.initialized = is_answer or body.get("type") == "init_ok"
             if self.initialized:
                 # The host checks these keys, as it does in real time.
                 self.init_reply = {key: body[key] for key in self.init_reply if key in body}

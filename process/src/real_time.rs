@@ -198,8 +198,8 @@ impl Outside for RealTime<'_> {
             let (limit, now, sent) = (self.lag_limit, world.now(), world.counters().total().sent);
             format!(
                 "this machine fell more than {limit} behind the clock at {now}, after {sent} messages, so timeouts and \
-                 final reads would prove nothing: it is busy, or the nodes send too much. Lower `--rate`, or raise \
-                 `--set lag_limit={limit}`"
+                 final reads would prove nothing: it is busy, or the nodes send too much. Lower `--rate`, or allow more with \
+                 `--set lag_limit=DURATION`"
             )
         })
     }
