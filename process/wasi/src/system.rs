@@ -102,7 +102,7 @@ impl System {
     ) -> Result<(), Interruption> {
         match (&*call.name, call.arguments) {
             ("clock_time_get", [id, _, result, ..]) => {
-                memory.store(result, 8, self.clock.read(id))?
+                memory.store(result, 8, self.clock.read(id))?;
             }
             ("clock_res_get", [_, result, ..]) => memory.store(result, 8, 1)?,
             ("poll_oneoff", [subscriptions, events, count, result, ..]) => {
@@ -146,7 +146,7 @@ impl System {
                 memory.store(result + 2, 2, if is_blocking { 0 } else { NONBLOCK })?;
             }
             ("fd_fdstat_set_flags", [STDIN, flags, ..]) => {
-                self.is_stdin_blocking = flags & NONBLOCK == 0
+                self.is_stdin_blocking = flags & NONBLOCK == 0;
             }
             ("fd_filestat_get", [file, result, ..]) => {
                 memory.bytes(result, 64)?.fill(0);

@@ -1,5 +1,6 @@
 //! The tables of known answers: each can be measured, a small part of it is, and a wrong answer is detected.
 
+use orrery_harness::sweep::Column;
 use orrery_harness::sweep::{Summary, SweepOptions, sweep};
 use orrery_scenarios::{Answer, AnswerTable, Catalogue, Override, registry};
 
@@ -30,10 +31,11 @@ fn every_table_names_a_scenario_with_its_settings_and_statistics() {
                 let case = scenario.case(&registry, Some(0), &set, &[]);
                 let case =
                     case.unwrap_or_else(|error| panic!("{family}, {}: {error}", table.title));
-                let known = registry.get(&case.protocol).unwrap().statistics();
+                let known =
+                    Column::all(registry.get(&case.protocol).unwrap().as_ref(), &case.parameters);
                 for column in &table.columns {
                     assert!(
-                        known.iter().any(|statistic| statistic.name == column),
+                        known.iter().any(|statistic| statistic.name == *column),
                         "{family}: {column}"
                     );
                 }
