@@ -207,9 +207,10 @@ function installLoop(turns) {
   const stall = real.setTimeout(() => {
     // A slow machine can delay a task or a read of a file, but these end by themselves.
     const open = process.getActiveResourcesInfo().filter((kind) => !/Immediate|Req/.test(kind));
-    if (open.length) console.error(`orrery: no turn ends while a socket, process or worker is open: ${open}`);
+    if (open.length) console.error(`orrery: no turn ends while a socket or a process is open: ${open}`);
   }, STALL);
   stall.unref();
+  process.on("worker", () => console.error("orrery: a worker runs outside of simulated time, and can hold up a turn"));
   // The program must not see `beforeExit`, which it would take for its end.
   process.emit = new Proxy(process.emit, {
     apply(emit, self, values) {

@@ -81,6 +81,8 @@ impl Processes {
     fn program(&self, names: &Names, config: &Json) -> Result<Arc<Program>, String> {
         let command = self.limited(self.parameters.command()?);
         if self.parameters.real_time == Some(true) {
+            #[cfg(not(target_family = "wasm"))]
+            crate::wasm::check_real_time(&command)?;
             return Ok(Arc::new(Program::new(command, Mode::RealTime)));
         }
         let mut programs = lock(&self.shared.programs);

@@ -57,6 +57,19 @@ pub(crate) fn program(
     Ok(Some(program))
 }
 
+/// Refuses a command that cannot run as a process.
+pub(crate) fn check_real_time(command: &Command) -> Result<(), String> {
+    let words = &command.launch.command;
+    if go::Sources::of(words).is_some()
+        || words.first().is_some_and(|name| is_module(Path::new(name)))
+    {
+        return Err(String::from(
+            "WebAssembly runs only in simulated time: leave `real_time` out, or name a native program",
+        ));
+    }
+    Ok(())
+}
+
 fn is_module(path: &Path) -> bool {
     let mut start = [0; 4];
     let mut read = || File::open(path)?.read_exact(&mut start);

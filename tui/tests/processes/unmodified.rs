@@ -79,6 +79,11 @@ fn a_module_with_the_library_keeps_its_roles_and_its_journal() {
 fn a_file_that_is_no_program_for_wasi_is_refused() {
     let folder = Folder::new("no-module", "process/unmodified");
     folder.run(&format!("orrery run {IDS} --bin NODE.WASM"), 2, &["cannot read"]);
+    folder.run(
+        "orrery run maelstrom/echo --bin NODE.WASM --set real_time=true",
+        2,
+        &["only in simulated time"],
+    );
     for (content, part) in [
         ("(module)", "WebAssembly:"),
         ("\0asm\x01\0\0\0\x01", "loaded"),
