@@ -146,6 +146,9 @@ pub(crate) struct Program {
     verified: Mutex<BTreeSet<u128>>,
 }
 
+// The released `Pool` is unwind safe. An embedded program changes only behind its locks.
+impl std::panic::RefUnwindSafe for Program {}
+
 impl Program {
     pub(crate) fn new(command: Command, mode: Mode) -> Self {
         Self { command, mode, embedded: None, idle: Mutex::default(), verified: Mutex::default() }
