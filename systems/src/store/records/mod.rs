@@ -134,7 +134,8 @@ impl Protocol for Records {
     type Record = Record;
     type Note = Note;
     type Operation = Operation;
-    type Output = wire::Output;
+    /// The note `Read` has the entries that a read found.
+    type Output = ();
 }
 
 impl Registration for Records {

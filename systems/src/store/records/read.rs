@@ -3,7 +3,7 @@
 use orrery_sim::OperationId;
 
 use super::server::SUSPECT;
-use super::wire::{Entries, Message, Note, Output};
+use super::wire::{Entries, Message, Note};
 use super::{Ctx, Server};
 use crate::prelude::*;
 use crate::store::bugs::Y52;
@@ -64,7 +64,7 @@ impl Server {
         if entries.is_empty() && !first.iter().any(|owner| answers.contains_key(owner)) {
             return ctx.fail(id);
         }
-        ctx.note(Note::Read { key, entries: entries.clone() });
-        ctx.complete(id, Output::Entries(entries));
+        ctx.note(Note::Read { key, entries });
+        ctx.complete(id, ());
     }
 }

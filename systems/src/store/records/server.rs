@@ -12,7 +12,7 @@ use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start};
 use crate::store::{bugs::Y13, bugs::Y51, include};
 
 use super::read::Read;
-use super::wire::{Entries, Inventory, Output, Sums};
+use super::wire::{Entries, Inventory, Sums};
 use super::wire::{Message, Note, Operation, Purpose, Record, Stamp, Timer};
 use super::{Ctx, Parameters, Records, checksum};
 
@@ -101,7 +101,7 @@ impl Node for Server {
             }
             Message::Copy { key, entries, purpose, sent } => {
                 let checksums = checksums(&entries);
-                if self.data.get(&key).is_none_or(|own| !entries.is_subset(own)) {
+                if self.data.get(&key).is_none_or(|stored| !entries.is_subset(stored)) {
                     self.record(Record::Keep(key.clone(), entries), ctx);
                     ctx.note(Note::Kept { key: key.clone(), purpose });
                 }
@@ -216,8 +216,10 @@ impl Server {
 
     /// Whether an inventory has all entries of one of this node's records.
     pub(super) fn is_listed(&self, key: &str, inventory: &Inventory) -> bool {
-        let mut own = self.data[key].iter();
-        inventory.get(key).is_some_and(|theirs| own.all(|entry| theirs.contains(&checksum(entry))))
+        let mut entries = self.data[key].iter();
+        inventory
+            .get(key)
+            .is_some_and(|theirs| entries.all(|entry| theirs.contains(&checksum(entry))))
     }
 
     pub(super) fn is_up(&self, node: NodeId) -> bool {
@@ -304,7 +306,7 @@ impl Server {
         };
         for Pending { id, key, value, .. } in self.pending.extract_if(.., is_done) {
             ctx.note(Note::Acknowledged { key, value });
-            ctx.complete(id, Output::Done);
+            ctx.complete(id, ());
         }
     }
 }

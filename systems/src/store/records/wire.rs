@@ -93,18 +93,6 @@ pub enum Operation {
     },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Output {
-    Done,
-    Entries(Entries),
-}
-
-impl Facts for Output {
-    fn facts(&self) -> String {
-        if let Self::Entries(entries) = self { few(entries) } else { String::new() }
-    }
-}
-
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
