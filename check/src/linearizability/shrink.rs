@@ -94,7 +94,7 @@ fn shrink_apart<'a, M: Model>(
     remainder: &Remainder<M::Output>,
     question: (Consistency, Budget),
 ) -> Shrunk<'a, M> {
-    let mut shrinker = Shrinker::new(model, operations, Rule::Apart(remainder), question);
+    let mut shrinker = Shrinker::new(model, operations, Rule::Adjust(remainder), question);
     shrinker.keep(last.id);
     // The last response usually contradicts the writes alone.
     let is_needed =
@@ -145,7 +145,7 @@ pub(super) fn shrink_known<'a, M: Model>(
         return None;
     }
     let few = Window::part(operations, few, &remainder);
-    let mut shrinker = Shrinker::new(model, operations, Rule::Apart(&remainder), question);
+    let mut shrinker = Shrinker::new(model, operations, Rule::Adjust(&remainder), question);
     if !shrinker.is_violated(&few) {
         return None;
     }
@@ -174,7 +174,7 @@ fn shrink_whole<'a, M: Model>(
         let left: Vec<_> = kept.iter().map(|&index| operations[index]).collect();
         let seen_by =
             if is_pure_round { vec![Vec::new(); left.len()] } else { seen_by(model, &left, facts) };
-        let rule = Rule::Together(seen_by);
+        let rule = Rule::Remove(seen_by);
         let mut shrinker = Shrinker::new(model, &left, rule, (consistency, budget));
         if let Some(last) = last {
             shrinker.keep(last);
@@ -212,9 +212,9 @@ pub(super) fn seen_by<M: Model>(
 /// What happens to operations that may have observed a removed one.
 enum Rule<'a, M: Model> {
     /// They are removed too. Contains for each operation those that may have observed it.
-    Together(Vec<Vec<usize>>),
+    Remove(Vec<Vec<usize>>),
     /// They stay, but their responses lack its effect.
-    Apart(&'a Remainder<M::Output>),
+    Adjust(&'a Remainder<M::Output>),
 }
 
 struct Shrinker<'a, 'h, M: Model> {
@@ -311,15 +311,15 @@ impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
         let mut queue = removed.to_vec();
         while let Some(index) = queue.pop() {
             if !std::mem::replace(&mut is_removed[index], true)
-                && let Rule::Together(seen_by) = &self.rule
+                && let Rule::Remove(seen_by) = &self.rule
             {
                 queue.extend(&seen_by[index]);
             }
         }
         let left = self.kept.iter().copied().filter(|&index| !is_removed[index]).collect();
         let mut window = match &self.rule {
-            Rule::Together(_) => Window::whole(self.operations, left),
-            Rule::Apart(remainder) => Window::part(self.operations, left, remainder),
+            Rule::Remove(_) => Window::whole(self.operations, left),
+            Rule::Adjust(remainder) => Window::part(self.operations, left, remainder),
         };
         let matter = visibility::that_matter(self.model, &window.operations(), self.consistency);
         window.retain(&matter);

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use orrery_explore::{Finding, Order, ReportOf, Verdict};
-use orrery_harness::explore::{Deed, ExploreError, Faults, Nodes, NotAlike, View, Wire};
+use orrery_harness::explore::{Event, ExploreError, Faults, Nodes, NotAlike, View, Wire};
 use orrery_sim::context::Ending;
 use orrery_sim::{
     Context, Duration, DurationRange, LocalTime, Monitor, Monitors, Node, NodeId, OperationId,
@@ -156,8 +156,8 @@ fn what_is_answered_before_it_is_durable_is_lost_by_some_crash() {
     let nodes = store(Kind::HastyStore, CRASH);
     let report = all(&nodes);
     let path = report.finding("durable").and_then(Finding::path).unwrap();
-    let deeds: Vec<_> = path.actions().map(|action| action.deed.clone()).collect();
-    assert_eq!(deeds, [Deed::Ask(0), Deed::Crash, Deed::Start { survivors: 0 }]);
+    let events: Vec<_> = path.actions().map(|action| action.deed.clone()).collect();
+    assert_eq!(events, [Event::Ask(0), Event::Crash, Event::Start { survivors: 0 }]);
     let told: Vec<_> = path.actions().map(|action| format!("{action:?}")).collect();
     assert_eq!(told, ["n1 is asked operation 0", "n1 crashes", "n1 restarts, 0 unsynced survive"]);
 }
@@ -191,8 +191,8 @@ fn answers_wait_for_the_disk() {
     let nodes = nodes.sometimes("answered", |view: &View<'_, Part>| view.answer(0).is_some());
     let report = all(&nodes);
     let path = report.finding("answered").and_then(Finding::path).unwrap();
-    let deeds: Vec<_> = path.actions().map(|action| action.deed.clone()).collect();
-    assert_eq!(deeds, [Deed::Ask(0), Deed::Synced]);
+    let events: Vec<_> = path.actions().map(|action| action.deed.clone()).collect();
+    assert_eq!(events, [Event::Ask(0), Event::Synced]);
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn whoever_asks_once_may_wait_for_good() {
     let lost = home(Kind::Sender(&[1]), DROP);
     let path = lost.finding("home").and_then(Finding::path).unwrap();
     let end = path.actions().last().map(|action| &action.deed);
-    assert!(matches!(end, Some(Deed::Drop { .. })) && path.repeats_from.is_none(), "{path}");
+    assert!(matches!(end, Some(Event::Drop { .. })) && path.repeats_from.is_none(), "{path}");
     // Its timer may fire again and again, so the number of messages grows without bound and no depth is enough.
     assert_eq!(home(Kind::Stubborn, DROP).verdict(), Verdict::Unknown);
 }

@@ -76,15 +76,15 @@ impl Kernel {
 
     /// Delivers what the node has just sent to itself, without the engine.
     fn loop_back(&mut self) {
-        let own = self.network.id;
-        let is_own = |effect: &mut Effect| matches!(effect, Effect::Send(to, _) if *to == own);
+        let local = self.network.id;
+        let is_local = |effect: &mut Effect| matches!(effect, Effect::Send(to, _) if *to == local);
         let mut looped = vec![];
         loop {
-            while let Some(Effect::Send(_, packet)) = self.outbox.pop_if(is_own) {
+            while let Some(Effect::Send(_, packet)) = self.outbox.pop_if(is_local) {
                 looped.push(packet);
             }
             let Some(packet) = looped.pop() else { return };
-            self.network.receive(own, packet, &mut self.outbox);
+            self.network.receive(local, packet, &mut self.outbox);
         }
     }
 }

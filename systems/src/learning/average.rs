@@ -141,7 +141,7 @@ impl Parameters {
 pub struct Config {
     pub(super) parameters: Arc<Parameters>,
     /// The examples of a client, and the loss on them.
-    pub(super) own: Option<(Arc<Examples>, Loss)>,
+    pub(super) local: Option<(Arc<Examples>, Loss)>,
     /// The loss on all data. It is the experimenter's measure, and no message or decision depends on it.
     pub(super) benchmark: Loss,
 }
@@ -246,9 +246,9 @@ impl Registration for FederatedAveraging {
         let data: Vec<_> = NodeId::all(nodes).skip(1).map(examples).collect();
         let losses: Vec<_> = data.iter().map(|data| data.loss()).collect();
         let benchmark = Loss::pooled(&losses);
-        let server = Config { parameters: Arc::new(parameters.clone()), own: None, benchmark };
+        let server = Config { parameters: Arc::new(parameters.clone()), local: None, benchmark };
         let owned = [None].into_iter().chain(data.into_iter().zip(losses).map(Some));
-        Ok(owned.map(|own| Arc::new(Config { own, ..server.clone() })).collect())
+        Ok(owned.map(|local| Arc::new(Config { local, ..server.clone() })).collect())
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Learner>>> {
@@ -303,7 +303,7 @@ fn exact_average(
     let parameters = &world.config(SERVER).parameters;
     let updates: Vec<_> = NodeId::all(world.node_count())
         .filter(|id| !parameters.is_partial(*round) || clients.contains(id))
-        .filter_map(|id| world.config(id).own.as_ref())
+        .filter_map(|id| world.config(id).local.as_ref())
         .map(|(data, loss)| (data.count, loss.train(before.clone(), parameters)))
         .collect();
     let right = Model::average(&updates);

@@ -90,7 +90,8 @@ impl Node for Learner {
     }
 
     fn sketch(&self) -> Option<Sketch> {
-        let held = self.config.own.iter().map(|own| &own.0).chain(self.collected.values());
+        let held =
+            self.config.local.iter().map(|(examples, _)| examples).chain(self.collected.values());
         let sketch = Sketch::new()
             .column("examples", held.map(|data| u64::from(data.count)).sum::<u64>())
             .column("model", &self.model)
@@ -127,7 +128,7 @@ impl Learner {
     }
 
     fn train(&mut self, round: u32, model: Model, ctx: &mut Ctx<'_>) {
-        let Config { parameters, own: Some((data, loss)), .. } = &*self.config else { return };
+        let Config { parameters, local: Some((data, loss)), .. } = &*self.config else { return };
         self.round = round;
         let drops = parameters.is_partial(round) && happens(parameters.dropout, ctx);
         if drops && !ctx.bug(&Y65) {

@@ -160,9 +160,9 @@ fn demand(parts: &[Part], means: &[Vec<Means<'_>>], index: usize) -> Option<u128
     let below = means.iter().zip(reached(parts, index)).filter(|(_, is_reached)| *is_reached);
     let queued: u128 = below.flat_map(|(nodes, _)| nodes).map(|node| node.queue).sum();
     let blocked: u128 = means[index].iter().map(|node| node.blocked).sum();
-    let own: u128 = ratio(blocked.saturating_sub(queued), blocked).unwrap_or(0);
+    let share: u128 = ratio(blocked.saturating_sub(queued), blocked).unwrap_or(0);
     let of_node = |node: &Means<'_>| {
-        let held = node.workers.map_or(0, |workers| node.blocked * own / ONE / workers);
+        let held = node.workers.map_or(0, |workers| node.blocked * share / ONE / workers);
         // The rate and the concurrency of a limiter are separate limits.
         let is_limiter = matches!(parts[index].settings, Settings::Gate(_));
         node.utilisation.map(|used| if is_limiter { used.max(held) } else { used + held })

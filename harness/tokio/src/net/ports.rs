@@ -16,7 +16,7 @@ pub(super) const EPHEMERAL: RangeInclusive<u16> = 49152..=65535;
 const BACKLOG: usize = 1024;
 
 pub(super) struct Ports<T> {
-    own: NodeId,
+    local: NodeId,
     bound: BTreeMap<u16, Port<T>>,
 }
 
@@ -28,8 +28,8 @@ struct Port<T> {
 }
 
 impl<T> Ports<T> {
-    pub(super) const fn new(own: NodeId) -> Self {
-        Self { own, bound: BTreeMap::new() }
+    pub(super) const fn new(local: NodeId) -> Self {
+        Self { local, bound: BTreeMap::new() }
     }
 
     /// Binds the port of `address`, or a free one in place of 0. Returns the address with that port.
@@ -52,7 +52,7 @@ impl<T> Ports<T> {
     /// Queues what the node `from` has sent. Returns whether the port took it.
     pub(super) fn offer(&mut self, from: NodeId, port: u16, item: T) -> bool {
         let Some(port) = self.bound.get_mut(&port) else { return false };
-        if port.is_private && from != self.own || BACKLOG <= port.queue.len() {
+        if port.is_private && from != self.local || BACKLOG <= port.queue.len() {
             return false;
         }
         port.queue.push_back(item);

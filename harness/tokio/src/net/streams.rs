@@ -56,12 +56,12 @@ impl Stream {
 }
 
 impl Streams {
-    pub(super) fn new(own: NodeId, incarnation: u32) -> Self {
+    pub(super) fn new(local: NodeId, incarnation: u32) -> Self {
         Self {
-            listeners: Ports::new(own),
+            listeners: Ports::new(local),
             open: BTreeMap::new(),
             offered: BTreeSet::new(),
-            reachable: BTreeSet::from([own]),
+            reachable: BTreeSet::from([local]),
             last: (incarnation, 0),
         }
     }

@@ -241,9 +241,9 @@ impl Chord {
             sketch.column("successors", after).column("fingers", listed(Tone::Plain, fingers));
         let is_first_owner =
             |key: &&u64| before.is_none() || self.gap(self.predecessor.id) < self.gap(**key);
-        let own = store.values.keys().filter(is_first_owner).count();
+        let owned = store.values.keys().filter(is_first_owner).count();
         let keys = Cell::or_dash(
-            (!store.values.is_empty()).then(|| format!("{own}+{}", store.values.len() - own)),
+            (!store.values.is_empty()).then(|| format!("{owned}+{}", store.values.len() - owned)),
         );
         let marks = store
             .values

@@ -306,8 +306,8 @@ impl Peer {
 
     /// Sets the timer for its next get, from number `first` on. The nodes make the gets in turns.
     fn plan_get(&self, first: u32, elapsed: Duration, ctx: &mut Ctx<'_>) {
-        let mut own = (first..self.parameters.gets).step_by(ctx.node_count() as usize);
-        if let Some(number) = own.find(|number| elapsed <= self.time_of_get(*number)) {
+        let mut numbers = (first..self.parameters.gets).step_by(ctx.node_count() as usize);
+        if let Some(number) = numbers.find(|number| elapsed <= self.time_of_get(*number)) {
             ctx.set_timer(Timer::Get(number), self.time_of_get(number).saturating_sub(elapsed));
         }
     }

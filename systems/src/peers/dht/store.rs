@@ -104,8 +104,8 @@ impl Store {
                 continue;
             }
             // A copy gives way only to closer ones. So two nodes with wrong tables never both rely on the other.
-            let own = rules.distance(key, rules.id());
-            let closer = owners.iter().filter(|owner| rules.distance(key, owner.id) < own);
+            let distance = rules.distance(key, rules.id());
+            let closer = owners.iter().filter(|owner| rules.distance(key, owner.id) < distance);
             let (is_surplus, value) = (closer.count() == self.replicas, self.values[&key]);
             owners.retain(|owner| owner.node != ctx.id());
             for owner in &owners {
