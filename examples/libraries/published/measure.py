@@ -25,7 +25,7 @@ COPY = ROOT / "target" / "libraries" / "published"
 FOUND = COPY.parent / "found"
 # The processor seconds in which a bug must be found.
 LIMIT = 60
-# The events of a hunt for a known bug. The tests have fewer, which would end a hunt long before the limit.
+# The budget of a hunt for a known bug. The tests' own budgets would end it long before LIMIT.
 EVENTS = 20_000_000
 
 
