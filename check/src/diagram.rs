@@ -79,15 +79,18 @@ pub(crate) fn cut_to(text: &str, width: usize) -> String {
 }
 
 /// Lists the operations by number, one per line.
-pub(crate) fn legend(window: &[WindowOperation]) -> String {
+pub(crate) fn legend(window: &[WindowOperation], with_ids: bool) -> String {
     let mut text = String::new();
     let digits = window.len().to_string().len();
-    let process_width = window.iter().map(|o| o.process.to_string().len()).max().unwrap_or(0);
+    let who = |WindowOperation { id, process, .. }: &WindowOperation| {
+        if with_ids { format!("{id} of {process}") } else { process.to_string() }
+    };
+    let process_width = window.iter().map(|o| who(o).len()).max().unwrap_or(0);
     let description_width = window.iter().map(|o| o.description.width()).max().unwrap_or(0).min(40);
     for (index, operation) in window.iter().enumerate() {
         let description = cut(&operation.description, 40);
         let blanks = description_width.saturating_sub(description.width());
-        let process = operation.process.to_string();
+        let process = who(operation);
         let number = index + 1;
         let line = format!(
             "{number:digits$}  {process:process_width$}  {description}{:blanks$}  {}",
@@ -261,7 +264,7 @@ mod tests {
             returned: None,
         };
         let window = [operation(1, "put(x, 日本語)"), operation(2, "put(x, e\u{301}\n\u{1b}[2J)")];
-        let drawn = legend(&window);
+        let drawn = legend(&window, false);
         assert_eq!(
             drawn,
             "1  p1  put(x, 日本語)  from #2, never returned\n2  p1  put(x, e\u{301}  [2J)  from #2, never returned\n"
@@ -290,7 +293,7 @@ mod tests {
         };
         for count in [0, 1, 5, 40, 200] {
             let window: Vec<_> = (0..count).map(operation).collect();
-            let text = lanes(&window, Some(OperationId(3))) + &legend(&window);
+            let text = lanes(&window, Some(OperationId(3))) + &legend(&window, false);
             assert!(text.lines().all(|line| line.len() <= WIDTH), "{text}");
         }
     }

@@ -459,7 +459,13 @@ impl Explanation {
 
     /// Returns one line for each operation of the window, with the numbers of the diagram.
     pub fn legend(&self) -> String {
-        diagram::legend(&self.window)
+        // The list must explain each name that the text uses.
+        let texts = self.edges.iter().map(|edge| &edge.reason).chain([&self.sentence]);
+        let mut words = texts.flat_map(|text| text.split(|c: char| !c.is_alphanumeric()));
+        let mut ids: Vec<String> = self.window.iter().map(|it| it.id.to_string()).collect();
+        ids.sort_unstable();
+        let with_ids = words.any(|word| ids.binary_search_by(|id| id.as_str().cmp(word)).is_ok());
+        diagram::legend(&self.window, with_ids)
     }
 
     /// Returns the whole explanation as text, with these bands below the lanes.

@@ -201,7 +201,9 @@ fn natural(field: &str, unit: &str, value: &Value, at: usize) -> Result<Option<u
     match whole(value).and_then(|number| u64::try_from(number).ok()) {
         Some(number) => Ok(Some(number)),
         None => {
-            Err(wrong(at, format!("`{field}` is {unit}, a whole number from 0, not `{value}`")))
+            let is_quoted = value.name().is_some_and(|text| text.parse::<u64>().is_ok());
+            let how = if is_quoted { " in quotes" } else { "" };
+            Err(wrong(at, format!("`{field}` is {unit}, a whole number from 0, not `{value}`{how}")))
         }
     }
 }

@@ -162,7 +162,7 @@ impl<'a> Source<'a> {
         self.buffer.drain(..self.start);
         self.start = 0;
         // The window is at least doubled, so that a long form is parsed a few times and not once per chunk.
-        let wanted = held.max(CHUNK_BYTES);
+        let wanted = held.max(CHUNK_BYTES).min(MAX_FORM_BYTES + CHUNK_BYTES - held);
         let mut limited = (&mut self.input).take(wanted as u64);
         let read = limited.read_to_end(&mut self.buffer);
         let read =
