@@ -70,10 +70,13 @@ fn about(lines: &[String]) -> String {
     if lines.is_empty() {
         return String::new();
     }
-    let text: Vec<String> =
-        lines.iter().map(|line| quoted(line).trim_matches('"').replace("\\\"", "\"")).collect();
-    // Three quotes in a row would end the string.
-    format!("about = \"\"\"\n{}\n\"\"\"", text.join("\n").replace("\"\"\"", "\"\" \""))
+    let escaped = |line: &String| {
+        let quoted = quoted(line);
+        // Only three quotes in a row would end the string.
+        quoted[1..quoted.len() - 1].replace(r#"\""#, "\"").replace(r#"""""#, r#"""\""#)
+    };
+    let text: Vec<String> = lines.iter().map(escaped).collect();
+    format!("about = \"\"\"\n{}\n\"\"\"", text.join("\n"))
 }
 
 fn world(case: &Case, lines: &mut Vec<String>) {
