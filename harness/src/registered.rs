@@ -21,6 +21,7 @@ use crate::run::definition::{Definition, Testable, definition, definition_with, 
 use crate::run::history;
 use crate::run::host::Hosting;
 use crate::run::model::Judge;
+use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
 use crate::run::statistics;
@@ -154,6 +155,15 @@ impl Subject for SubjectOf {
     }
     fn run(&self, case: &Case, options: &RunOptions) -> Result<Report, CaseError> {
         Ok(Runner::new(&*self.0, case, options)?.finish())
+    }
+    fn run_with_properties(
+        &self,
+        case: &Case,
+        options: &RunOptions,
+    ) -> Result<(Report, Vec<PropertyResult>), CaseError> {
+        let mut runner = Runner::new(&*self.0, case, options)?;
+        while runner.step() {}
+        Ok((runner.conclude(), runner.properties().to_vec()))
     }
     fn trace(&self, case: &Case, events: Range<u64>) -> Result<Trace, CaseError> {
         determinism::trace(&*self.0, case, &events)

@@ -19,6 +19,7 @@ use crate::view::figure::Figure;
 use orrery_check::record::Record;
 
 use crate::find::shrink::Witness;
+use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::view::marks::Mark;
 use crate::view::recording::{Line, Source};
@@ -102,6 +103,20 @@ pub trait Subject: Send + Sync {
     /// # Errors
     /// If the case cannot be run: a message that says what is wrong and how to correct it.
     fn run(&self, case: &Case, options: &RunOptions) -> Result<Report, CaseError>;
+
+    /// Like [`run`](Self::run). Also returns whether each property held, was violated or was not checked.
+    ///
+    /// # Errors
+    /// If the case cannot be run: a message that says what is wrong and how to correct it.
+    fn run_with_properties(
+        &self,
+        case: &Case,
+        options: &RunOptions,
+    ) -> Result<(Report, Vec<PropertyResult>), CaseError> {
+        let report = self.run(case, options)?;
+        let properties = report.properties();
+        Ok((report, properties))
+    }
 
     /// Runs `case` to its end. Returns what is needed to compare it with another run: the chain of its digests, and the
     /// events whose numbers are in `events`.

@@ -96,4 +96,8 @@ impl Monitor<Member> for ElectionSafety {
             nodes: vec![first, id],
         })
     }
+
+    fn why_not_checked(&self, _: WorldRef<'_, Member>) -> Option<String> {
+        self.leaders.is_empty().then(|| "no node reported the role `leader` with an epoch".into())
+    }
 }

@@ -63,6 +63,13 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
     fn finish(&mut self, _world: WorldRef<'_, N>) -> Result<(), Violation> {
         Ok(())
     }
+
+    /// Why the run that ends in `world` says nothing about the invariant, such as "n2 is down at the end"; `None` if the
+    /// invariant was evaluated. A monitor that skips its check under some condition must say so here, or reports list the
+    /// invariant as held. It is asked after [`finish`](Self::finish).
+    fn why_not_checked(&self, _world: WorldRef<'_, N>) -> Option<String> {
+        None
+    }
 }
 
 /// What every monitor needs besides its check: it is copied with the world, and its memory is part of the explorer's
@@ -226,6 +233,10 @@ pub trait Panel<N: Node = AnyNode>: Send {
     }
     /// The violations that the monitors find at the end of the run, each with the index of its monitor, in order.
     fn finish(&mut self, world: WorldRef<'_, N>) -> Vec<(usize, Violation)>;
+    /// The index of each monitor that [has not checked](Monitor::why_not_checked) its invariant, with the reason, in order.
+    fn not_checked(&self, _world: WorldRef<'_, N>) -> Vec<(usize, String)> {
+        vec![]
+    }
     /// The digest of the memory of all monitors.
     fn memory(&self) -> Digest;
     /// The memory of each monitor as a tree.
@@ -299,6 +310,16 @@ impl<N: Node> Panel<N> for Monitors<N> {
 
     fn finish(&mut self, world: WorldRef<'_, N>) -> Vec<(usize, Violation)> {
         self.broken(Changes::ALL, |monitor| monitor.finish(world))
+    }
+
+    fn not_checked(&self, world: WorldRef<'_, N>) -> Vec<(usize, String)> {
+        let mut reasons = Vec::new();
+        for (place, watcher) in self.0.iter().enumerate() {
+            if let Some(reason) = watcher.monitor.why_not_checked(world) {
+                reasons.push((place, reason));
+            }
+        }
+        reasons
     }
 
     fn memory(&self) -> Digest {

@@ -53,7 +53,7 @@ fn a_history_is_judged_as_what_the_scenario_asks() {
         ("{ linearizable = \"register\" }", 1, "not linearizable (register)"),
         ("{ model = \"sessions\" }", 0, "all (sessions)"),
         ("{ model = \"causal\", consistency = \"CM\" }", 0, "CM (causal)"),
-        ("{ model = \"queue\" }", 3, "not judged to the end (queue)"),
+        ("{ model = \"queue\" }", 3, "not checked whether linearizable (queue)"),
     ] {
         let history = format!("check.history={asked}");
         let what = ["run", "replication/read-inversion", "--bug", "Q1"];
@@ -598,4 +598,84 @@ fn a_link_names_the_run_its_violation_and_the_site() {
     for wrong in [["--site", "lab.example"], ["--at", "9999"]] {
         assert_eq!(link(&wrong).status.code(), Some(2), "{wrong:?}");
     }
+}
+
+#[test]
+fn an_exit_code_survives_a_closed_pipe() {
+    for (line, code) in [
+        ("run raft/figure-8 --bug R1", 1),
+        ("run raft/figure-8 --bug R1 --json", 1),
+        ("sweep raft/figure-8 --bug R1 --seeds 0..3", 1),
+        ("sweep ping/* --bug H1 --seeds 0..3", 1),
+        ("run ping/hello --set event_budget=3", 3),
+        ("run ping/hello", 0),
+        ("export jsonl ping/hello", 0),
+    ] {
+        let (_, closed) = std::io::pipe().unwrap();
+        let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
+        let output = command.args(line.split(' ')).stdout(closed).output().unwrap();
+        assert_eq!(output.status.code(), Some(code), "{line}: {}", err(&output));
+    }
+}
+
+#[test]
+fn an_invariant_that_was_not_checked_is_not_listed_as_held() {
+    let early = ["store/last-write", "--set", "stop_at=1ms"];
+    let with = |command, more: &[&'static str]| [&[command], &early[..], more].concat();
+    let text = out(&orrery(&with("run", &[])));
+    let line = text.lines().find(|line| line.contains("Replicas Converge")).unwrap();
+    assert!(line.starts_with("  not checked: Replicas Converge: "), "{text}");
+    for report in [with("run", &["--json"]), with("sweep", &["--json", "--seeds", "0..3"])] {
+        let report = json(&report);
+        let mut properties = report["properties"].as_array().unwrap().iter();
+        let result = properties.find(|result| result["name"] == "Replicas Converge").unwrap();
+        assert!(result["status"] == "not_checked" && result["reason"].is_string(), "{result}");
+        assert!(report["invariants"]["Replicas Converge"].is_null());
+    }
+    let named = with("run", &["--set", "check.always=[\"Replicas Converge\"]"]);
+    assert_eq!(orrery(&named).status.code(), Some(3));
+}
+
+#[test]
+fn the_list_of_operations_has_the_names_that_the_explanation_uses() {
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/names.edn");
+    let history = "{:type :invoke :process 0 :f :txn :value [[:append :x 1]]}
+        {:type :fail :process 0 :f :txn :value [[:append :x 1]]}
+        {:type :invoke :process 1 :f :txn :value [[:r :x nil]]}
+        {:type :ok :process 1 :f :txn :value [[:r :x [1]]]}";
+    std::fs::write(file, history).unwrap();
+    let text = out(&orrery(&["check", file, "--model", "list-append"]));
+    assert!(text.contains("1  o0 of ") && text.contains("2  o1 of "), "{text}");
+}
+
+/// Shrinks a run that needs minutes, and returns what has stopped it. `meanwhile` gets the id of the process.
+fn shrink_stopped(time: &str, meanwhile: impl FnOnce(u32)) -> serde_json::Value {
+    let file = format!("{}/stopped-{time}.toml", env!("CARGO_TARGET_TMPDIR"));
+    let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
+    command.args("shrink raft/chaos --seed 539 --bug R7 --json --time".split(' '));
+    let child = command.args([time, "--out", &file]).stdout(std::process::Stdio::piped()).spawn();
+    let child = child.unwrap();
+    meanwhile(child.id());
+    let output = child.wait_with_output().unwrap();
+    let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(json(&["run", &file, "--json"])["violation"]["rule"], report["rule"]);
+    report["stopped_by"].clone()
+}
+
+#[test]
+fn shrinking_ends_at_its_time_limit_with_a_failing_run() {
+    assert_eq!(shrink_stopped("1ms", |_| {}), "time_limit");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn shrinking_ends_at_an_interrupt_with_a_failing_run() {
+    let interrupt = |id| {
+        // The second thread is the one that listens for signals.
+        let script = format!(
+            "for _ in $(seq 600); do grep -q 'Threads:.1$' /proc/{id}/status || break; sleep 0.05; done; kill -INT {id}"
+        );
+        assert!(Command::new("sh").args(["-c", &script]).status().unwrap().success());
+    };
+    assert_eq!(shrink_stopped("0s", interrupt), "interrupt");
 }

@@ -156,6 +156,9 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn completion(&self) -> Option<Completion<N::Protocol>> {
         self.completion.clone()
     }
+    fn is_property_test(&self) -> bool {
+        true
+    }
     fn entries(&self, nodes: u32) -> Vec<NodeId> {
         NodeId::all(nodes).collect()
     }
@@ -238,6 +241,10 @@ impl<N: Testable> Monitor<N> for Watched<N> {
 
     fn finish(&mut self, world: WorldRef<'_, N>) -> Result<(), Violation> {
         watchdog::claim(self.0.name(), || self.0.finish(world))
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
+        watchdog::claim(self.0.name(), || self.0.why_not_checked(world))
     }
 }
 

@@ -44,13 +44,14 @@ impl Failing {
         report: &Report,
         runs: u64,
         progress: &dyn Fn(u64),
+        is_due: &dyn Fn() -> bool,
     ) -> Result<(Self, bool), CaseError> {
         let token = token(case, report);
         let (small, came_to, size, runs, is_spent) = if report.verdict == Verdict::Fail {
             let runs = runs.max(FEWEST_RUNS);
             let options = ShrinkOptions { runs, progress: &|made, _| progress(made) };
             let shrunk =
-                watchdog::shrinking(case.seed, || shrink::shrink(subject, case, &options))?;
+                watchdog::shrinking(case.seed, || shrink::shrink_until(subject, case, &options, is_due))?;
             let size = [shrunk.before, shrunk.after];
             (shrunk.case, shrunk.report, size, shrunk.runs, shrunk.is_spent)
         } else {

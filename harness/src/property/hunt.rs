@@ -8,6 +8,7 @@ use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events};
 use super::{Adapter, Viewer};
 use crate::find::hunt::{Coverage, Search};
+use crate::find::shrink::Deadline;
 use crate::run::case::{Case, CaseError};
 use crate::subject::Subject;
 
@@ -39,7 +40,8 @@ pub(super) fn hunt(
     tell(&format!(
         "{name}: the hunt fails: {broken}\n  looking for the smallest run that fails this way"
     ));
-    let finding = found.shrink(subject).map_err(told)?;
+    let deadline = Deadline::after(test.settings.shrink_time);
+    let finding = found.shrink_until(subject, &|| deadline.is_due()).map_err(told)?;
 
     let facts = finding.report.violation.iter().flat_map(|failure| failure.facts.iter().skip(1));
     let mut parts = vec![summary(&finding.report)];
@@ -52,5 +54,5 @@ pub(super) fn hunt(
     parts.extend(finding.story);
     parts.extend(crate::find::shrink::last_figure(subject, &finding.case).map_err(told)?);
     let again = format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {command}");
-    Err(test.with_next_steps(parts, &finding.case, &again))
+    Err(test.with_next_steps(parts, &finding.case, &again, deadline))
 }

@@ -7,7 +7,9 @@ use std::path::{Path, PathBuf};
 use orrery_sim::Duration;
 
 use crate::find::determinism::{self, Finding};
-use crate::find::sweep::{self, FailedSeed, SweepOptions, SweepReport};
+use crate::find::shrink::{self, Deadline, Stop};
+use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
+use crate::run::properties::{PropertyResult, PropertyStatus};
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::report::{Report, Verdict};
 use crate::subject::Subject;
@@ -99,7 +101,7 @@ impl Test<'_> {
             self.show(&case)?;
         }
         let seeds = seed..seed.saturating_add(1);
-        sweep(self.subject, self.case, seeds, &|_| {}).map_err(told)
+        Ok(sweep(self.subject, self.case, seeds, &|_| {}).map_err(told)?.report)
     }
 
     fn run_all(
@@ -125,8 +127,8 @@ impl Test<'_> {
             name_slow_claim(self.subject, &self.with(seeds.start), name, runs);
         }
         let progress = Progress::new(name, runs, "runs");
-        let report = sweep(self.subject, self.case, seeds, &|done| progress.reached(done));
-        let report = report.map_err(told)?;
+        let results = sweep(self.subject, self.case, seeds, &|done| progress.reached(done));
+        let SweepResults { report, properties, .. } = results.map_err(told)?;
         if let Some(FailedSeed { seed, .. }) = report.failures.first() {
             let report =
                 self.subject.run(&self.with(*seed), &RunOptions::default()).map_err(told)?;
@@ -142,6 +144,13 @@ impl Test<'_> {
                 "no claim is broken in {runs} runs, but they test less than they should: {} never came true",
                 missed.join(", ")
             ));
+        }
+        let mut results = properties.into_iter().map(|property| property.result);
+        if let Some(PropertyResult { name, reason, .. }) =
+            results.find(|result| result.status == PropertyStatus::NotChecked)
+        {
+            let reason = reason.unwrap_or_default();
+            return Err(format!("none of {runs} runs has checked `{name}`: {reason}"));
         }
         Ok(report)
     }
@@ -212,11 +221,12 @@ impl Test<'_> {
             kept::add(place, seed, summary);
         }
         let progress = Progress::new(name, budget, "runs for shrinking");
-        let failing =
-            Failing::of(self.subject, &case, report, budget, &|made| progress.reached(made));
+        let deadline = Deadline::after(self.settings.shrink_time);
+        let (progress, is_due) = (|made| progress.reached(made), || deadline.is_due());
+        let failing = Failing::of(self.subject, &case, report, budget, &progress, &is_due);
         let (failing, is_spent) = failing.map_err(told)?;
         let mut parts = vec![failing.to_string()];
-        parts.extend(crate::find::shrink::last_figure(self.subject, &failing.case).map_err(told)?);
+        parts.extend(shrink::last_figure(self.subject, &failing.case).map_err(told)?);
         if is_spent {
             parts.push(format!(
                 "\nA smaller run may exist: the search ended after {} runs. ORRERY_SHRINK={} continues it.",
@@ -228,6 +238,7 @@ impl Test<'_> {
             parts,
             &failing.case,
             &format!("ORRERY_SEED={} {command}", failing.token),
+            deadline,
         ))
     }
 
@@ -238,8 +249,16 @@ impl Test<'_> {
         mut parts: Vec<String>,
         case: &Case,
         again: &str,
+        deadline: Deadline,
     ) -> String {
-        if self.settings.is_shown {
+        parts.extend(deadline.stop().map(|stop| match stop {
+            Stop::TimeLimit => format!(
+                "\nA smaller run may exist: the search ended after {}. ORRERY_SHRINK_TIME=0 removes the limit.",
+                self.settings.shrink_time
+            ),
+            Stop::Interrupt => "\nA smaller run may exist: the search was interrupted.".into(),
+        }));
+        if self.settings.is_shown && deadline.stop() != Some(Stop::Interrupt) {
             let problem = self.show(case).err();
             parts.extend(problem.map(|it| format!("\nThe debugger did not open: {it}")));
             return parts.join("\n");
@@ -248,7 +267,10 @@ impl Test<'_> {
         parts.push(format!("again:   {again}"));
         let recording = self.record(case);
         parts.extend(recording.map(|path| format!("share:   orrery tui {}", shell_path(&path))));
-        parts.join("\n")
+        let message = parts.join("\n");
+        // An interrupted test runner prints no failures.
+        deadline.obey_signal(|| tell(&message));
+        message
     }
 
     fn show(&self, case: &Case) -> Result<(), String> {
@@ -298,11 +320,11 @@ pub(super) fn find(
     case: &Case,
     seeds: Range<u64>,
 ) -> Result<Option<Failing>, CaseError> {
-    let report = sweep(subject, case, seeds, &|_| {})?;
+    let report = sweep(subject, case, seeds, &|_| {})?.report;
     let Some(failed) = report.failures.first() else { return Ok(None) };
     let seeded = Case { seed: failed.seed, ..case.clone() };
     let report = subject.run(&seeded, &RunOptions::default())?;
-    let (failing, _) = Failing::of(subject, &seeded, &report, Settings::USUAL.shrink, &|_| {})?;
+    let (failing, _) = Failing::of(subject, &seeded, &report, shrink::RUNS, &|_| {}, &|| false)?;
     Ok(Some(failing))
 }
 
@@ -311,8 +333,8 @@ fn sweep(
     case: &Case,
     seeds: Range<u64>,
     progress: &(dyn Fn(u64) + Sync),
-) -> Result<SweepReport, CaseError> {
+) -> Result<SweepResults, CaseError> {
     let progress = &|done, _| progress(done);
     let options = SweepOptions { jobs: 0, stops_at_failure: true, failures_shown: 1, progress };
-    sweep::sweep(subject, case, &|seed| seed.to_string(), seeds, &options)
+    Sweep::new(subject, case, seeds, Shard::WHOLE, &options).results(&|seed| seed.to_string(), None)
 }

@@ -12,15 +12,13 @@ pub(super) struct Settings {
     pub runs: Option<u64>,
     /// The largest number of runs for shrinking a failure.
     pub shrink: u64,
+    /// The time limit for shrinking a failure; zero for none.
+    pub shrink_time: Duration,
     /// Whether to show the failing run in the debugger.
     pub is_shown: bool,
 }
 
 impl Settings {
-    /// The settings of tests that look for a failure as data.
-    pub(super) const USUAL: Self =
-        Self { seed: None, runs: None, shrink: shrink::RUNS, is_shown: false };
-
     pub(super) fn read() -> Result<Self, String> {
         let number = |text: &str| text.replace('_', "").parse::<u64>().ok();
         let seed = variable("ORRERY_SEED").map(|text| {
@@ -47,6 +45,7 @@ impl Settings {
             seed: seed.transpose()?,
             runs: count("ORRERY_RUNS")?,
             shrink: count("ORRERY_SHRINK")?.unwrap_or(shrink::RUNS),
+            shrink_time: time_limit("ORRERY_SHRINK_TIME")?.unwrap_or(shrink::TIME_LIMIT),
             is_shown: variable("ORRERY_TUI").is_some_and(|value| value != "0"),
         })
     }
@@ -65,10 +64,14 @@ pub(super) fn hunt_events() -> Result<Option<u64>, String> {
 
 /// How long a call may take before it counts as endless, if the person has said so.
 pub(super) fn hang_limit() -> Result<Option<Duration>, String> {
-    let limit = variable("ORRERY_HANG").map(|text| match text.parse::<u32>() {
+    time_limit("ORRERY_HANG")
+}
+
+fn time_limit(name: &str) -> Result<Option<Duration>, String> {
+    let limit = variable(name).map(|text| match text.parse::<u32>() {
         Ok(seconds) => Ok(Duration::from_secs(seconds.into())),
         Err(_) => Err(format!(
-            "ORRERY_HANG={text} is not a number of seconds: write one such as 60, or 0 for no limit"
+            "{name}={text} is not a number of seconds: write one such as 60, or 0 for no limit"
         )),
     });
     limit.transpose()

@@ -136,6 +136,12 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn completion(&self) -> Option<Completion<N::Protocol>> {
         None
     }
+    /// Whether it is a property test. One of its runs may then check nothing, because the test requires that some run
+    /// checks each claim.
+    #[doc(hidden)]
+    fn is_property_test(&self) -> bool {
+        false
+    }
     /// As [`Registration::entries`].
     fn entries(&self, nodes: u32) -> Vec<NodeId>;
     /// As [`Registration::fault_model`].
@@ -412,6 +418,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     fn generator(&self, workload: &Workload) -> Result<Generator<AnyData>, String> {
         let generator = self.0.generator(workload)?;
         Ok(Arc::new(move |client, number, draw| generator(client, number, draw).map(AnyData::new)))
+    }
+    fn is_property_test(&self) -> bool {
+        self.0.is_property_test()
     }
     fn completion(&self) -> Option<Completion<AnyProtocol>> {
         let completion = self.0.completion()?;

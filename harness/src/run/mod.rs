@@ -8,6 +8,7 @@ pub mod history;
 pub mod host;
 pub mod model;
 pub(crate) mod panics;
+pub mod properties;
 pub mod report;
 pub mod runner;
 pub mod service;

@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::Violation;
 use orrery_sim::ledger::{Counters, Ledger, MessageCount, Probes, Tally};
 
+use crate::run::properties::{PropertyKind, PropertyResult};
+
 /// The verdict of a run. Unknown never counts as pass.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
@@ -213,7 +215,8 @@ pub struct Report {
     pub messages: u64,
     /// The time of the last event, or the end of the run.
     pub sim_ns: u64,
-    /// For each checked invariant, whether it held.
+    /// For each checked invariant, whether it held. [`Subject::run_with_properties`](crate::Subject::run_with_properties)
+    /// also lists those that were not checked.
     pub invariants: BTreeMap<String, bool>,
     /// Why the run did not pass.
     pub violation: Option<Failure>,
@@ -229,6 +232,27 @@ pub struct Report {
     /// Messages by kind.
     pub message_kinds: BTreeMap<String, MessageCount>,
 }
+
+impl Report {
+    /// The results that a report alone shows, for a run of which nothing else is known.
+    pub(crate) fn properties(&self) -> Vec<PropertyResult> {
+        let failure = self.violation.as_ref();
+        let facts = failure.map(|failure| failure.facts.join("; ")).unwrap_or_default();
+        let invariants = self.invariants.iter().map(|(name, has_held)| {
+            let kind = PropertyKind::Invariant;
+            if *has_held { kind.held(name) } else { kind.violated(name, &facts) }
+        });
+        let goals = self.goals.iter().map(|GoalReport { name, reason, .. }| match reason {
+            None => PropertyKind::Goal.held(name),
+            Some(reason) if failure.is_some_and(Failure::is_goal) => {
+                PropertyKind::Goal.violated(name, reason)
+            }
+            Some(_) => PropertyKind::Goal.not_checked(name, "the run ended first"),
+        });
+        invariants.chain(goals).collect()
+    }
+}
+
 // These functions do not depend on the protocol. Inside of the runner they would be compiled once for each.
 
 /// How often each probe was reached. Probes of the protocol that were not reached have 0.

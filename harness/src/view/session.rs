@@ -12,6 +12,7 @@ use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, Vocabula
 use crate::explore::{Exploration, ExploreOptions};
 use crate::run::case::Case;
 use crate::run::history::Record;
+use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::view::figure::{Curve, Figure};
 use crate::view::marks::Mark;
@@ -67,6 +68,11 @@ pub trait Session {
 
     /// The report of the whole run.
     fn report(&self) -> &Report;
+
+    /// The result of each property, once the run [is complete](Self::is_complete).
+    fn properties(&self) -> Vec<PropertyResult> {
+        self.report().properties()
+    }
 
     /// Whether the run has been made to its end. Until then, only the events made so far are there, and the report has
     /// no verdict.

@@ -4,7 +4,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use orrery_harness::property::prelude::*;
-use orrery_sim::{Context, Node, NodeId, OperationId, Protocol, Start};
+use orrery_sim::{Context, Monitor, Node, NodeId, OperationId, Protocol, Start, Step, Violation, WorldRef};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,4 +129,30 @@ fn faults_are_aimed_at_the_moments_of_a_test() {
     assert!(0 < aimed("complete Take").effective);
     let never = aimed("note Sold");
     assert!(0 < never.planned && never.effective == 0, "{never:?}");
+}
+
+/// Checks only runs whose number of events is a multiple of this.
+#[derive(Clone, Serialize)]
+struct Audit(u64);
+
+impl Monitor<Office> for Audit {
+    fn name(&self) -> &'static str {
+        "audit"
+    }
+
+    fn after(&mut self, _: &Step<Tickets>, _: WorldRef<'_, Office>) -> Result<(), Violation> {
+        Ok(())
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Office>) -> Option<String> {
+        (!world.events().is_multiple_of(self.0)).then(|| "no audit was due".into())
+    }
+}
+
+#[test]
+fn some_run_must_check_each_claim() {
+    offices(false).monitor(Audit(3)).run(0..30);
+    let never = || offices(false).monitor(Audit(u64::MAX)).run(0..30);
+    let message = catch_unwind(AssertUnwindSafe(never)).unwrap_err().downcast::<String>().unwrap();
+    assert_eq!(*message, "none of 30 runs has checked `audit`: no audit was due");
 }

@@ -1,6 +1,7 @@
 //! Runs and their reports.
 
 use orrery_harness::case::{Case, Checks, Goal};
+use orrery_harness::properties::PropertyStatus::{self, Held, NotChecked, Violated};
 use orrery_harness::property::model;
 use orrery_harness::{Report, RunOptions, Verdict, registered, registered_with};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
@@ -188,4 +189,34 @@ fn a_model_that_is_registered_with_its_protocol_judges_every_run() {
     assert_eq!((report.verdict, failure.rule.as_str()), (Verdict::Fail, "linearizability"));
     case.checks.linearizable = Some(String::from("kv"));
     assert_eq!(subject.run(&case, &RunOptions::default()).unwrap().verdict, Verdict::Pass);
+}
+
+/// The verdict, and the statuses of the invariants, the history and the goals.
+fn statuses(case: &Case) -> (Verdict, Vec<PropertyStatus>) {
+    let run = registered::<Registered>().run_with_properties(case, &RunOptions::default());
+    let (report, properties) = run.unwrap();
+    assert!(properties.iter().all(|it| it.reason.is_none() == (it.status == Held)));
+    (report.verdict, properties.iter().map(|result| result.status).collect())
+}
+
+#[test]
+fn every_property_ends_as_held_violated_or_not_checked() {
+    let with_goals = |mut case: Case| {
+        case.checks.goals = vec![goal("asked", "invoke"), goal("never", "crash")];
+        statuses(&case)
+    };
+    assert_eq!(with_goals(case(1)), (Verdict::Fail, vec![Held, Held, Held, Violated]));
+    assert_eq!(with_goals(with_bug("STALE")).1, [Held, Violated, Held, Violated]);
+    assert_eq!(with_goals(with_bug("SKIPS")).1, [Violated, NotChecked, Held, NotChecked]);
+    assert_eq!(with_goals(with_bug("PANICS")).1, [Held, NotChecked, Held, NotChecked]);
+    let short = Case { event_budget: 50, ..case(1) };
+    assert_eq!(with_goals(short), (Verdict::Unknown, vec![Held, NotChecked, Held, NotChecked]));
+}
+
+#[test]
+fn a_run_that_checks_nothing_does_not_pass() {
+    let mut idle = Case { clients: orrery_harness::case::Clients::default(), ..case(1) };
+    assert_eq!(statuses(&idle), (Verdict::Pass, vec![Held, NotChecked]));
+    idle.checks.always = Some(vec![]);
+    assert_eq!(statuses(&idle), (Verdict::Unknown, vec![NotChecked]));
 }

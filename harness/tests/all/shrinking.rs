@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery_harness::case::Swarm;
 use orrery_harness::registered;
-use orrery_harness::shrink::{Fingerprint, ShrinkOptions, Shrunk, shrink};
+use orrery_harness::shrink::{Fingerprint, ShrinkOptions, Shrunk, shrink, shrink_until};
 use orrery_harness::{Case, RunOptions};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Item};
@@ -98,6 +98,21 @@ fn a_budget_is_kept_and_said() {
     assert!(shrunk.is_spent && shrunk.runs <= 13, "{}", shrunk.runs);
     let report = subject.run(&shrunk.case, &RunOptions::default()).unwrap();
     assert_eq!(Fingerprint::of(&report.violation.unwrap()), shrunk.fingerprint);
+}
+
+#[test]
+fn a_search_that_is_stopped_returns_its_best_run() {
+    let (subject, runs) = (registered::<Registered>(), std::cell::Cell::new(0));
+    let options = ShrinkOptions { progress: &|made, _| runs.set(made), ..ShrinkOptions::default() };
+    let [first, later] = [0, 20].map(|limit| {
+        let is_due = || limit <= runs.get();
+        let shrunk = shrink_until(&*subject, &buggy(1, "STALE"), &options, &is_due).unwrap();
+        assert!(!shrunk.is_spent && shrunk.runs <= limit + 4, "{}", shrunk.runs);
+        let report = subject.run(&shrunk.case, &RunOptions::default()).unwrap();
+        assert_eq!(report.violation.unwrap().rule, shrunk.fingerprint.rule);
+        shrunk.after.total()
+    });
+    assert!(later < first, "{later} {first}");
 }
 
 #[test]

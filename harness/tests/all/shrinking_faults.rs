@@ -217,3 +217,22 @@ fn what_is_taken_out_shifts_no_draw_of_what_is_left() {
     assert_eq!(both, alone);
     assert_ne!(alone, elsewhere);
 }
+
+#[test]
+fn links_keep_their_order() {
+    let subject = registered::<Registered>();
+    for order in [Order::Fifo, Order::Window(BEAT), Order::Connection(BEAT)] {
+        let mut shrunk = (0..60).filter_map(|seed| {
+            let mut case = case(seed, "two lives");
+            let back = Link { order: Order::Free, ..case.links.default.clone() };
+            case.links.default.order = order;
+            if order == Order::Fifo {
+                case.links.overrides.insert((NodeId(2), NodeId(1)), back);
+            }
+            shrink(&*subject, &case, &ShrinkOptions::default()).ok()
+        });
+        let links = shrunk.next().unwrap().case.links;
+        assert_eq!(links.default.order, order);
+        assert_eq!(links.overrides.len(), usize::from(order == Order::Fifo));
+    }
+}

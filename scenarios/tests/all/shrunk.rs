@@ -1,8 +1,8 @@
 //! A shrunk run is a readable scenario that fails in the same way.
 
 use orrery_harness::shrink::{Fingerprint, ShrinkOptions, Shrunk, shrink, story};
-use orrery_harness::{Case, RunOptions};
-use orrery_scenarios::{Catalogue, Scenario, registry, write_case};
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_scenarios::{Catalogue, Scenario, Token, registry, write_case};
 
 /// The case of a scenario of the catalogue.
 fn case_of(name: &str, seed: Option<u64>, bugs: &[&str]) -> Case {
@@ -42,4 +42,47 @@ fn a_drawn_swarm_becomes_a_short_plan() {
     let shrunk = shrunk("paxos/synod-chaos", 0, "P2");
     assert!(shrunk.after.total() <= 20, "{:?}", shrunk.after);
     assert!(shrunk.after.total() < shrunk.before.total());
+}
+
+#[test]
+fn a_shrunk_failure_needs_its_planted_bug() {
+    let (registry, catalogue) = (registry(), Catalogue::builtin());
+    let tokens = concat!(env!("CARGO_MANIFEST_DIR"), "/../tui/bug-tokens.txt");
+    let tokens = std::fs::read_to_string(tokens).unwrap();
+    let (mut protocols, mut wrong) = (std::collections::BTreeSet::new(), vec![]);
+    for line in tokens.lines() {
+        let token: Token = line.split_once(' ').unwrap().1.parse().unwrap();
+        let (scenario, seed, overrides, bugs) = token.resolve(&catalogue).unwrap();
+        let case = scenario.case(&registry, Some(seed), &overrides, &bugs).unwrap();
+        // The sample has one bug of each protocol.
+        if !protocols.insert(case.protocol.clone()) && !crate::tests_all() {
+            continue;
+        }
+        let subject = registry.get(&case.protocol).unwrap();
+        let run = |case: &Case| subject.run(case, &RunOptions::default()).unwrap();
+        let events = if crate::tests_all() { 2_000_000 } else { 100_000 };
+        let runs = (events / run(&case).events).clamp(12, orrery_harness::shrink::RUNS);
+        let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
+        let small = shrink(&**subject, &case, &options).unwrap_or_else(|e| panic!("{line}: {e}"));
+        // People run the file.
+        let text = write_case(&small.case, "small.toml", "small", &[], &registry).unwrap();
+        let small = Scenario::from_text("small.toml", &text).unwrap();
+        let small = small.case(&registry, None, &[], &[]).unwrap();
+        let (with, without) = (run(&small), run(&Case { bugs: vec![], ..small }));
+        if with.verdict != Verdict::Fail || without.verdict == Verdict::Fail {
+            wrong.push(format!("{line}: {} with it, {:?} without", with.verdict, without.violation));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    let planted = registry.all().filter(|subject| !subject.bugs().is_empty());
+    assert_eq!(protocols.len(), planted.count());
+}
+
+#[test]
+fn the_story_in_a_written_file_keeps_its_quotes_and_backslashes() {
+    let lines = [r#"booked "twice""#, r#""first" \"#, r#"a """ b """"" c \""#, r#""""#, "end"];
+    let (about, case) = (lines.map(String::from), case_of("ping/hello", None, &[]));
+    let text = write_case(&case, "a.toml", "a", &about, &registry()).unwrap();
+    let table: toml::Table = text.parse().unwrap();
+    assert_eq!(table["about"].as_str().unwrap().lines().collect::<Vec<_>>(), lines);
 }

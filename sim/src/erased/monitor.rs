@@ -87,6 +87,10 @@ impl<N: Node> Panel for TypedPanel<N> {
         self.monitors.finish(world.known())
     }
 
+    fn not_checked(&self, world: WorldRef<'_, AnyNode>) -> Vec<(usize, String)> {
+        self.monitors.not_checked(world.known())
+    }
+
     fn memory(&self) -> Digest {
         self.monitors.memory()
     }

@@ -274,9 +274,8 @@ fn finish(result: Result<Exit, CliError>, output: &mut Output) -> Exit {
     let flushed = output.flush();
     match result.and_then(|exit| flushed.map(|()| exit).map_err(CliError::from)) {
         Ok(exit) => exit,
-        Err(CliError::Closed) => Exit::AsExpected,
-        Err(CliError::Input(message)) => {
-            Output::complain(&message);
+        Err(error @ (CliError::Input(_) | CliError::Closed)) => {
+            Output::complain(&error.to_string());
             Exit::Usage
         }
         Err(CliError::Scenario(errors)) => {

@@ -19,6 +19,27 @@ pub(super) struct Output {
     brush: Brush,
 }
 
+/// A stream whose reader may leave, as `head` does. The rest of the output is then discarded, so that the command reaches its
+/// verdict and its exit code.
+struct Pipe(io::Stdout);
+
+impl Write for Pipe {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        unless_closed(self.0.write(bytes), bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        unless_closed(self.0.flush(), ())
+    }
+}
+
+fn unless_closed<T>(result: io::Result<T>, discarded: T) -> io::Result<T> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(discarded),
+        result => result,
+    }
+}
+
 /// The purpose of a coloured text.
 #[derive(Clone, Copy)]
 pub(super) enum Tone {
@@ -75,7 +96,7 @@ impl Output {
     /// The process's own.
     pub(super) fn standard() -> Self {
         let out = io::stdout();
-        Self { brush: Brush::of(&out), out: Box::new(BufWriter::new(out)) }
+        Self { brush: Brush::of(&out), out: Box::new(BufWriter::new(Pipe(out))) }
     }
 
     /// An output that discards everything.

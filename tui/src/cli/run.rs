@@ -9,7 +9,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use orrery_check::finding::{Explanation, Finding};
 use orrery_check::formats;
 use orrery_check::subject::Options;
-use orrery_harness::recording;
+use orrery_harness::properties::PropertyResult;
+use orrery_harness::recording::{self, Recorder};
+use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::Header;
 use orrery_harness::text::shell_path;
@@ -27,6 +29,7 @@ use super::{Cli, CliError, Exit, environment, story};
 struct Json<'a> {
     #[serde(flatten)]
     report: &'a Report,
+    properties: &'a [PropertyResult],
     stats: std::collections::BTreeMap<&'a str, f64>,
     wall_ns: u64,
     /// Whether the run cannot be repeated from its seed.
@@ -57,8 +60,10 @@ pub(super) fn run_resolved(
     if may_shrink
         && resolved.subject.run(&resolved.case, &RunOptions::default())?.verdict == Verdict::Fail
     {
-        let token = super::shrink::after_run(cli, resolved, output)?;
-        if arguments.tui {
+        // The deadline outlives the debugger, so that a signal leaves it time to restore the terminal.
+        let deadline = Deadline::after(TIME_LIMIT);
+        let token = super::shrink::after_run(cli, resolved, &deadline, output)?;
+        if arguments.tui && deadline.stop() != Some(Stop::Interrupt) {
             let at = Some(String::from("violation"));
             super::tui::tui(cli, &Tui { what: Some(token), at, ..Tui::default() }, output)?;
         }
@@ -76,14 +81,11 @@ pub(super) fn execute(
     let is_told = !(arguments.json || arguments.quiet);
     let (real_time, mut recording) = (resolved.is_real_time(), arguments.record.clone());
     cancel_on_interrupt(resolved)?;
-    let record = |path: &Path| -> Result<Report, CliError> {
-        Ok(recording::write(path, resolved.subject.record(&resolved.case, &resolved.source())?)?)
-    };
     // In real time, the verdict does not wait for the recording.
     let mut later = recording.take_if(|_| real_time);
-    let report = match &recording {
-        Some(path) => record(path)?,
-        None => resolved.subject.run(&resolved.case, &RunOptions::default())?,
+    let (report, properties) = match &recording {
+        Some(path) => record(resolved, path)?,
+        None => resolved.subject.run_with_properties(&resolved.case, &RunOptions::default())?,
     };
     if real_time && later.is_none() {
         let new = super::tui::new_recording(&resolved.case);
@@ -98,12 +100,12 @@ pub(super) fn execute(
         let recording = later.as_ref().map(|path| path.display().to_string());
         let stats = shown_statistics(&report);
         output
-            .json(&Json { report: &report, stats, wall_ns, real_time, recording })
+            .json(&Json { report: &report, properties: &properties, stats, wall_ns, real_time, recording })
             .map_err(CliError::from)
     } else if let Some(moments) = &story {
         let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
         let history = arguments.history.as_deref().zip(entries);
-        tell(moments, resolved, &report, &run, output)
+        tell(moments, resolved, &report, &properties, &run, output)
             .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))
     } else {
         output.line(report.verdict.to_string()).map_err(CliError::from)
@@ -111,9 +113,20 @@ pub(super) fn execute(
     if let Some(path) = later {
         // The run is kept even if nobody reads the output.
         let _ = output.flush();
-        record(&path)?;
+        record(resolved, &path)?;
     }
     printed.map(|()| Exit::of(report.verdict, report.as_expected))
+}
+
+/// Makes the run and writes its recording.
+fn record(resolved: &Resolved, path: &Path) -> Result<(Report, Vec<PropertyResult>), CliError> {
+    let (Resolved { subject, case, .. }, source) = (resolved, resolved.source());
+    let Some(definition) = subject.definition() else {
+        recording::write(path, subject.record(case, &source)?)?;
+        return Ok(subject.run_with_properties(case, &RunOptions::default())?);
+    };
+    let mut recorder = Recorder::new(&*definition, case, &source)?;
+    Ok((recording::write(path, &mut recorder)?, recorder.properties().to_vec()))
 }
 
 /// Says what can be done with the recording, and with the history of so many entries.
@@ -240,6 +253,7 @@ fn tell(
     moments: &Moments,
     resolved: &Resolved,
     report: &Report,
+    properties: &[PropertyResult],
     run: &str,
     output: &mut Output,
 ) -> Result<(), CliError> {
@@ -256,7 +270,7 @@ fn tell(
         super::parts::table(report, resolved, output)?;
         output.line("")?;
         story::verdict(report, output)?;
-        story::numbers(report, resolved, output)?;
+        story::numbers(report, properties, resolved, output)?;
     } else {
         story::verdict(report, output)?;
         let explanation = explanation(resolved, report)?;
@@ -266,7 +280,7 @@ fn tell(
         output.line(format!("  see why:  {command} tui {run}{at}"))?;
         output.line("")?;
         story::heading(header, output)?;
-        story::numbers(report, resolved, output)?;
+        story::numbers(report, properties, resolved, output)?;
     }
     if resolved.is_real_time() {
         output.line(format!("  again:    {REAL_TIME}.\n            {TURNS}"))?;

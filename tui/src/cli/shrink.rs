@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use orrery_harness::RunOptions;
 use orrery_harness::recording::Reader;
 use orrery_harness::report::FailureKind;
-use orrery_harness::shrink::{self, ShrinkOptions, Shrunk, Size};
+use orrery_harness::shrink::{self, Deadline, ShrinkOptions, Shrunk, Size, Stop};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::{Scenario, Token, write_case};
 use serde::Serialize;
@@ -28,6 +28,7 @@ struct Json<'a> {
     after: Size,
     runs: u64,
     is_spent: bool,
+    stopped_by: Option<Stop>,
     has_control: bool,
     is_explicit: bool,
 }
@@ -52,7 +53,8 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
         resolve(cli, &arguments.which)?.repeatable()?.announced()
     };
     let out = arguments.out.clone().unwrap_or_else(|| default_path(&resolved));
-    let shrunk = search(&resolved, arguments.max_runs, arguments.json || arguments.quiet)?;
+    let (deadline, is_silent) = (Deadline::after(arguments.time), arguments.json || arguments.quiet);
+    let shrunk = search(&resolved, arguments.max_runs, &|| deadline.is_due(), is_silent)?;
     let token = write(cli, &resolved, &shrunk, &out)?;
     let file = out.display().to_string();
     if arguments.json {
@@ -66,13 +68,14 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
             after: shrunk.after,
             runs: shrunk.runs,
             is_spent: shrunk.is_spent,
+            stopped_by: deadline.stop(),
             has_control: shrunk.has_control,
             is_explicit: shrunk.is_explicit,
         })?;
     } else if arguments.quiet {
         output.line(&file)?;
     } else {
-        tell(&resolved, &shrunk, &file, &token, output)?;
+        tell(&resolved, &shrunk, &file, &token, deadline.stop(), output)?;
     }
     Ok(Exit::AsExpected)
 }
@@ -82,18 +85,19 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
 pub(super) fn after_run(
     cli: &Cli,
     resolved: &Resolved,
+    deadline: &Deadline,
     output: &mut Output,
 ) -> Result<String, CliError> {
     let out = default_path(resolved);
-    let shrunk = search(resolved, shrink::RUNS, false)?;
+    let shrunk = search(resolved, shrink::RUNS, &|| deadline.is_due(), false)?;
     let token = write(cli, resolved, &shrunk, &out)?;
     output.line("")?;
-    tell(resolved, &shrunk, &out.display().to_string(), &token, output)?;
+    tell(resolved, &shrunk, &out.display().to_string(), &token, deadline.stop(), output)?;
     Ok(token)
 }
 
 /// The smallest run that fails in the same way.
-pub(super) fn search(resolved: &Resolved, runs: u64, is_silent: bool) -> Result<Shrunk, CliError> {
+pub(super) fn search(resolved: &Resolved, runs: u64, is_due: &dyn Fn() -> bool, is_silent: bool) -> Result<Shrunk, CliError> {
     let bar = bar(runs, "{bar:30} {pos} of at most {len} runs  {msg}", is_silent);
     let progress = |made: u64, left: usize| {
         bar.set_position(made);
@@ -109,7 +113,7 @@ pub(super) fn search(resolved: &Resolved, runs: u64, is_silent: bool) -> Result<
             .is_some_and(|failure| failure.kind() != FailureKind::Purity);
     let verify =
         is_verified.then(|| std::mem::replace(&mut case.parameters["verify"], false.into()));
-    let shrunk = shrink::shrink(subject, &case, &options);
+    let shrunk = shrink::shrink_until(subject, &case, &options, is_due);
     bar.finish_and_clear();
     let mut shrunk = shrunk?;
     if let Some(verify) = verify {
@@ -168,6 +172,7 @@ fn tell(
     shrunk: &Shrunk,
     file: &str,
     token: &str,
+    stop: Option<Stop>,
     output: &mut Output,
 ) -> Result<(), CliError> {
     let command = environment::command();
@@ -197,6 +202,7 @@ fn tell(
         let text = "  the run limit was reached: it may shrink further with a larger `--max-runs`";
         output.line(output.paint(Tone::Doubtful, text))?;
     }
+    tell_stop(stop, file, output)?;
     if !shrunk.is_explicit {
         let text = "  the failure disappeared with explicit times, targets and operations, so some are left unchanged";
         output.line(output.paint(Tone::Doubtful, text))?;
@@ -206,4 +212,13 @@ fn tell(
     output.line(format!("  see why:  {command} tui {token} --at violation"))?;
     output.line(format!("  again:    {command} replay {token}"))?;
     Ok(())
+}
+
+/// Says that shrinking has ended early, and how to continue it from `file`.
+pub(super) fn tell_stop(stop: Option<Stop>, file: &str, output: &mut Output) -> Result<(), CliError> {
+    let Some(stop) = stop else { return Ok(()) };
+    let why = if stop == Stop::Interrupt { "was interrupted" } else { "reached its time limit" };
+    let (command, file) = (environment::command(), shell_path(file));
+    let text = format!("  shrinking {why}; to go on: {command} shrink {file} --time 10min");
+    Ok(output.line(output.paint(Tone::Doubtful, &text))?)
 }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::io;
 
 use orrery_check::finding::Explanation;
+use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use orrery_harness::report::Failure;
 use orrery_harness::session::{Header, Row, RowKind};
 use orrery_harness::text::one_line;
@@ -221,7 +222,7 @@ pub(super) fn failure(
 }
 
 /// The counts and the results of the checks.
-pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
+pub(super) fn numbers(report: &Report, properties: &[PropertyResult], resolved: &Resolved, output: &mut Output) -> io::Result<()> {
     let sim_ms = report.sim_ns / 1_000_000;
     let time = if resolved.is_real_time() { "real" } else { "simulated" };
     output.line(format!(
@@ -231,25 +232,29 @@ pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output)
         sim_ms / 1_000,
         sim_ms % 1_000
     ))?;
-    if !report.invariants.is_empty() {
-        let marked = |(name, holds): (&String, &bool)| {
-            let mark = if *holds { "" } else { " BROKEN" };
-            format!("{name}{mark}")
-        };
-        let names: Vec<String> = report.invariants.iter().map(marked).collect();
-        wrapped("  held:     ", &names, output)?;
+    let of_kind = |kind| properties.iter().filter(move |result| result.kind == kind);
+    for (label, status) in
+        [("  violated: ", PropertyStatus::Violated), ("  held:     ", PropertyStatus::Held)]
+    {
+        let results = of_kind(PropertyKind::Invariant).filter(|result| result.status == status);
+        let mut names: Vec<String> = results.map(|result| result.name.clone()).collect();
+        names.sort_unstable();
+        wrapped(label, &names, output)?;
     }
-    let workload = resolved.hosting.as_ref().and_then(|hosting| Some((hosting.workload?, "valid")));
-    for (model, asked) in resolved.case.checks.judged().chain(workload) {
+    for result in of_kind(PropertyKind::Invariant) {
+        if let Some(reason) = why_not_checked(result) {
+            let label = output.paint(Tone::Doubtful, "not checked:");
+            output.line(format!("  {label} {}: {reason}", result.name))?;
+        }
+    }
+    for result @ PropertyResult { name, status, .. } in of_kind(PropertyKind::History) {
         let operations = report.stats.get("operations").map_or(0, |measured| measured.value);
-        let word = match (&report.violation, report.verdict) {
-            (Some(failure), Verdict::Fail) if failure.is_of_history() => format!("not {asked}"),
-            (_, Verdict::Pass) => asked.to_owned(),
-            (_, Verdict::Fail | Verdict::Unknown | Verdict::Error) => {
-                "not judged to the end".to_owned()
-            }
+        let how = match why_not_checked(result) {
+            Some(reason) => format!("not checked whether {name}: {reason}"),
+            None if *status == PropertyStatus::Held => name.clone(),
+            None => format!("not {name}"),
         };
-        output.line(format!("  history:  {operations} operations completed, {word} ({model})"))?;
+        output.line(format!("  history:  {operations} operations completed, {how}"))?;
     }
     statistics(report, resolved, output)?;
     let lag = report.stats.get("lag_max").filter(|_| resolved.is_real_time());
@@ -259,12 +264,14 @@ pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output)
         );
         output.line(output.paint(Tone::Doubtful, &text))?;
     }
-    for goal in &report.goals {
-        let how = match (goal.reached_at_ns, goal.reached_at_event) {
-            (Some(time), Some(event)) => {
+    for (goal, result) in report.goals.iter().zip(of_kind(PropertyKind::Goal)) {
+        let reason = result.reason.as_deref().unwrap_or_default();
+        let how = match (result.status, goal.reached_at_ns.zip(goal.reached_at_event)) {
+            (PropertyStatus::NotChecked, _) => format!("not checked: {reason}"),
+            (PropertyStatus::Held, Some((time, event))) => {
                 format!("reached at {} (#{event})", orrery_sim::SimTime::from_nanos(time))
             }
-            _ => String::from("NOT reached"),
+            _ => format!("NOT reached: {reason}"),
         };
         output.line(format!("  goal:     {}: {how}", goal.name))?;
     }
@@ -281,6 +288,10 @@ pub(super) fn numbers(report: &Report, resolved: &Resolved, output: &mut Output)
     output.line(format!("  digest:   {}", report.digest))
 }
 
+fn why_not_checked(result: &PropertyResult) -> Option<&str> {
+    result.reason.as_deref().filter(|_| result.status == PropertyStatus::NotChecked)
+}
+
 /// The statistics that the scenario names.
 fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
     let known = orrery_harness::sweep::Column::all(&*resolved.subject, &resolved.case.parameters);
@@ -291,10 +302,14 @@ fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::
         Some(format!("{name} {value} {unit}").trim_end().to_string())
     };
     let named: Vec<String> = resolved.case.checks.statistics.iter().filter_map(shown).collect();
-    if named.is_empty() { Ok(()) } else { wrapped("  measured: ", &named, output) }
+    wrapped("  measured: ", &named, output)
 }
 
-fn wrapped(label: &str, parts: &[String], output: &mut Output) -> io::Result<()> {
+/// Prints a list after its label, or nothing if it is empty.
+pub(super) fn wrapped(label: &str, parts: &[String], output: &mut Output) -> io::Result<()> {
+    if parts.is_empty() {
+        return Ok(());
+    }
     let mut line = String::from(label);
     for (place, part) in parts.iter().enumerate() {
         let comma = if place + 1 < parts.len() { ", " } else { "" };

@@ -7,6 +7,7 @@
 //! simpler. These passes repeat until none finds anything. Each candidate is run, and kept only if it fails with the
 //! same [`Fingerprint`].
 
+mod deadline;
 mod edit;
 mod explicit;
 mod fingerprint;
@@ -25,8 +26,9 @@ use crate::run::report::{FailureKind, Report, Verdict};
 use crate::subject::Subject;
 
 use explicit::Extent;
-use search::Search;
+use search::{Control, Search};
 
+pub use deadline::{Deadline, Stop, TIME_LIMIT};
 pub use explicit::draws;
 pub use fingerprint::Fingerprint;
 #[expect(deprecated, reason = "a name of release 0.1.0")]
@@ -132,6 +134,19 @@ pub fn shrink(
     case: &Case,
     options: &ShrinkOptions<'_>,
 ) -> Result<Shrunk, CaseError> {
+    shrink_until(subject, case, options, &|| false)
+}
+
+/// Like [`shrink`], but returns the smallest run so far once `is_due` returns true. It is asked between runs.
+///
+/// # Errors
+/// If the case cannot be run, or does not fail.
+pub fn shrink_until(
+    subject: &dyn Subject,
+    case: &Case,
+    options: &ShrinkOptions<'_>,
+    is_due: &dyn Fn() -> bool,
+) -> Result<Shrunk, CaseError> {
     let witness = subject.witness(case)?;
     let failure = match (&witness.report.violation, witness.report.verdict) {
         (Some(failure), _) if failure.kind() == FailureKind::Purity => {
@@ -148,13 +163,15 @@ pub fn shrink(
     };
     let fingerprint = Fingerprint::of(&failure);
     let is_goal = failure.is_goal();
-    let control = has_control(subject, case, &fingerprint)?;
+    let control = control(subject, case, &fingerprint)?;
     let mut search = Search::new(subject, &witness, fingerprint, is_goal, control, options);
     search.runs += 1 + u64::from(!case.bugs.is_empty());
     let is_explicit = start(&mut search, &witness)?;
     let before = size_before(&witness);
+    // From here on there is a result.
+    search.is_due = is_due;
     search.shrink(witness.case.plan.crash_limit.as_ref().map(|limit| limit.nodes));
-    if is_explicit && !is_goal && RUNS <= options.runs {
+    if is_explicit && !is_goal && RUNS <= options.runs && !is_due() {
         search.as_episode()?;
     }
     let after = Size::of(&search.best, &search.report);
@@ -162,8 +179,8 @@ pub fn shrink(
         before,
         after,
         runs: search.runs,
-        is_spent: search.is_spent() && !adversary::is_episode(&search.best),
-        has_control: search.control,
+        is_spent: search.is_out_of_runs() && !adversary::is_episode(&search.best),
+        has_control: search.control.is_some(),
         is_explicit,
         fingerprint: search.wanted,
         case: search.best,
@@ -177,19 +194,21 @@ fn size_before(witness: &Witness) -> Size {
     Size { operations: size.operations + witness.asked.len(), ..size }
 }
 
-/// Whether the planted bugs cause the failure: without them, the run does not fail in this way. Smaller runs must then
-/// pass the same test.
-fn has_control(
+/// How the run ends without its planted bugs. `None` if they do not cause the failure.
+fn control(
     subject: &dyn Subject,
     case: &Case,
     fingerprint: &Fingerprint,
-) -> Result<bool, CaseError> {
+) -> Result<Option<Control>, CaseError> {
     if case.bugs.is_empty() {
-        return Ok(false);
+        return Ok(None);
     }
     let without = Case { bugs: vec![], ..case.clone() };
     let report = subject.run(&without, &RunOptions::default())?;
-    Ok(report.violation.as_ref().map(Fingerprint::of).as_ref() != Some(fingerprint))
+    Ok(match report.violation.filter(|_| report.verdict == Verdict::Fail) {
+        None => Some(Control::NoFailure),
+        Some(other) => (Fingerprint::of(&other) != *fingerprint).then_some(Control::OtherFailure),
+    })
 }
 
 /// Finds the most explicit form of the run that still fails. Returns whether it is completely explicit.

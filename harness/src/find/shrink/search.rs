@@ -17,15 +17,23 @@ use super::explicit::time_of;
 use super::heal::Heal;
 use super::{Fingerprint, ShrinkOptions, Witness, end_after};
 
+/// How the first run ends without its planted bugs. A candidate must end no worse without them.
+#[derive(Clone, Copy)]
+pub(super) enum Control {
+    NoFailure,
+    OtherFailure,
+}
+
 /// The smallest failing run so far, and the conditions for a smaller one.
 pub(super) struct Search<'a> {
     subject: &'a dyn Subject,
     options: &'a ShrinkOptions<'a>,
+    pub is_due: &'a dyn Fn() -> bool,
     pub wanted: Fingerprint,
     /// Whether the failure is a missed goal. A smaller run must then leave enough time and opportunity to reach it.
     is_goal: bool,
-    /// Whether a candidate must not fail in the same way without its planted bugs.
-    pub control: bool,
+    /// `None` if no planted bug causes the failure.
+    pub control: Option<Control>,
     /// The largest number of nodes that the plan of the first run kept down at one time. A run with more would be a
     /// different failure. It is known once that run is explicit.
     down_at_most: Option<usize>,
@@ -46,12 +54,13 @@ impl<'a> Search<'a> {
         witness: &Witness,
         wanted: Fingerprint,
         is_goal: bool,
-        control: bool,
+        control: Option<Control>,
         options: &'a ShrinkOptions<'a>,
     ) -> Self {
         Self {
             subject,
             options,
+            is_due: &|| false,
             heal: is_goal.then(|| Heal::before(&wanted.rule, witness)).flatten(),
             wanted,
             is_goal,
@@ -65,7 +74,11 @@ impl<'a> Search<'a> {
         }
     }
 
-    pub(super) const fn is_spent(&self) -> bool {
+    fn is_spent(&self) -> bool {
+        self.is_out_of_runs() || (self.is_due)()
+    }
+
+    pub(super) const fn is_out_of_runs(&self) -> bool {
         // The last two runs are for `fewer_repairs`.
         let reserved = if self.heal.is_some() && self.down_at_most.is_some() { 2 } else { 0 };
         self.options.runs <= self.runs + reserved
@@ -80,7 +93,7 @@ impl<'a> Search<'a> {
     /// Whether the search must not remove operations or healing. A run in which the goal cannot be reached also misses
     /// it, and only a control run would detect this.
     const fn is_cautious(&self) -> bool {
-        self.is_goal && !self.control
+        self.is_goal && self.control.is_none()
     }
 
     /// Runs a candidate and keeps it if it fails in the same way as the first run.
@@ -97,18 +110,24 @@ impl<'a> Search<'a> {
         let left = self.best.plan.items.len();
         (self.options.progress)(self.runs, left);
         let Some(report) = self.fails(&candidate) else { return false };
-        if self.control {
-            self.runs += 1;
-            if self.fails(&Case { bugs: vec![], ..candidate.clone() }).is_some() {
-                return false;
-            }
-        }
-        if !self.keeps_to_crash_limit(&candidate, &report.digest) {
+        self.runs += u64::from(self.control.is_some());
+        if !self.passes_control(&candidate) || !self.keeps_to_crash_limit(&candidate, &report.digest) {
             return false;
         }
         self.best = candidate;
         self.report = report;
         true
+    }
+
+    /// Whether the planted bugs cause the failure of a candidate, if they caused the first one.
+    fn passes_control(&self, candidate: &Case) -> bool {
+        let Some(control) = self.control else { return true };
+        let without = Case { bugs: vec![], ..candidate.clone() };
+        match control {
+            Control::NoFailure => (self.subject.run(&without, &RunOptions::default()))
+                .is_ok_and(|report| report.verdict != Verdict::Fail),
+            Control::OtherFailure => self.fails(&without).is_none(),
+        }
     }
 
     /// Whether the plan of a candidate has more nodes down than the first run, or a fault that has lost its end and can
@@ -192,14 +211,13 @@ impl<'a> Search<'a> {
         let Some((definition, failure)) = definition.zip(self.report.violation.as_ref()) else {
             return Ok(());
         };
-        let Some((case, report)) = adversary::shrunk_as_episode(&*definition, &self.best, failure)?
+        let Some((case, report)) = adversary::shrunk_as_episode(&*definition, &self.best, failure, self.is_due)?
         else {
             return Ok(());
         };
-        let needs_bugs = || self.fails(&Case { bugs: vec![], ..case.clone() }).is_none();
         if report.events < self.report.events
             && self.fails(&case).is_some()
-            && (!self.control || needs_bugs())
+            && self.passes_control(&case)
         {
             (self.best, self.report) = (case, report);
         }
@@ -233,7 +251,7 @@ impl<'a> Search<'a> {
         let Ok(witness) = self.subject.witness(&self.best) else { return };
         let candidate = heal.without_idle_repairs(&self.best, &witness);
         self.runs += 2;
-        if let Some(report) = self.fails(&candidate) {
+        if let Some(report) = self.fails(&candidate).filter(|_| self.passes_control(&candidate)) {
             (self.best, self.report) = (candidate, report);
         }
     }
@@ -241,7 +259,7 @@ impl<'a> Search<'a> {
     /// Ends the run where it fails.
     pub(super) fn shorten(&mut self) {
         if self.is_goal {
-            if self.control {
+            if self.control.is_some() {
                 self.halve_the_end(SimTime::ZERO);
             }
             return;
@@ -269,7 +287,7 @@ impl<'a> Search<'a> {
 
     /// Removes at once what cannot have influenced the failure: operations that no cause of it came from.
     fn only_causes(&mut self) {
-        if self.is_goal {
+        if self.is_goal || self.is_spent() {
             return;
         }
         let Some(event) = self.report.violation.as_ref().map(|failure| failure.event) else {
@@ -339,7 +357,7 @@ impl<'a> Search<'a> {
         const SEEDS: u64 = 12;
         /// Up to this number of units, each is also removed alone.
         const FEW: usize = 12;
-        if self.is_cautious() {
+        if self.is_cautious() || self.is_spent() {
             return false;
         }
         let units = self.removable(groups(&self.best.plan));
@@ -388,7 +406,7 @@ impl<'a> Search<'a> {
             if !self.attempt(candidate) {
                 continue;
             }
-            if self.control || larger.0.plan.items.is_empty() {
+            if self.control.is_some() || larger.0.plan.items.is_empty() {
                 return;
             }
             // If fewer nodes fail although nothing happens to them, the rule assumes their number.
@@ -416,7 +434,25 @@ impl<'a> Search<'a> {
 
     /// Tries `change` on the best case. `change` returns `None` if there is nothing to change.
     pub(super) fn try_change(&mut self, change: impl FnOnce(&mut Case) -> Option<()>) -> bool {
+        if self.is_spent() {
+            return false;
+        }
         let mut candidate = self.best.clone();
         change(&mut candidate).is_some() && self.attempt(candidate)
+    }
+
+    /// Tries a change of the links, disks or clocks. A simpler world can prevent a goal by itself, as when constant delays
+    /// keep two nodes in step for ever. Such a change is undone, because it would replace the faults as the cause.
+    pub(super) fn try_world(&mut self, change: impl FnOnce(&mut Case) -> Option<()>) {
+        let before = self.is_cautious().then(|| (self.best.clone(), self.report.clone()));
+        let is_changed = self.try_change(change);
+        let Some(before) = before.filter(|_| is_changed) else { return };
+        let units = self.removable(groups(&self.best.plan)).into_iter();
+        let faults: BTreeSet<u32> = units.filter(|unit| self.is_fault(unit)).flatten().collect();
+        let needs_faults =
+            |case| self.fails(&without(case, |address, _| faults.contains(&address))).is_none();
+        if !faults.is_empty() && !needs_faults(&self.best) && needs_faults(&before.0) {
+            (self.best, self.report) = before;
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use orrery_sim::plan::{Action, Flapping, LinkFault, PartMut, Trigger};
 use orrery_sim::{
-    Clock, Duration, DurationRange, Law, Link, Order, Probability, SimTime, TiePolicy, WallClock,
+    Clock, Duration, DurationRange, Law, Link, Probability, SimTime, TiePolicy, WallClock,
 };
 
 use super::edit::until;
@@ -26,7 +26,7 @@ const HALVINGS: usize = 4;
 impl Search<'_> {
     /// Removes the faults of links, disks and clocks, and makes distributions constant.
     pub(super) fn plainer_world(&mut self) {
-        self.try_change(|case| {
+        self.try_world(|case| {
             case.links.overrides.values_mut().for_each(reliable);
             reliable(&mut case.links.default);
             case.disk.torn = Probability::NEVER;
@@ -34,48 +34,51 @@ impl Search<'_> {
             case.clocks.fill(Clock::default());
             Some(())
         });
-        self.try_change(|case| {
+        self.try_world(|case| {
             reliable(&mut case.links.default);
             Some(())
         });
         for way in self.best.links.overrides.keys().copied().collect::<Vec<_>>() {
-            self.try_change(|case| case.links.overrides.remove(&way).map(drop));
+            self.try_world(|case| {
+                let link = case.links.overrides.remove(&way)?;
+                (link.order == case.links.default.order).then_some(())
+            });
         }
-        self.try_change(|case| {
+        self.try_world(|case| {
             case.disk.torn = Probability::NEVER;
             Some(())
         });
-        self.try_change(|case| {
+        self.try_world(|case| {
             case.disk.reordered = Probability::NEVER;
             Some(())
         });
-        self.try_change(|case| {
+        self.try_world(|case| {
             case.tie = TiePolicy::Fifo;
             Some(())
         });
         for place in 0..self.best.clocks.len() {
-            self.try_change(|case| {
+            self.try_world(|case| {
                 *case.clocks.get_mut(place)? = Clock::default();
                 Some(())
             });
         }
         for place in 0..self.best.wall_clocks.len() {
-            self.try_change(|case| {
+            self.try_world(|case| {
                 *case.wall_clocks.get_mut(place)? = WallClock::default();
                 Some(())
             });
         }
-        self.try_change(|case| {
+        self.try_world(|case| {
             let constant = constant(&case.links.default.latency).map(rounded_law)?;
             case.links.default.latency = constant;
             Some(())
         });
-        self.try_change(|case| {
+        self.try_world(|case| {
             let constant = constant(&case.disk.sync).map(rounded_law)?;
             case.disk.sync = constant;
             Some(())
         });
-        self.try_change(|case| {
+        self.try_world(|case| {
             case.disk.sync = Law::default();
             Some(())
         });
@@ -130,13 +133,13 @@ impl Search<'_> {
     }
 }
 
+/// Removes the faults of a link. Its order stays, because nodes rely on it.
 fn reliable(link: &mut Link) {
     link.loss = Probability::NEVER;
     link.burst = None;
     link.corruption = Probability::NEVER;
     link.duplicate = Probability::NEVER;
     link.bandwidth = None;
-    link.order = Order::Free;
 }
 
 /// Rounds all times of the item at `place`.

@@ -4,7 +4,7 @@ use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use super::progress::{ProgressError, Reader, line};
-use super::report::{SweepReport, Totals};
+use super::report::{SweepReport, SweepResults, Totals};
 use super::{Shard, SweepHeader};
 use crate::support::atomic_file::write_atomically;
 use crate::support::text::shell_path;
@@ -26,6 +26,18 @@ pub fn merge(
     out: Option<&Path>,
     shown: usize,
 ) -> Result<(SweepHeader, SweepReport), ProgressError> {
+    merge_results(paths, out, shown).map(|(header, results)| (header, results.report))
+}
+
+/// Like [`merge`], with the results of the properties.
+///
+/// # Errors
+/// As [`merge`].
+pub fn merge_results(
+    paths: &[PathBuf],
+    out: Option<&Path>,
+    shown: usize,
+) -> Result<(SweepHeader, SweepResults), ProgressError> {
     let mut ranges = ranges(paths)?;
     let first = ranges.first().and_then(|range| range.parts.first());
     let Some((_, first)) = first else {
@@ -65,11 +77,12 @@ fn add_up(
         let count = range.parts.len();
         for seed in range.seeds[0]..range.seeds[1] {
             let place = (seed - range.seeds[0]) as usize % count;
-            let Some(outcome) = range.parts[place].1.next()? else {
+            let Some(run) = range.parts[place].1.next()? else {
                 return Err(unfinished(ranges));
             };
-            out.write_all(line(&outcome).map_err(failed)?.as_bytes()).map_err(failed)?;
-            totals.add(header, outcome);
+            let run = totals.properties.shortened(run);
+            out.write_all(line(&run).map_err(failed)?.as_bytes()).map_err(failed)?;
+            totals.add(header, run);
         }
     }
     Ok(())

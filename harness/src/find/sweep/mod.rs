@@ -6,6 +6,7 @@ mod follow;
 mod merge;
 mod outcome;
 mod progress;
+mod properties;
 mod report;
 mod shard;
 mod summary;
@@ -20,14 +21,16 @@ use crate::run::case::{Case, CaseError, RunOptions};
 use crate::subject::Subject;
 
 use progress::Writer;
+use properties::Run;
 use report::Totals;
 
 pub use agreement::{exp, two_sided};
 pub use follow::Follower;
-pub use merge::merge;
+pub use merge::{merge, merge_results};
 pub use outcome::{Column, Outcome, SweepHeader, Unexpected};
 pub use progress::{ProgressError, is_progress};
-pub use report::{FailedSeed, FamilyOfRuns, Reached, SweepReport};
+pub use properties::PropertyOfRuns;
+pub use report::{FailedSeed, FamilyOfRuns, Reached, SweepReport, SweepResults};
 pub use shard::Shard;
 pub use summary::Summary;
 
@@ -129,6 +132,18 @@ impl<'a> Sweep<'a> {
         token: &(dyn Fn(u64) -> String + Sync),
         statistic: Option<&str>,
     ) -> Result<(SweepReport, BTreeMap<i64, u64>), CaseError> {
+        self.results(token, statistic).map(|results| (results.report, results.distribution))
+    }
+
+    /// Like [`run_counting`](Self::run_counting), with the results of the properties.
+    ///
+    /// # Errors
+    /// If the case cannot be run, or if the progress file cannot be written.
+    pub fn results(
+        self,
+        token: &(dyn Fn(u64) -> String + Sync),
+        statistic: Option<&str>,
+    ) -> Result<SweepResults, CaseError> {
         let Self { subject, case, options, header, totals, file } = self;
         let pool = rayon::ThreadPoolBuilder::new()
             .num_threads(options.jobs)
@@ -157,8 +172,11 @@ impl<'a> Sweep<'a> {
                 }
                 let seed = header.shard.seed(&seeds, place);
                 let case = Case { seed, token: String::new(), ..case.clone() };
-                let report = subject.run(&case, &RunOptions::default());
-                let outcome = report.map(|report| Outcome::of(&header, report, token));
+                let run = subject.run_with_properties(&case, &RunOptions::default());
+                let outcome = run.map(|(report, properties)| Run {
+                    outcome: Outcome::of(&header, report, token),
+                    properties: Some(properties),
+                });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);
                 if let Some(last) = order.take(place, outcome) {
@@ -178,7 +196,7 @@ impl<'a> Sweep<'a> {
         let column =
             header.statistics.iter().position(|column| Some(column.name.as_str()) == statistic);
         let counts = column.map(|column| order.totals.values[column].counts()).unwrap_or_default();
-        Ok((order.totals.finish(&header, end), counts))
+        Ok(SweepResults { distribution: counts, ..order.totals.finish(&header, end) })
     }
 }
 
@@ -190,7 +208,7 @@ struct InOrder<'a> {
     options: &'a SweepOptions<'a>,
     totals: Totals,
     file: Option<Writer>,
-    waiting: BTreeMap<u64, Result<Outcome, CaseError>>,
+    waiting: BTreeMap<u64, Result<Run, CaseError>>,
     /// Whether further runs are ignored.
     is_over: bool,
     /// Why there can be no report.
@@ -200,7 +218,7 @@ struct InOrder<'a> {
 impl InOrder<'_> {
     /// Takes the outcome of the run with index `place`. If it ends the sweep early, returns the index at which the
     /// sweep ends.
-    fn take(&mut self, place: u64, outcome: Result<Outcome, CaseError>) -> Option<u64> {
+    fn take(&mut self, place: u64, outcome: Result<Run, CaseError>) -> Option<u64> {
         self.waiting.insert(place, outcome);
         let mut lines = String::new();
         while !self.is_over
@@ -224,10 +242,10 @@ impl InOrder<'_> {
     /// Adds the next run. Returns whether it is the last.
     fn add(
         &mut self,
-        outcome: Result<Outcome, CaseError>,
+        outcome: Result<Run, CaseError>,
         lines: &mut String,
     ) -> Result<bool, CaseError> {
-        let outcome = outcome?;
+        let outcome = self.totals.properties.shortened(outcome?);
         if self.file.is_some() {
             let line = progress::line(&outcome);
             lines.push_str(

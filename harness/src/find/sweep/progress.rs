@@ -9,7 +9,9 @@ use orrery_sim::Digest;
 use serde::{Deserialize, Serialize};
 
 use super::outcome::FORMAT;
-use super::{Outcome, SweepHeader};
+use super::SweepHeader;
+use super::properties::Run;
+use crate::run::properties::PropertyResult;
 use crate::support::text::shell_path;
 
 /// The first bytes of a progress file.
@@ -70,6 +72,8 @@ pub(super) struct Reader {
     pub header: SweepHeader,
     /// The current line. Its end may not have been written yet.
     line: Vec<u8>,
+    /// The properties of the last run read.
+    properties: Vec<PropertyResult>,
     /// The number of runs read.
     pub runs: u64,
     /// The size of the complete lines read, in bytes.
@@ -93,11 +97,11 @@ impl Reader {
         let header = header(path, &text)?;
         let (path, bytes) = (path.display().to_string(), line.len() as u64);
         line.clear();
-        Ok(Some(Self { path, file, header, line, runs: 0, bytes }))
+        Ok(Some(Self { path, file, header, line, properties: vec![], runs: 0, bytes }))
     }
 
     /// The next run; `None` if there are no more complete lines yet.
-    pub(super) fn next(&mut self) -> Result<Option<Outcome>, ProgressError> {
+    pub(super) fn next(&mut self) -> Result<Option<Run>, ProgressError> {
         let failed =
             |error: io::Error| ProgressError(format!("cannot read {}: {error}", self.path));
         self.file.read_until(b'\n', &mut self.line).map_err(failed)?;
@@ -110,7 +114,7 @@ impl Reader {
             let is_last = self.file.fill_buf().map_err(failed)?.is_empty();
             return if is_last { Ok(None) } else { Err(self.damaged(place)) };
         };
-        let outcome: Outcome = serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
+        let Run { outcome, properties } = serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
         let seed = self.header.shard.seed(&self.header.range(), self.runs);
         if outcome.seed != seed || !outcome.fits(&self.header) {
             return Err(self.damaged(place));
@@ -118,7 +122,10 @@ impl Reader {
         self.runs += 1;
         self.bytes += self.line.len() as u64;
         self.line.clear();
-        Ok(Some(outcome))
+        if let Some(properties) = properties {
+            self.properties = properties;
+        }
+        Ok(Some(Run { outcome, properties: Some(self.properties.clone()) }))
     }
 
     fn damaged(&self, line: u64) -> ProgressError {
@@ -169,7 +176,7 @@ impl Writer {
     pub(super) fn open(
         path: &Path,
         header: &SweepHeader,
-        add: &mut dyn FnMut(Outcome),
+        add: &mut dyn FnMut(Run),
     ) -> Result<Self, ProgressError> {
         let failed = |error: io::Error| ProgressError::file(path, &error);
         let mut options = OpenOptions::new();

@@ -8,8 +8,9 @@ use orrery_sim::ledger::Family;
 
 use crate::run::report::Verdict;
 
+use super::properties::{PropertyOfRuns, PropertyTotals, Run};
 use super::summary::{Distribution, Summary};
-use super::{Outcome, Shard, SweepHeader};
+use super::{Shard, SweepHeader};
 
 /// From this many runs on, every fault family that was switched on must have had an effect.
 const LEDGER_GATE: u64 = 200;
@@ -91,6 +92,20 @@ pub struct SweepReport {
     pub wall_ns: u64,
 }
 
+/// All that a sweep has found.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct SweepResults {
+    /// The verdicts, statistics and faults.
+    #[serde(flatten)]
+    pub report: SweepReport,
+    /// The invariants, the checks of the history, and the goals.
+    pub properties: Vec<PropertyOfRuns>,
+    /// How many runs had each value of the statistic that was asked for.
+    #[serde(skip)]
+    pub distribution: BTreeMap<i64, u64>,
+}
+
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands over a reference")]
 const fn is_zero(number: &u64) -> bool {
     *number == 0
@@ -103,6 +118,7 @@ pub(super) struct Totals {
     shown: usize,
     /// The values of each statistic, by column.
     pub(super) values: Vec<Distribution>,
+    pub(super) properties: PropertyTotals,
     /// The number of runs.
     runs: u64,
 }
@@ -126,7 +142,7 @@ impl Totals {
             wall_ns: 0,
         };
         let values = vec![Distribution::default(); header.statistics.len()];
-        Self { report, shown, values, runs: 0 }
+        Self { report, shown, values, properties: PropertyTotals::default(), runs: 0 }
     }
 
     /// The number of runs.
@@ -139,7 +155,8 @@ impl Totals {
         &self.report
     }
 
-    pub(super) fn add(&mut self, header: &SweepHeader, outcome: Outcome) {
+    pub(super) fn add(&mut self, header: &SweepHeader, Run { outcome, properties }: Run) {
+        self.properties.add(properties);
         let sum = &mut self.report;
         self.runs += 1;
         *sum.counts.entry(outcome.verdict.word()).or_default() += 1;
@@ -173,7 +190,7 @@ impl Totals {
     }
 
     /// The report of a sweep that ended before seed `end`.
-    pub(super) fn finish(self, header: &SweepHeader, end: u64) -> SweepReport {
+    pub(super) fn finish(self, header: &SweepHeader, end: u64) -> SweepResults {
         let mut report = self.report;
         report.seeds = [header.seeds[0], end];
         for (column, values) in header.statistics.iter().zip(&self.values) {
@@ -184,7 +201,7 @@ impl Totals {
             report.problems = problems(header, &report);
         }
         report.as_expected = report.failed == 0 && report.problems.is_empty();
-        report
+        SweepResults { report, properties: self.properties.sums, distribution: BTreeMap::new() }
     }
 }
 

@@ -70,7 +70,7 @@ impl Runner {
 
 impl GoalState {
     /// Why a goal that must last has failed, if nothing happens before `now`.
-    fn lapse(&self, goal: &Goal, now: SimTime) -> Option<String> {
+    pub(super) fn lapse(&self, goal: &Goal, now: SimTime) -> Option<String> {
         let (since, within, what) = (self.since?, goal.within?, || subject(goal));
         let is_late = |start: SimTime| start.saturating_add(within) < now;
         match (self.lasting?, self.reached) {

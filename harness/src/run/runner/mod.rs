@@ -3,14 +3,15 @@
 mod lasting;
 mod setup;
 mod steered;
+mod verdict;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::Value as Json;
 
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
-use orrery_sim::plan::{Item, Trigger};
+use orrery_sim::plan::Item;
 use orrery_sim::predicate::{EventFacts, EventKind, Occurrences, Predicate};
 use orrery_sim::real::Turn;
 use orrery_sim::registration::NoteEntry;
@@ -21,9 +22,9 @@ use orrery_sim::{Conformance, Panel, Sequence, SimTime, World};
 use crate::run::at_once::AtOnce;
 use crate::run::case::{Case, CaseError, Goal, Lasting, RunOptions};
 use crate::run::definition::{Definition, Watch};
-use crate::run::history::{self, Judgement};
 use crate::run::host::Hosted;
 use crate::run::panics;
+use crate::run::properties::PropertyResult;
 use crate::run::report::{self, Failure, FailureKind, GoalReport, Report, Verdict};
 use crate::run::statistics;
 use crate::run::stuck;
@@ -73,8 +74,8 @@ pub struct Runner {
     case: Arc<Case>,
     world: World<AnyNode>,
     monitors: Box<dyn Panel>,
-    /// The indexes of the monitors that found a violation.
-    broken: BTreeSet<usize>,
+    /// The index of each monitor that found a violation, with its facts.
+    broken: BTreeMap<usize, String>,
     /// The checker of the conformance rules if the case asks for them, and whether they have held.
     conformance: Option<(Box<dyn Conformance>, bool)>,
     goals: Vec<GoalState>,
@@ -88,6 +89,8 @@ pub struct Runner {
     failure: Option<Failure>,
     /// The reasons why the run cannot have a verdict.
     doubts: Vec<String>,
+    /// Empty until the run is concluded.
+    properties: Vec<PropertyResult>,
     has_ended: bool,
     has_panicked: bool,
 }
@@ -128,7 +131,7 @@ impl Runner {
             goals,
             sometimes: sometimes.collect(),
             monitors: monitors(&*definition, &case)?,
-            broken: BTreeSet::new(),
+            broken: BTreeMap::new(),
             conformance,
             hosted: definition.host().map(|host| Hosted::new(host.begin(&case, &mut world))),
             definition,
@@ -139,6 +142,7 @@ impl Runner {
             last_note: None,
             failure: None,
             doubts: vec![],
+            properties: vec![],
             has_ended: false,
             has_panicked: false,
         })
@@ -311,7 +315,7 @@ impl Runner {
         if !broken.is_empty() {
             let (event, time) = (step.number, step.time.as_nanos());
             for (place, violation) in broken {
-                self.broken.insert(place);
+                self.broken.insert(place, violation.facts.join("; "));
                 self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
             }
             self.has_ended = true;
@@ -412,81 +416,6 @@ impl Runner {
         self.conclude()
     }
 
-    /// The report of a run that has ended.
-    pub fn conclude(&mut self) -> Report {
-        self.has_ended = true;
-        // Any other failure of a program that is not deterministic could not be repeated.
-        if let Some(failure) = self.definition.host().and_then(|host| host.verify(&self.world)) {
-            self.failure = Some(failure);
-        }
-        // If a run was cut short, nothing is known about what its rest would have reached.
-        let is_cut_short = !self.doubts.is_empty();
-        if self.failure.is_none() && !is_cut_short {
-            self.finish_monitors();
-        }
-        if self.failure.is_none() {
-            self.judge_history();
-        }
-        if self.failure.is_none() && !is_cut_short {
-            self.finish_lasting_goals();
-        }
-        let goals = self.goal_reports();
-        if self.failure.is_none() && !is_cut_short {
-            self.judge_goals(&goals);
-        }
-        self.doubt_triggers();
-        let verdict = match (&self.failure, self.doubts.is_empty()) {
-            (Some(_), _) => Verdict::Fail,
-            (None, false) => Verdict::Unknown,
-            (None, true) => Verdict::Pass,
-        };
-        if let (None, Some(doubt)) = (&self.failure, self.doubts.first()) {
-            self.failure = Some(Failure {
-                facts: vec![doubt.clone()],
-                event: self.world.events(),
-                time_ns: self.world.now().as_nanos(),
-                ..Failure::new(FailureKind::Undecided, "no verdict", "unknown never counts as pass")
-            });
-        }
-        self.report(verdict, goals)
-    }
-
-    fn finish_monitors(&mut self) {
-        for (place, violation) in self.monitors.finish((&self.world).into()) {
-            self.broken.insert(place);
-            let (event, time) = (self.world.events(), self.world.now().as_nanos());
-            self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
-        }
-    }
-
-    fn judge_history(&mut self) {
-        let (checks, seen) = (&self.case.checks, self.world.history());
-        let linearizable = checks
-            .linearizable
-            .as_deref()
-            .map(|model| ("linearizable", history::of_run(&*self.definition, model, seen)));
-        let kept = checks.history.as_ref().map(|check| {
-            (check.asked(), history::kept(check, seen, self.definition.administrative()))
-        });
-        let hosted = self
-            .definition
-            .host()
-            .zip(self.hosted.as_ref())
-            .map(|(host, hosted)| ("valid", Ok(hosted.judge(host, &self.world))));
-        for (asked, judgement) in linearizable.into_iter().chain(kept).chain(hosted) {
-            match judgement {
-                Ok(Judgement::Holds) => {}
-                Ok(Judgement::Violated(failure)) => {
-                    self.failure.get_or_insert(*failure);
-                }
-                Ok(Judgement::Unknown(reason)) => {
-                    self.doubts.push(format!("whether the history is {asked}: {reason}"));
-                }
-                Err(reason) => self.doubts.push(format!("the history cannot be judged: {reason}")),
-            }
-        }
-    }
-
     pub(crate) fn goal_reports(&self) -> Vec<GoalReport> {
         let goals = self.goals.iter().zip(&self.case.checks.goals);
         let report = |(state, goal): (&GoalState, &Goal)| {
@@ -524,30 +453,11 @@ impl Runner {
         });
     }
 
-    /// If a trigger of the scenario never fired, it is unknown what the run would have shown. A swarm may aim at moments
-    /// that never come.
-    fn doubt_triggers(&mut self) {
-        let drawn = self.case.plan.crash_limit.as_ref().map_or(0..0, |limit| limit.items.clone());
-        for place in self.world.undone_items() {
-            let item = &self.case.plan.items[place];
-            let why = match &item.trigger {
-                Trigger::When(_) if drawn.contains(&place) => continue,
-                Trigger::When(predicate) => format!("nothing matched `{predicate}`"),
-                Trigger::Behind(event) if self.world.events() < *event => {
-                    format!("the run ended before event {event}")
-                }
-                Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => continue,
-            };
-            let name = item.name.as_deref().unwrap_or(item.action.word());
-            self.doubts.push(format!("the plan's item `{name}` never happened: {why}"));
-        }
-    }
-
     fn report(&mut self, verdict: Verdict, goals: Vec<GoalReport>) -> Report {
         let (world, case) = (&self.world, &self.case);
         let mut invariants = BTreeMap::new();
         for (place, name) in self.monitors.names().into_iter().enumerate() {
-            invariants.insert(name.to_string(), !self.broken.contains(&place));
+            invariants.insert(name.to_string(), !self.broken.contains_key(&place));
         }
         invariants.extend(self.conformance.iter().map(|(_, held)| (CONFORMANCE.into(), *held)));
         let mut probes = report::probes(self.definition.probes(), world.probes());

@@ -21,6 +21,7 @@ use crate::explore::{self, Exploration, ExploreOptions};
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
 use crate::run::history::{self, Record};
+use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure, Sampler};
@@ -46,6 +47,7 @@ pub struct LiveSession {
     header: Header,
     marks: Sequence<Mark>,
     report: Report,
+    properties: Vec<PropertyResult>,
     /// The first pass over the run, up to the last event made so far; `None` once it has reached the end.
     ahead: Option<Traveller>,
     /// The run at the cursor, unless the cursor was moved to an event in `memory`.
@@ -103,6 +105,7 @@ impl LiveSession {
             case,
             marks,
             report: first.runner.so_far(),
+            properties: vec![],
             ahead: Some(first.clone()),
             current: first,
             is_replayed: false,
@@ -281,6 +284,10 @@ impl Session for LiveSession {
         &self.report
     }
 
+    fn properties(&self) -> Vec<PropertyResult> {
+        self.properties.clone()
+    }
+
     fn is_complete(&self) -> bool {
         self.ahead.is_none()
     }
@@ -292,6 +299,7 @@ impl Session for LiveSession {
             let Some(told) = ahead.step() else {
                 self.sampler.sample(ahead.runner.world());
                 self.report = ahead.runner.conclude();
+                self.properties = ahead.runner.properties().to_vec();
                 self.ahead = None;
                 mark_violation(&mut self.marks, &self.report, true);
                 return false;

@@ -9,6 +9,7 @@ use orrery_sim::plan::{Item, Trigger};
 
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
+use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
 use crate::view::describe::{Describer, intervention};
@@ -104,6 +105,11 @@ impl Recorder {
             since_view: 0,
             view_size: 0,
         }
+    }
+
+    /// The result of each property. Empty until the last line has been taken.
+    pub fn properties(&self) -> &[PropertyResult] {
+        self.runner.properties()
     }
 
     /// How much is held now.

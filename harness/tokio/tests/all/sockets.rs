@@ -186,3 +186,23 @@ fn a_cut_loses_datagrams_and_a_broken_connection_does_not() {
     let [broken, _] = diaries(BOTH, vec![item(50, Action::Disconnect(Cut::Halves))]);
     assert_eq!((&*broken[0], broken.len() - 1), ("false", 100));
 }
+
+#[test]
+fn a_client_that_never_reconnects_shrinks_to_a_broken_connection() {
+    let program = program!(|host| {
+        if host.id() == N1 {
+            let mut stream = accept().await?;
+            while stream.write_u8(1).await.is_ok() {
+                sleep(500).await;
+            }
+        } else if let Ok(mut stream) = TcpStream::connect("n1:80").await {
+            say!("subscribed");
+            while stream.read_u8().await.is_ok() {}
+            say!("lost");
+        }
+    });
+    let test = orrery_tokio::sweep::<crate::support::Script>(program).nodes(2);
+    let test = test.after_heal("subscribed", secs(3), |w| w.up().any(|diary| diary.len() == 1));
+    let failing = test.find(0..50).unwrap().expect("a seed fails");
+    assert!(0 < failing.report.messages && 1 < failing.case.plan.items.len(), "{failing}");
+}

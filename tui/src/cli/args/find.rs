@@ -17,6 +17,9 @@ pub(in crate::cli) struct Shrink {
     /// The maximum number of runs
     #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(1..))]
     pub max_runs: u64,
+    /// Stop after this long with the smallest run so far, as Ctrl-C does; 0s for no limit
+    #[arg(long, value_name = "DURATION", default_value_t = orrery_harness::shrink::TIME_LIMIT)]
+    pub time: orrery_sim::Duration,
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,

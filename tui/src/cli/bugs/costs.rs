@@ -130,7 +130,7 @@ fn smallest(resolved: &Resolved, searches: &mut Searches) -> Result<Smallest, Cl
     if let Some(known) = searches.smallest(&token).filter(|known| known.digest == digest) {
         return Ok(known.clone());
     }
-    let shrunk = search(resolved, orrery_harness::shrink::RUNS, false)?;
+    let shrunk = search(resolved, orrery_harness::shrink::RUNS, &|| false, false)?;
     let (before, after) = (shrunk.before, shrunk.after);
     let smallest = Smallest {
         token,

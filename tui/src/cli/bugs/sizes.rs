@@ -47,7 +47,7 @@ fn shrunk(cli: &Cli, bug: &Bug) -> Result<Shrunk, CliError> {
     let token =
         token.ok_or_else(|| CliError::Input(String::from("no token is committed for it")))?;
     let which = Which { what: token.to_string(), ..Which::default() };
-    search(&resolve(cli, &which)?, orrery_harness::shrink::RUNS, true)
+    search(&resolve(cli, &which)?, orrery_harness::shrink::RUNS, &|| false, true)
 }
 
 fn row(bug: &Bug, shrunk: &Shrunk) -> String {

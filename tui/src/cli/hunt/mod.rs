@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Finding, Found, Search};
+use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
 
@@ -37,6 +38,8 @@ struct Outcome {
     searched: Duration,
     /// The failure, the name of its file, and its token.
     found: Option<(Finding, String, String)>,
+    /// What ended its shrinking early.
+    stop: Option<Stop>,
 }
 
 #[expect(clippy::disallowed_types, reason = "how long it took is told beside it, not in it")]
@@ -45,14 +48,18 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     let started = std::time::Instant::now();
     let (coverage, found) = search(&ground, arguments, &|| started.elapsed())?;
     let searched = started.elapsed();
-    let found = found.map(|found| shrink(cli, &ground, arguments, found)).transpose()?;
-    let outcome = Outcome { coverage, searched, found };
+    let deadline = Deadline::after(TIME_LIMIT);
+    let found = found.map(|found| shrink(cli, &ground, arguments, found, &deadline)).transpose()?;
+    let outcome = Outcome { coverage, searched, found, stop: deadline.stop() };
     if arguments.json {
         report::json(&ground, arguments, &outcome, started.elapsed(), output)?;
     } else if arguments.quiet {
         output.line(if outcome.found.is_some() { "fail" } else { "unknown" })?;
     } else {
         report::text(&ground, &outcome, output)?;
+        if let Some((_, file, _)) = &outcome.found {
+            super::shrink::tell_stop(outcome.stop, file, output)?;
+        }
     }
     Ok(if outcome.found.is_some() { Exit::NotAsExpected } else { Exit::Unknown })
 }
@@ -151,13 +158,14 @@ fn shrink(
     ground: &Ground,
     arguments: &Hunt,
     found: Found,
+    deadline: &Deadline,
 ) -> Result<(Finding, String, String), CliError> {
     let bar = bar(1, "{msg}", arguments.json || arguments.quiet);
     bar.set_message(format!(
         "found: {}. Shrinking it",
         found.failure().map_or("a failure", |failure| &failure.rule)
     ));
-    let finding = found.shrink(&*ground.subject);
+    let finding = found.shrink_until(&*ground.subject, &|| deadline.is_due());
     bar.finish_and_clear();
     let finding = finding?;
     let case = &finding.case;

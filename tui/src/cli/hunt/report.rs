@@ -30,6 +30,7 @@ struct Json<'a> {
     story: &'a [String],
     file: Option<&'a str>,
     token: Option<&'a str>,
+    shrinking_stopped_by: Option<orrery_harness::shrink::Stop>,
     search_ns: u128,
     wall_ns: u128,
 }
@@ -41,7 +42,7 @@ pub(super) fn json(
     wall: Duration,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let Outcome { coverage, searched, found } = outcome;
+    let Outcome { coverage, searched, found, stop } = outcome;
     let failure = found.as_ref().and_then(|(finding, ..)| finding.report.violation.as_ref());
     output.json(&Json {
         scenario: &arguments.which.what,
@@ -59,6 +60,7 @@ pub(super) fn json(
         story: found.as_ref().map_or(&[], |(finding, ..)| &finding.story),
         file: found.as_ref().map(|(_, file, _)| file.as_str()),
         token: found.as_ref().map(|(.., token)| token.as_str()),
+        shrinking_stopped_by: *stop,
         search_ns: searched.as_nanos(),
         wall_ns: wall.as_nanos(),
     })?;

@@ -100,12 +100,14 @@ pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result
     let Cluster { resolved, definition, peers, .. } = Cluster::open(cli, folder)?;
     let out = arguments.out.clone().unwrap_or_else(|| folder.join("run.orrery"));
     let merged = orrery_real::merge(&*definition, &resolved.case, folder)?;
-    let report = &recording::write(&out, Recorder::of(merged.runner, &Source::default()))?;
+    let mut recorder = Recorder::of(merged.runner, &Source::default());
+    let report = &recording::write(&out, &mut recorder)?;
     if peers.iter().any(|peer| peer.ip() != peers[0].ip() && !peer.ip().is_loopback()) {
         Output::aside("note: the order of operations is only as right as the machines' clocks");
     }
     if arguments.json {
         let mut json = serde_json::json!(report);
+        json["properties"] = serde_json::json!(recorder.properties());
         json["stats"] = serde_json::json!(run::shown_statistics(report));
         output.json(&json)?;
     } else if arguments.quiet {
@@ -117,7 +119,7 @@ pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result
         }
         let workload = resolved.hosting.as_ref().and_then(|hosting| hosting.workload);
         let hosting = Some(Hosting { is_real_time: true, workload, remarks: vec![] });
-        story::numbers(report, &Resolved { hosting, ..resolved }, output)?;
+        story::numbers(report, recorder.properties(), &Resolved { hosting, ..resolved }, output)?;
         for (label, times) in [("latency:", merged.latencies), ("sync:", merged.syncs)] {
             let sum: u128 = times.iter().map(|time| u128::from(time.as_nanos())).sum();
             if let Some(mean) = sum.checked_div(times.len() as u128) {

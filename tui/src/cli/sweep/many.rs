@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use orrery_harness::sweep::{self as engine, Shard, SweepOptions, SweepReport};
+use orrery_harness::sweep::{self as engine, Shard, SweepOptions, SweepResults};
 use orrery_harness::text::shell_word;
 use orrery_scenarios::{Override, Scenario};
 
@@ -36,16 +36,16 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let is_silent = arguments.json || arguments.quiet;
     let (mut reports, mut worst) = (vec![], Exit::AsExpected);
     for (name, resolved) in select(cli, arguments)? {
-        let mut report = run(&resolved, arguments, is_silent)?;
-        report.scenario = name;
+        let mut results = run(&resolved, arguments, is_silent)?;
+        results.report.scenario = name;
         if !is_silent {
-            report::verdicts(&report, output)?;
+            report::verdicts(&results, output)?;
             output.flush()?;
         }
-        if worst != Exit::NotAsExpected && !report.as_expected {
-            worst = exit(&report);
+        if worst != Exit::NotAsExpected && !results.report.as_expected {
+            worst = exit(&results.report);
         }
-        reports.push(report);
+        reports.push(results);
         if arguments.stop_at_failure && worst != Exit::AsExpected {
             break;
         }
@@ -56,8 +56,8 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     } else if arguments.quiet {
         output.line(word)?;
     } else {
-        let runs = grouped(reports.iter().flat_map(|report| report.counts.values()).sum());
-        let good = reports.iter().filter(|report| report.as_expected).count();
+        let runs = grouped(reports.iter().flat_map(|sweep| sweep.report.counts.values()).sum());
+        let good = reports.iter().filter(|sweep| sweep.report.as_expected).count();
         output.line(format!("\n{good} of {} sweeps as expected, {runs} runs", reports.len()))?;
     }
     Ok(worst)
@@ -106,7 +106,7 @@ fn parts(scenario: &Scenario, set: &[Override]) -> Vec<Option<Override>> {
     names.into_iter().map(|value| Some(Override { key: COMPARE.into(), value })).collect()
 }
 
-fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepReport, CliError> {
+fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepResults, CliError> {
     let seeds = seeds(&resolved.scenario, &arguments.seeds.0);
     let bar = progress(Shard::WHOLE.len(&seeds), is_silent);
     let options = SweepOptions {
@@ -117,9 +117,9 @@ fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepR
     };
     let (subject, case) = (resolved.subject.as_ref(), &resolved.case);
     let sweep = engine::Sweep::new(subject, case, seeds, Shard::WHOLE, &options);
-    let result = sweep.run_counting(&|seed| resolved.token(seed), None);
+    let result = sweep.results(&|seed| resolved.token(seed), None);
     bar.finish_and_clear();
-    Ok(result?.0)
+    Ok(result?)
 }
 
 /// The seeds for a scenario. One that is about one seed gets only that seed.

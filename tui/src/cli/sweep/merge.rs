@@ -10,7 +10,7 @@ use super::{exit, report};
 
 pub(crate) fn merge(arguments: &Merge, output: &mut Output) -> Result<Exit, CliError> {
     let (header, merged) =
-        engine::merge(&arguments.files, arguments.out.as_deref(), arguments.failures)?;
+        engine::merge_results(&arguments.files, arguments.out.as_deref(), arguments.failures)?;
     report::print(&header, &merged, (arguments.json, arguments.quiet), output)?;
-    Ok(exit(&merged))
+    Ok(exit(&merged.report))
 }

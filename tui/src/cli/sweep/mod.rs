@@ -79,13 +79,14 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let (header, before) = (sweep.header().clone(), sweep.done());
     let started = std::time::Instant::now();
     let result = sweep
-        .run_counting(&|seed| resolved.token(seed), plotted.as_ref().map(|curve| &*curve.name));
+        .results(&|seed| resolved.token(seed), plotted.as_ref().map(|curve| &*curve.name));
     bar.finish_and_clear();
-    let (mut report, counts) = result?;
-    report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-    report::print(&header, &report, (arguments.json, arguments.quiet), output)?;
+    let mut results = result?;
+    results.report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
+    report::print(&header, &results, (arguments.json, arguments.quiet), output)?;
+    let report = results.report;
     if let Some(statistic) = &plotted {
-        let plots = Plot::distributions(statistic, &[(&report.scenario, &counts)]);
+        let plots = Plot::distributions(statistic, &[(&report.scenario, &results.distribution)]);
         arguments.plot.show(&plots, output)?;
     }
     if !is_silent {

@@ -1,27 +1,31 @@
 //! Prints the report of a sweep. It depends only on the seeds, so the duration is printed separately.
 
 use orrery_harness::Verdict;
-use orrery_harness::sweep::{SweepHeader, SweepReport};
+use orrery_harness::properties::{PropertyKind, PropertyStatus};
+use orrery_harness::sweep::{PropertyOfRuns, SweepHeader, SweepReport, SweepResults};
 
 use crate::cli::digits::significant;
 use crate::cli::output::{Output, Tone};
-use crate::cli::story::grouped;
+use crate::cli::story::{grouped, wrapped};
 use crate::cli::{CliError, environment};
 
 /// Prints the report: as JSON, as one word, or in full.
 pub(super) fn print(
     header: &SweepHeader,
-    report: &SweepReport,
+    results: &SweepResults,
     (is_json, is_quiet): (bool, bool),
     output: &mut Output,
 ) -> Result<(), CliError> {
+    let report = &results.report;
     if is_json {
-        output.json(report)?;
+        output.json(results)?;
     } else if is_quiet {
         output.line(word(report.as_expected))?;
     } else {
-        verdicts(report, output)?;
+        verdicts(results, output)?;
         statistics(header, report, output)?;
+        output.line("")?;
+        properties(results, output)?;
         rates(report, output)?;
     }
     Ok(())
@@ -41,9 +45,9 @@ pub(super) fn pace(report: &SweepReport, before: u64) -> String {
     format!("{runs} runs in {}.{:03} s, {rate} a second", millis / 1_000, millis % 1_000)
 }
 
-/// Prints the counts of the verdicts, the problems, and the runs that were not as expected.
-pub(super) fn verdicts(report: &SweepReport, output: &mut Output) -> Result<(), CliError> {
-    let command = environment::command();
+/// Prints the counts of the verdicts, the problems, the properties that no run checked, and the runs that were not as expected.
+pub(super) fn verdicts(results: &SweepResults, output: &mut Output) -> Result<(), CliError> {
+    let (command, report) = (environment::command(), &results.report);
     let [from, to] = report.seeds;
     let counts: Vec<String> =
         report.counts.iter().map(|(word, count)| format!("{} {word}", grouped(*count))).collect();
@@ -57,6 +61,12 @@ pub(super) fn verdicts(report: &SweepReport, output: &mut Output) -> Result<(), 
     }
     for problem in &report.problems {
         output.line(format!("  - {problem}"))?;
+    }
+    for PropertyOfRuns { result, .. } in &results.properties {
+        if let (PropertyStatus::NotChecked, Some(reason)) = (result.status, &result.reason) {
+            let label = output.paint(Tone::Doubtful, "not checked in any run:");
+            output.line(format!("  {label} {}: {reason}", result.name))?;
+        }
     }
     for failure in &report.failures {
         output
@@ -100,9 +110,26 @@ fn statistics(
     Ok(())
 }
 
+/// Prints the invariants and the checks of the history that some run has checked.
+fn properties(results: &SweepResults, output: &mut Output) -> Result<(), CliError> {
+    let runs: u64 = results.report.counts.values().sum();
+    let (always, others): (Vec<_>, Vec<_>) = (results.properties.iter())
+        .filter(|sum| sum.result.kind != PropertyKind::Goal && 0 < sum.held + sum.violated)
+        .partition(|sum| sum.held == runs);
+    let names: Vec<String> = always.iter().map(|sum| sum.result.name.clone()).collect();
+    wrapped("  held      ", &names, output)?;
+    for PropertyOfRuns { result, held, violated, not_checked, why_not_checked, .. } in others {
+        let (label, count) = if 0 < *violated { ("violated", violated) } else { ("held", held) };
+        let rest = (why_not_checked.as_ref())
+            .map(|reason| format!("; not checked in {}: {reason}", grouped(*not_checked)));
+        let (name, count, rest) = (&result.name, grouped(*count), rest.unwrap_or_default());
+        output.line(format!("  {label:9} {name}: in {count} of {runs} runs{rest}"))?;
+    }
+    Ok(())
+}
+
 fn rates(report: &SweepReport, output: &mut Output) -> Result<(), CliError> {
     let runs: u64 = report.counts.values().sum();
-    output.line("")?;
     for (name, family) in &report.ledger {
         output.line(format!(
             "  faults    {name:<16} on in {} runs, effective in {}: {} planned, {} applied, {} effective",

@@ -51,7 +51,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
             led_there(model, failure.event).into_iter().flat_map(|line| line.wrap(width, 8)),
         );
     }
-    let goals = report.goals.iter().map(|goal| history::goal_line(goal, theme));
+    let goals = report.goals.iter().map(|goal| history::goal_line(model, goal, theme));
     lines.extend(goals.flat_map(|line| line.wrap(width, 2)));
     lines.extend(history::rules(model, theme, width));
     lines.push(Line::default());

@@ -1,5 +1,6 @@
 //! The result of the run, and the operations of clients up to the cursor.
 
+use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::report::{Failure, GoalReport};
 use orrery_harness::session::OperationView;
 use unicode_width::UnicodeWidthStr as _;
@@ -37,7 +38,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let is_known = |goal: &&GoalReport| {
         goal.reached_at_event.map_or(is_complete, |event| event <= model.last())
     };
-    facts.extend(report.goals.iter().filter(is_known).map(|goal| goal_line(goal, theme)));
+    facts.extend(report.goals.iter().filter(is_known).map(|goal| goal_line(model, goal, theme)));
     lines.extend(wrapped(facts));
     if !model.is_hiding() {
         lines.extend(rules(model, theme, width));
@@ -69,6 +70,20 @@ pub(super) fn rules(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     if !invariants.is_empty() {
         lines.push(line);
+    }
+    let skipped = not_checked(model, |kind, _| kind != PropertyKind::Goal);
+    lines.extend(skipped.into_iter().flat_map(|line| line.wrap(width, 2)));
+    lines
+}
+
+/// A line for each property that was not checked, among those that are wanted by kind and name.
+fn not_checked(model: &Model, is_wanted: impl Fn(PropertyKind, &str) -> bool) -> Vec<Line> {
+    let mut lines = Vec::new();
+    for result in model.session().properties() {
+        if result.status == PropertyStatus::NotChecked && is_wanted(result.kind, &result.name) {
+            let reason = result.reason.unwrap_or_default();
+            lines.push(Line::of(Tone::Plain, format!("? not checked: {}: {reason}", result.name)));
+        }
     }
     lines
 }
@@ -137,7 +152,11 @@ fn details(failure: &Failure) -> Vec<Line> {
 }
 
 /// Whether a goal was reached, and where or why not.
-pub(super) fn goal_line(goal: &GoalReport, theme: &Theme) -> Line {
+pub(super) fn goal_line(model: &Model, goal: &GoalReport, theme: &Theme) -> Line {
+    let is_this = |kind, name: &str| kind == PropertyKind::Goal && name == goal.name;
+    if let Some(line) = not_checked(model, is_this).pop() {
+        return line;
+    }
     if let Some(event) = goal.reached_at_event {
         return Line::of(Tone::Good, format!("{} ", theme.signs.good))
             .then(Tone::Plain, format!("goal: {} (event {event})", goal.name));

@@ -70,12 +70,12 @@ impl Script {
 
     /// The smallest case and its report. In a fair end the network decides, so such a run is shrunk once more, with a decision
     /// for each message.
-    pub(in crate::find::hunt) fn shrunk(mut self) -> Result<(Case, Report), CaseError> {
-        self.shrink()?;
+    pub(in crate::find::hunt) fn shrunk(mut self, is_due: &dyn Fn() -> bool) -> Result<(Case, Report), CaseError> {
+        self.shrink(is_due)?;
         let (case, report) = self.written()?;
         let has_end = matches!(self.choices.last(), Some(Choice::End(_)));
         let failure = report.violation.as_ref().filter(|failure| has_end && !failure.is_goal());
-        let again = failure.map(|failure| shrunk_in(self.arena, &case, failure));
+        let again = failure.map(|failure| shrunk_in(self.arena, &case, failure, is_due));
         let smaller =
             again.transpose()?.flatten().filter(|(_, other)| other.events < report.events);
         Ok(smaller.unwrap_or((case, report)))
@@ -83,8 +83,8 @@ impl Script {
 
     /// Makes the script short. Each decision of a detour can be needed, so a long script is compared with other episodes
     /// that break the same rule.
-    pub(super) fn shrink(&mut self) -> Result<(), CaseError> {
-        self.choices = self.reduced(self.choices.clone())?;
+    pub(super) fn shrink(&mut self, is_due: &dyn Fn() -> bool) -> Result<(), CaseError> {
+        self.choices = self.reduced(self.choices.clone(), is_due)?;
         // Absences make long episodes.
         self.arena.absences = 0;
         let mut left = if self.arena.runs_programs { OTHERS_EVENTS / 30 } else { OTHERS_EVENTS };
@@ -92,7 +92,7 @@ impl Script {
             if self.choices.len() <= SHORT {
                 break;
             }
-            let mut campaign = Campaign::new(left, &|| false);
+            let mut campaign = Campaign::new(left, is_due);
             // The number of an episode is the address of its draws.
             campaign.episodes = round << 32;
             let Some((choices, failure)) = failing_episode(&self.arena, &mut campaign)? else {
@@ -100,7 +100,7 @@ impl Script {
             };
             left = left.saturating_sub(campaign.events);
             if self.is_same(&failure) && choices.len() < DETOUR * self.choices.len() {
-                let choices = self.reduced(choices)?;
+                let choices = self.reduced(choices, is_due)?;
                 if choices.len() < self.choices.len() {
                     self.choices = choices;
                 }
@@ -110,9 +110,9 @@ impl Script {
     }
 
     /// Removes decisions until each of the rest is needed.
-    fn reduced(&self, choices: Vec<Choice>) -> Result<Vec<Choice>, CaseError> {
+    fn reduced(&self, choices: Vec<Choice>, is_due: &dyn Fn() -> bool) -> Result<Vec<Choice>, CaseError> {
         let start = Game::start(&self.arena, None)?.episode;
-        let mut shrinker = Shrinker { best: choices, script: self, start, events: 0 };
+        let mut shrinker = Shrinker { best: choices, script: self, start, events: 0, is_due };
         loop {
             let before = shrinker.best.clone();
             shrinker.fewer_kinds();
@@ -145,13 +145,14 @@ struct Shrinker<'a> {
     start: super::episode::Episode,
     best: Vec<Choice>,
     events: u64,
+    is_due: &'a dyn Fn() -> bool,
 }
 
 impl Shrinker<'_> {
     /// Keeps the decisions of `candidate` that have an effect, if it fails in the same way.
     fn attempt(&mut self, candidate: &[Choice]) -> bool {
         let limit = SHRINK_EVENTS / if self.script.arena.runs_programs { 10 } else { 1 };
-        if limit <= self.events || candidate == self.best {
+        if limit <= self.events || candidate == self.best || (self.is_due)() {
             return false;
         }
         let arena = &self.script.arena;
@@ -180,6 +181,9 @@ impl Shrinker<'_> {
     }
 
     fn without(&mut self, is_removed: impl Fn(usize, &Choice) -> bool) -> bool {
+        if (self.is_due)() {
+            return false;
+        }
         let kept =
             self.best.iter().enumerate().filter(|(place, choice)| !is_removed(*place, choice));
         let candidate: Vec<Choice> = kept.map(|(_, choice)| choice.clone()).collect();

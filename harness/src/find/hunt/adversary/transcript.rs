@@ -32,9 +32,10 @@ pub(in crate::find) fn shrunk_as_episode(
     definition: &dyn Definition,
     case: &Case,
     failure: &Failure,
+    is_due: &dyn Fn() -> bool,
 ) -> Result<Option<(Case, Report)>, CaseError> {
     let arena = Arena::new(definition, case, &mut Dice::new(case.seed, 0))?;
-    arena.map_or(Ok(None), |arena| shrunk_in(arena, case, failure))
+    arena.map_or(Ok(None), |arena| shrunk_in(arena, case, failure, is_due))
 }
 
 /// The same, under the rules of `arena`.
@@ -42,8 +43,9 @@ pub(super) fn shrunk_in(
     arena: Arena,
     case: &Case,
     failure: &Failure,
+    is_due: &dyn Fn() -> bool,
 ) -> Result<Option<(Case, Report)>, CaseError> {
-    if arena.runs_programs {
+    if arena.runs_programs || is_due() {
         return Ok(None);
     }
     let arena = arena.repeating(case);
@@ -83,7 +85,7 @@ pub(super) fn shrunk_in(
     if script.written().is_err() {
         return Ok(None);
     }
-    script.shrink()?;
+    script.shrink(is_due)?;
     Ok(script.written().ok())
 }
 

@@ -1,0 +1,91 @@
+//! The result of each property over all runs of a sweep.
+
+use serde::{Deserialize, Serialize};
+
+use super::Outcome;
+use crate::run::properties::{PropertyResult, PropertyStatus};
+
+/// A run with the results of its properties. It is a line of a progress file.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Run {
+    #[serde(flatten)]
+    pub outcome: Outcome,
+    /// `None` if they are those of the run before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub properties: Option<Vec<PropertyResult>>,
+}
+
+/// One property over all runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct PropertyOfRuns {
+    /// The first violation, if there is one. Otherwise the property has held if any run has checked it.
+    #[serde(flatten)]
+    pub result: PropertyResult,
+    /// Runs in which it held.
+    pub held: u64,
+    /// Runs that violated it.
+    pub violated: u64,
+    /// Runs that did not check it.
+    pub not_checked: u64,
+    /// The reason of the first run that did not check it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub why_not_checked: Option<String>,
+}
+
+/// The sum of the properties of the runs so far.
+#[derive(Default)]
+pub(super) struct PropertyTotals {
+    pub sums: Vec<PropertyOfRuns>,
+    last: Vec<PropertyResult>,
+}
+
+impl PropertyTotals {
+    /// The next run without what it has in common with the one before. Most runs of a sweep have the same results.
+    pub(super) fn shortened(&self, mut run: Run) -> Run {
+        run.properties.take_if(|properties| *properties == self.last);
+        run
+    }
+
+    /// Adds the [properties](Run::properties) of the next run.
+    pub(super) fn add(&mut self, properties: Option<Vec<PropertyResult>>) {
+        if let Some(properties) = properties {
+            self.last = properties;
+        }
+        for result in &self.last {
+            let is_same = |sum: &&mut PropertyOfRuns| {
+                (sum.result.kind, &sum.result.name) == (result.kind, &result.name)
+            };
+            match self.sums.iter_mut().find(is_same) {
+                Some(sum) => sum.add(result),
+                None => self.sums.push(PropertyOfRuns::of(result)),
+            }
+        }
+    }
+}
+
+impl PropertyOfRuns {
+    fn of(first: &PropertyResult) -> Self {
+        let result = first.clone();
+        let mut sum = Self { result, held: 0, violated: 0, not_checked: 0, why_not_checked: None };
+        sum.add(first);
+        sum
+    }
+
+    fn add(&mut self, result: &PropertyResult) {
+        use PropertyStatus::{Held, NotChecked, Violated};
+        if matches!((self.result.status, result.status), (NotChecked, Held | Violated) | (Held, Violated)) {
+            self.result = result.clone();
+        }
+        match result.status {
+            Held => self.held += 1,
+            Violated => self.violated += 1,
+            NotChecked => {
+                self.not_checked += 1;
+                if self.why_not_checked.is_none() {
+                    self.why_not_checked.clone_from(&result.reason);
+                }
+            }
+        }
+    }
+}
