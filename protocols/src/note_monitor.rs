@@ -10,6 +10,7 @@ pub(crate) type Finding = Result<(), [(NodeId, String); 2]>;
 type NoteOf<N> = <<N as Node>::Protocol as Protocol>::Note;
 type OnNote<N, M> = fn(&mut M, NodeId, &NoteOf<N>, WorldRef<'_, N>) -> Finding;
 type AtEnd<N, M> = fn(&M, WorldRef<'_, N>) -> Finding;
+type Precondition<N, M> = fn(&M, WorldRef<'_, N>) -> Result<(), String>;
 
 /// Checks one invariant.
 #[derive(Clone)]
@@ -19,16 +20,29 @@ pub(crate) struct NoteMonitor<N: Node, M> {
     memory: M,
     on_note: OnNote<N, M>,
     at_end: AtEnd<N, M>,
+    precondition: Precondition<N, M>,
 }
 
 impl<N: Node, M: Default> NoteMonitor<N, M> {
     pub(crate) fn new(name: &'static str, source: &'static str, on_note: OnNote<N, M>) -> Self {
-        Self { name, source, memory: M::default(), on_note, at_end: |_, _| Ok(()) }
+        Self {
+            name,
+            source,
+            memory: M::default(),
+            on_note,
+            at_end: |_, _| Ok(()),
+            precondition: |_, _| Ok(()),
+        }
     }
 
     /// Adds a check at the end of the run.
     pub(crate) fn at_end(self, at_end: AtEnd<N, M>) -> Self {
         Self { at_end, ..self }
+    }
+
+    /// Adds what a run must meet for the check at its end, and for the invariant to count as checked.
+    pub(crate) fn provided(self, precondition: Precondition<N, M>) -> Self {
+        Self { precondition, ..self }
     }
 }
 
@@ -52,7 +66,14 @@ impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Note
     }
 
     fn finish(&mut self, world: WorldRef<'_, N>) -> Result<(), Violation> {
+        if self.why_not_checked(world).is_some() {
+            return Ok(());
+        }
         judge(self.name, self.source, (self.at_end)(&self.memory, world))
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
+        (self.precondition)(&self.memory, world).err()
     }
 }
 

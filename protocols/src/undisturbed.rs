@@ -16,10 +16,52 @@ pub(crate) fn by_any_clock(bound: Duration) -> Duration {
     bound + bound.checked_mul_ratio(1, 4).unwrap_or(bound)
 }
 
+/// The first node that is not up and running, and its state.
+fn impaired<N: Node>(world: WorldRef<'_, N>) -> Option<(NodeId, &'static str)> {
+    NodeId::all(world.node_count()).find_map(|id| match world.node(id) {
+        None => Some((id, "down")),
+        Some(_) if world.is_paused(id) => Some((id, "paused")),
+        Some(_) => world.is_slow(id).then_some((id, "slow")),
+    })
+}
+
 /// Whether all nodes are up and running.
 pub(crate) fn all_work<N: Node>(world: WorldRef<'_, N>) -> bool {
-    let works = |id| world.node(id).is_some() && !world.is_paused(id) && !world.is_slow(id);
-    NodeId::all(world.node_count()).all(works)
+    impaired(world).is_none()
+}
+
+/// A precondition of a check.
+///
+/// # Errors
+/// `otherwise`, if it is not met.
+pub fn require(is_met: bool, otherwise: &str) -> Result<(), String> {
+    if is_met { Ok(()) } else { Err(otherwise.into()) }
+}
+
+/// Requires that the run has gone on for `bound` after `what`, which happened at `since`.
+///
+/// # Errors
+/// A sentence that says how long the run must go on.
+pub fn require_elapsed(
+    bound: Duration,
+    (what, since): (&str, SimTime),
+    now: SimTime,
+) -> Result<(), String> {
+    if since.saturating_add(bound) <= now {
+        return Ok(());
+    }
+    Err(format!("it is due {bound} after {what}, and the run ends earlier"))
+}
+
+pub(crate) fn require_all_working<N: Node>(world: WorldRef<'_, N>) -> Result<(), String> {
+    impaired(world).map_or(Ok(()), |(id, state)| Err(format!("{id} is {state} at the end")))
+}
+
+/// Requires that all nodes are running and reach each other.
+pub(crate) fn require_repaired<N: Node>(world: WorldRef<'_, N>) -> Result<(), String> {
+    require_all_working(world)?;
+    require(world.closed_pairs().is_empty(), "a link is cut at the end")?;
+    require(world.clogged_pairs().is_empty(), "a link is clogged at the end")
 }
 
 /// The time since which there has been no fault. The network is calm, and the rest of the plan has
@@ -59,9 +101,26 @@ impl Quiet {
         self.since
     }
 
-    /// The start of the quiet period, if it has lasted for at least `bound`.
-    pub(crate) fn for_as_long_as(self, bound: Duration, now: SimTime) -> Option<SimTime> {
-        self.since.filter(|since| since.saturating_add(bound) <= now)
+    /// The start of the quiet period, or why there is none.
+    pub(crate) fn require_begun(self) -> Result<SimTime, String> {
+        let reason = if self.has_odd_clocks {
+            "the plan changes the rate of a clock, so no time limit applies"
+        } else {
+            "it is due only after the plan has ended all faults with `calm`"
+        };
+        self.since.ok_or_else(|| reason.into())
+    }
+
+    /// The start of the quiet period, if it has lasted for `bound` and all nodes are running.
+    pub(crate) fn require_settled<N: Node>(
+        self,
+        bound: Duration,
+        world: WorldRef<'_, N>,
+    ) -> Result<SimTime, String> {
+        require_all_working(world)?;
+        let since = self.require_begun()?;
+        require_elapsed(bound, ("the end of the faults", since), world.now())?;
+        Ok(since)
     }
 }
 

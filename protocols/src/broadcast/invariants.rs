@@ -9,6 +9,7 @@ use orrery_sim::{Monitor, NodeId, WorldRef};
 use super::Property;
 use super::messages::{Id, Note};
 use super::process::Process;
+use crate::kit::require;
 use crate::note_monitor::{Finding, NoteMonitor};
 
 const SOURCE: &str = "Cachin, Guerraoui and Rodrigues 2011";
@@ -18,11 +19,15 @@ type World<'a> = WorldRef<'a, Process>;
 pub(super) fn monitor(property: Property) -> Box<dyn Monitor<Process>> {
     Box::new(match property {
         Property::Integrity => NoteMonitor::new("Integrity", SOURCE, integrity),
-        Property::Validity => NoteMonitor::new("Validity", SOURCE, record).at_end(validity),
+        Property::Validity => {
+            NoteMonitor::new("Validity", SOURCE, record).at_end(validity).provided(settled)
+        }
         Property::Agreement => NoteMonitor::new("Agreement", SOURCE, record)
-            .at_end(|past, world| agreement(past, world, false)),
+            .at_end(|past, world| agreement(past, world, false))
+            .provided(settled),
         Property::UniformAgreement => NoteMonitor::new("Uniform Agreement", SOURCE, record)
-            .at_end(|past, world| agreement(past, world, true)),
+            .at_end(|past, world| agreement(past, world, true))
+            .provided(settled),
         Property::FifoOrder => NoteMonitor::new("FIFO Order", SOURCE, fifo_order),
         Property::CausalOrder => NoteMonitor::new("Causal Order", SOURCE, causal_order),
         Property::TotalOrder => NoteMonitor::new("Total Order", SOURCE, total_order),
@@ -48,17 +53,11 @@ impl Past {
         self.delivered_by.get(&id).is_some_and(|nodes| nodes.contains(&node))
     }
 
-    /// Requires that every correct process has delivered `id`, unless messages are still on their way.
+    /// Requires that every correct process has delivered `id`.
     fn reaches_all(&self, id: Id, (witness, verb): (NodeId, &str), world: World<'_>) -> Finding {
         let Some((node, _)) = world.up().find(|(node, _)| !self.has(*node, id)) else {
             return Ok(());
         };
-        let is_busy = |(node, process): (NodeId, &Process)| {
-            world.is_paused(node) || world.is_slow(node) || !process.outbox.queue.is_empty()
-        };
-        if 0 < world.in_flight() || !world.clogged_pairs().is_empty() || world.up().any(is_busy) {
-            return Ok(());
-        }
         Err([(witness, format!("{verb} {id}")), (node, "is correct and never delivered it".into())])
     }
 }
@@ -87,6 +86,16 @@ fn integrity(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) -> Fi
         }
         _ => record(past, node, note, world),
     }
+}
+
+/// A missing delivery is final only if no message can arrive any more.
+fn settled(_: &Past, world: World<'_>) -> Result<(), String> {
+    require(world.up().next().is_some(), "all processes are down at the end")?;
+    require(world.clogged_pairs().is_empty(), "a link is clogged at the end")?;
+    let is_held_up = world.up().any(|(node, _)| world.is_paused(node) || world.is_slow(node));
+    require(!is_held_up, "a process is paused or slow at the end")?;
+    let is_sent = world.up().all(|(_, process)| process.outbox.queue.is_empty());
+    require(is_sent && world.in_flight() == 0, "the run ends while messages are on their way")
 }
 
 fn validity(past: &Past, world: World<'_>) -> Finding {

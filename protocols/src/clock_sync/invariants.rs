@@ -2,11 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use serde::Serialize;
+
 use orrery_sim::{Monitor, NodeId, WorldRef};
 
 use super::FIRST;
 use super::clock::{Clock, shown};
 use super::host::{Host, Note};
+use crate::kit::require;
 use crate::note_monitor::{Finding, NoteMonitor};
 
 /// What integer divisions can add to the distance of two clocks, in nanoseconds.
@@ -15,12 +18,24 @@ const ROUNDING: i64 = 8;
 type World<'a> = WorldRef<'a, Host>;
 type Clocks = BTreeMap<NodeId, Clock>;
 
+#[derive(Clone, Default, Serialize)]
+struct Bounds {
+    /// Whether a node has claimed a bound.
+    #[serde(skip)]
+    is_claimed: bool,
+}
+
 pub(super) fn monitors() -> Vec<Box<dyn Monitor<Host>>> {
     let source = "Cristian 1989; Lundelius and Lynch 1984";
-    let bound = NoteMonitor::new("Error Bound", source, |_: &mut Clocks, node, _, world| {
+    let bound = NoteMonitor::new("Error Bound", source, |bounds: &mut Bounds, node, _, world| {
+        bounds.is_claimed = bounds.is_claimed || claims_bound(node, world);
         error_bound(node, world)
     })
-    .at_end(|_, world| world.up().try_for_each(|(node, _)| error_bound(node, world)));
+    .at_end(|_, world| world.up().try_for_each(|(node, _)| error_bound(node, world)))
+    .provided(|bounds, world| {
+        let is_claimed = bounds.is_claimed || world.up().any(|(node, _)| claims_bound(node, world));
+        require(is_claimed, "no two clocks were synchronized, so no node claims a bound")
+    });
     vec![Box::new(bound), Box::new(NoteMonitor::new("Monotonic Clock", "Cristian 1989", monotonic))]
 }
 
@@ -40,6 +55,10 @@ pub(super) fn distance(one: NodeId, other: NodeId, world: World<'_>) -> Option<(
         (host.clock.target(now), estimate.bound + host.parameters.drift_during(age))
     });
     Some(((a.0 - b.0).abs(), is_promised.then_some(a.1 + b.1)))
+}
+
+fn claims_bound(node: NodeId, world: World<'_>) -> bool {
+    world.up().any(|(other, _)| matches!(distance(node, other, world), Some((_, Some(_)))))
 }
 
 fn error_bound(node: NodeId, world: World<'_>) -> Finding {

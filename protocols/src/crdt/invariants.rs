@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Digest, Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::all_work;
+use crate::undisturbed::{require_elapsed, require_repaired};
 
 use super::dot::{Dot, ReplicaId, Versions};
 use super::meaning::{AddWins, Made, meaning};
@@ -191,6 +191,13 @@ impl Convergence {
         let cycles = 3 * u64::from(nodes.max(2).ilog2() + 1) + 45;
         Self { settle: period.checked_mul_ratio(cycles, 1), disturbed: SimTime::ZERO }
     }
+
+    /// Whether the check at the end applies, or why it does not.
+    fn require_due(&self, world: WorldRef<'_, Replica>) -> Result<(), String> {
+        require_repaired(world)?;
+        let settle = self.settle.ok_or("`period` is too long for any run")?;
+        require_elapsed(settle, ("the last update or fault", self.disturbed), world.now())
+    }
 }
 
 impl Monitor<Replica> for Convergence {
@@ -207,9 +214,7 @@ impl Monitor<Replica> for Convergence {
     }
 
     fn finish(&mut self, world: WorldRef<'_, Replica>) -> Result<(), Violation> {
-        let is_calm = self.settle.is_some_and(|s| self.disturbed.saturating_add(s) <= world.now());
-        let is_whole = world.closed_pairs().is_empty() && world.clogged_pairs().is_empty();
-        if !is_calm || !is_whole || !all_work(world) {
+        if self.require_due(world).is_err() {
             return Ok(());
         }
         let mut up = world.up();
@@ -226,5 +231,9 @@ impl Monitor<Replica> for Convergence {
             ],
             nodes: vec![first, id],
         })
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Replica>) -> Option<String> {
+        self.require_due(world).err()
     }
 }

@@ -15,10 +15,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::Serialize;
 
-use orrery_sim::{Duration, Monitor, NodeId, OperationId, Step, Violation, WorldRef};
+use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::clocks::Dot;
-use crate::undisturbed::{Quiet, by_any_clock};
+use crate::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
 
 use super::ring;
 use super::server::{Dynamo, Note, Server, Settings};
@@ -334,6 +334,14 @@ impl ReplicasConverge {
     fn new(settings: &Settings, nodes: u32) -> Self {
         Self { bound: convergence_bound(settings, nodes), n: settings.n, quiet: Quiet::new() }
     }
+
+    /// The start of the quiet period if the check at the end applies, or why it does not.
+    fn require_due(&self, world: WorldRef<'_, Server>) -> Result<SimTime, String> {
+        require(1 < world.up().count(), "fewer than two nodes are up at the end")?;
+        let since = self.quiet.require_begun()?;
+        require_elapsed(self.bound, ("the last write or fault", since), world.now())?;
+        Ok(since)
+    }
 }
 
 impl Monitor<Server> for ReplicasConverge {
@@ -355,7 +363,7 @@ impl Monitor<Server> for ReplicasConverge {
     }
 
     fn finish(&mut self, world: WorldRef<'_, Server>) -> Result<(), Violation> {
-        let Some(quiet) = self.quiet.for_as_long_as(self.bound, world.now()) else {
+        let Ok(quiet) = self.require_due(world) else {
             return Ok(());
         };
         let keys: BTreeSet<&String> =
@@ -384,5 +392,9 @@ impl Monitor<Server> for ReplicasConverge {
             }
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Server>) -> Option<String> {
+        self.require_due(world).err()
     }
 }

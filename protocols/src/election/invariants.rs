@@ -5,7 +5,7 @@ use orrery_sim::{Monitor, NodeId, SimTime, Step, WorldRef};
 
 use super::process::{Note, Process, Role};
 use super::{Algorithm, Election};
-use crate::kit::{Eventually, Facts, Invariant};
+use crate::kit::{Eventually, Facts, Invariant, require, require_elapsed};
 
 type World<'a> = WorldRef<'a, Process>;
 
@@ -15,7 +15,13 @@ pub(super) fn of(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Process>>> {
         let source = "Garcia-Molina 1982";
         return vec![
             Invariant::always("One Leader", source, one_leader),
-            Invariant::with_end(name, source, remember_fault, |last, world| settled(*last, world)),
+            Invariant::with_precondition(
+                name,
+                source,
+                remember_fault,
+                |_, world| dissenters(world),
+                |last, world| settled(*last, world),
+            ),
         ];
     }
     let source = "Lynch, section 3.1";
@@ -72,15 +78,13 @@ fn remember_fault(last: &mut Option<SimTime>, step: &Step<Election>, _: World<'_
 }
 
 /// Heartbeats never end. So agreement is due once there was time to detect the last fault and to hold an election.
-fn settled(last_fault: Option<SimTime>, world: World<'_>) -> Facts {
+fn settled(last_fault: Option<SimTime>, world: World<'_>) -> Result<(), String> {
+    require(highest(world).is_some(), "all processes are down at the end")?;
     let parameters = world.config(NodeId(1));
     // Each process can prolong an election by one late challenge.
     let bound = parameters.heartbeat * 2 + parameters.timeout * (4 + u64::from(world.node_count()));
-    if world.now().since(last_fault.unwrap_or(SimTime::ZERO)) < bound {
-        vec![]
-    } else {
-        dissenters(world)
-    }
+    let since = last_fault.map_or(("the start", SimTime::ZERO), |time| ("the last fault", time));
+    require_elapsed(bound, since, world.now())
 }
 
 /// The live processes that do not follow the highest one.

@@ -6,8 +6,8 @@ use strum::VariantNames;
 
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step,
-    Violation, Vocabulary, WorldRef,
+    Bug, Context, Labelled, Monitor, Node, NodeId, Protocol, Registration, SimTime, Sketch, Start,
+    Step, Violation, Vocabulary, WorldRef,
 };
 
 use super::configuration::Configuration;
@@ -212,6 +212,10 @@ impl Monitor<Member> for Bivalent {
             nodes: vec![SCHEDULER],
         })
     }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Member>) -> Option<String> {
+        (self.proofs == 0).then(|| "the scheduler took no step as an adversary".into())
+    }
 }
 
 /// Fair: every message is received within a bounded number of steps, and each process takes its turns. So the run is
@@ -226,6 +230,12 @@ impl Monitor<Member> for Fair {
 
     fn after(&mut self, step: &Step<Flp>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
         let Some(scheduler) = scheduler(step, world) else { return Ok(()) };
+        Self::check(scheduler, step.time)
+    }
+}
+
+impl Fair {
+    fn check(scheduler: &Scheduler, time: SimTime) -> Result<(), Violation> {
         let now = scheduler.steps;
         let buffer = &scheduler.configuration.buffer;
         let late = buffer.iter().find(|envelope| LONGEST_WAIT < now - envelope.since);
@@ -238,7 +248,7 @@ impl Monitor<Member> for Fair {
                     "{} sent {:?} to {} in step {}",
                     late.from, late.content, late.to, late.since
                 ),
-                format!("it had not been received in step {now}, at {}", step.time),
+                format!("it had not been received in step {now}, at {time}"),
             ],
             nodes: vec![late.from, late.to],
         })
@@ -359,5 +369,24 @@ impl Registration for Flp {
 
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() == nodes as usize
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::configuration::Envelope;
+    use super::*;
+
+    #[test]
+    fn a_scheduler_that_keeps_a_message_is_not_fair() {
+        let mut configuration = Configuration::initial([0, 1, 1], Some(LEADER));
+        let event = configuration.due(LEADER);
+        let (to, content) = configuration.processes[0].take_step(event.from, event.content)[0];
+        configuration.buffer.push(Envelope { to, from: LEADER, content, since: 0 });
+        let mut scheduler = Scheduler::new(configuration, 0);
+        scheduler.steps = LONGEST_WAIT;
+        assert_eq!(Fair::check(&scheduler, SimTime::ZERO), Ok(()));
+        scheduler.steps += 1;
+        assert_eq!(Fair::check(&scheduler, SimTime::ZERO).unwrap_err().nodes, [LEADER, to]);
     }
 }

@@ -4,10 +4,14 @@ use serde::Serialize;
 
 use orrery_sim::{Monitor, Node, NodeId, Step, Violation, WorldRef};
 
+use super::require;
+
 /// The facts that violate an invariant, each with the node that it is about. Empty if the invariant holds.
 pub type Facts = Vec<(NodeId, String)>;
 
 type After<N, M> = fn(&mut M, &Step<<N as Node>::Protocol>, WorldRef<'_, N>) -> Facts;
+type AfterSome<N, M> = fn(&mut M, &Step<<N as Node>::Protocol>, WorldRef<'_, N>) -> Option<Facts>;
+type Precondition<N, M> = fn(&M, WorldRef<'_, N>) -> Result<(), String>;
 
 /// An invariant, made of a check after each event, a check at the end, and their memory.
 #[derive(Clone, Serialize)]
@@ -19,6 +23,8 @@ pub struct Invariant<N: Node, M> {
     after: After<N, M>,
     #[serde(skip)]
     finish: fn(&M, WorldRef<'_, N>) -> Facts,
+    #[serde(skip)]
+    precondition: Precondition<N, M>,
 }
 
 impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant<N, M> {
@@ -29,7 +35,30 @@ impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant
         after: After<N, M>,
         finish: fn(&M, WorldRef<'_, N>) -> Facts,
     ) -> Box<dyn Monitor<N>> {
-        Box::new(Self { name, source, memory: M::default(), after, finish })
+        Self::with_precondition(name, source, after, finish, |_, _| Ok(()))
+    }
+
+    /// Like [`with_end`](Self::with_end), but `finish` is called only if the run meets `precondition`. Otherwise the
+    /// invariant is reported as not checked, with the error as the reason.
+    pub fn with_precondition(
+        name: &'static str,
+        source: &'static str,
+        after: After<N, M>,
+        finish: fn(&M, WorldRef<'_, N>) -> Facts,
+        precondition: Precondition<N, M>,
+    ) -> Box<dyn Monitor<N>> {
+        Box::new(Self { name, source, memory: M::default(), after, finish, precondition })
+    }
+
+    /// An invariant that can be checked only after some events; `after` returns `None` for the others. If a run has only
+    /// those, the invariant is reported as not checked, with `otherwise` as the reason.
+    pub fn when_applicable(
+        name: &'static str,
+        source: &'static str,
+        after: AfterSome<N, M>,
+        otherwise: &'static str,
+    ) -> Box<dyn Monitor<N>> {
+        Box::new(Occasional { name, source, memory: M::default(), after, reason: Some(otherwise) })
     }
 
     /// An invariant that is checked after each event.
@@ -52,7 +81,43 @@ impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Inva
     }
 
     fn finish(&mut self, world: WorldRef<'_, N>) -> Result<(), Violation> {
+        if self.why_not_checked(world).is_some() {
+            return Ok(());
+        }
         judge(self.name, self.source, (self.finish)(&self.memory, world))
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
+        (self.precondition)(&self.memory, world).err()
+    }
+}
+
+/// The monitor of [`Invariant::when_applicable`].
+#[derive(Clone, Serialize)]
+struct Occasional<N: Node, M> {
+    name: &'static str,
+    source: &'static str,
+    memory: M,
+    #[serde(skip)]
+    after: AfterSome<N, M>,
+    /// Why it is not checked; `None` from the first check on.
+    #[serde(skip)]
+    reason: Option<&'static str>,
+}
+
+impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Occasional<N, M> {
+    fn name(&self) -> &'static str {
+        self.name
+    }
+
+    fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
+        let Some(facts) = (self.after)(&mut self.memory, step, world) else { return Ok(()) };
+        self.reason = None;
+        judge(self.name, self.source, facts)
+    }
+
+    fn why_not_checked(&self, _: WorldRef<'_, N>) -> Option<String> {
+        self.reason.map(String::from)
     }
 }
 
@@ -78,11 +143,23 @@ impl<N: Node + Clone> Monitor<N> for Eventually<N> {
     }
 
     fn finish(&mut self, world: WorldRef<'_, N>) -> Result<(), Violation> {
-        if world.next_time().is_some() {
+        if require_idle(world).is_err() {
             return Ok(());
         }
         judge(self.name, self.source, (self.missing)(world))
     }
+
+    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
+        require_idle(world).err()
+    }
+}
+
+/// Requires that no event is pending.
+///
+/// # Errors
+/// A sentence that says that the run has ended too early.
+pub fn require_idle<N: Node>(world: WorldRef<'_, N>) -> Result<(), String> {
+    require(world.next_time().is_none(), "the run ends while events are still pending")
 }
 
 fn judge(rule: &'static str, source: &'static str, facts: Facts) -> Result<(), Violation> {

@@ -9,7 +9,8 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Statistic};
 use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
 
-pub use invariant::{Eventually, Facts, Invariant};
+pub use crate::undisturbed::{require, require_elapsed};
+pub use invariant::{Eventually, Facts, Invariant, require_idle};
 
 /// The asynchronous model without failures: everything may be late, and nothing is lost.
 pub fn only_delays(nodes: u32) -> FaultModel {

@@ -16,7 +16,7 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{Undisturbed, by_any_clock};
+use crate::undisturbed::{Undisturbed, by_any_clock, require_elapsed};
 
 use super::liveness;
 use super::peer::{Note, Overlay, Peer, Settings};
@@ -238,6 +238,11 @@ impl Monitor<Peer> for ActiveLinksAreMutual {
         }
         Ok(())
     }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Peer>) -> Option<String> {
+        let joined = SimTime::ZERO.saturating_add(self.join);
+        require_elapsed(self.bound, ("the time for joining", joined), world.now()).err()
+    }
 }
 
 /// A broadcast that one node has delivered and its peer must deliver too.
@@ -263,6 +268,9 @@ pub struct PeersDeliver {
     /// When each link was last established.
     linked: BTreeMap<(NodeId, NodeId), SimTime>,
     undisturbed: Undisturbed,
+    /// Whether a delivery has become due.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl PeersDeliver {
@@ -270,6 +278,7 @@ impl PeersDeliver {
         Self {
             bound: delivery_bound(settings),
             calm: None,
+            is_checked: false,
             due: BTreeSet::new(),
             delivered: BTreeMap::new(),
             linked: BTreeMap::new(),
@@ -312,8 +321,8 @@ impl PeersDeliver {
         self.due.extend(peers.map(|to| Due { by, since: now, id, from, to: *to }));
     }
 
-    /// Whether a peer had to deliver a broadcast and did not.
-    fn has_missed(&self, due: &Due, world: WorldRef<'_, Peer>) -> bool {
+    /// Whether a peer had to deliver a broadcast.
+    fn is_owed(&self, due: &Due, world: WorldRef<'_, Peer>) -> bool {
         let is_linked = |one: NodeId, other: NodeId| {
             let is_old = self.linked.get(&(one, other)).is_some_and(|time| *time < due.since);
             let has = world.node(one).is_some_and(|it| it.views().active.contains_key(&other));
@@ -322,7 +331,6 @@ impl PeersDeliver {
         is_linked(due.from, due.to)
             && is_linked(due.to, due.from)
             && self.calm.is_some_and(|calm| calm < due.since)
-            && !self.delivered.get(&due.to).is_some_and(|ids| ids.contains(&due.id))
     }
 }
 
@@ -335,7 +343,11 @@ impl Monitor<Peer> for PeersDeliver {
         self.remember(step, world);
         while let Some(due) = self.due.first().copied().filter(|due| due.by < step.time) {
             self.due.remove(&due);
-            if self.has_missed(&due, world) {
+            if !self.is_owed(&due, world) {
+                continue;
+            }
+            self.is_checked = true;
+            if !self.delivered.get(&due.to).is_some_and(|ids| ids.contains(&due.id)) {
                 return Err(Violation {
                     rule: "Peers Deliver",
                     source: "Plumtree, §3.4",
@@ -348,5 +360,11 @@ impl Monitor<Peer> for PeersDeliver {
             }
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Peer>) -> Option<String> {
+        (!self.is_checked).then(|| {
+            format!("no broadcast came after `calm`, over a link that then lasted {}", self.bound)
+        })
     }
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{Quiet, all_work, by_any_clock};
+use crate::undisturbed::{Quiet, all_work, by_any_clock, require_elapsed};
 
 use super::invariants::mutual_bound;
 use super::peer::{Note, Overlay, Peer, Settings};
@@ -148,6 +148,11 @@ impl Monitor<Peer> for NobodyStaysAlone {
             nodes: vec![id],
         })
     }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Peer>) -> Option<String> {
+        let joined = require_elapsed(self.bound, ("the time for joining", self.join), world.now());
+        self.quiet.require_settled(self.bound, world).and(joined).err()
+    }
 }
 
 /// Overlay Mends (HyParView, §4.3): if views have room for all nodes, they come to include all
@@ -176,8 +181,7 @@ impl Monitor<Peer> for OverlayMends {
     }
 
     fn finish(&mut self, world: WorldRef<'_, Peer>) -> Result<(), Violation> {
-        let quiet = self.quiet.for_as_long_as(self.bound, world.now());
-        let Some(quiet) = quiet.filter(|_| all_work(world)) else { return Ok(()) };
+        let Ok(quiet) = self.quiet.require_settled(self.bound, world) else { return Ok(()) };
         let mut seen = BTreeSet::new();
         for (id, _) in world.up() {
             if seen.contains(&id) {
@@ -203,6 +207,10 @@ impl Monitor<Peer> for OverlayMends {
         }
         Ok(())
     }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Peer>) -> Option<String> {
+        self.quiet.require_settled(self.bound, world).err()
+    }
 }
 
 /// A broadcast that must reach all nodes by a deadline.
@@ -227,6 +235,9 @@ pub struct BroadcastsReachAll {
     begun: BTreeSet<OperationId>,
     /// In the order of time.
     due: VecDeque<Due>,
+    /// Whether a broadcast has become due.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl BroadcastsReachAll {
@@ -238,6 +249,7 @@ impl BroadcastsReachAll {
             linked: SimTime::ZERO,
             begun: BTreeSet::new(),
             due: VecDeque::new(),
+            is_checked: false,
         }
     }
 
@@ -261,11 +273,12 @@ impl BroadcastsReachAll {
     }
 
     /// A node that should have delivered a broadcast, and has not.
-    fn missed(&self, due: &Due, world: WorldRef<'_, Peer>) -> Option<NodeId> {
+    fn missed(&mut self, due: &Due, world: WorldRef<'_, Peer>) -> Option<NodeId> {
         let is_quiet = self.quiet.since().is_some_and(|quiet| quiet < due.since);
         if !is_quiet || due.since <= self.linked || !all_work(world) {
             return None;
         }
+        self.is_checked = true;
         let has =
             |id: &NodeId| world.node(*id).is_some_and(|peer| peer.received.contains_key(&due.id));
         joined(due.origin, world).into_iter().find(|id| !has(id))
@@ -295,5 +308,13 @@ impl Monitor<Peer> for BroadcastsReachAll {
             });
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Peer>) -> Option<String> {
+        (!self.is_checked).then(|| {
+            self.quiet.require_begun().err().unwrap_or_else(|| {
+                format!("no broadcast was followed by {} without faults and new links", self.bound)
+            })
+        })
     }
 }

@@ -107,4 +107,8 @@ impl<N: Replica> Monitor<N> for StateEqualsReplay {
         }
         Ok(())
     }
+
+    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
+        world.up().next().is_none().then(|| "all nodes are down at the end".into())
+    }
 }

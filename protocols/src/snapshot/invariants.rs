@@ -14,9 +14,10 @@ type World<'a> = WorldRef<'a, Bank>;
 
 pub(super) fn all() -> Vec<Box<dyn Monitor<Bank>>> {
     let source = "Chandy and Lamport 1985";
+    let incomplete = "the snapshot was not completed";
     vec![
-        Invariant::always("Conservation of Money", source, conservation),
-        Invariant::always("Consistent Snapshot", source, consistency),
+        Invariant::when_applicable("Conservation of Money", source, conservation, incomplete),
+        Invariant::when_applicable("Consistent Snapshot", source, consistency, incomplete),
         Box::new(Eventually { name: "Snapshot Completes", source, missing }),
     ]
 }
@@ -69,17 +70,20 @@ impl Audit {
 }
 
 /// The snapshot contains as much money as the banks had at the start.
-fn conservation(audit: &mut Audit, step: &Step<Snapshot>, world: World<'_>) -> Facts {
+fn conservation(audit: &mut Audit, step: &Step<Snapshot>, world: World<'_>) -> Option<Facts> {
     let money = u64::from(world.config(INITIATOR).balance) * u64::from(world.node_count());
-    let Some(total) = audit.observe(step).filter(|total| *total != money) else { return vec![] };
+    let total = audit.observe(step)?;
+    if total == money {
+        return Some(vec![]);
+    }
     let mut facts = audit.miscounted();
     facts.insert(0, (INITIATOR, format!("collected a total of {total} instead of {money}")));
-    facts
+    Some(facts)
 }
 
 /// The snapshot contains each transfer once. So the cut is consistent, and the states of the channels are exact.
-fn consistency(audit: &mut Audit, step: &Step<Snapshot>, _: World<'_>) -> Facts {
-    audit.observe(step).map_or_else(Vec::new, |_| audit.miscounted())
+fn consistency(audit: &mut Audit, step: &Step<Snapshot>, _: World<'_>) -> Option<Facts> {
+    audit.observe(step).map(|_| audit.miscounted())
 }
 
 fn missing(world: World<'_>) -> Facts {

@@ -83,6 +83,9 @@ pub struct TimeBoundedCompleteness {
     /// When an observer last came to hold that of a member, and when less.
     noticed: BTreeMap<(NodeId, NodeId), SimTime>,
     reassured: BTreeMap<(NodeId, NodeId), SimTime>,
+    /// Whether an observer was due to notice a failure.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl TimeBoundedCompleteness {
@@ -107,6 +110,7 @@ impl TimeBoundedCompleteness {
             undisturbed: Undisturbed::new(members),
             noticed: BTreeMap::new(),
             reassured: BTreeMap::new(),
+            is_checked: false,
         }
     }
 
@@ -132,6 +136,7 @@ impl TimeBoundedCompleteness {
     fn has_missed(&mut self, due: Due, observer: NodeId, world: WorldRef<'_, Member>) -> bool {
         let Some(state) = world.node(observer) else { return false };
         let is_undisturbed = self.undisturbed.is_so_since(observer, due.crash, world);
+        self.is_checked |= is_undisturbed;
         if !is_undisturbed || self.least <= state.opinion(due.member).status {
             return false;
         }
@@ -179,6 +184,12 @@ impl Monitor<Member> for TimeBoundedCompleteness {
             });
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Member>) -> Option<String> {
+        (!self.is_checked).then(|| {
+            format!("no member stayed down for {} while another ran undisturbed", self.bound)
+        })
     }
 }
 
@@ -270,5 +281,9 @@ impl Monitor<Member> for DenialsAreHeard {
             ],
             nodes: vec![observer, member],
         })
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Member>) -> Option<String> {
+        self.quiet.require_settled(self.bound, world).err()
     }
 }

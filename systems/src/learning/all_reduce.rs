@@ -106,7 +106,12 @@ impl Registration for AllReduce {
     }
 
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Worker>>> {
-        vec![Invariant::always("Exact Sum", "Patarasuk and Yuan 2009", exact_sum)]
+        vec![Invariant::when_applicable(
+            "Exact Sum",
+            "Patarasuk and Yuan 2009",
+            exact_sum,
+            "no worker has finished",
+        )]
     }
 
     fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
@@ -128,15 +133,19 @@ fn gradient(worker: NodeId, place: usize) -> u64 {
 }
 
 /// A worker ends with the sum of all gradients, which the monitor computes once.
-fn exact_sum(sum: &mut Vec<u64>, step: &Step<AllReduce>, world: WorldRef<'_, Worker>) -> Facts {
+fn exact_sum(
+    sum: &mut Vec<u64>,
+    step: &Step<AllReduce>,
+    world: WorldRef<'_, Worker>,
+) -> Option<Facts> {
     let id = step.handled_by.filter(|_| step.notes.contains(&Note::Reduced));
-    let Some(Worker { id, values, .. }) = id.and_then(|id| world.node(id)) else { return vec![] };
+    let Worker { id, values, .. } = world.node(id?)?;
     let total = |place| NodeId::all(world.node_count()).map(|id| gradient(id, place)).sum::<u64>();
     sum.extend((sum.len()..values.len()).map(total));
     let wrong = (0..values.len()).find(|place| values[*place] != sum[*place]);
     let fact =
         |at: usize| (*id, format!("has {} at place {at}; the sum is {}", values[at], sum[at]));
-    wrong.map(fact).into_iter().collect()
+    Some(wrong.map(fact).into_iter().collect())
 }
 
 #[derive(Clone, Debug, Serialize)]

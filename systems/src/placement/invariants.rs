@@ -1,6 +1,6 @@
 //! The invariants of placement.
 
-use orrery_protocols::kit::{Eventually, Facts, Invariant};
+use orrery_protocols::kit::{Facts, Invariant, require, require_idle};
 use orrery_sim::{Monitor, Step, WorldRef};
 
 use super::host::{Host, Note, Record};
@@ -11,7 +11,16 @@ type World<'a> = WorldRef<'a, Host>;
 pub(super) fn of(scheme: Scheme) -> Vec<Box<dyn Monitor<Host>>> {
     let source = "Karger et al. 1997";
     let mut all = vec![Invariant::always("No Key Lost", "DeCandia et al. 2007", no_key_lost)];
-    all.push(Box::new(Eventually { name: "Keys At Their Owners", source, missing: misplaced }));
+    all.push(Invariant::with_precondition(
+        "Keys At Their Owners",
+        source,
+        |(): &mut (), _, _| vec![],
+        |(), world| misplaced(world),
+        |(), world| {
+            require(salt(world).is_some(), "the controller is down at the end")?;
+            require_idle(world)
+        },
+    ));
     if matches!(scheme, Scheme::Ring | Scheme::Rendezvous) {
         all.push(Invariant::always("Minimal Movement", source, minimal_movement));
     }
@@ -47,9 +56,13 @@ fn minimal_movement((): &mut (), step: &Step<Placement>, world: World<'_>) -> Fa
     if heir.0 == world.node_count() { vec![] } else { vec![fact] }
 }
 
+fn salt(world: World<'_>) -> Option<u64> {
+    world.node(CONTROLLER)?.salt
+}
+
 /// In the end, every server has exactly the keys that the scheme gives it.
 fn misplaced(world: World<'_>) -> Facts {
-    let Some(salt) = world.node(CONTROLLER).and_then(|controller| controller.salt) else {
+    let Some(salt) = salt(world) else {
         return vec![];
     };
     let mut expected = vec![vec![]; world.node_count() as usize];

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::kit::{Facts, Invariant, require};
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WallTime};
 
 use super::broker::Guarantee;
-use super::compose::{Kind, Part, Settings};
+use super::compose::{Address, Kind, Part, Settings};
 use super::keys::{MILLION, UNLIMITED};
 use super::node::{Member, State};
 use super::policy::{Balance, Policy};
@@ -125,15 +125,22 @@ fn across_nodes(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
     }
     if any(&is_durable) {
         let after = |(): &mut (), _: &Step<Service>, _: World<'_>| vec![];
-        all.push(Invariant::with_end(
+        all.push(Invariant::with_precondition(
             "No Lost Write",
             "Härder and Reuter 1983",
             after,
             |(), world| lost(world),
+            |(), world| require_writer(world),
         ));
         if any(&|part| matches!(&part.settings, Settings::Device(device) if device.buffers)) {
             let (name, source) = ("No Lost Reading", "MQTT 3.1.1, section 4.3.2");
-            all.push(Invariant::with_end(name, source, after, |(), world| fleet::lost(world)));
+            all.push(Invariant::with_precondition(
+                name,
+                source,
+                after,
+                |(), world| fleet::lost(world),
+                |(), world| require_uploader(world),
+            ));
         }
     }
     if any(&|part| matches!(&part.settings, Settings::Rollout(rollout) if rollout.fleet.is_some()))
@@ -358,14 +365,34 @@ fn no_replay(
     replayed.collect()
 }
 
+fn durable<'a>(keeper: Option<&'a Address>, world: World<'_>) -> Option<&'a Address> {
+    keeper.filter(|keeper| is_durable(&world.config(keeper.first).0))
+}
+
+fn require_writer(world: World<'_>) -> Result<(), String> {
+    let exists = world.up().any(|(_, member)| match &member.state {
+        State::Source(source) => durable(source.settings.keeper.as_ref(), world).is_some(),
+        _ => false,
+    });
+    require(exists, "no source that is up sends all its writes to a store or a durable broker")
+}
+
+fn require_uploader(world: World<'_>) -> Result<(), String> {
+    let exists = NodeId::all(world.node_count()).any(|id| match &world.config(id).0.settings {
+        Settings::Device(device) => {
+            device.buffers && durable(device.keeper.as_ref(), world).is_some()
+        }
+        _ => false,
+    });
+    require(exists, "no device sends all its readings to a store or a durable broker")
+}
+
 /// Each write that a source saw succeed is on a disk of the store or broker that took it.
 fn lost(world: World<'_>) -> Facts {
     let mut facts = vec![];
     for (id, member) in world.up() {
         let State::Source(source) = &member.state else { continue };
-        let is_kept = |first: NodeId| is_durable(&world.config(first).0);
-        let Some(keeper) = source.settings.keeper.as_ref().filter(|keeper| is_kept(keeper.first))
-        else {
+        let Some(keeper) = durable(source.settings.keeper.as_ref(), world) else {
             continue;
         };
         let kept: BTreeSet<RequestId> =

@@ -246,7 +246,12 @@ impl Registration for Durability {
     }
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Machine>>> {
-        vec![Invariant::always("Counted Copies Exist", "Patterson et al. 1988", counted)]
+        vec![Invariant::when_applicable(
+            "Counted Copies Exist",
+            "Patterson et al. 1988",
+            counted,
+            "the master never counted while no message was in transit",
+        )]
     }
 
     fn is_measured(note: &Note) -> bool {
@@ -259,13 +264,11 @@ impl Registration for Durability {
 }
 
 /// While no message is in transit, the master counts exactly the copies that exist.
-fn counted((): &mut (), step: &Step<Durability>, world: WorldRef<'_, Machine>) -> Facts {
+fn counted((): &mut (), step: &Step<Durability>, world: WorldRef<'_, Machine>) -> Option<Facts> {
     let has_messages = 0 < world.in_flight() + world.kept_back();
     let is_quiet = !has_messages && !world.up().any(|(id, _)| world.is_paused(id));
-    let Some(master) = world.node(MASTER).filter(|_| is_quiet && !step.notes.is_empty()) else {
-        return vec![];
-    };
+    let master = world.node(MASTER).filter(|_| is_quiet && !step.notes.is_empty())?;
     let existing: usize = world.up().skip(1).map(|(_, disk)| disk.copies).sum();
     let fact = || (MASTER, format!("counts {} copies, but {existing} exist", master.copies));
-    (existing != master.copies).then(fact).into_iter().collect()
+    Some((existing != master.copies).then(fact).into_iter().collect())
 }

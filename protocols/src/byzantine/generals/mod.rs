@@ -19,6 +19,7 @@ use self::general::{General, Message, Note, Operation, Order, Round};
 use crate::byzantine::bugs::{C47, C48, C49};
 use crate::byzantine::traitors;
 use crate::note_monitor::{Finding, NoteMonitor};
+use crate::undisturbed::require;
 
 type Ctx<'a> = orrery_sim::Context<'a, Generals>;
 
@@ -122,17 +123,34 @@ fn ic1(first: &mut Binding, node: NodeId, note: &Note, _: WorldRef<'_, General>)
     if first.1 == order { Ok(()) } else { Err([first, (node, order)].map(fact)) }
 }
 
+fn loyal_commander(given: &Given, world: WorldRef<'_, General>) -> Result<(), String> {
+    match given.order {
+        _ if given.is_checked => Ok(()),
+        Some((by, _)) if world.node(by).is_some() => Err("no loyal lieutenant has decided".into()),
+        _ => Err("the commander is a traitor or has crashed".into()),
+    }
+}
+
+#[derive(Clone, Default, Serialize)]
+struct Given {
+    order: Binding,
+    /// Whether a decision was compared with it.
+    #[serde(skip)]
+    is_checked: bool,
+}
+
 /// IC2: they obey the order of a loyal commander. A commander that crashed is faulty.
-fn ic2(given: &mut Binding, node: NodeId, note: &Note, world: WorldRef<'_, General>) -> Finding {
-    match (note, *given) {
-        (Note::Ordered { order }, _) => *given = Some((node, *order)),
-        (Note::Decided { order }, Some((by, given)))
-            if given != *order && world.node(by).is_some() =>
-        {
-            return Err([
-                (by, format!("is loyal and gave the order to {given}")),
-                (node, format!("is loyal and decided to {order}")),
-            ]);
+fn ic2(given: &mut Given, node: NodeId, note: &Note, world: WorldRef<'_, General>) -> Finding {
+    match (note, given.order) {
+        (Note::Ordered { order }, _) => given.order = Some((node, *order)),
+        (Note::Decided { order }, Some((by, ordered))) if world.node(by).is_some() => {
+            given.is_checked = true;
+            if ordered != *order {
+                return Err([
+                    (by, format!("is loyal and gave the order to {ordered}")),
+                    (node, format!("is loyal and decided to {order}")),
+                ]);
+            }
         }
         _ => {}
     }
@@ -200,8 +218,12 @@ impl Registration for Generals {
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<General>>> {
         let source = "Lamport, Shostak and Pease 1982";
         vec![
-            Box::new(NoteMonitor::new("IC1", source, ic1)),
-            Box::new(NoteMonitor::new("IC2", source, ic2)),
+            Box::new(
+                NoteMonitor::new("IC1", source, ic1).provided(|first, _| {
+                    require(first.is_some(), "no loyal lieutenant has decided")
+                }),
+            ),
+            Box::new(NoteMonitor::new("IC2", source, ic2).provided(loyal_commander)),
         ]
     }
 

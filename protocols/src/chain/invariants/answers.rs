@@ -147,6 +147,10 @@ impl Monitor<Station> for QueriesAtTail {
         }
         Ok(())
     }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Station>) -> Option<String> {
+        self.latest.is_none().then(|| "no query was answered as in a plain chain".into())
+    }
 }
 
 /// Clean Versions (CRAQ, §2.3): every server answers queries only with versions that the tail has processed.
@@ -154,6 +158,9 @@ impl Monitor<Station> for QueriesAtTail {
 pub struct CleanVersions {
     /// The last update that a tail is known to have processed.
     processed: Place,
+    /// Whether a query was answered with a version.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl Monitor<Station> for CleanVersions {
@@ -172,6 +179,7 @@ impl Monitor<Station> for CleanVersions {
                 self.processed = self.processed.max(*place);
             }
             let Note::AnsweredVersion { operation, version, .. } = note else { continue };
+            self.is_checked = true;
             if *version <= self.processed {
                 continue;
             }
@@ -189,5 +197,9 @@ impl Monitor<Station> for CleanVersions {
             });
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Station>) -> Option<String> {
+        (!self.is_checked).then(|| "no query was answered with a version, as in CRAQ".into())
     }
 }

@@ -85,12 +85,15 @@ pub struct Decisions {
     /// Only AC4 has them, and only until the first fault.
     #[serde(skip_serializing_if = "Option::is_none")]
     deadlines: Option<Deadlines>,
+    /// Whether AC4 has seen a decision before the first fault.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl Decisions {
     /// The monitor of one rule.
     pub const fn new(rule: Rule) -> Self {
-        Self { rule, transactions: BTreeMap::new(), deadlines: None }
+        Self { rule, transactions: BTreeMap::new(), deadlines: None, is_checked: false }
     }
 
     fn violation(&self, facts: Vec<String>, nodes: Vec<NodeId>) -> Violation {
@@ -139,8 +142,12 @@ impl Decisions {
                 return Err(self.violation(vec![fact, new.fact(operation)], vec![missing, new.by]));
             }
             Rule::NonTriviality => {
+                if has_failed(world) {
+                    return Ok(());
+                }
+                self.is_checked = true;
                 let is_late = self.deadlines.as_ref().is_some_and(|it| it.is_missed(tx));
-                let is_ground = missing.is_some() || !is_known || is_late || has_failed(world);
+                let is_ground = missing.is_some() || !is_known || is_late;
                 if is_ground || new.outcome == Outcome::Commit {
                     return Ok(());
                 }
@@ -201,5 +208,11 @@ impl Monitor<Site> for Decisions {
             }
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Site>) -> Option<String> {
+        (self.rule == Rule::NonTriviality && !self.is_checked).then(|| {
+            "it applies only before the first fault, and no node decided in that time".into()
+        })
     }
 }

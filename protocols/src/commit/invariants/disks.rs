@@ -14,6 +14,9 @@ use crate::commit::{Commit, Form, Note, Outcome, Record, Settings, Site, Vote};
 #[derive(Clone, Debug, Serialize)]
 pub struct LogBeforeSend {
     form: Form,
+    /// Whether a node has acted on a vote or a commit.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl LogBeforeSend {
@@ -21,7 +24,7 @@ impl LogBeforeSend {
 
     /// The monitor.
     pub const fn new(settings: &Settings) -> Self {
-        Self { form: settings.protocol }
+        Self { form: settings.protocol, is_checked: false }
     }
 
     fn violation(fact: String, lacks: String, nodes: Vec<NodeId>) -> Violation {
@@ -69,16 +72,22 @@ impl Monitor<Site> for LogBeforeSend {
         let Some(id) = step.handled_by else { return Ok(()) };
         for note in &step.notes {
             match note {
-                Note::Counted { tx, from, vote: Vote::Yes } if !has_vote(world, *from, *tx) => {
+                Note::Counted { tx, from, vote: Vote::Yes } => {
+                    self.is_checked = true;
+                    if has_vote(world, *from, *tx) {
+                        continue;
+                    }
                     let fact = format!("{id} counted {from}'s yes to {tx} at {}", step.time);
                     let lacks = format!("{from}'s disk does not have it");
                     return Err(Self::violation(fact, lacks, vec![*from, id]));
                 }
                 Note::Decided { tx, outcome: Outcome::Commit, .. }
-                    if self.form.is_presuming()
-                        && id != tx.coordinator
-                        && !has_commit(world, tx.coordinator, *tx) =>
+                    if self.form.is_presuming() && id != tx.coordinator =>
                 {
+                    self.is_checked = true;
+                    if has_commit(world, tx.coordinator, *tx) {
+                        continue;
+                    }
                     let fact = format!("{id} committed {tx} at {}", step.time);
                     let lacks = format!("{}'s disk does not have the decision", tx.coordinator);
                     return Err(Self::violation(fact, lacks, vec![tx.coordinator, id]));
@@ -96,6 +105,10 @@ impl Monitor<Site> for LogBeforeSend {
             }
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Site>) -> Option<String> {
+        (!self.is_checked).then(|| "no single coordinator counted a vote for commit".into())
     }
 }
 

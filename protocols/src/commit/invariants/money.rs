@@ -43,6 +43,10 @@ impl MoneyConserved {
     pub const fn new(participants: Vec<NodeId>, money: i64) -> Self {
         Self { participants, money, seen: BTreeMap::new(), committed: BTreeSet::new() }
     }
+
+    fn has_seen_all(&self) -> bool {
+        self.participants.len() <= self.seen.len()
+    }
 }
 
 impl Monitor<Site> for MoneyConserved {
@@ -69,7 +73,7 @@ impl Monitor<Site> for MoneyConserved {
             self.committed.extend(committed.filter_map(|it| it.operation));
         }
         self.seen.insert(id, now);
-        if self.seen.len() < self.participants.len() {
+        if !self.has_seen_all() {
             return Ok(());
         }
         let accounts: i64 = self.seen.values().map(|seen| seen.total).sum();
@@ -91,6 +95,10 @@ impl Monitor<Site> for MoneyConserved {
             ],
             nodes: vec![id],
         })
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Site>) -> Option<String> {
+        (!self.has_seen_all()).then(|| "a participant has never started".into())
     }
 }
 

@@ -44,6 +44,14 @@ impl Promise {
             }
         }
     }
+
+    const fn condition(self) -> &'static str {
+        match self {
+            Self::WithoutFaults => "before the first fault",
+            Self::AfterRepair => "after faults that are all repaired",
+            Self::NonBlocking => "while some nodes are unreachable and enough others work",
+        }
+    }
 }
 
 /// The time within which all nodes decide, counted from when they started to wait or from the last fault. A message and
@@ -96,6 +104,9 @@ pub struct EverybodyDecides {
     weather: Weather,
     /// The time of the last change to nodes or links, whether a fault or a repair.
     disturbed: SimTime,
+    /// Whether a node has decided while the condition was met.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl EverybodyDecides {
@@ -103,7 +114,7 @@ impl EverybodyDecides {
     pub fn new(promise: Promise, settings: &Settings) -> Self {
         let (undecided, weather) = (BTreeMap::new(), Weather::Fair);
         let bound = decision_bound(settings);
-        Self { promise, bound, undecided, weather, disturbed: SimTime::ZERO }
+        Self { promise, bound, undecided, weather, disturbed: SimTime::ZERO, is_checked: false }
     }
 
     /// Records an action of the plan.
@@ -130,7 +141,7 @@ impl EverybodyDecides {
         world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
         let since = since.max(self.disturbed);
-        if until <= since.saturating_add(self.bound) || !self.is_due(id, tx, world) {
+        if !self.is_late(since, until) || !self.is_due(id, tx, world) {
             return Ok(());
         }
         let (rule, source) = (self.promise.name(), self.promise.source());
@@ -143,20 +154,39 @@ impl EverybodyDecides {
         Err(Violation { rule, source, facts, nodes: vec![id] })
     }
 
-    /// Whether the condition is met now.
-    fn is_due(&self, id: NodeId, tx: TxId, world: WorldRef<'_, Site>) -> bool {
+    fn is_late(&self, since: SimTime, until: SimTime) -> bool {
+        since.max(self.disturbed).saturating_add(self.bound) < until
+    }
+
+    /// The live nodes that have not decided at the end of the run, with the start and the earliest end of their wait.
+    fn waiting(
+        &self,
+        world: WorldRef<'_, Site>,
+    ) -> impl Iterator<Item = ((NodeId, TxId), (SimTime, SimTime))> {
+        // Nothing changes before the next event. If there is none, nothing ever changes.
+        let until = world.next_time().unwrap_or(SimTime::MAX);
+        let all = self.undecided.iter().map(move |(place, since)| (*place, (*since, until)));
+        all.filter(move |((id, tx), _)| is_undecided(*id, *tx, world))
+    }
+
+    /// Whether links lose and delay no messages, and no other fault goes on that the world does not show.
+    fn is_quiet(&self, world: WorldRef<'_, Site>) -> bool {
         const OF_LINKS: [Family; 5] =
             [Family::Loss, Family::Burst, Family::Corruption, Family::Delay, Family::Bandwidth];
-        let is_quiet = match self.weather {
+        match self.weather {
             Weather::Fair => {
                 OF_LINKS.iter().all(|family| world.ledger().tally(*family).applied == 0)
             }
             Weather::Foul => false,
             Weather::Calm => true,
-        };
+        }
+    }
+
+    /// Whether the condition is met now.
+    fn is_due(&self, id: NodeId, tx: TxId, world: WorldRef<'_, Site>) -> bool {
         let company = company(id, world);
         let is_repaired = company.len() == world.node_count() as usize;
-        is_quiet
+        self.is_quiet(world)
             && match self.promise {
                 Promise::WithoutFaults => !has_failed(world),
                 Promise::AfterRepair => has_failed(world) && is_repaired,
@@ -232,6 +262,7 @@ impl Monitor<Site> for EverybodyDecides {
                         self.undecided.insert((id, *tx), step.time);
                     }
                     if let Some(since) = since {
+                        self.is_checked = self.is_checked || self.is_due(id, *tx, world);
                         self.judge((id, *tx), (since, step.time), world)?;
                     }
                 }
@@ -248,10 +279,24 @@ impl Monitor<Site> for EverybodyDecides {
     }
 
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        // Nothing changes before the next event. If there is none, nothing ever changes.
-        let until = world.next_time().unwrap_or(SimTime::MAX);
-        let mut waiting =
-            self.undecided.iter().filter(|((id, tx), _)| is_undecided(*id, *tx, world));
-        waiting.try_for_each(|(place, since)| self.judge(*place, (*since, until), world))
+        self.waiting(world).try_for_each(|(place, times)| self.judge(place, times, world))
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Site>) -> Option<String> {
+        let needs_calm = self.promise != Promise::WithoutFaults && !self.is_quiet(world);
+        let condition = if needs_calm {
+            "after the plan has ended its faults with `calm`"
+        } else {
+            self.promise.condition()
+        };
+        if let Some(((id, _), _)) =
+            self.waiting(world).find(|(_, (since, until))| self.is_late(*since, *until))
+        {
+            return Some(format!(
+                "{id} is still undecided, but a decision is due only {condition}"
+            ));
+        }
+        (!self.is_checked)
+            .then(|| format!("it applies only {condition}, and no node decided in that time"))
     }
 }

@@ -382,6 +382,10 @@ impl Monitor<Party> for RetryLimit {
             nodes: vec![SENDER],
         })
     }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Party>) -> Option<String> {
+        self.limit.is_none().then(|| "`retries` is not set, so there is no limit".into())
+    }
 }
 
 /// The statistics, in the order of [`Registration::statistics`].

@@ -24,6 +24,9 @@ pub struct LittlesLaw {
     area: u128,
     in_system: usize,
     since: SimTime,
+    /// Whether the system was empty again after a job.
+    #[serde(skip)]
+    is_checked: bool,
 }
 
 impl Monitor<Station> for LittlesLaw {
@@ -37,7 +40,11 @@ impl Monitor<Station> for LittlesLaw {
         self.since = step.time;
         self.in_system = dispatcher.in_system();
         let Measures { sojourn_of_all, area, .. } = dispatcher.measures;
-        if self.in_system != 0 || (sojourn_of_all == self.area && area == self.area) {
+        if self.in_system != 0 {
+            return Ok(());
+        }
+        self.is_checked |= 0 < dispatcher.departed;
+        if sojourn_of_all == self.area && area == self.area {
             return Ok(());
         }
         Err(Violation {
@@ -55,6 +62,10 @@ impl Monitor<Station> for LittlesLaw {
             ],
             nodes: vec![DISPATCHER],
         })
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Station>) -> Option<String> {
+        (!self.is_checked).then(|| "the system never became empty after its first job".into())
     }
 }
 

@@ -5,7 +5,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::all_work;
+use crate::undisturbed::{require, require_all_working};
 
 use super::message::Mass;
 use super::parameters::{Method, Settings};
@@ -86,6 +86,11 @@ impl Monitor<Site> for MassConservation {
         ];
         Err(violation(facts, vec![id]))
     }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Site>) -> Option<String> {
+        (self.open != 0)
+            .then(|| "an exchange is unfinished at the end, so the sum is unknown".into())
+    }
 }
 
 /// Agreement: after enough cycles without faults, all estimates are within a thousandth of the mean.
@@ -100,6 +105,24 @@ impl Agreement {
     /// For these settings.
     pub const fn new(settings: Settings) -> Self {
         Self { settings, disturbed: SimTime::ZERO }
+    }
+
+    /// Whether the check at the end applies, or why it does not.
+    fn require_due(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
+        require_all_working(world)?;
+        require(world.clogged_pairs().is_empty(), "a link is clogged at the end")?;
+        // The variance at least halves in each cycle. This allows far more time than it takes to get from n times the
+        // mean to a thousandth, which leaves time for refusals.
+        let enough = 6 * u64::from(world.node_count().max(2).ilog2() + 1) + 80;
+        let (cycle, cycles) = (self.settings.cycle.as_nanos(), self.settings.cycles);
+        if cycles.saturating_sub(self.disturbed.as_nanos().div_ceil(cycle.max(1))) < enough {
+            return Err(format!(
+                "it is due after {enough} cycles without faults, and the run has fewer"
+            ));
+        }
+        let is_over =
+            cycle.saturating_mul(cycles) < world.now().as_nanos() || world.next_time().is_none();
+        require(is_over && world.in_flight() == 0, "the run ends before the last exchange does")
     }
 }
 
@@ -120,18 +143,10 @@ impl Monitor<Site> for Agreement {
     }
 
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        let nodes = world.node_count();
-        // The variance at least halves in each cycle. This allows far more time than it takes to get from n times the
-        // mean to a thousandth, which leaves time for refusals.
-        let enough = 6 * u64::from(nodes.max(2).ilog2() + 1) + 80;
-        let time = self.settings.cycle.as_nanos().saturating_mul(self.settings.cycles);
-        let is_over = time < world.now().as_nanos() || world.next_time().is_none();
-        let disturbed = self.disturbed.as_nanos().div_ceil(self.settings.cycle.as_nanos().max(1));
-        let calm = self.settings.cycles.saturating_sub(disturbed);
-        let is_whole = all_work(world) && world.clogged_pairs().is_empty();
-        if calm < enough || !is_over || !is_whole || 0 < world.in_flight() {
+        if self.require_due(world).is_err() {
             return Ok(());
         }
+        let nodes = world.node_count();
         let total: u128 = world.up().map(|(_, site)| u128::from(site.initial)).sum();
         let mean = total / u128::from(nodes);
         for (id, site) in world.up() {
@@ -151,5 +166,9 @@ impl Monitor<Site> for Agreement {
             });
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Site>) -> Option<String> {
+        self.require_due(world).err()
     }
 }

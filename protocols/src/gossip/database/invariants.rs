@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::all_work;
+use crate::undisturbed::{require_elapsed, require_repaired};
 
 use super::entry::{Item, Timestamp};
 use super::message::Note;
@@ -160,15 +160,15 @@ impl Convergence {
 
     /// Whether there was enough time for all updates to reach all sites. If sites differ, two neighbours differ. So
     /// the time for one step is enough if no site adopts anything in it.
-    fn is_settled(&self, world: WorldRef<'_, Site>) -> bool {
-        let has_passed = |steps: u32, since: SimTime| {
-            let span = self.settle.and_then(|settle| settle.checked_mul_ratio(steps.into(), 1));
-            span.is_some_and(|span| since.saturating_add(span) <= world.now())
-        };
-        let is_calm = has_passed(self.steps, self.disturbed)
-            || has_passed(1, self.disturbed.max(self.adopted));
-        let is_whole = world.closed_pairs().is_empty() && world.clogged_pairs().is_empty();
-        is_calm && is_whole && all_work(world)
+    fn require_due(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
+        let settle =
+            self.settle.ok_or("only anti-entropy promises it, and that is switched off")?;
+        require_repaired(world)?;
+        let across = settle.checked_mul_ratio(self.steps.into(), 1).unwrap_or(Duration::MAX);
+        let elapsed =
+            |span, since| require_elapsed(span, ("the last change or fault", since), world.now());
+        elapsed(across, self.disturbed)
+            .or_else(|_| elapsed(settle, self.disturbed.max(self.adopted)))
     }
 }
 
@@ -203,7 +203,7 @@ impl Monitor<Site> for Convergence {
     }
 
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        if !self.is_settled(world) {
+        if self.require_due(world).is_err() {
             return Ok(());
         }
         let first = values(world, NodeId(1));
@@ -235,6 +235,10 @@ impl Monitor<Site> for Convergence {
             }
         }
         Ok(())
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Site>) -> Option<String> {
+        self.require_due(world).err()
     }
 }
 

@@ -5,7 +5,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::all_work;
+use crate::undisturbed::{require, require_repaired};
 
 use super::message::Note;
 use super::parameters::{Counting, Removal, Settings};
@@ -177,6 +177,20 @@ impl EverybodyLearns {
         // likely.
         2 * u64::from(nodes.max(2).ilog2() + 1) + 30
     }
+
+    /// Whether the check at the end applies, or why it does not.
+    fn require_due(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
+        let Settings { removal, connection_limit, cycle, cycles, .. } = self.settings;
+        require(removal == Removal::Never, "sites lose interest, so the update may miss some")?;
+        require(connection_limit.is_none(), "no time limit is known with a `connection_limit`")?;
+        require_repaired(world)?;
+        let bound = Self::bound(world.node_count());
+        let due = self.disturbed.as_nanos().div_ceil(cycle.as_nanos()).saturating_add(bound);
+        if due <= cycles.min(world.now().as_nanos() / cycle.as_nanos()) {
+            return Ok(());
+        }
+        Err(format!("it is due after {bound} cycles without faults, and the run has fewer"))
+    }
 }
 
 impl Monitor<Site> for EverybodyLearns {
@@ -193,14 +207,7 @@ impl Monitor<Site> for EverybodyLearns {
 
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let bound = Self::bound(world.node_count());
-        let Settings { removal, connection_limit, cycle, cycles, .. } = self.settings;
-        let due = self.disturbed.as_nanos().div_ceil(cycle.as_nanos()).saturating_add(bound);
-        let is_told = due <= cycles.min(world.now().as_nanos() / cycle.as_nanos());
-        if removal != Removal::Never || connection_limit.is_some() || !is_told {
-            return Ok(());
-        }
-        let is_whole = world.closed_pairs().is_empty() && world.clogged_pairs().is_empty();
-        if !is_whole || !all_work(world) {
+        if self.require_due(world).is_err() {
             return Ok(());
         }
         let ignorant = world.up().filter(|(_, site)| site.learned.is_none()).map(|(id, _)| id);
@@ -222,5 +229,9 @@ impl Monitor<Site> for EverybodyLearns {
             ],
             nodes,
         })
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Site>) -> Option<String> {
+        self.require_due(world).err()
     }
 }

@@ -239,7 +239,12 @@ impl Registration for MapReduce {
 
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Machine>>> {
         let source = "Dean and Ghemawat 2004, 3.3";
-        vec![Invariant::always("Sequential Output", source, sequential_output)]
+        vec![Invariant::when_applicable(
+            "Sequential Output",
+            source,
+            sequential_output,
+            "no output was committed",
+        )]
     }
 
     /// The master runs the tasks of lost workers again, so one worker is enough.
@@ -261,8 +266,12 @@ impl Registration for MapReduce {
 }
 
 /// A committed partition has the counts that one machine finds in the whole text. At the end, all partitions do.
-fn sequential_output((): &mut (), step: &Step<MapReduce>, world: WorldRef<'_, Machine>) -> Facts {
-    let Some(Machine::Master(master)) = world.node(MASTER) else { return vec![] };
+fn sequential_output(
+    (): &mut (),
+    step: &Step<MapReduce>,
+    world: WorldRef<'_, Machine>,
+) -> Option<Facts> {
+    let Machine::Master(master) = world.node(MASTER)? else { return None };
     let parameters = world.config(MASTER);
     let is_final = |word| {
         step.notes.iter().any(|note| match note {
@@ -277,7 +286,9 @@ fn sequential_output((): &mut (), step: &Step<MapReduce>, world: WorldRef<'_, Ma
             || format!("has `{name}` {found} times in the output; one machine counts {right}");
         (found != right).then(|| (MASTER, fact()))
     };
-    (0..WORDS.len()).filter(|word| is_final(*word)).find_map(wrong).into_iter().collect()
+    let mut words = (0..WORDS.len()).filter(|word| is_final(*word)).peekable();
+    words.peek()?;
+    Some(words.find_map(wrong).into_iter().collect())
 }
 
 fn add(sum: &mut Counts, part: &Counts) {

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use orrery_protocols::figure::few;
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::kit::{Facts, Invariant, require};
 use orrery_sim::step::Event;
-use orrery_sim::{Monitor, NodeId, SimTime, Step, WorldRef};
+use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, WorldRef};
 
 use super::calls::ATTEMPTS;
 use super::chord::Chord;
@@ -22,25 +22,40 @@ const ROUNDS: u64 = 10;
 type World<'a> = WorldRef<'a, Peer>;
 
 pub(super) fn of(parameters: &Parameters) -> Vec<Box<dyn Monitor<Peer>>> {
+    let unsettled = "no look-up ended while the network was connected and had settled";
+    let answers =
+        |name, source| Invariant::when_applicable(name, source, correct_answer, unsettled);
     let mut all = match parameters.algorithm {
         Algorithm::Chord => vec![
-            Invariant::always("One Ordered Ring", "Zave 2017", one_ordered_ring),
-            Invariant::always("Correct Owner", "Stoica et al. 2001", correct_answer),
-            Invariant::with_end("Ideal Ring", "Zave 2017", Churn::watch, ideal_ring),
+            Invariant::when_applicable(
+                "One Ordered Ring",
+                "Zave 2017",
+                one_ordered_ring,
+                "the ring never changed",
+            ),
+            answers("Correct Owner", "Stoica et al. 2001"),
+            Invariant::with_precondition(
+                "Ideal Ring",
+                "Zave 2017",
+                Churn::watch,
+                ideal_ring,
+                Churn::require_settled,
+            ),
         ],
         Algorithm::Kademlia => vec![
-            Invariant::always("Closest Nodes", "Maymounkov and Mazières 2002", correct_answer),
+            answers("Closest Nodes", "Maymounkov and Mazières 2002"),
             Invariant::always("Live Contacts Stay", "Maymounkov and Mazières 2002", contacts_stay),
         ],
     };
     if 0 < parameters.values {
         let source = "Stoica et al. 2001";
         all.push(Invariant::always("Copied Before Deleted", source, copied_before_deleted));
-        all.push(Invariant::with_end(
+        all.push(Invariant::with_precondition(
             "Values At Their Owners",
             source,
             Values::after,
             Values::at_end,
+            Values::require_due,
         ));
     }
     all
@@ -74,10 +89,22 @@ impl Churn {
 
     /// The directory, if the nodes have had time to repair their tables.
     fn settled(&self, world: World<'_>) -> Option<&Directory> {
-        let parameters = world.config(KEEPER);
-        let needed = parameters.period.max(parameters.timeout * ATTEMPTS) * ROUNDS;
-        self.0.as_deref().filter(|_| self.1.is_none_or(|last| needed < world.now().since(last)))
+        let has_passed = |last| repair_time(world) < world.now().since(last);
+        self.0.as_deref().filter(|_| self.1.is_none_or(has_passed))
     }
+
+    fn require_settled(&self, world: World<'_>) -> Result<(), String> {
+        require(self.0.is_some(), "the network has not formed")?;
+        let needed = repair_time(world);
+        let early =
+            format!("it is due {needed} after the last fault or join, and the run ends earlier");
+        require(self.settled(world).is_some(), &early)
+    }
+}
+
+fn repair_time(world: World<'_>) -> Duration {
+    let parameters = world.config(KEEPER);
+    parameters.period.max(parameters.timeout * ATTEMPTS) * ROUNDS
 }
 
 fn is_member(world: World<'_>, node: NodeId) -> bool {
@@ -85,17 +112,18 @@ fn is_member(world: World<'_>, node: NodeId) -> bool {
 }
 
 /// In a settled and connected network, a look-up returns the true successor of its key, or the true k closest nodes.
-fn correct_answer(churn: &mut Churn, step: &Step<Dht>, world: World<'_>) -> Facts {
+fn correct_answer(churn: &mut Churn, step: &Step<Dht>, world: World<'_>) -> Option<Facts> {
     churn.watch(step, world);
-    let Some(Note::Found { key, owners, .. }) = step.notes.last() else { return vec![] };
-    let Some((directory, id)) = churn.settled(world).zip(step.handled_by) else { return vec![] };
+    let Note::Found { key, owners, .. } = step.notes.last()? else { return None };
+    let (directory, id) = churn.settled(world).zip(step.handled_by)?;
     let Parameters { algorithm, bucket, .. } = *world.config(id);
     let count = if algorithm == Algorithm::Chord { 1 } else { bucket as usize };
     let truth = true_owners(directory, *key, count, world);
-    if *owners == truth || is_cut(world) {
-        return vec![];
+    if *owners == truth {
+        return Some(vec![]);
     }
-    vec![(id, format!("found {} for the key {key}, which belongs to {}", few(owners), few(truth)))]
+    let fact = format!("found {} for the key {key}, which belongs to {}", few(owners), few(truth));
+    (!is_cut(world)).then(|| vec![(id, fact)])
 }
 
 fn is_cut(world: World<'_>) -> bool {
@@ -187,9 +215,15 @@ impl Values {
         vec![]
     }
 
+    fn require_due(&self, world: World<'_>) -> Result<(), String> {
+        require(!is_cut(world), "a node is paused or cut off at the end")?;
+        self.churn.require_settled(world)?;
+        require(!self.put.is_empty(), "no value was stored")
+    }
+
     /// At the end of a settled run, each value that survives is at all its owners, and nowhere else.
     fn at_end(&self, world: World<'_>) -> Facts {
-        let Some(directory) = self.churn.settled(world).filter(|_| !is_cut(world)) else {
+        let Some(directory) = &self.churn.0 else {
             return vec![];
         };
         let mut holders = BTreeMap::<u64, Vec<NodeId>>::new();
@@ -237,12 +271,14 @@ fn members(world: World<'_>) -> Vec<&Chord> {
 
 /// Every member has a live successor, and the first live successors form one cycle, which goes around the ring once.
 /// A skipped node counts as a successor, because it is asked in every round once the nodes before it are silent.
-fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
+fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Option<Facts> {
     let is_changed = matches!(step.event, Event::Deed(_))
         || step.notes.iter().any(|note| matches!(note, Note::Successor { .. } | Note::Left));
-    if !is_changed || world.up().any(|(_, peer)| !peer.joins && !peer.is_member()) {
-        return vec![];
-    }
+    let is_founded = || world.up().all(|(_, peer)| peer.joins || peer.is_member());
+    (is_changed && is_founded()).then(|| ring_defects(world))
+}
+
+fn ring_defects(world: World<'_>) -> Facts {
     let (members, mut wraps) = (members(world), vec![]);
     let mut links = vec![None; world.node_count() as usize];
     for chord @ Chord { me, successors, .. } in &members {
@@ -273,8 +309,8 @@ fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Facts {
 }
 
 /// At the end of a settled run, all first successors and predecessors are the true ones.
-fn ideal_ring(churn: &Churn, world: World<'_>) -> Facts {
-    let mut ring = if churn.settled(world).is_some() { members(world) } else { vec![] };
+fn ideal_ring(_: &Churn, world: World<'_>) -> Facts {
+    let mut ring = members(world);
     ring.sort_unstable_by_key(|member| member.me);
     let pairs = ring.iter().zip(ring.iter().cycle().skip(1));
     let wrong = pairs

@@ -12,7 +12,7 @@ mod torrent;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::kit::{Invariant, only_delays};
+use orrery_protocols::kit::{Invariant, only_delays, require};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -166,7 +166,13 @@ impl Registration for Swarm {
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
         let mut all = vec![Invariant::always("Genuine Pieces", "Cohen 2003", peer::genuine_pieces)];
         if parameters.strategy == Strategy::Bittorrent {
-            all.push(Invariant::always("Choked Peers Wait", "Cohen 2003", peer::choked_wait));
+            all.push(Invariant::with_precondition(
+                "Choked Peers Wait",
+                "Cohen 2003",
+                peer::choked_wait,
+                |(), _| vec![],
+                |(), world| require(world.config(NodeId(1)).0.choking, "`choking` is off"),
+            ));
         }
         all
     }

@@ -1,6 +1,7 @@
 //! The invariants. None of them relies on correct clocks.
 
 use orrery_protocols::figure::or;
+use orrery_protocols::kit::{require, require_elapsed};
 use orrery_sim::plan::ActionKind::{Calm, Heal, Moment, Release, Request, Restart, Resume};
 use orrery_sim::step::Event;
 use orrery_sim::{ClientId, OperationId, SimTime};
@@ -14,10 +15,21 @@ type Versions = BTreeMap<String, Version>;
 type Held = BTreeMap<NodeId, Versions>;
 
 pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
-    let mut all = vec![Invariant::with_end("Replicas Converge", "anti-entropy", calm, converge)];
+    let mut all = vec![Invariant::with_precondition(
+        "Replicas Converge",
+        "anti-entropy",
+        calm,
+        |_, world| differences(world),
+        |since, world| require_due(*since, world),
+    )];
     if parameters.last_write_wins {
         all.push(Invariant::always("Last Write Wins", "Lakshman and Malik 2010", last_wins));
-        all.push(Invariant::always("Strict Quorums Meet", "R + W > N", quorums_meet));
+        all.push(Invariant::when_applicable(
+            "Strict Quorums Meet",
+            "R + W > N",
+            quorums_meet,
+            "no read followed a write with strict quorums and R + W > N",
+        ));
     }
     all
 }
@@ -51,8 +63,9 @@ struct Promises {
 }
 
 /// A read of R replicas finds what an earlier write, or an earlier read with repair, has left on more than N − R.
-fn quorums_meet(memory: &mut Promises, step: &Step<Cassandra>, world: World<'_>) -> Facts {
-    let Some(node) = step.handled_by else { return vec![] };
+fn quorums_meet(memory: &mut Promises, step: &Step<Cassandra>, world: World<'_>) -> Option<Facts> {
+    let node = step.handled_by?;
+    let mut is_checked = false;
     let Parameters { n, sloppy, read_repair, .. } = *world.config(node);
     let Promises { stored, owed, collected } = memory;
     for note in &step.notes {
@@ -74,10 +87,12 @@ fn quorums_meet(memory: &mut Promises, step: &Step<Cassandra>, world: World<'_>)
             Note::Read { id, key, found, replicas } => {
                 let due =
                     owed.get(&id.client).filter(|it| it.0 == *id).and_then(|it| it.1.as_ref());
+                is_checked |= due.is_some();
                 if found.as_ref().max(collected.get(key)) < due {
                     let [found, due] = [found.as_ref(), due].map(|it| or(it, "nothing"));
                     let read = format!("reads {key}={found} from {replicas} of {n} replicas");
-                    return vec![(node, format!("{read}, after a request had ended with {due}"))];
+                    let fact = format!("{read}, after a request had ended with {due}");
+                    return Some(vec![(node, fact)]);
                 }
                 (key, replicas, found.as_ref().filter(|_| read_repair))
             }
@@ -86,7 +101,7 @@ fn quorums_meet(memory: &mut Promises, step: &Step<Cassandra>, world: World<'_>)
         let newest = stored.entry(key.clone()).or_default().entry(*replicas).or_default();
         *newest = newest.take().max(version.cloned());
     }
-    vec![]
+    is_checked.then(Vec::new)
 }
 
 /// Keeps the time since which there was no fault, and no write, hint or removal of a tombstone has changed a replica.
@@ -108,14 +123,19 @@ fn calm(since: &mut Option<SimTime>, step: &Step<Cassandra>, _: World<'_>) -> Fa
     vec![]
 }
 
-/// After four calm rounds of anti-entropy, each with a round trip, all live replicas of a key have the same value.
-#[expect(clippy::ref_option, reason = "the signature of a check at the end")]
-fn converge(since: &Option<SimTime>, world: World<'_>) -> Facts {
+/// Replicas must agree after four calm rounds of anti-entropy, each with a round trip.
+fn require_due(since: Option<SimTime>, world: World<'_>) -> Result<(), String> {
+    require(1 < world.up().count(), "fewer than two nodes are up at the end")?;
+    let since = since.ok_or("it is due only after the plan has ended all faults with `calm`")?;
     let parameters = world.config(NodeId(1));
-    let round = parameters.anti_entropy.as_nanos().saturating_add(parameters.timeout.as_nanos());
-    if since.is_none_or(|since| world.now().since(since).as_nanos() / 4 < round) {
-        return vec![];
-    }
+    let round = parameters.anti_entropy.saturating_add(parameters.timeout);
+    let bound = round.checked_mul_ratio(4, 1).unwrap_or(Duration::MAX);
+    require_elapsed(bound, ("the last write or fault", since), world.now())
+}
+
+/// All live replicas of a key have the same value.
+fn differences(world: World<'_>) -> Facts {
+    let parameters = world.config(NodeId(1));
     let mut facts = vec![];
     for (id, server) in world.up() {
         for (key, version) in server.keys.iter().filter(|(_, version)| !version.is_tombstone) {

@@ -16,7 +16,12 @@ pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
     let mut all = vec![
         Invariant::always("Records Stay in Their Region", "data residency", stay_in_region),
         Invariant::always("Enough Copies Remain", "Dynamo, section 4.6", enough_remain),
-        Invariant::always("No Record Is Lost", "GFS, section 4.3", none_is_lost),
+        Invariant::when_applicable(
+            "No Record Is Lost",
+            "GFS, section 4.3",
+            none_is_lost,
+            "no disk was lost",
+        ),
         Invariant::always("Reads Return What Was Written", "integrity", read_as_written),
     ];
     all.retain(|it| parameters.residency || it.name() != "Records Stay in Their Region");
@@ -60,17 +65,23 @@ fn enough_remain(wipes: &mut usize, step: &Step<Records>, world: World<'_>) -> F
 }
 
 /// After the loss of a disk, every acknowledged entry is still on another.
-fn none_is_lost(acknowledged: &mut Written, step: &Step<Records>, world: World<'_>) -> Facts {
+fn none_is_lost(
+    acknowledged: &mut Written,
+    step: &Step<Records>,
+    world: World<'_>,
+) -> Option<Facts> {
     for note in &step.notes {
         if let Note::Acknowledged { key, value } = note {
             acknowledged.push((key.clone(), value.clone()));
         }
     }
-    let Some(id) = step.event.node().filter(|_| is_wipe(step)) else { return vec![] };
+    let id = step.event.node().filter(|_| is_wipe(step))?;
     let nodes = || NodeId::all(world.node_count());
     let lost =
         acknowledged.iter().filter(|it| !nodes().any(|id| is_on_disk(id, &it.0, &it.1, world)));
-    lost.map(|(key, entry)| (id, format!("had the last copy of `{entry}` in {key}"))).collect()
+    Some(
+        lost.map(|(key, entry)| (id, format!("had the last copy of `{entry}` in {key}"))).collect(),
+    )
 }
 
 /// A read returns only entries that a client has put into that record.
