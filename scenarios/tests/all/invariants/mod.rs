@@ -1,0 +1,168 @@
+//! Every invariant of every protocol holds in a run that checks it, and fails in another. `witnesses.txt` lists the runs.
+
+mod run;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use orrery_harness::{Case, Verdict};
+use orrery_scenarios::{Catalogue, Override, registry};
+use orrery_sim::Changes;
+use serde_json::{Value as Json, json};
+
+const KINDS: [&str; 7] = ["holds", "fails", "forged", "skipped", "never", "test", "program"];
+
+/// A line of the file.
+struct Witness {
+    protocol: String,
+    invariant: String,
+    /// One of [`KINDS`].
+    kind: String,
+    run: String,
+    /// What follows ` | `.
+    detail: String,
+}
+
+impl Witness {
+    fn name(&self) -> String {
+        format!("{}: {}", self.protocol, self.invariant)
+    }
+
+    fn case(&self) -> Case {
+        let case = run::case(&self.run).unwrap_or_else(|error| panic!("{}: {error}", self.run));
+        assert_eq!(case.protocol, self.protocol, "{}", self.run);
+        case
+    }
+
+    /// Makes the run with the invariant as its only check. Returns the verdict, whether the report lists the invariant
+    /// as held, and why it was not checked.
+    fn result(&self) -> (Verdict, Option<bool>, Option<String>) {
+        let mut runner = run::start(&run::checking(self.case(), &[&self.invariant])).unwrap();
+        while runner.step() {}
+        let report = runner.conclude();
+        let reason = runner.monitors().not_checked(runner.world().into()).pop();
+        (report.verdict, report.invariants.get(&self.invariant).copied(), reason.map(|it| it.1))
+    }
+
+    fn detects_forgery(&self) -> bool {
+        let mut runner = run::start(&self.case()).unwrap();
+        let mut monitor = runner.definition().monitors(runner.case().nodes);
+        monitor.retain(&|name| name == self.invariant);
+        let mut holds = true;
+        run::forge(&mut runner, &self.detail, &mut |step, world| {
+            holds = monitor.after_changes(Changes::ALL, step, world.into()).is_empty();
+            holds
+        })
+        .unwrap();
+        !holds || !monitor.finish(runner.world().into()).is_empty()
+    }
+}
+
+fn read(path: &str) -> String {
+    std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)).unwrap()
+}
+
+fn witnesses() -> Vec<Witness> {
+    let text = read("scenarios/tests/all/invariants/witnesses.txt");
+    let (mut all, mut protocol) = (vec![], "");
+    for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        if line.starts_with('[') {
+            protocol = line.trim_matches(['[', ']']);
+            continue;
+        }
+        let (invariant, rest) = line.split_once(": ").unwrap_or(("", line));
+        let (kind, rest) = rest.split_once(' ').filter(|it| KINDS.contains(&it.0)).expect(line);
+        let (run, detail) = rest.split_once(" | ").unwrap_or((rest, ""));
+        let [protocol, invariant, kind, run, detail] =
+            [protocol, invariant, kind, run, detail].map(String::from);
+        all.push(Witness { protocol, invariant, kind, run, detail });
+    }
+    all
+}
+
+fn of_kinds(kinds: &[&str]) -> impl Iterator<Item = Witness> {
+    witnesses().into_iter().filter(|it| kinds.contains(&&*it.kind))
+}
+
+fn assert_all(kinds: &[&str], is_right: fn(&Witness) -> bool) {
+    let wrong = of_kinds(kinds).filter(|it| !is_right(it));
+    let wrong: Vec<_> = wrong.map(|it| format!("{}: {}", it.name(), it.run)).collect();
+    assert!(wrong.is_empty(), "these lines of witnesses.txt are untrue: {wrong:#?}");
+}
+
+/// The values of all enumerations in a schema.
+fn variants(schema: &Json) -> Vec<&Json> {
+    match schema {
+        Json::Array(items) => items.iter().flat_map(variants).collect(),
+        Json::Object(keys) => {
+            let listed = schema["enum"].as_array().into_iter().flatten().chain(keys.get("const"));
+            listed.chain(keys.values().flat_map(variants)).collect()
+        }
+        _ => vec![],
+    }
+}
+
+/// The invariants that each protocol has by default, with one parameter changed, or in a scenario of the catalogue.
+fn invariants() -> BTreeSet<String> {
+    let (registry, mut all) = (registry(), BTreeSet::new());
+    let mut add = |protocol: &str, parameters: &Json, nodes| {
+        let names = registry.get(protocol).unwrap().invariants_with(parameters, nodes);
+        all.extend(names.iter().map(|name| format!("{protocol}: {name}")));
+    };
+    let common = [json!(false), json!(true), json!(1)];
+    for subject in registry.all() {
+        let schema = subject.parameters_schema();
+        add(subject.name(), &json!({}), 4);
+        for (key, _) in schema["properties"].as_object().into_iter().flatten() {
+            for value in variants(&schema).into_iter().chain(&common) {
+                add(subject.name(), &json!({ key: value }), 4);
+            }
+        }
+    }
+    for scenario in Catalogue::builtin().list().filter(|it| it.protocol() != "process") {
+        let parts = scenario.compared().into_iter();
+        let parts = parts.map(|value| vec![Override { key: "compare".into(), value }]);
+        for set in parts.chain([vec![]]) {
+            let case = scenario.case(&registry, None, &set, &[]).unwrap();
+            add(&case.protocol, &case.parameters, case.nodes);
+        }
+    }
+    all
+}
+
+#[test]
+fn every_invariant_holds_in_some_run_and_has_a_way_to_fail() {
+    let names = |kinds: &[&str]| of_kinds(kinds).map(|it| it.name()).collect::<BTreeSet<_>>();
+    let mut held = names(&["never", "program"]);
+    for witness in of_kinds(&["holds"]) {
+        let mut case = witness.case();
+        case.checks.always = None;
+        let report = run::start(&case).unwrap().finish();
+        assert_eq!(report.verdict, Verdict::Pass, "{}", witness.run);
+        held.extend(report.invariants.keys().map(|name| format!("{}: {name}", case.protocol)));
+    }
+    let all = &invariants() | &held;
+    let missing = &all - &held;
+    assert!(missing.is_empty(), "no line `holds` of witnesses.txt checks {missing:#?}");
+    let missing = &all - &names(&["fails", "forged", "never", "test", "program"]);
+    assert!(missing.is_empty(), "no line of witnesses.txt violates {missing:#?}");
+    assert_all(&["test", "program"], |it| read(&it.run).contains(&format!("fn {}()", it.detail)));
+}
+
+#[test]
+fn invariants_fail_in_wrong_runs() {
+    assert_all(&["fails"], |it| matches!(it.result(), (Verdict::Fail, Some(false), _)));
+}
+
+#[test]
+fn invariants_fail_in_forged_runs() {
+    assert_all(&["forged"], Witness::detects_forgery);
+}
+
+#[test]
+fn invariants_that_are_skipped_say_why_and_give_no_pass() {
+    assert_all(
+        &["skipped", "never"],
+        |it| matches!(it.result(), (Verdict::Unknown, None, Some(reason)) if reason.contains(&it.detail)),
+    );
+}
