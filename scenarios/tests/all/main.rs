@@ -8,6 +8,7 @@ mod conformance;
 mod damage;
 mod explore;
 mod golden;
+mod invariants;
 mod lasting;
 mod lessons;
 mod monitors;
@@ -17,3 +18,9 @@ mod reference;
 mod schema;
 mod shrunk;
 mod time_travel;
+
+/// Whether the tests over all protocols take every case, and not a sample.
+#[expect(clippy::disallowed_methods, reason = "it decides which runs are made, not what happens")]
+fn tests_all() -> bool {
+    std::env::var_os("ORRERY_ALL").is_some()
+}
