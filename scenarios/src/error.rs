@@ -237,6 +237,15 @@ impl ScenarioErrors {
         Problems(vec![Problem::at(&Place::in_file(span), message)]).into_errors(name, &text.into())
     }
 
+    /// The error of a TOML file whose syntax a typographic character breaks. It quotes `shown`, which has the offsets
+    /// of `text`.
+    #[doc(hidden)]
+    pub fn of_typography(name: &str, text: &str, shown: &str) -> Option<Self> {
+        let span = toml::de::DeTable::parse(text).err()?.span()?;
+        let problem = crate::tree::typographic(text, &span, &Place::in_file)?;
+        Some(Problems(vec![problem]).into_errors(name, &shown.into()))
+    }
+
     /// The first errors. There is at least one. If some were left out, the last one says so.
     pub fn errors(&self) -> &[ScenarioError] {
         &self.errors

@@ -186,11 +186,8 @@ fn syntax_problem(
     error: &toml::de::Error,
 ) -> Problem {
     let span = error.span().unwrap_or(text.len()..text.len());
-    if let Some((span, letter)) = typographic(text, &span) {
-        let message = format!("`{letter}` is a typographic character from a word processor");
-        let straight = if DASHES.contains(letter) { "-" } else { "\"" };
-        let problem = Problem::at(&place(span), message);
-        return problem.help(format!("write a straight one: {straight}"));
+    if let Some(problem) = typographic(text, &span, place) {
+        return problem;
     }
     let message = error.message();
     let problem = Problem::at(&place(span), format!("this is not TOML: {message}"));
@@ -210,15 +207,31 @@ const QUOTES: &str =
 /// Dashes that are not a minus sign, and the mathematical minus sign.
 const DASHES: &str = "\u{2010}\u{2011}\u{2012}\u{2013}\u{2014}\u{2212}";
 
-/// The first typographic character in the lines of `span`, and its place. It suggests that a word processor has changed
-/// the text.
-fn typographic(text: &str, span: &Range<usize>) -> Option<(Range<usize>, char)> {
+/// The first typographic character in the line of a syntax error. It suggests that a word processor has changed the text.
+pub(crate) fn typographic(
+    text: &str,
+    span: &Range<usize>,
+    place: &dyn Fn(Range<usize>) -> Place,
+) -> Option<Problem> {
     let start = text.get(..span.start)?.rfind('\n').map_or(0, |end| end + 1);
-    let rest = &text[start..];
-    let line = &rest[..rest.find('\n').unwrap_or(rest.len())];
-    let is_sign = |letter: char| QUOTES.contains(letter) || DASHES.contains(letter);
-    let (at, letter) = line.char_indices().find(|(_, letter)| is_sign(*letter))?;
-    Some((start + at..start + at + letter.len_utf8(), letter))
+    let line = text[start..].lines().next()?;
+    let (mut is_quoted, mut is_comment) = (false, false);
+    let (at, letter) = line.char_indices().find(|&(_, letter)| {
+        is_quoted ^= letter == '"';
+        is_comment |= letter == '#' && !is_quoted;
+        let is_space = (letter.is_whitespace() && !letter.is_ascii()) || letter == '\u{200b}';
+        let is_sign = QUOTES.contains(letter) || DASHES.contains(letter);
+        !is_comment && (is_sign || (is_space && !is_quoted))
+    })?;
+    let place = place(start + at..start + at + letter.len_utf8());
+    if !QUOTES.contains(letter) && !DASHES.contains(letter) {
+        let kind = if "\u{a0}\u{202f}".contains(letter) { "no-break" } else { "typographic" };
+        let message = format!("this is a {kind} space (U+{:04X})", u32::from(letter));
+        return Some(Problem::at(&place, message).help("delete it, or type a plain space"));
+    }
+    let message = format!("`{letter}` is a typographic character from a word processor");
+    let straight = if DASHES.contains(letter) { "-" } else { "\"" };
+    Some(Problem::at(&place, message).help(format!("write a straight one: {straight}")))
 }
 
 /// Turns the parser's tree into ours.

@@ -223,10 +223,16 @@ pub(crate) fn case(
         problems
             .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
     }
-    let parts = &Parts::of(
-        document.as_table().and_then(|table| Some(&table.get("parameters")?.value)),
-        subject,
-    );
+    let entry = document.as_table().and_then(|table| table.get("parameters"));
+    let parts = entry.and_then(|entry| Parts::of(&entry.value, subject));
+    // The parameters may define the nodes. Until they can be read, errors about nodes could be false.
+    if let Some(entry) = entry.filter(|_| parts.is_none() && fields.get("nodes").is_none()) {
+        parameters::parameters(Some(entry), Some((1, &entry.value)), subject, problems);
+        if !problems.is_empty() {
+            return None;
+        }
+    }
+    let parts = parts.as_ref().unwrap_or(Parts::NONE);
     let derived = parts.total().and_then(|total| {
         Some(Tree::new(fields.entry("parameters")?.key_place.clone(), Value::Integer(total.into())))
     });

@@ -15,16 +15,14 @@ pub(crate) struct Parts(Vec<(String, u32)>);
 impl Parts {
     pub(super) const NONE: &Self = &Self(Vec::new());
 
-    /// The parts that the parameters describe, if they can be read.
-    pub(super) fn of(parameters: Option<&Tree>, subject: Option<&dyn Subject>) -> Self {
-        let read = || {
-            let (subject, mut json) = (subject?, parameters?.to_json());
-            // An unknown parameter is reported once, and not again for each name of a part.
-            let known = super::parameter_names(subject);
-            json.as_object_mut()?.retain(|key, _| known.contains(key));
-            Some(subject.definition()?.with(&json).ok()?.parts())
-        };
-        Self(read().unwrap_or_default())
+    /// The parts that the parameters describe; `None` if the protocol is unknown or cannot read them.
+    pub(super) fn of(parameters: &Tree, subject: Option<&dyn Subject>) -> Option<Self> {
+        let (subject, mut json) = (subject?, parameters.to_json());
+        let Some(definition) = subject.definition() else { return Some(Self(Vec::new())) };
+        // An unknown parameter is reported once, and not again for each name of a part.
+        let known = super::parameter_names(subject);
+        json.as_object_mut()?.retain(|key, _| known.contains(key));
+        Some(Self(definition.with(&json).ok()?.parts()))
     }
 
     /// The number of nodes in all parts, if there are any.

@@ -270,6 +270,24 @@ fn signs_of_word_processors_are_named() {
 }
 
 #[test]
+fn a_no_break_space_is_named_where_it_is_the_cause() {
+    let errors = |text| Scenario::from_text("a.toml", text).unwrap_err().plain();
+    for text in ["nodes =\u{a0}3", "nodes\u{202f}= 3", "title = \"a\"\u{a0}", "\u{a0}# a"] {
+        assert!(errors(text).contains("no-break space"), "{}", errors(text));
+    }
+    for text in ["a = [\"1\u{a0}s\", b]", "a = b # 1\u{a0}s"] {
+        assert!(errors(text).contains("need quotes"), "{}", errors(text));
+    }
+}
+
+#[test]
+fn a_missing_title_is_the_only_error_of_a_scenario_with_parts() {
+    let text = include_str!("../../catalogue/service/cache.toml").replacen("title =", "#", 1);
+    let errors = Scenario::from_text("a.toml", &text).unwrap_err();
+    assert_eq!(errors.to_string(), "the scenario has no `title`");
+}
+
+#[test]
 fn a_key_of_a_table_is_told_with_its_table() {
     let errors = errors("latency = \"5ms\"");
     assert!(errors.contains("it belongs inside a table: write `link.latency`"), "{errors}");
