@@ -59,7 +59,7 @@ pub struct Launch {
 
 /// Restricts a process to reading its own folder, installed software, and some more paths.
 ///
-/// It has no effect unless the system [`restricts_reads`].
+/// Unless the system [`restricts_reads`], its only effect is that a process of root keeps no right to read root's files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reads {
     /// The additional files and folders that the process may read.

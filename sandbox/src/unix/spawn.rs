@@ -55,6 +55,12 @@ fn gated(
     let needs = super::confine::user::needs(launch, environment);
     #[cfg(not(target_os = "linux"))]
     let needs = Vec::new();
+    // The shell then searches `PATH` as the new user, and skips programs that only root can reach.
+    #[cfg(target_os = "linux")]
+    let program = Some(&launch.command[0])
+        .filter(|name| readable.is_some() && !name.contains('/'))
+        .filter(|_| super::confine::user::has_only_modes())
+        .map_or(program, Path::new);
     confined(enclosure, readable.as_deref(), &needs, || {
         // The meter enforces the limit itself. This ceiling stops a group that grows too fast for
         // the meter's polling.

@@ -36,6 +36,9 @@ pub(super) fn this_thread(
         None,
         CapabilitySets { effective: kept, permitted: kept, inheritable: kept },
     )?;
+    if enclosure.folder.work().metadata().is_err() {
+        return Err("other users cannot enter the temporary folder; set TMPDIR=/tmp".into());
+    }
     #[cfg(any(target_arch = "x86_64", target_arch = "aarch64"))]
     seccomp::apply(enclosure.group())?;
     Ok(())

@@ -6,7 +6,7 @@ use std::io::{self, Read};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, lchown};
 use std::path::{Path, PathBuf};
 
-use landlock::{CompatLevel, Compatible, Ruleset, RulesetAttr, Scope};
+use landlock::{AccessFs, CompatLevel, Compatible, Ruleset, RulesetAttr, Scope};
 use rustix::process::{Gid, Uid, getuid};
 use rustix::thread::{self, CapabilitiesSecureBits, CapabilitySet};
 
@@ -75,7 +75,7 @@ impl User {
         let has_folder = is_open(root.parent()?, ENTER);
         let can_start = needs.first().is_none_or(|program| allows(program, ENTER));
         let can_read = needs.iter().all(|path| path.starts_with(root) || is_open(path, READ));
-        let kept = if can_start && has_folder && can_read {
+        let kept = if (can_start && has_folder && can_read) || (is_hostile && has_only_modes()) {
             CapabilitySet::empty()
         } else if can_start && held.contains(CapabilitySet::DAC_READ_SEARCH) {
             CapabilitySet::DAC_READ_SEARCH
@@ -108,6 +108,12 @@ impl User {
         thread::set_thread_res_gid(group, group, group)?;
         thread::set_thread_res_uid(user, user, user)
     }
+}
+
+/// Whether only file modes can restrict what a process reads. It must then keep no right of root.
+pub(in crate::unix) fn has_only_modes() -> bool {
+    let ruleset = Ruleset::default().set_compatibility(CompatLevel::HardRequirement);
+    getuid().is_root() && ruleset.handle_access(AccessFs::ReadFile).is_err()
 }
 
 /// Whether Landlock keeps a process from root's files and processes.
