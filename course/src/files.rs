@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use orrery_sandbox::Cleanup;
 
 use crate::Error;
+use crate::environments::is_installed;
 
 /// The largest number of bytes in the files of an assignment or a submission.
 pub(crate) const MOST_BYTES: usize = 16 << 20;
@@ -69,7 +70,7 @@ pub(crate) enum Links {
     Ignore,
 }
 
-/// Reads the regular files below `root` whose paths are wanted.
+/// Reads the regular files below `root` whose paths are wanted, without virtual environments.
 pub(crate) fn read(root: &Path, links: Links, is_wanted: fn(&str) -> bool) -> io::Result<Files> {
     let (mut files, mut room, mut folders) = (Files::new(), MOST_BYTES, vec![String::new()]);
     while let Some(folder) = folders.pop() {
@@ -77,6 +78,9 @@ pub(crate) fn read(root: &Path, links: Links, is_wanted: fn(&str) -> bool) -> io
             let entry = entry?;
             let name = entry.file_name().into_string().ok();
             let Some(name) = name.filter(|name| !is_litter(name)) else { continue };
+            if is_installed(&folder, &name, &|path| root.join(path).symlink_metadata().is_ok()) {
+                continue;
+            }
             let (path, mut kind) = (format!("{folder}{name}"), entry.file_type()?);
             if kind.is_symlink()
                 && links == Links::Follow

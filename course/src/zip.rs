@@ -1,10 +1,12 @@
 //! Zip files of submissions.
 
+use std::collections::BTreeSet;
 use std::io::Read;
 
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use rawzip::{CompressionMethod, ZipArchive, crc32};
 
+use crate::environments::is_installed;
 use crate::files::{self, Files, MOST_BYTES, MOST_FILES};
 
 const LOCAL_HEADER: &[u8] = b"PK\x03\x04";
@@ -93,11 +95,11 @@ impl Entry<'_> {
     }
 }
 
-/// The regular files, without hidden ones and paths that leave the folder.
+/// The regular files, without hidden ones, virtual environments and paths that leave the folder.
 pub(crate) fn entries(bytes: &[u8]) -> Result<Vec<Entry<'_>>, String> {
     let (archive, mut entries) = (ZipArchive::from_slice(bytes).map_err(|_| DAMAGED)?, Vec::new());
     let is_plain = |name: &str| {
-        (1..256).contains(&name.len()) && !files::is_litter(name) && !name.contains([':', '\0'])
+        (1..256).contains(&name.len()) && !files::is_litter(name) && !name.contains('\0')
     };
     for record in archive.entries() {
         let record = record.map_err(|_| DAMAGED)?;
@@ -107,7 +109,8 @@ pub(crate) fn entries(bytes: &[u8]) -> Result<Vec<Entry<'_>>, String> {
             let local = archive.get_entry(record.wayfinder()).map_err(|_| DAMAGED)?;
             let (start, end) = local.compressed_data_range();
             entries.push(Entry {
-                path: path.into(),
+                // On Windows, a colon would name a drive or a stream.
+                path: path.replace(':', "_"),
                 size: usize::try_from(record.uncompressed_size_hint()).unwrap_or(usize::MAX),
                 method: record.compression_method(),
                 checksum: record.crc32(),
@@ -115,7 +118,24 @@ pub(crate) fn entries(bytes: &[u8]) -> Result<Vec<Entry<'_>>, String> {
             });
         }
     }
-    Ok(entries)
+    Ok(without_environments(entries))
+}
+
+fn without_environments(mut entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
+    /// Each folder above a file, and the file.
+    fn steps(path: &str) -> impl Iterator<Item = &str> {
+        path.match_indices('/').map(|(end, _)| &path[..end]).chain([path]).take(DEEPEST)
+    }
+    /// Deeper folders are not examined, so that long paths cost little time.
+    const DEEPEST: usize = 12;
+    let all: BTreeSet<&str> = entries.iter().flat_map(|entry| steps(&entry.path)).collect();
+    let installed = all.iter().filter(|path| {
+        let (folder, name) = path.split_at(path.rfind('/').map_or(0, |at| at + 1));
+        is_installed(folder, name, &|other| all.contains(other))
+    });
+    let installed: BTreeSet<String> = installed.map(ToString::to_string).collect();
+    entries.retain(|entry| !steps(&entry.path).any(|step| installed.contains(step)));
+    entries
 }
 
 fn shorts(numbers: &[u16]) -> Vec<u8> {

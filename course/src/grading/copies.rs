@@ -49,7 +49,10 @@ impl Code {
         let is_code = |path: &&String| {
             [".py", ".java", ".go", ".rs"].iter().any(|extension| path.ends_with(extension))
         };
-        for path in files.keys().filter(is_code) {
+        // A library in a subfolder must not use up the tokens.
+        let mut paths: Vec<_> = files.keys().filter(is_code).collect();
+        paths.sort_by_key(|path| path.matches('/').count());
+        for path in paths {
             let text = files::text(files, path).unwrap_or_default();
             let mut words = tokens(&text, path.rsplit('.').next() == Some("py"));
             words.truncate(MOST_TOKENS - code.places.len());

@@ -143,6 +143,26 @@ fn a_hand_in_repeats_and_has_the_sources_and_the_hints() {
 }
 
 #[test]
+fn a_virtual_environment_of_any_name_is_not_handed_in() {
+    let desk = Desk::new().start("echo");
+    let paths = "lib/mine.py lab/pyvenv.cfg lab/bin/tool.py old/Scripts/activate_this.py old/Lib/os.py \
+        envs/ds/conda-meta/history envs/ds/LICENSE.txt copy/Lib/site-packages/pip/check.py \
+        pyvenv.cfg bin/tool.py lib/python3.12/os.py";
+    let mut files: Files = paths.split(' ').map(|path| (path.into(), vec![])).collect();
+    orrery_course::files::write(&desk.current, &files).unwrap();
+    desk.says(
+        "hand-in",
+        0,
+        "with\n  lib/mine.py\n  node.py\n  orrery.py\n  submission.toml\nUpload",
+    );
+
+    files.extend((0..2_001).map(|number| (format!("lab/src/{number}.py"), vec![])));
+    files.extend(["node.py", "lab/echo/node.py"].map(|path| (path.into(), vec![])));
+    let unpacked = zip::unpack(&zip::pack(&files), |path| path != "pyvenv.cfg").unwrap();
+    assert_eq!(Vec::from_iter(unpacked.keys()), ["lab/echo/node.py", "lib/mine.py", "node.py"]);
+}
+
+#[test]
 fn archives_of_other_tools_are_read_and_damaged_ones_refused() {
     let desk = Desk::new().start("echo --in go");
     std::fs::remove_file(desk.current.join("submission.toml")).unwrap();
