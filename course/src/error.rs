@@ -27,7 +27,32 @@ impl Error {
 
     /// An error in the TOML file `name`.
     pub(crate) fn toml(name: &str, text: &str, error: &toml::de::Error) -> Self {
-        ScenarioErrors::in_file(name, text, error.span().unwrap_or_default(), error.message())
+        Self::masked_toml(name, text, text, error)
+    }
+
+    /// The same, quoting `shown` in place of the text.
+    pub(crate) fn masked_toml(
+        name: &str,
+        text: &str,
+        shown: &str,
+        error: &toml::de::Error,
+    ) -> Self {
+        let span = error.span().unwrap_or_default();
+        let line = text.get(..span.end).and_then(|before| before.lines().next_back());
+        let value = text.get(span.clone()).unwrap_or_default();
+        let is_quoted_number =
+            value.starts_with('"') && value.trim_matches('"').parse::<u32>().is_ok();
+        let message = if line.is_some_and(|line| line.starts_with("```")) {
+            "this line is a fence of Markdown: remove it"
+        } else if is_quoted_number
+            && ["expected u", "whole number"].iter().any(|part| error.message().contains(part))
+        {
+            "this is text: write the number without quotes"
+        } else {
+            error.message()
+        };
+        ScenarioErrors::of_typography(name, text, shown)
+            .unwrap_or_else(|| ScenarioErrors::in_file(name, shown, span, message))
             .into()
     }
 }

@@ -138,11 +138,37 @@ impl Submission {
 
 /// The source files in a folder or a zip file.
 pub(crate) fn read(path: &Path) -> Result<Files, Error> {
+    read_wanted(path, is_source)
+}
+
+/// The path and the source files of each zip file inside a folder or a zip file.
+pub(crate) fn read_nested(path: &Path) -> Result<Vec<(String, Files)>, Error> {
+    /// An archive can contain itself.
+    const MOST_ARCHIVES: usize = 8;
+    let is_zip =
+        |path: &str| Path::new(path).extension().is_some_and(|end| end.eq_ignore_ascii_case("zip"));
+    let (mut archives, mut found) = (read_wanted(path, is_zip)?, Vec::new());
+    while let Some((name, archive)) = archives.pop_first() {
+        if found.len() == MOST_ARCHIVES {
+            return Err(unreadable(format!("it has over {MOST_ARCHIVES} zip files")));
+        }
+        let unpack = |is_wanted| {
+            zip::unpack(&archive, is_wanted).map_err(|why| unreadable(format!("{name}: {why}")))
+        };
+        let (files, inner) = (unpack(is_source)?, unpack(is_zip)?);
+        archives
+            .extend(inner.into_iter().map(|(path, content)| (format!("{name}/{path}"), content)));
+        found.push((name, files));
+    }
+    Ok(found)
+}
+
+fn read_wanted(path: &Path, is_wanted: fn(&str) -> bool) -> Result<Files, Error> {
     if path.is_dir() {
-        files::read(path, Links::Ignore, is_source).map_err(unreadable)
+        files::read(path, Links::Ignore, is_wanted).map_err(unreadable)
     } else if path.is_file() {
         let archive = files::read_limited(path, MOST_ARCHIVE).map_err(unreadable)?;
-        zip::unpack(&archive, is_source).map_err(unreadable)
+        zip::unpack(&archive, is_wanted).map_err(unreadable)
     } else {
         Err(unreadable("it is neither a folder nor a file"))
     }

@@ -12,6 +12,7 @@ use toml::Spanned;
 
 use super::secret;
 use super::time::Moment;
+use super::uploads::{children, name_of};
 use crate::assignment::{Answer, Hints};
 use crate::{Assignment, Error, Requirement};
 
@@ -39,6 +40,8 @@ pub struct Unit {
     pub(super) weight: u32,
     pub(super) due: Option<Moment>,
     pub(super) is_revealed: bool,
+    /// Its heading in the roster, if the course file names one.
+    pub(super) column: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -66,6 +69,7 @@ struct WrittenUnit {
     due: Option<Moment>,
     #[serde(default)]
     reveal: bool,
+    column: Option<String>,
 }
 
 #[derive(Default, Deserialize)]
@@ -134,12 +138,13 @@ impl Course {
     }
 
     fn parse(path: &Path, text: &str) -> Result<Self, Error> {
+        let text = &text.replace("\r\n", "\n").replace('\r', "\n");
         let (file, quoted) = (path.display().to_string(), without_secret(text));
         let at = |span: Range<usize>, why: &str| {
             Error::from(ScenarioErrors::in_file(&file, &quoted, span, why))
         };
-        let written: WrittenCourse =
-            toml::from_str(text).map_err(|error| Error::toml(&file, &quoted, &error))?;
+        let written: WrittenCourse = toml::from_str(text)
+            .map_err(|error| Error::masked_toml(&file, text, &quoted, &error))?;
         if *written.format.get_ref() != 1 {
             return Err(at(written.format.span(), "this format is unknown: write 1"));
         }
@@ -168,7 +173,7 @@ impl Course {
             );
             return Err(at(of_secret, &why));
         }
-        for WrittenUnit { name, weight, due, reveal } in written.assignments {
+        for WrittenUnit { name, weight, due, reveal, column } in written.assignments {
             let assignment = course.open(path, name.get_ref()).map_err(|error| match error {
                 Error::Other(why) => at(name.span(), &why),
                 located => located,
@@ -184,6 +189,7 @@ impl Course {
                 weight: weight.unwrap_or(1),
                 due,
                 is_revealed: reveal,
+                column,
             });
         }
         if course.units.iter().all(|unit| unit.weight == 0) {
@@ -221,6 +227,13 @@ impl Course {
         self.roster = Some(path.into());
     }
 
+    /// A file beside the course file that is named like a roster, if the course has none.
+    pub(super) fn unread_roster(&self) -> Option<String> {
+        let paths = children(&self.paths[0].with_file_name(".")).ok()?;
+        let mut names = paths.iter().map(|path| name_of(path));
+        names.find(|name| self.roster.is_none() && name.to_lowercase().starts_with("roster"))
+    }
+
     pub(super) fn is_roster(&self, path: &Path) -> bool {
         let roster = self.roster.as_ref().and_then(|roster| roster.canonicalize().ok());
         roster.is_some() && roster == path.canonicalize().ok()
@@ -252,9 +265,9 @@ impl Course {
 
 /// Masks the secret with asterisks, and keeps all offsets. Errors quote neighboring lines, and end up in logs.
 fn without_secret(text: &str) -> String {
-    let lines = text.split('\n').map(|line| match line.split_once('=') {
-        Some((key, value)) if key.contains("secret") => {
-            format!("{key}={}", "*".repeat(value.len()))
+    let lines = text.split('\n').map(|line| match line.split_inclusive(['=', ':']).next() {
+        Some(key) if key.to_lowercase().contains("secret") => {
+            format!("{key}{}", "*".repeat(line.len() - key.len()))
         }
         _ => line.into(),
     });

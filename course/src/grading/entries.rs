@@ -4,9 +4,13 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::decisions::Decision;
 use super::lateness::{self, Lateness};
 use super::roster::Roster;
-use super::uploads::{Listing, Upload, children, is_archive, name_of};
+use super::senders::{self, GROUPS};
+use super::standings::{self, Standing, Standings};
+use super::student::Student;
+use super::uploads::{ANONYMOUS, Listing, Upload, children, is_archive, name_of};
 use super::{Course, Unit};
 use crate::files::{self, Files, MOST_BYTES};
 use crate::submission::{self, is_source};
@@ -21,16 +25,17 @@ pub struct Entry<'c> {
     pub(super) lateness: Lateness,
     /// Whether the upload matches nobody.
     pub(super) is_stray: bool,
-    /// Why it is not known whose work this is.
+    /// Why it is not known whose work this is, or how late.
     pub(super) doubt: Option<String>,
     pub(super) roster: Arc<Roster>,
+    pub(super) standings: Arc<Standings>,
     pub(super) uploads: Vec<Upload>,
 }
 
 impl Entry<'_> {
     /// The different solutions among the uploads, each with its place. There is at least one.
     pub(super) fn solutions(&self) -> Vec<(String, Result<Submission, Error>)> {
-        let (mut sources, mut loose) = (Vec::new(), vec![Files::new()]);
+        let (mut sources, mut loose) = (Vec::new(), vec![Loose::new()]);
         for Upload { path, file_name, .. } in &self.uploads {
             if path.is_symlink() {
                 let why = "the submission is a symbolic link: hand in the files themselves";
@@ -39,19 +44,43 @@ impl Entry<'_> {
                 sources.extend(read(path));
             } else {
                 match files::read_limited(path, MOST_BYTES) {
-                    Ok(content) => add_loose(&mut loose, file_name, content),
+                    Ok(content) => add_loose(&mut loose, file_name, path, content),
                     Err(error) => sources.push((name_of(path), Err(submission::unreadable(error)))),
                 }
             }
         }
-        let named = |files: Files| (files.keys().cloned().collect::<Vec<_>>().join(" "), Ok(files));
+        let named = |group: Loose| {
+            let uploads: Vec<_> = group.values().map(|(upload, _)| upload.as_str()).collect();
+            (
+                uploads.join(" + "),
+                Ok(group.into_iter().map(|(name, (_, content))| (name, content)).collect()),
+            )
+        };
         sources.extend(loose.into_iter().filter(|group| !group.is_empty()).map(named));
         if sources.is_empty() {
             // This reads a zip file with another ending, or says that the file is none.
             sources.push((String::new(), submission::read(&self.uploads[0].path)));
         }
+        let mut solutions = self.solutions_in(&sources);
+        if solutions.is_empty() {
+            let paths = self.uploads.iter().map(|upload| &upload.path);
+            let packed = paths.filter(|path| path.is_dir() || is_archive(path));
+            sources.extend(packed.flat_map(|path| read_nested(path)));
+            solutions = self.solutions_in(&sources);
+        }
+        if solutions.is_empty() {
+            let all: Files = sources.into_iter().flat_map(|(_, files)| files).flatten().collect();
+            solutions.push((String::new(), Ok(Submission::from_files(&all))));
+        }
+        solutions
+    }
+
+    fn solutions_in(
+        &self,
+        sources: &[(String, Result<Files, Error>)],
+    ) -> Vec<(String, Result<Submission, Error>)> {
         let mut solutions: Vec<(String, Result<Submission, Error>)> = Vec::new();
-        for (name, files) in &sources {
+        for (name, files) in sources {
             let files = match files {
                 Ok(files) => files,
                 Err(error) => {
@@ -63,13 +92,13 @@ impl Entry<'_> {
                 if !solutions.iter().any(|(_, solution)| {
                     solution.as_ref().is_ok_and(|submission| submission.is_like(&found))
                 }) {
-                    solutions.push((format!("{name}/{place}"), Ok(found)));
+                    let is_loose = files.len() == 1 && is_source(name);
+                    solutions.push((
+                        if is_loose { name.clone() } else { format!("{name}/{place}") },
+                        Ok(found),
+                    ));
                 }
             }
-        }
-        if solutions.is_empty() {
-            let all: Files = sources.into_iter().flat_map(|(_, files)| files).flatten().collect();
-            solutions.push((String::new(), Ok(Submission::from_files(&all))));
         }
         solutions
     }
@@ -77,6 +106,29 @@ impl Entry<'_> {
     /// Whether both are the work of one group.
     pub(super) fn shares_upload(&self, other: &Self) -> bool {
         self.uploads.iter().any(|upload| other.uploads.iter().any(|its| its.path == upload.path))
+            || (self.group().is_some() && self.group() == other.group())
+    }
+
+    pub(super) fn group(&self) -> Option<&str> {
+        self.uploads.iter().find_map(|upload| upload.group.as_deref())
+    }
+
+    pub(super) fn senders(&self) -> impl Iterator<Item = &Student> {
+        self.uploads.iter().flat_map(|upload| &upload.senders)
+    }
+
+    /// Whether a row of Moodle's worksheet can be about this entry, and is not about a namesake.
+    pub(super) fn fits(&self, row: &Student) -> bool {
+        self.senders()
+            .any(|sender| sender.participant.is_empty() || sender.participant == row.participant)
+    }
+
+    pub(super) fn standing(&self) -> Option<&Standing> {
+        self.standings.students.get(&self.student).filter(|_| !self.is_stray)
+    }
+
+    pub(super) fn decision(&self) -> Option<&Decision> {
+        self.standing()?.decision.as_ref()
     }
 }
 
@@ -96,12 +148,23 @@ fn read(path: &Path) -> Vec<(String, Result<Files, Error>)> {
     sources
 }
 
+fn read_nested(path: &Path) -> Vec<(String, Result<Files, Error>)> {
+    let named = |(name, files)| (format!("{}/{name}", name_of(path)), Ok(files));
+    match submission::read_nested(path) {
+        Ok(archives) => archives.into_iter().map(named).collect(),
+        Err(error) => vec![(name_of(path), Err(error))],
+    }
+}
+
+/// Files that were uploaded by themselves, each with the name of its upload.
+type Loose = BTreeMap<String, (String, Vec<u8>)>;
+
 /// Adds a file that was uploaded by itself. Another version of it starts another solution.
-fn add_loose(solutions: &mut Vec<Files>, name: &str, content: Vec<u8>) {
-    if solutions[0].get(name).is_some_and(|earlier| *earlier != content) {
+fn add_loose(solutions: &mut Vec<Loose>, name: &str, path: &Path, content: Vec<u8>) {
+    if solutions[0].get(name).is_some_and(|(_, earlier)| *earlier != content) {
         solutions.push(solutions[0].clone());
     }
-    solutions[0].insert(name.into(), content);
+    solutions[0].insert(name.into(), (name_of(path), content));
 }
 
 /// Lists `folder/ASSIGNMENT/UPLOAD`. If an assignment is named, `folder` may also hold its uploads, or be a download.
@@ -124,19 +187,29 @@ pub fn find<'c>(
     let chosen = assignment.map(|name| course.unit(name)).transpose()?;
     let mut listings = Vec::new();
     for (unit, path) in places(course, folder, chosen, &advice)? {
-        let mut listing = Listing::of(&path, &roster)?;
-        listing.sheets.retain(|path| !course.is_roster(path));
-        let sheets = lateness::sheets(&mut listing, &roster)?;
+        let listing = Listing::of(&path, &roster)?;
+        let sheets = standings::sheets(course, &listing)?;
         listings.push((unit, listing.uploads, sheets));
     }
+    listings.retain(|(_, uploads, _)| !uploads.is_empty());
+    let is_only = course.units.len() == 1 || (chosen.is_none() && listings.len() == 1);
+    for (_, uploads, sheets) in &mut listings {
+        senders::identify(uploads, sheets, &roster, is_only)?;
+    }
     if roster.sheet.is_none() {
-        let uploads = listings.iter().flat_map(|(_, uploads, _)| uploads);
-        roster = Roster::of_senders(uploads.flat_map(|upload| &upload.senders));
+        let senders = listings
+            .iter()
+            .map(|(_, uploads, _)| uploads.iter().flat_map(|upload| &upload.senders).collect());
+        roster = Roster::of_senders(&senders.collect::<Vec<_>>())?;
     }
     let (roster, mut entries) = (Arc::new(roster), Vec::new());
     for (unit, uploads, sheets) in listings {
         let mut unit_entries = of_unit(unit, uploads, &roster);
-        lateness::measure(&mut unit_entries, &sheets)?;
+        let standings = Arc::new(Standings::read(course, &unit_entries, &sheets)?);
+        for entry in &mut unit_entries {
+            entry.standings = Arc::clone(&standings);
+            lateness::measure(entry)?;
+        }
         entries.extend(unit_entries);
     }
     lateness::spend_late_days(&mut entries, course.late_days);
@@ -195,8 +268,11 @@ fn of_unit<'c>(unit: &'c Unit, uploads: Vec<Upload>, roster: &Arc<Roster>) -> Ve
             let is_stray = names.is_empty();
             let doubt = match &names[..] {
                 [_] => None,
+                [] if sender.name.starts_with(ANONYMOUS) => Some(String::from(
+                    "the download is anonymous, so it matches nobody in the roster: switch off anonymous grading in Canvas, and download again",
+                )),
                 [] => Some(format!(
-                    "`{}` matches nobody in the roster: add a row, or write this name into a column `alias`",
+                    "`{}` matches nobody in the roster: add a row, or write this name into a column `alias`. If it is a group, add Moodle's worksheet or {GROUPS}",
                     sender.name
                 )),
                 _ => Some(format!("{file} fits several students: {}", names.join("; "))),
@@ -210,10 +286,14 @@ fn of_unit<'c>(unit: &'c Unit, uploads: Vec<Upload>, roster: &Arc<Roster>) -> Ve
                     is_stray,
                     doubt: None,
                     roster: Arc::clone(roster),
+                    standings: Arc::default(),
                     uploads: Vec::new(),
                 });
                 entry.doubt = entry.doubt.take().or_else(|| doubt.clone());
-                entry.uploads.push(upload.clone());
+                // Two lists can name the same member.
+                if entry.uploads.last().is_none_or(|last| last.path != upload.path) {
+                    entry.uploads.push(upload.clone());
+                }
             }
         }
     }

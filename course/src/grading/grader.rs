@@ -126,6 +126,21 @@ impl<'c> Grader<'c> {
         Ok(Self { registry, course, isolation: Isolation { private }, saved })
     }
 
+    /// Tries to open the course file with the rights of a submission.
+    ///
+    /// # Errors
+    /// Returns an error if that succeeds, and the course has a secret.
+    pub fn check_secrecy(&self) -> Result<(), Error> {
+        let file = &self.course.paths[0];
+        if self.course.secret.is_empty() || self.isolation.hides(file)? {
+            return Ok(());
+        }
+        Err(Error::Other(format!(
+            "a submission could read the secret in {}: use Linux with Landlock, or close the file to other users and grade as root",
+            file.display()
+        )))
+    }
+
     /// Grades `jobs` entries at a time, and calls `progress` after each.
     pub fn grade(
         &self,

@@ -90,6 +90,14 @@ impl Isolation {
         Ok(())
     }
 
+    /// Whether an isolated process starts, and fails to open this file.
+    pub(super) fn hides(&self, file: &Path) -> Result<bool, Error> {
+        let file = std::path::absolute(file).map_err(|error| Error::io("use", file, &error))?;
+        let (empty, end) = (Scratch::for_processes(&Files::new())?, Instant::now() + PATIENCE);
+        let probe = ["sh", "-c", r#"! (: <"$0")"#, &file.to_string_lossy()];
+        Ok(self.run(&probe, empty.path(), end)?.is_ok())
+    }
+
     /// Runs a tool in a copy of `sources`. Returns the built files, or the tool's output if it failed.
     fn run(
         &self,

@@ -1,25 +1,12 @@
 //! How late each submission is, and which of its days are free.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::Entry;
-use super::roster::{PARTICIPANT, Roster, Student, is_personal};
-use super::sheet::Sheet;
+use super::standings::TIMES;
 use super::time::Moment;
-use super::uploads::{Listing, name_of};
+use super::uploads::name_of;
 use crate::Error;
-
-/// The lecturer's own file of times. It overrides the platform's.
-pub(super) const TIMES: &str = "times.csv";
-const TIME: &[&str] = &[
-    "time",
-    "submissiontime",
-    "lastmodifiedsubmission",
-    "submittedat",
-    "submitted",
-    "timestamp",
-    "date",
-];
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Lateness {
@@ -33,93 +20,27 @@ pub(super) struct Lateness {
     pub left: u64,
 }
 
-/// Reads the files of times. Moodle's grading worksheets complete the uploads, and the others are returned.
-pub(super) fn sheets(listing: &mut Listing, roster: &Roster) -> Result<Vec<Sheet>, Error> {
-    let mut sheets = Vec::new();
-    for path in &listing.sheets {
-        let sheet = Sheet::read(path, |key| is_personal(key) || TIME.contains(&key))?;
-        if sheet.column(TIME).is_none() && !(is_own(&sheet) && sheet.header.is_empty()) {
-            return Err(Error::Other(format!(
-                "{} has no column `time`: add one, download the file in English, or move it away. A roster is named with `--roster`",
-                path.display()
-            )));
-        }
-        sheets.push(sheet);
+/// Sets the days by which an entry is late.
+pub(super) fn measure(entry: &mut Entry<'_>) -> Result<(), Error> {
+    let is_excused = entry.decision().is_some_and(|decision| decision.points.is_none());
+    let Some(due) = entry.unit.due.filter(|_| !is_excused) else { return Ok(()) };
+    let (listed, extension) =
+        entry.standing().map_or((None, None), |own| (own.time, own.extension));
+    let mut time = listed;
+    for upload in entry.uploads.iter().filter(|_| listed.is_none()) {
+        let invalid = |why| Error::Other(format!("{}: {why}", name_of(&upload.path)));
+        let moment = upload.time.as_ref().map(|time| Moment::parse(time, Some(due)));
+        time = time.max(moment.transpose().map_err(invalid)?);
     }
-    let is_worksheet = |sheet: &Sheet| sheet.column(PARTICIPANT).is_some();
-    for sheet in roster.sheet.iter().chain(&sheets).filter(|sheet| is_worksheet(sheet)) {
-        for row in &sheet.rows {
-            let (student, time) = (Student::of_row(sheet, row), sheet.cell(row, TIME));
-            let is_sender = |sender: &Student| sender.participant == student.participant;
-            let uploads = listing.uploads.iter_mut().filter(|_| !student.participant.is_empty());
-            for upload in uploads.filter(|upload| upload.senders.iter().any(is_sender)) {
-                upload.senders = vec![student.clone()];
-                if has_time(time) {
-                    Moment::parse(time, None).map_err(|why| sheet.invalid(row, &why))?;
-                    upload.time = Some(time.into());
-                }
-            }
-        }
+    // Canvas says only whether an upload is late, which it then is by one day at least.
+    let is_late = entry.uploads.iter().any(|upload| upload.is_late);
+    if is_late && time.is_none() && extension.is_some() {
+        entry.doubt = Some(format!(
+            "Canvas marks it as late, but it may be within its extension: write its `time` into {TIMES}"
+        ));
     }
-    sheets.retain(|sheet| !is_worksheet(sheet));
-    sheets.sort_by_key(is_own);
-    Ok(sheets)
-}
-
-fn is_own(sheet: &Sheet) -> bool {
-    name_of(&sheet.path).eq_ignore_ascii_case(TIMES)
-}
-
-fn has_time(cell: &str) -> bool {
-    !["", "-"].contains(&cell)
-}
-
-/// Sets the days by which the entries of one assignment are late. Later sheets override earlier ones.
-pub(super) fn measure(entries: &mut [Entry<'_>], sheets: &[Sheet]) -> Result<(), Error> {
-    let Some(Entry { unit, roster, .. }) = entries.first().cloned() else { return Ok(()) };
-    let mut times = BTreeMap::new();
-    for sheet in sheets {
-        let mut seen = BTreeSet::new();
-        for row in &sheet.rows {
-            let (sender, time) = match row.cells.split_last().filter(|_| sheet.header.is_empty()) {
-                Some((_, [])) => {
-                    return Err(sheet.invalid(row, "write a student, a comma and a time"));
-                }
-                Some((time, name)) => (Student::named(&name.join(", ")), time.as_str()),
-                None => (Student::of_row(sheet, row), sheet.cell(row, TIME)),
-            };
-            if !has_time(time) {
-                continue;
-            }
-            let time = Moment::parse(time, unit.due).map_err(|why| sheet.invalid(row, &why))?;
-            let name = if sender.name.is_empty() { sender.id() } else { &sender.name };
-            let why = match roster.candidates(&sender)[..] {
-                [student] if seen.insert(&student.name) => {
-                    times.insert(&student.name, time);
-                    continue;
-                }
-                [] if !is_own(sheet) => continue,
-                [] if roster.sheet.is_some() => "is not in the roster: correct or remove the line",
-                [] => "has no submission: correct or remove the line",
-                [_] => "has two times: remove one",
-                _ => "fits several students: write an ID",
-            };
-            return Err(sheet.invalid(row, &format!("`{name}` {why}")));
-        }
-    }
-    let Some(due) = unit.due else { return Ok(()) };
-    for entry in entries {
-        let mut time = times.get(&entry.student).copied();
-        for upload in entry.uploads.iter().filter(|_| !times.contains_key(&entry.student)) {
-            let invalid = |why| Error::Other(format!("{}: {why}", name_of(&upload.path)));
-            let moment = upload.time.as_ref().map(|time| Moment::parse(time, Some(due)));
-            time = time.max(moment.transpose().map_err(invalid)?);
-        }
-        // Canvas says only whether an upload is late, which it then is by one day at least.
-        let least = entry.uploads.iter().any(|upload| upload.is_late).into();
-        let days = time.map_or(least, |time| time.days_after(due));
-        entry.lateness = Lateness { has_time: time.is_some(), days, ..Lateness::default() };
-    }
+    let days = time.map_or(is_late.into(), |time| time.days_after(extension.unwrap_or(due)));
+    entry.lateness = Lateness { has_time: time.is_some(), days, ..Lateness::default() };
     Ok(())
 }
 

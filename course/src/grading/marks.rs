@@ -4,9 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::sim::Millionths;
 
+use super::decisions::Decision;
 use super::grader::Record;
 use super::lateness::Lateness;
-use super::roster::{Roster, Student};
+use super::roster::Roster;
+use super::standings::{Standing, Standings};
+use super::student::Student;
 use super::{Course, Graded, Unit};
 use crate::Outcome;
 
@@ -14,6 +17,30 @@ use crate::Outcome;
 pub struct Marks<'a> {
     pub(super) course: &'a Course,
     pub(super) graded: &'a [Graded<'a>],
+}
+
+/// One student in one assignment.
+#[derive(Clone, Copy)]
+pub(super) struct Cell<'a> {
+    pub unit: &'a Unit,
+    pub graded: Option<&'a Graded<'a>>,
+    standing: Option<&'a Standing>,
+}
+
+impl<'a> Cell<'a> {
+    pub(super) fn decision(&self) -> Option<&'a Decision> {
+        self.standing?.decision.as_ref()
+    }
+}
+
+/// What counts in a cell or in a total.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Score {
+    Points(Millionths),
+    /// Nothing was handed in, which counts as 0.
+    Missing,
+    Excused,
+    NotGraded,
 }
 
 /// The mark of one submission.
@@ -60,7 +87,15 @@ impl<'a> Marks<'a> {
         let is_certain = |mark: Mark<'_>| {
             mark.items.iter().flat_map(Item::outcomes).all(|outcome| outcome.counts.unknown == 0)
         };
-        self.graded.iter().all(|graded| self.mark(graded).is_some_and(is_certain))
+        self.graded.iter().all(|graded| {
+            !graded.entry.standings.is_in_doubt
+                && (graded.entry.decision().is_some() || self.mark(graded).is_some_and(is_certain))
+        })
+    }
+
+    pub(super) fn standings(&self, unit: &Unit) -> Option<&'a Standings> {
+        let graded = self.graded.iter().find(|graded| std::ptr::eq(graded.entry.unit, unit))?;
+        Some(&graded.entry.standings)
     }
 
     /// The assignments that have submissions. Only they count in the total.
@@ -83,30 +118,60 @@ impl<'a> Marks<'a> {
         roster.students.iter().filter(is_listed).collect()
     }
 
-    /// For each student, the submission to each of the [`units`](Self::units).
-    pub(super) fn students(&self) -> BTreeMap<&'a str, Vec<Option<&'a Graded<'a>>>> {
+    /// For each student, a cell for each of the [`units`](Self::units).
+    pub(super) fn students(&self) -> BTreeMap<&'a str, Vec<Cell<'a>>> {
         let units = self.units();
-        let empty = |student: &'a Student| (&*student.name, vec![None; units.len()]);
+        let standings: Vec<_> = units.iter().map(|unit| (*unit, self.standings(unit))).collect();
+        let empty = |student: &'a Student| {
+            let cells = standings.iter().map(|&(unit, all)| Cell {
+                unit,
+                graded: None,
+                standing: all.and_then(|all| all.students.get(&student.name)),
+            });
+            (&*student.name, cells.collect::<Vec<_>>())
+        };
         let mut students: BTreeMap<_, _> = self.class().into_iter().map(empty).collect();
         for graded in self.graded.iter().filter(|graded| !graded.entry.is_stray) {
             let column = units.iter().position(|unit| std::ptr::eq(graded.entry.unit, *unit));
             if let Some((row, column)) = students.get_mut(&*graded.entry.student).zip(column) {
-                row[column] = Some(graded);
+                row[column].graded = Some(graded);
             }
         }
         students
     }
 
-    /// The weighted mean in percent, unless a submission has no mark.
-    pub(super) fn total(&self, row: &[Option<&'a Graded<'a>>]) -> Option<Millionths> {
-        let mut sum = 0;
-        for graded in row.iter().flatten() {
-            let Mark { unit, points, .. } = self.mark(graded)?;
-            let percent = points.0 * 100 / u64::from(unit.assignment.points().max(1));
-            sum += u128::from(percent) * u128::from(unit.weight);
+    pub(super) fn score(&self, cell: &Cell<'a>) -> Score {
+        match (cell.decision(), cell.graded) {
+            (Some(decision), _) => decision.points.map_or(Score::Excused, Score::Points),
+            (None, Some(graded)) => {
+                self.mark(graded).map_or(Score::NotGraded, |mark| Score::Points(mark.points))
+            }
+            _ if cell.standing.is_some_and(|standing| standing.pending.is_some()) => {
+                Score::NotGraded
+            }
+            _ => Score::Missing,
         }
-        let weights = self.units().iter().map(|unit| u128::from(unit.weight)).sum();
-        Some(rounded(sum.checked_div(weights)? as u64))
+    }
+
+    /// The weighted mean in percent, of the assignments from which the student is not excused.
+    pub(super) fn total(&self, row: &[Cell<'a>]) -> Score {
+        let (mut sum, mut weights, mut without_weights) = (0, 0, Score::NotGraded);
+        for cell in row {
+            let points = match self.score(cell) {
+                Score::Points(points) => u128::from(points.0),
+                Score::Missing => 0,
+                Score::Excused => {
+                    without_weights = Score::Excused;
+                    continue;
+                }
+                Score::NotGraded => return Score::NotGraded,
+            };
+            let weight = u128::from(cell.unit.weight);
+            sum += points * 100 / u128::from(cell.unit.assignment.points().max(1)) * weight;
+            weights += weight;
+        }
+        u128::checked_div(sum, weights)
+            .map_or(without_weights, |mean| Score::Points(rounded(mean as u64)))
     }
 
     pub(super) fn mark(&self, graded: &'a Graded<'a>) -> Option<Mark<'a>> {
@@ -129,6 +194,9 @@ impl<'a> Marks<'a> {
         }
         let Lateness { has_time, days, free, left } = graded.entry.lateness;
         let cost = ((days - free) * self.course.late_cost).min(100);
+        if graded.entry.standing().is_some_and(|standing| standing.extension.is_some()) {
+            remarks.push("the due date is that of an extension".into());
+        }
         if 0 < days {
             let least = if has_time { "" } else { " or later" };
             remarks.push(format!("the submission arrived on day {days}{least} after the due date, which costs {cost} % of its points"));
@@ -168,6 +236,6 @@ fn remarks(graded: &Graded<'_>, record: &Record) -> Vec<String> {
 }
 
 /// Rounds millionths to two decimals.
-const fn rounded(millionths: u64) -> Millionths {
+pub(super) const fn rounded(millionths: u64) -> Millionths {
     Millionths((millionths + 5_000) / 10_000 * 10_000)
 }

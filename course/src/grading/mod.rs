@@ -5,6 +5,7 @@
 
 mod copies;
 mod course;
+mod decisions;
 mod entries;
 mod formats;
 mod grader;
@@ -14,7 +15,10 @@ mod lateness;
 mod marks;
 mod roster;
 mod secret;
+mod senders;
 mod sheet;
+mod standings;
+mod student;
 mod time;
 mod uploads;
 

@@ -3,91 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use orrery_harness::text::is_hidden;
-use unicode_normalization::UnicodeNormalization;
-
-use super::secret;
-use super::sheet::{Row, Sheet, key};
+use super::sheet::Sheet;
+use super::student::{Student, exponential, folded, is_personal, same};
 use crate::Error;
-
-const NAME: &[&str] = &["student", "fullname", "studentname", "name"];
-const FIRST: &[&str] = &["firstname", "givenname", "forename", "first", "vorname"];
-const LAST: &[&str] = &["lastname", "surname", "familyname", "last", "nachname"];
-const EMAIL: &[&str] = &["email", "emailaddress", "mail", "emailadresse"];
-const LOGIN: &[&str] = &["sisloginid", "username", "login", "loginid", "netid"];
-const NUMBER: &[&str] =
-    &["sisuserid", "sid", "idnumber", "studentid", "studentnumber", "matrikelnummer", "id"];
-/// The column of Moodle's grading worksheet with `Participant 123`.
-pub(super) const PARTICIPANT: &[&str] = &["identifier"];
-const STAFF: [&str; 5] = ["instructor", "teacher", "ta", "reader", "observer"];
-const POINTS_POSSIBLE: &str = "Points Possible";
-
-/// Whether a column with this key says who a row is about.
-pub(super) fn is_personal(key: &str) -> bool {
-    [NAME, FIRST, LAST, EMAIL, LOGIN, NUMBER, PARTICIPANT].concat().contains(&key)
-}
-
-/// What a row or the name of an upload tells about a student. What it does not tell is empty.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Student {
-    pub name: String,
-    /// The number that the university has given.
-    pub number: String,
-    pub login: String,
-    pub email: String,
-    /// Another name, which the lecturer adds for uploads that match nobody.
-    pub alias: String,
-    pub section: String,
-    pub canvas_id: String,
-    /// Moodle's number for this student in one assignment.
-    pub participant: String,
-}
-
-impl Student {
-    pub(super) fn named(name: &str) -> Self {
-        Self { name: printable(name.as_bytes()), ..Self::default() }
-    }
-
-    pub(super) fn of_row(sheet: &Sheet, row: &Row) -> Self {
-        let cell = |keys| printable(sheet.cell(row, keys).as_bytes());
-        let is_canvas = sheet.column(&["sisloginid", "sisuserid"]).is_some()
-            || sheet.rows.iter().take(2).any(|row| row.cells[0] == POINTS_POSSIBLE);
-        let (first, last) = (cell(FIRST), cell(LAST));
-        let name = if last.is_empty() { cell(NAME) } else { last };
-        // Beside a column of first names, `name` is the whole name or the family name.
-        let name =
-            if name.contains(&format!("{first} ")) { name } else { format!("{first} {name}") };
-        let identifier = cell(PARTICIPANT);
-        Self {
-            name: name.trim().into(),
-            number: cell(if is_canvas { &NUMBER[..1] } else { NUMBER }),
-            login: cell(LOGIN),
-            email: cell(EMAIL),
-            alias: cell(&["alias"]),
-            section: cell(&["section", "sections"]),
-            canvas_id: if is_canvas { cell(&["id"]) } else { String::new() },
-            participant: identifier.chars().filter(char::is_ascii_digit).collect(),
-        }
-    }
-
-    /// The ID that a lecturer knows best.
-    pub(super) fn id(&self) -> &str {
-        let ids = [&self.number, &self.login, &self.email, &self.canvas_id, &self.participant];
-        ids.into_iter().find(|id| !id.is_empty()).map_or("", String::as_str)
-    }
-
-    /// The IDs, in a form that is the same in all files. Spreadsheets drop leading zeros.
-    fn ids(&self) -> BTreeSet<String> {
-        let of = |platform, id: &String| (!id.is_empty()).then(|| format!("{platform}/{id}"));
-        let general = [&self.number, &self.login, &self.email, &self.alias].map(|id| same(id));
-        let special = [of("canvas", &self.canvas_id), of("moodle", &self.participant)];
-        general
-            .into_iter()
-            .filter(|id| !id.is_empty())
-            .chain(special.into_iter().flatten())
-            .collect()
-    }
-}
 
 /// The students of a class, each with a name of their own.
 #[derive(Debug, Default)]
@@ -95,6 +13,10 @@ pub(super) struct Roster {
     pub students: Vec<Student>,
     /// The file that lists them. Without one, the class is whoever handed in.
     pub sheet: Option<Sheet>,
+    /// The students before their names were made distinct.
+    written: Vec<Student>,
+    /// The names whose bearers differ only by their number in Moodle.
+    namesakes: BTreeSet<String>,
     by_id: BTreeMap<String, BTreeSet<usize>>,
     by_name: BTreeMap<String, BTreeSet<usize>>,
 }
@@ -105,13 +27,9 @@ impl Roster {
         let mut roster = Self { sheet: Some(Sheet::default()), ..Self::default() };
         let mut lines = BTreeMap::new();
         for row in &sheet.rows {
-            let mut student = Student::of_row(&sheet, row);
-            if student.name.is_empty() {
-                student.name = student.id().into();
-            }
-            let is_staff = STAFF.contains(&&*key(sheet.cell(row, &["role"])));
-            if is_staff || ["", POINTS_POSSIBLE].contains(&&*student.name) {
-                continue;
+            let Some(student) = Student::listed(&sheet, row) else { continue };
+            if let Some(why) = damage(&student, &sheet) {
+                return Err(sheet.invalid(row, &why));
             }
             let ids = student.ids();
             for id in if ids.is_empty() { [same(&student.name)].into() } else { ids } {
@@ -134,15 +52,47 @@ impl Roster {
         Ok(Self { sheet: Some(sheet), ..roster }.with_distinct_names())
     }
 
-    /// The class that consists of these senders.
-    pub(super) fn of_senders<'s>(senders: impl Iterator<Item = &'s Student>) -> Self {
+    /// The class that consists of the senders of these assignments.
+    pub(super) fn of_senders(assignments: &[Vec<&Student>]) -> Result<Self, Error> {
         let mut roster = Self::default();
-        for sender in senders {
-            if roster.candidates(sender).is_empty() {
-                roster.add(sender.clone());
+        for senders in assignments {
+            let mut numbers = BTreeMap::new();
+            let has_only_number = |sender: &&&Student| {
+                !sender.participant.is_empty() && sender.id() == sender.participant
+            };
+            for sender in senders.iter().filter(has_only_number) {
+                let other = numbers.insert(same(&sender.name), &sender.participant);
+                if other.is_some_and(|other| *other != sender.participant) {
+                    roster.namesakes.insert(same(&sender.name));
+                }
             }
         }
-        roster.with_distinct_names()
+        for name in &roster.namesakes {
+            let mut found = assignments
+                .iter()
+                .filter_map(|senders| senders.iter().find(|sender| same(&sender.name) == *name));
+            if let Some(sender) = found.nth(1) {
+                return Err(Error::Other(format!(
+                    "several students are named `{}`, and Moodle numbers them anew in each assignment: put each grading worksheet beside its download",
+                    sender.name
+                )));
+            }
+        }
+        Ok(roster.with(assignments.iter().flatten().copied()))
+    }
+
+    /// The class that consists of the members of groups.
+    pub(super) fn of_members<'s>(members: impl Iterator<Item = &'s Student>) -> Self {
+        Self { sheet: Some(Sheet::default()), ..Self::default() }.with(members)
+    }
+
+    fn with<'s>(mut self, students: impl Iterator<Item = &'s Student>) -> Self {
+        for student in students {
+            if self.candidates(student).is_empty() {
+                self.add(student.clone());
+            }
+        }
+        self.with_distinct_names()
     }
 
     fn add(&mut self, student: Student) {
@@ -163,6 +113,7 @@ impl Roster {
                 index.entry(key).or_default().insert(self.students.len());
             }
         }
+        self.written.push(student.clone());
         self.students.push(student);
     }
 
@@ -179,8 +130,38 @@ impl Roster {
 
     /// A name in the form that is compared. Accents and punctuation can be ignored only if the whole class is known.
     fn name_key(&self, name: &str) -> String {
-        let letters = name.nfkd().filter(|letter| !('\u{300}'..='\u{36f}').contains(letter));
-        if self.sheet.is_some() { key(&letters.collect::<String>()) } else { same(name) }
+        if self.sheet.is_some() { folded(name) } else { same(name) }
+    }
+
+    /// The student with the sender's ID of Canvas.
+    pub(super) fn of_canvas(&self, sender: &Student) -> Option<&Student> {
+        Some(&self.written[*self.by_id.get(&format!("canvas/{}", sender.canvas_id))?.first()?])
+    }
+
+    /// Whether the sender has a student's ID of Canvas, but not the letters of that student's name.
+    pub(super) fn has_other_name(&self, sender: &Student) -> bool {
+        let letters = |name: &String| {
+            let mut letters: Vec<char> = folded(name).chars().collect();
+            letters.sort_unstable();
+            letters
+        };
+        self.of_canvas(sender).is_some_and(|student| {
+            ![&student.name, &student.alias].map(letters).contains(&letters(&sender.name))
+        })
+    }
+
+    /// A request to check a name, if the file's encoding had to be guessed.
+    pub(super) fn note(&self) -> Option<String> {
+        let sheet = self.sheet.as_ref().filter(|sheet| sheet.is_guessed)?;
+        let names = self.written.iter().map(|student| &*student.name);
+        let names: Vec<_> = names.filter(|name| !name.is_ascii()).take(5).collect();
+        (!names.is_empty()).then(|| {
+            format!(
+                "{} was read as Windows-1252: if a name such as `{}` is wrong, save it as CSV in UTF-8",
+                sheet.path.display(),
+                names.join("` or `")
+            )
+        })
     }
 
     /// The students whom `sender` may be: those with one of its IDs, or else those with its name and no other ID.
@@ -196,7 +177,16 @@ impl Roster {
                 .filter(|student| !differ(&student.canvas_id, &sender.canvas_id))
                 .collect::<Vec<_>>()
         };
-        let by_id = find(&self.by_id, sender.ids());
+        let (mut ids, number) = (sender.ids(), format!("moodle/{}", sender.participant));
+        let mut numbered = self.by_id.get(&number).into_iter().flatten();
+        let fitting = numbered.find(|at| self.written[**at].fits(&sender.name));
+        ids.remove(&number);
+        let mut by_id = find(&self.by_id, ids);
+        if by_id.len() != 1
+            && let Some(at) = fitting
+        {
+            by_id = vec![&self.students[*at]];
+        }
         if !by_id.is_empty() {
             return by_id;
         }
@@ -204,6 +194,9 @@ impl Roster {
         if by_name.is_empty() {
             by_name = find(&self.by_name, [self.name_key(&sender.name)].into());
         }
+        let has_namesake = self.namesakes.contains(&same(&sender.name));
+        by_name
+            .retain(|student| !has_namesake || !differ(&student.participant, &sender.participant));
         by_name.retain(|student| {
             !differ(&student.email, &sender.email) && !differ(&student.number, &sender.number)
         });
@@ -211,31 +204,19 @@ impl Roster {
     }
 }
 
-/// A form that texts share if they differ only in letter case, Unicode composition or leading zeros.
-fn same(text: &str) -> String {
-    let lower = text.trim().nfc().collect::<String>().to_lowercase();
-    lower.parse::<u64>().map_or(lower, |number| number.to_string())
-}
-
-/// A name from a file. It is escaped if it is not printable.
-pub(super) fn printable(name: &[u8]) -> String {
-    match str::from_utf8(name) {
-        Ok(text) if !text.contains(|letter: char| letter.is_control() || is_hidden(letter)) => {
-            text.nfc().collect()
-        }
-        _ => name.escape_ascii().to_string(),
+/// What a spreadsheet has destroyed in this row.
+fn damage(student: &Student, sheet: &Sheet) -> Option<String> {
+    /// Letters of Windows-1250, such as `ł` and `ą`, as Windows-1252 shows them.
+    const GARBLED: [char; 8] = ['£', '¥', '¯', '³', '¹', '¼', '¾', '¿'];
+    let is_foreign =
+        |word: &str| 3 < word.chars().count() && !word.contains(|letter: char| letter.is_ascii());
+    let name = &student.name;
+    if sheet.is_guessed && (name.contains(GARBLED) || name.split([' ', ',']).any(is_foreign)) {
+        return Some(format!("`{name}` is in an unknown encoding: save the file as CSV in UTF-8"));
     }
-}
-
-/// A file name that is unique to the student, even on a file system that ignores case.
-pub(super) fn file_name(student: &str) -> String {
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "-_.@".contains(letter);
-    let plain = student
-        .chars()
-        .map(|letter| if is_plain(letter) { letter.to_ascii_lowercase() } else { '_' });
-    let plain: String = plain.skip_while(|letter| "-.".contains(*letter)).take(64).collect();
-    if plain == student {
-        return plain;
-    }
-    format!("{plain}+{}", &secret::fingerprint(&[student.as_bytes()])[..12])
+    let ids = [&student.number, &student.login, &student.canvas_id];
+    let id = ids.into_iter().find(|id| exponential(id).is_some())?;
+    Some(format!(
+        "a spreadsheet has rounded the ID `{id}`: format its column as text, or use the platform's file unchanged"
+    ))
 }

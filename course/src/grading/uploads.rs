@@ -6,13 +6,16 @@ use std::sync::Arc;
 
 use orrery_scenarios::read_text;
 
-use super::roster::{Roster, Student, printable};
+use super::roster::Roster;
+use super::student::{Student, printable};
 use crate::files::{self, Files, MOST_BYTES, Scratch};
 use crate::submission::{MOST_ARCHIVE, is_source};
 use crate::{Error, zip};
 
 /// The file that Gradescope adds to an export.
 const METADATA: &str = "submission_metadata.yml";
+/// How the name of an anonymous sender of Canvas begins.
+pub(super) const ANONYMOUS: &str = "anon_";
 /// The most bytes of a download, packed or unpacked.
 const MOST_DOWNLOAD: usize = 2 << 30;
 /// The endings that are no part of a student's name.
@@ -27,6 +30,9 @@ pub(super) struct Upload {
     pub file_name: String,
     /// Several, if a group handed it in.
     pub senders: Vec<Student>,
+    /// The name of that group.
+    pub group: Option<String>,
+    pub is_from_canvas: bool,
     /// The time as the platform writes it.
     pub time: Option<String>,
     /// Whether Canvas marks it as late.
@@ -39,29 +45,29 @@ pub(super) struct Upload {
 #[derive(Default)]
 pub(super) struct Listing {
     pub uploads: Vec<Upload>,
-    /// The CSV files beside the uploads.
-    pub sheets: Vec<PathBuf>,
+    /// The CSV files beside the uploads, each with whether it is inside an unpacked download.
+    pub sheets: Vec<(PathBuf, bool)>,
 }
 
 impl Listing {
     /// Lists a folder or a zip file. A student of the `roster` cannot pass a submission off as a download.
     pub(super) fn of(path: &Path, roster: &Roster) -> Result<Self, Error> {
         let mut listing = Self::default();
-        listing.add(path, Some(roster))?;
+        listing.add(path, roster, false)?;
         Ok(listing)
     }
 
-    /// Adds the uploads in `path`. With a `roster`, it also adds those of the downloads in it.
-    fn add(&mut self, path: &Path, roster: Option<&Roster>) -> Result<(), Error> {
+    /// Adds the uploads in `path`. Unless it `is_inner`, it also adds those of the downloads in it.
+    fn add(&mut self, path: &Path, roster: &Roster, is_inner: bool) -> Result<(), Error> {
         let download = path.is_file().then(|| unpack(path).map(Arc::new)).transpose()?;
         let folder = download.as_ref().map_or(path, |unpacked| unpacked.path());
-        let mut paths = children(folder)?;
+        let mut paths = self.without_sheets(folder, is_inner, download.as_ref().map(|_| path))?;
         if let [wrapper] = &paths[..]
-            && (roster.is_none() || download.is_some())
+            && (is_inner || download.is_some())
             && wrapper.is_dir()
-            && of_platform(&name_of(wrapper)).is_none()
+            && !is_of_platform(&name_of(wrapper))
         {
-            paths = children(wrapper)?;
+            paths = self.without_sheets(wrapper, is_inner, download.as_ref().map(|_| path))?;
         }
         let metadata = paths.iter().find(|path| path.ends_with(METADATA));
         let read =
@@ -70,18 +76,15 @@ impl Listing {
         for path in paths.iter().filter(|path| !path.ends_with(METADATA)) {
             let name = name_of(path);
             let known = described.iter().flatten().find(|upload| upload.file_name == name).cloned();
-            let upload = if let Some(upload) = known.or_else(|| of_platform(&name)) {
+            let upload = if let Some(upload) = known.or_else(|| of_platform(&name, roster)) {
                 upload
-            } else if path.is_file() && ends_with(&name, ".csv") {
-                self.sheets.extend(download.is_none().then(|| path.clone()));
-                continue;
             } else {
                 let ending =
                     ENDINGS.into_iter().find(|ending| path.is_file() && ends_with(&name, ending));
                 let sender = Student::named(&name[..name.len() - ending.map_or(0, str::len)]);
-                let is_unknown = roster.is_some_and(|roster| roster.candidates(&sender).is_empty());
+                let is_unknown = !is_inner && roster.candidates(&sender).is_empty();
                 if is_unknown && download.is_none() && is_download(path) {
-                    self.add(path, None)?;
+                    self.add(path, roster, true)?;
                     continue;
                 }
                 Upload { senders: vec![sender], file_name: name, ..Upload::default() }
@@ -90,14 +93,72 @@ impl Listing {
         }
         Ok(())
     }
+
+    /// Adds the tables in a folder, which may be unpacked from an `archive`, and returns its other entries.
+    fn without_sheets(
+        &mut self,
+        folder: &Path,
+        is_inner: bool,
+        archive: Option<&Path>,
+    ) -> Result<Vec<PathBuf>, Error> {
+        let (sheets, others): (Vec<_>, _) = children(folder)?
+            .into_iter()
+            .partition(|path| path.is_file() && is_sheet(&name_of(path)));
+        let mut names = sheets.iter().map(|path| name_of(path));
+        match (archive, names.find(|name| is_for_grading(name))) {
+            (Some(archive), Some(name)) => {
+                return Err(Error::Other(format!(
+                    "{} contains {name}: move it beside the download",
+                    archive.display()
+                )));
+            }
+            (Some(_), None) => {}
+            (None, _) => self.sheets.extend(
+                sheets
+                    .into_iter()
+                    .filter(|path| !is_inner || !path.is_symlink())
+                    .map(|path| (path, is_inner)),
+            ),
+        }
+        Ok(others)
+    }
 }
 
-/// Whether a platform has named all that is in this folder or zip file, or in its only folder.
+fn is_for_grading(name: &str) -> bool {
+    ["times.", "groups.", "grades-"].iter().any(|start| name.to_lowercase().starts_with(start))
+}
+
+/// Whether this is a table of the lecturer. Reading a workbook gives the advice to save it as CSV.
+fn is_sheet(name: &str) -> bool {
+    let is_workbook = [".xlsx", ".xls", ".ods"].iter().any(|ending| ends_with(name, ending));
+    (ends_with(name, ".csv") || (is_workbook && is_for_grading(name))) && !is_of_platform(name)
+}
+
+fn is_too_large(path: &Path) -> bool {
+    (MOST_DOWNLOAD as u64) < path.metadata().map_or(0, |metadata| metadata.len())
+}
+
+/// Whether a platform has named all that is in this folder or zip file, or in its only folder. Documents that the
+/// lecturer may have added do not count.
 fn is_download(path: &Path) -> bool {
-    let names = |folder: &Path| children(folder).unwrap_or_default();
-    let paths: Vec<String> = if path.is_symlink() {
+    let is_added = |path: &str| {
+        let is_document = [".csv", ".xlsx", ".txt", ".md", ".pdf", ".html"]
+            .iter()
+            .any(|end| ends_with(path, end));
+        is_document && !path.split('/').any(is_of_platform)
+    };
+    let names = |folder: &Path| {
+        let mut paths = children(folder).unwrap_or_default();
+        paths.retain(|path| !is_sheet(&name_of(path)));
+        paths
+    };
+    let mut paths: Vec<String> = if path.is_symlink() {
         Vec::new()
     } else if is_archive(path) {
+        // No submission is so large.
+        if is_too_large(path) {
+            return true;
+        }
         let archive = files::read_limited(path, MOST_DOWNLOAD).unwrap_or_default();
         zip::entries(&archive).unwrap_or_default().into_iter().map(|entry| entry.path).collect()
     } else {
@@ -110,10 +171,10 @@ fn is_download(path: &Path) -> bool {
             below.collect()
         }
     };
+    paths.retain(|path| !is_added(path));
     (0..2).any(|depth| {
         let names = || paths.iter().map(|path| path.split('/').nth(depth).unwrap_or_default());
-        names().any(|name| name == METADATA)
-            || (!paths.is_empty() && names().all(|name| of_platform(name).is_some()))
+        names().any(|name| name == METADATA) || (!paths.is_empty() && names().all(is_of_platform))
     })
 }
 
@@ -121,7 +182,7 @@ fn is_download(path: &Path) -> bool {
 fn unpack(path: &Path) -> Result<Scratch, Error> {
     let invalid = |why: String| Error::Other(format!("cannot read {}: {why}", path.display()));
     let too_large = || invalid(format!("it has over {} GiB: unpack it", MOST_DOWNLOAD >> 30));
-    if (MOST_DOWNLOAD as u64) < path.metadata().map_or(0, |metadata| metadata.len()) {
+    if is_too_large(path) {
         return Err(too_large());
     }
     let archive = fs::read(path).map_err(|error| invalid(error.to_string()))?;
@@ -140,37 +201,79 @@ fn unpack(path: &Path) -> Result<Scratch, Error> {
     Ok(scratch)
 }
 
-fn of_platform(name: &str) -> Option<Upload> {
-    of_moodle(name).or_else(|| of_canvas(name))
+fn is_of_platform(name: &str) -> bool {
+    of_platform(name, &Roster::default()).is_some()
 }
 
-/// `Ada Lovelace_4711_assignsubmission_file`, as a folder or followed by `_` and the name of a file.
+fn of_platform(name: &str, roster: &Roster) -> Option<Upload> {
+    of_moodle(name).or_else(|| of_canvas(name, roster))
+}
+
+/// `Ada Lovelace_4711_assignsubmission_file`, as a folder or followed by `_` and the name of a file. The default group
+/// has no number.
 fn of_moodle(name: &str) -> Option<Upload> {
     let (prefix, rest) = name.split_once("_assignsubmission_")?;
-    let (name, participant) = prefix.rsplit_once('_').filter(|(_, id)| is_id(id))?;
+    let (name, participant) =
+        prefix.rsplit_once('_').filter(|(_, id)| is_id(id)).unwrap_or((prefix, ""));
     let sender = Student { participant: participant.into(), ..Student::named(name) };
     let file_name = rest.split_once('_').unwrap_or_default().1.into();
     Some(Upload { senders: vec![sender], file_name, ..Upload::default() })
 }
 
-/// `lovelaceada_LATE_4711_900001_echo.zip`, with the IDs of the user and of the file. `LATE` may be absent.
-fn of_canvas(name: &str) -> Option<Upload> {
+/// `lovelaceada_LATE_4711_900001_echo.zip`, with the IDs of the user and of the file. `LATE` may be absent. In anonymous
+/// grading, it is `LATE_anon_x7Kq2_900001_echo.zip`.
+fn of_canvas(name: &str, roster: &Roster) -> Option<Upload> {
     let words: Vec<&str> = name.split('_').collect();
-    let user = (1..words.len()).find(|at| is_id(words[*at]))?;
-    let file_name = match &words[user + 1..] {
-        [file, rest @ ..] if is_id(file) && !rest.is_empty() => rest.join("_"),
-        [page @ ("text.html" | "link.html")] => String::from(*page),
-        _ => return None,
-    };
-    // Canvas numbers a file whose name the student has used before: `node-1.py`.
-    let plain = file_name.rsplit_once('.').and_then(|(stem, ending)| {
-        let (stem, _) = stem.rsplit_once('-').filter(|(_, number)| is_id(number))?;
-        Some(format!("{stem}.{ending}"))
+    let readings = (1..words.len()).filter_map(|user| {
+        let file_name = match &words[user + 1..] {
+            [file, rest @ ..] if is_id(file) && !rest.is_empty() => {
+                without_suffixes(&rest.join("_"))
+            }
+            [page @ ("text.html" | "link.html")] => String::from(*page),
+            _ => return None,
+        };
+        let sender = match &words[..user] {
+            ["anon"] | ["LATE", "anon"] => Student::named(&format!("{ANONYMOUS}{}", words[user])),
+            [name @ .., "LATE"] | name if is_id(words[user]) => {
+                Student { canvas_id: words[user].into(), ..Student::named(&name.join("_")) }
+            }
+            _ => return None,
+        };
+        let is_late = words[..user].contains(&"LATE");
+        Some(Upload {
+            senders: vec![sender],
+            file_name,
+            is_late,
+            is_from_canvas: true,
+            ..Upload::default()
+        })
     });
-    let is_late = words[user - 1] == "LATE";
-    let name = words[..user - usize::from(is_late)].join("_");
-    let senders = vec![Student { canvas_id: words[user].into(), ..Student::named(&name) }];
-    Some(Upload { senders, file_name: plain.unwrap_or(file_name), is_late, ..Upload::default() })
+    // The name of a group can end with a number. Later readings would take the ID from what the student has typed.
+    let mut readings = readings.take(2);
+    let first = readings.next()?;
+    let is_known = |upload: &Upload| roster.of_canvas(&upload.senders[0]).is_some();
+    let sender = &first.senders[0];
+    let is_own = is_known(&first) && !roster.has_other_name(sender);
+    let group = format!("{}_{}", sender.name, sender.canvas_id);
+    let second = readings.find(|next| !is_own && is_known(next) && next.senders[0].name == group);
+    second.or(Some(first))
+}
+
+/// Canvas adds a number or a UUID to the name of a file that the student has used before: `node-1.py`.
+fn without_suffixes(name: &str) -> String {
+    let Some((stem, ending)) = name.rsplit_once('.') else { return name.into() };
+    let is_uuid = |parts: &[&str]| {
+        parts.iter().map(|part| part.len()).eq([8, 4, 4, 4, 12])
+            && parts.concat().bytes().all(|byte| byte.is_ascii_hexdigit())
+    };
+    let mut parts: Vec<&str> = stem.split('-').collect();
+    loop {
+        match parts.len() {
+            count @ 6.. if is_uuid(&parts[count - 5..]) => parts.truncate(count - 5),
+            count @ 2.. if is_id(parts[count - 1]) => parts.truncate(count - 1),
+            _ => return format!("{}.{ending}", parts.join("-")),
+        }
+    }
 }
 
 /// Reads the senders and the time of each folder from the YAML that Ruby writes. Results and earlier attempts are

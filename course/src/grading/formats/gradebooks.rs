@@ -4,21 +4,27 @@ use std::fmt::Write;
 
 use super::junit::escaped;
 use super::table::csv;
-use crate::grading::roster::Student;
-use crate::grading::sheet::key;
+use crate::grading::marks::Score;
+use crate::grading::student::Student;
 use crate::grading::{Marks, Unit};
 use crate::{files, zip};
 
 impl Marks<'_> {
     /// For each student, these `columns` and the points. Nothing handed in is 0, and no mark is an empty cell.
-    fn points_after(&self, columns: fn(&Student) -> Vec<&str>) -> Vec<Vec<String>> {
+    fn points_after(
+        &self,
+        is_for_canvas: bool,
+        columns: fn(&Student) -> Vec<&str>,
+    ) -> Vec<Vec<String>> {
         let students = self.students();
         let row = |student: &Student| {
-            let points = students[&*student.name].iter().map(|graded| match graded {
-                Some(graded) => {
-                    self.mark(graded).map(|mark| mark.points.to_string()).unwrap_or_default()
+            let points = students[&*student.name].iter().map(|cell| {
+                match (cell.decision(), self.score(cell)) {
+                    (Some(decision), _) if is_for_canvas => decision.for_canvas.clone(),
+                    (_, Score::Points(points)) => points.to_string(),
+                    (_, Score::Missing) => String::from("0"),
+                    (_, Score::Excused | Score::NotGraded) => String::new(),
                 }
-                None => String::from("0"),
             });
             columns(student).into_iter().map(String::from).chain(points).collect()
         };
@@ -31,17 +37,10 @@ fn row(start: &[&str], marks: &Marks<'_>, cell: impl Fn(&Unit) -> String) -> Vec
 }
 
 pub(super) fn canvas(marks: &Marks<'_>) -> String {
-    let header = marks
-        .roster()
-        .and_then(|roster| roster.sheet.as_ref())
-        .map_or(&[][..], |sheet| &sheet.header);
     // With its own heading, `TITLE (ID)`, Canvas fills the existing column without asking.
     let heading = |unit: &Unit| {
-        let titles = [key(&unit.assignment.name), key(&unit.assignment.title)];
-        let is_own = |heading: &&String| {
-            heading.rsplit_once(" (").is_some_and(|(title, _)| titles.contains(&key(title)))
-        };
-        header.iter().find(is_own).unwrap_or(&unit.assignment.name).clone()
+        let own = marks.standings(unit).and_then(|standings| standings.heading.as_ref());
+        own.unwrap_or(&unit.assignment.name).clone()
     };
     let mut rows = vec![
         row(&["Student", "ID", "SIS User ID", "SIS Login ID", "Section"], marks, heading),
@@ -49,7 +48,7 @@ pub(super) fn canvas(marks: &Marks<'_>) -> String {
             unit.assignment.points().to_string()
         }),
     ];
-    rows.extend(marks.points_after(|student| {
+    rows.extend(marks.points_after(true, |student| {
         let login = if student.login.is_empty() { &student.email } else { &student.login };
         vec![&student.name, &student.canvas_id, &student.number, login, &student.section]
     }));
@@ -59,7 +58,7 @@ pub(super) fn canvas(marks: &Marks<'_>) -> String {
 /// Moodle finds a student by one of the three IDs, and not by name.
 pub(super) fn moodle(marks: &Marks<'_>) -> Option<String> {
     let start = ["Email address", "ID number", "Username", "Full name"];
-    let rows = marks.points_after(|student| {
+    let rows = marks.points_after(false, |student| {
         vec![&student.email, &student.number, &student.login, &student.name]
     });
     let has_ids = rows.iter().any(|row| row[..3].iter().any(|id| !id.is_empty()));

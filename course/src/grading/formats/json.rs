@@ -1,27 +1,30 @@
 //! The marks as JSON.
 
-use orrery_harness::sim::Millionths;
 use serde_json::{Value as Json, json};
 
-use crate::grading::{Graded, Marks};
+use crate::grading::Marks;
+use crate::grading::marks::Score;
 
 impl Marks<'_> {
-    /// An array with an object for each student: `student`, `total` in percent, and `assignments`. Each submission has
-    /// `assignment`, `points` and `possible` there. `points` and `total` are null if a submission is not graded.
+    /// An array with an object for each student: `student`, `total` in percent, and `assignments`. Each has `assignment`,
+    /// `points`, `possible` and `excused`, and a missing submission that counts as 0 is left out. `points` and `total`
+    /// are null if there is no mark.
     pub fn json(&self) -> Json {
-        let number = |number: Millionths| number.to_string().parse::<Json>().ok();
-        let submission = |graded: &Graded<'_>, points: Option<Millionths>| {
-            let assignment = &graded.entry.unit.assignment;
-            let (name, points) = (&assignment.name, points.and_then(number));
-            json!({ "assignment": name, "points": points, "possible": assignment.points() })
+        let number = |score| match score {
+            Score::Points(points) => points.to_string().parse::<Json>().ok(),
+            _ => None,
         };
         let students = self.students().into_iter().map(|(student, row)| {
-            let graded = row.iter().flatten();
-            let submissions =
-                graded.map(|graded| submission(graded, self.mark(graded).map(|mark| mark.points)));
-            let (submissions, total) =
-                (submissions.collect::<Vec<_>>(), self.total(&row).and_then(number));
-            json!({ "student": student, "assignments": submissions, "total": total })
+            let scores = row.iter().map(|cell| (&cell.unit.assignment, self.score(cell)));
+            let scores = scores.filter(|(_, score)| *score != Score::Missing);
+            let assignments = scores.map(|(assignment, score)| {
+                json!({
+                    "assignment": assignment.name, "points": number(score),
+                    "possible": assignment.points(), "excused": score == Score::Excused,
+                })
+            });
+            let (assignments, total) = (assignments.collect::<Json>(), number(self.total(&row)));
+            json!({ "student": student, "assignments": assignments, "total": total })
         });
         students.collect()
     }

@@ -14,7 +14,7 @@ use std::fs;
 use std::path::Path;
 
 use super::Marks;
-use super::roster::file_name;
+use super::student::file_name;
 use crate::Error;
 use crate::files::{self, Files};
 
@@ -52,12 +52,13 @@ impl Marks<'_> {
                 format!("students/{stem}/marks.md"),
                 page::page(self, student, &row).into(),
             );
-            for graded in row.iter().flatten().filter(|graded| graded.error().is_some()) {
+            let submissions = || row.iter().filter_map(|cell| cell.graded);
+            for graded in submissions().filter(|graded| graded.error().is_some()) {
                 let path =
                     format!("gradescope/{}/{stem}/results.json", graded.entry.unit.assignment.name);
                 files.insert(path, gradescope::without_mark(graded).into());
             }
-            for mark in row.iter().flatten().filter_map(|graded| self.mark(graded)) {
+            for mark in submissions().filter_map(|graded| self.mark(graded)) {
                 let name = &mark.unit.assignment.name;
                 let results =
                     gradescope::results(&mark, self.course.has_hidden_test(&mark.unit.assignment));

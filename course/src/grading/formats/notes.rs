@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use orrery_harness::text::{one_line, shell_word};
 
+use crate::grading::decisions::Decision;
 use crate::grading::grader::SAVED;
-use crate::grading::lateness::TIMES;
 use crate::grading::marks::{Item, Mark};
+use crate::grading::roster::Roster;
+use crate::grading::standings::TIMES;
 use crate::grading::{Entry, Graded, Marks};
 use crate::{Marker, Mishap, Outcome};
 
@@ -20,10 +22,20 @@ impl Marks<'_> {
         let records = self.graded.iter().flat_map(|graded| &graded.record);
         let gaps: BTreeSet<_> = records.flat_map(|record| &record.gaps).collect();
         let mut lines: Vec<_> = gaps.iter().map(|gap| format!("not isolated: {gap}\n")).collect();
+        lines.extend(self.class_notes().iter().map(|note| one_line(note) + "\n"));
         for graded in self.graded {
             let mut notes = Vec::from_iter(
                 graded.error().map(|error| format!("not graded: {}", brief(&error.to_string()))),
             );
+            let entry = &graded.entry;
+            notes.extend(
+                entry
+                    .group()
+                    .map(|group| format!("the work is that of the group `{}`", brief(group))),
+            );
+            if entry.standing().is_some_and(|standing| standing.status.starts_with("draft")) {
+                notes.push(format!("Moodle lists it as a draft, and it is graded; to refuse it, write the `mark` 0 into {TIMES}"));
+            }
             if let Some(mark) = self.mark(graded) {
                 notes.extend(mark.remarks.iter().map(|remark| brief(remark)));
                 notes.extend(self.irregularities(graded, &mark));
@@ -35,10 +47,50 @@ impl Marks<'_> {
                     .first()
                     .map(|resemblance| format!("{}; see copies.txt", resemblance.sentence)),
             );
-            let (assignment, student) = (&graded.entry.unit.assignment.name, &graded.entry.student);
+            let (assignment, student) = (&entry.unit.assignment.name, &entry.student);
             lines.extend(notes.iter().map(|note| format!("{assignment}/{student}: {note}\n")));
         }
         lines.concat()
+    }
+
+    /// The notes on the roster, on whole assignments, and on marks that no test has given.
+    fn class_notes(&self) -> Vec<String> {
+        let mut notes = Vec::from_iter(self.roster().and_then(Roster::note));
+        notes.extend(self.course.unread_roster().map(|name| {
+            format!("{name} is not read, so the class is whoever handed in: save it as CSV, with the name roster.csv")
+        }));
+        for unit in self.units() {
+            let (name, Some(standings)) = (&unit.assignment.name, self.standings(unit)) else {
+                continue;
+            };
+            notes.extend(standings.notes.iter().map(|note| format!("{name}: {note}")));
+            let mut entries = self.graded.iter().map(|graded| &graded.entry);
+            if entries.any(|entry| std::ptr::eq(entry.unit, unit) && 0 < entry.lateness.days) {
+                notes.push(format!("{name}: some work is late; to grant an extension, write `student` and `due` into {TIMES}"));
+            }
+            notes.extend(standings.students.iter().filter_map(|(student, standing)| {
+                Some(format!(
+                    "{name}/{student}: not graded: there is no upload, but {}",
+                    standing.pending?
+                ))
+            }));
+        }
+        for (student, row) in self.students() {
+            notes.extend(row.iter().filter_map(|cell| {
+                let (Decision { points, place, .. }, name) = (cell.decision()?, &cell.unit.assignment.name);
+                let tested = cell.graded.and_then(|graded| self.mark(graded)).map(|mark| mark.points);
+                let note = match (*points, tested) {
+                    (None, _) => format!("excused in {place}"),
+                    (Some(points), None) => format!("the mark {points} from {place} stays"),
+                    (Some(points), Some(tested)) if points == tested => return None,
+                    (Some(points), Some(tested)) => format!(
+                        "the mark {points} from {place} stays, although the tests give {tested}: to replace it, empty that cell"
+                    ),
+                };
+                Some(format!("{name}/{student}: {note}"))
+            }));
+        }
+        notes
     }
 
     /// Each resemblance with its lines: `<` marks those of the submission, and `>` the others.
@@ -88,10 +140,10 @@ impl Marks<'_> {
             notes.push(format!("the files are the same as those of {}", other.entry.student));
         }
         let Entry { lateness, uploads, .. } = &graded.entry;
-        let is_from_canvas = uploads
-            .iter()
-            .flat_map(|upload| &upload.senders)
-            .any(|sender| !sender.canvas_id.is_empty());
+        let is_from_canvas = uploads.iter().any(|upload| upload.is_from_canvas);
+        if graded.entry.decision().is_some() {
+            return notes;
+        }
         if !lateness.has_time && 0 < lateness.days {
             notes.push(format!("Canvas marks it as late but has no time for it, so it counts one day: write the time into {TIMES}"));
         } else if !lateness.has_time && mark.unit.due.is_some() && !is_from_canvas {

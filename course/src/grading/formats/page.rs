@@ -4,26 +4,37 @@ use orrery_harness::text::{shell_word, shown};
 
 use super::feedback;
 use crate::SavedRun;
-use crate::grading::marks::{Item, Mark};
-use crate::grading::{Graded, Marks};
+use crate::grading::Marks;
+use crate::grading::marks::{Cell, Item, Mark, Score};
 
 const ADVICE: &str =
     "To repeat a run, use its command in your working folder, with the code that you handed in.";
 
-pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Option<&'a Graded<'a>>]) -> String {
+pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Cell<'a>]) -> String {
     let mut blocks = vec![format!("# Marks of {}", escaped(student))];
-    blocks.extend(marks.total(row).map(|total| format!("Weighted total: {total} %")));
+    if let Score::Points(total) = marks.total(row) {
+        blocks.push(format!("Weighted total: {total} %"));
+    }
     blocks.push(ADVICE.into());
-    for (unit, graded) in marks.units().iter().zip(row) {
-        let (name, possible) = (&unit.assignment.name, unit.assignment.points());
-        match graded.map(|graded| marks.mark(graded).ok_or(graded)) {
-            None => blocks.push(format!("## {name}: nothing handed in")),
-            Some(Err(graded)) => {
-                blocks.push(format!("## {name}: not graded yet"));
-                blocks.push(verbatim(&feedback::of_no_mark(graded)));
-            }
+    for cell in row {
+        let (name, possible) = (&cell.unit.assignment.name, cell.unit.assignment.points());
+        let score = marks.score(cell);
+        blocks.push(match score {
+            Score::Points(points) => format!("## {name}: {points} of {possible} points"),
+            Score::Missing => format!("## {name}: nothing handed in"),
+            Score::Excused => format!("## {name}: excused"),
+            Score::NotGraded => format!("## {name}: not graded yet"),
+        });
+        match cell.graded.map(|graded| marks.mark(graded).ok_or(graded)) {
+            None => {}
+            Some(Err(graded)) => blocks.push(verbatim(&feedback::of_no_mark(graded))),
             Some(Ok(mark)) => {
-                blocks.push(format!("## {name}: {} of {possible} points", mark.points));
+                if score != Score::Points(mark.points) {
+                    blocks.push(format!(
+                        "Your lecturer has decided this. The tests give {} points.",
+                        mark.points
+                    ));
+                }
                 blocks.extend(mark.remarks.iter().map(|remark| verbatim(remark)));
                 if mark.record.refusal.is_none() {
                     blocks.push(overview(&mark));

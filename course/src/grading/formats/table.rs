@@ -3,8 +3,16 @@
 use std::collections::BTreeMap;
 
 use crate::grading::Marks;
+use crate::grading::marks::Score;
 
-const NO_MARK: &str = "not graded";
+fn shown(score: Score) -> String {
+    match score {
+        Score::Points(points) => points.to_string(),
+        Score::Missing => String::new(),
+        Score::Excused => "excused".into(),
+        Score::NotGraded => "not graded".into(),
+    }
+}
 
 impl Marks<'_> {
     /// A header, and a row for each student, with an ID if a roster has one. The cell of a missing submission is empty.
@@ -22,12 +30,10 @@ impl Marks<'_> {
         header.push("total (%)".into());
         let mut rows = vec![header];
         for (student, row) in self.students() {
-            let points =
-                |graded| self.mark(graded).map_or(NO_MARK.into(), |mark| mark.points.to_string());
             let mut cells = vec![String::from(student)];
             cells.extend(has_ids.then(|| ids[student].into()));
-            cells.extend(row.iter().map(|graded| graded.map(points).unwrap_or_default()));
-            cells.push(self.total(&row).map_or(NO_MARK.into(), |total| total.to_string()));
+            cells.extend(row.iter().map(|cell| shown(self.score(cell))));
+            cells.push(shown(self.total(&row)));
             rows.push(cells);
         }
         rows

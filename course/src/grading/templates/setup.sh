@@ -14,5 +14,6 @@ if ! command -v rustc >/dev/null; then
   curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal --no-modify-path
 fi
 
-sh "$root/source/install.sh" "$root"
+# Submissions can read /opt/rust, and Orrery's sources contain solutions.
+CARGO_HOME=$root/cargo sh "$root/source/install.sh" "$root"
 "$root/bin/orrery" --version

@@ -94,6 +94,9 @@ pub(in crate::cli) struct Grade {
     /// Grade even if this system cannot isolate the submissions
     #[arg(long)]
     pub allow_unisolated: bool,
+    /// Refuse to grade if a submission could read the course file, even with `--allow-unisolated`
+    #[arg(long)]
+    pub protect_secret: bool,
     /// The course file
     #[arg(long, value_name = "FILE", default_value = Course::FILE)]
     pub course: PathBuf,

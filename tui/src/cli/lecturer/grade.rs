@@ -25,6 +25,9 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         all.skip(shard.number() as usize - 1).step_by(shard.count() as usize).collect();
     check_isolation(arguments.allow_unisolated)?;
     let grader = Grader::new(&cli.registry, &course, submissions, out)?;
+    if arguments.protect_secret {
+        grader.check_secrecy()?;
+    }
 
     let bar =
         bar(entries.len() as u64, "{bar:30} {pos}/{len} submissions  {eta} left", arguments.json);

@@ -87,7 +87,7 @@ fn submissions_reach_only_their_own_files() {
 
 /// Runs a command as on a kernel without Landlock: a seccomp filter answers its three system calls with `ENOSYS`.
 #[cfg(target_os = "linux")]
-const WITHOUT_LANDLOCK: &str = r"python3 -c 'import ctypes, os, struct, sys
+pub(super) const WITHOUT_LANDLOCK: &str = r"python3 -c 'import ctypes, os, struct, sys
 steps = [(0x20, 0, 0, 0), (0x35, 0, 2, 444), (0x25, 1, 0, 446), (6, 0, 0, 0x50026), (6, 0, 0, 0x7FFF0000)]
 code = ctypes.create_string_buffer(bytes().join(struct.pack(sys.argv[1], *step) for step in steps))
 prctl, word = ctypes.CDLL(None).prctl, ctypes.c_ulong
@@ -168,6 +168,14 @@ fn mistakes_of_the_lecturer_are_explained() {
         ("echo 'due = 2027-03-01' >>course.toml; orrery grade in", "an offset"),
     ] {
         assert_has(&class.exits(2, command), advice);
+    }
+    for (line, advice) in [
+        ("hidden_factor =\u{a0}1", "no-break space"),
+        ("hidden_factor = \"1\"", "without quotes"),
+        ("```", "Markdown"),
+    ] {
+        let printed = Class::new(line).exits(2, "orrery grade in");
+        assert!(printed.contains(advice) && !printed.contains(SECRET), "{printed}");
     }
     let printed = Class::new("hidden_factor = -1").exits(2, "orrery course calibrate");
     assert_has(&printed, "course.toml:3:17");

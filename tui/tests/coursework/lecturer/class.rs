@@ -83,6 +83,40 @@ impl Class {
         class
     }
 
+    /// A course without hidden seeds, in which each day after 1 March 2027 costs 10 %.
+    pub(super) fn with_due_date() -> Self {
+        let class = Self::new("hidden_factor = 0\nlate_cost = 10");
+        class.append("course.toml", "due = 2027-03-01T23:59:00+01:00");
+        class
+    }
+
+    /// Writes a correct node among the submissions.
+    pub(super) fn upload(&self, path: &str) {
+        self.write(&format!("in/mini/{path}"), node("pass"));
+    }
+
+    /// Writes a gradebook of Canvas as the roster.
+    pub(super) fn write_gradebook(&self, heading: &str, [ann, bo, cy]: [&str; 3]) {
+        let text = format!(
+            "Student,ID,SIS User ID,SIS Login ID,Section,{heading}\nPoints Possible,,,,,10.00\n\
+             \"Ash, Ann\",11,,ann,A,{ann}\n\"Birch, Bo\",12,,bo,A,{bo}\n\"Cedar, Cy\",13,,cy,A,{cy}\n"
+        );
+        self.write("roster.csv", text);
+    }
+
+    pub(super) fn canvas_marks(&self) -> Vec<String> {
+        let text = self.read("marks/canvas.csv");
+        text.lines().skip(2).map(|line| line.rsplit(',').next().unwrap().into()).collect()
+    }
+
+    /// Grades, asserts the exit code and the rows of `marks.csv` with `|` between them, and returns the output.
+    #[track_caller]
+    pub(super) fn assert_marks(&self, code: u8, rows: &str) -> String {
+        let (printed, marks) = (self.exits(code, "orrery grade in"), self.read("marks/marks.csv"));
+        assert_eq!(marks.lines().skip(1).collect::<Vec<_>>().join("|"), rows, "{printed}");
+        printed
+    }
+
     pub(super) fn submit(&self, student: &str, statement: &str) {
         self.write(&format!("in/mini/{student}/node.py"), node(statement));
         self.write(&format!("in/mini/{student}/orrery.py"), orrery_process::libraries::PYTHON);

@@ -2,6 +2,8 @@
 
 mod bad_input;
 mod class;
+mod decisions;
+mod groups;
 mod marks;
 mod platforms;
 mod services;

@@ -155,10 +155,60 @@ fn a_roster_that_cannot_be_used_is_explained() {
         ("ada\nben", "it needs a header"),
         ("PK\u{3}\u{4}", "save it as CSV"),
         ("name,id\n\nAda,07\nBen,7", "roster.csv:4: `Ben` is also in line 3"),
+        ("name,id\nAda,1.23457E+11", "roster.csv:2: a spreadsheet has rounded the ID"),
     ] {
         class.write("roster.csv", roster);
         assert_has(&class.exits(2, "orrery grade in"), advice);
     }
+}
+
+#[test]
+fn a_roster_is_read_as_people_and_spreadsheets_write_it() {
+    let class = Class::new("hidden_factor = 0");
+    for (roster, upload, marks) in [
+        ("First name,Last name\nSam,Sam Oak", "Sam Sam Oak", "Sam Sam Oak,10,100"),
+        ("Vorname;Name\nSam;Sam Oak\nTim;Ash", "Sam Sam Oak", "Sam Sam Oak,10,100|Tim Ash,,0"),
+        ("First name,Name\nSam,Sam Oak", "Sam Oak", "Sam Oak,10,100"),
+        ("name,id\nAnn,1002.0\nBo,-\nCy,-", "1002", "Ann,1002,10,100|Bo,,,0|Cy,,,0"),
+        ("name;id\nAnn;1.002E+03\nBo;1,003\nTotal;2005", "1002", "Ann,1002,10,100|Bo,1003,,0"),
+        ("Name,Distributed Systems\nlogin,name\nann,Ann", "ann", "Ann,ann,10,100"),
+        ("Name,Role\nSid,Student\nTim,Student", "sid", "Sid,10,100|Tim,,0"),
+        ("```csv\nname\nŁukasz Søby\n```", "soby_lukasz", "Łukasz Søby,10,100"),
+    ] {
+        class.shell("rm -rf in");
+        class.write("roster.csv", roster);
+        class.upload(&format!("{upload}/node.py"));
+        class.assert_marks(0, marks);
+    }
+    class.write("roster.csv", &b"name\n\xa3ukasz Soby"[..]);
+    assert_has(&class.exits(2, "orrery grade in"), "roster.csv:2: `£ukasz Soby` is in an unknown");
+    class.write("roster.csv", &b"name\nLukasz Soby\nDvo\xf8\xe1k"[..]);
+    assert_has(&class.grade(), "`Dvoøák` is wrong, save it as CSV in UTF-8");
+    assert_has(
+        &class.shell("mv roster.csv roster.xlsx; orrery grade in"),
+        "roster.xlsx is not read",
+    );
+}
+
+#[test]
+fn a_hand_in_is_found_inside_other_archives() {
+    let (class, [right, wrong, archive]) = (Class::new("hidden_factor = 0"), work());
+    let outer = pack(&[("work/mini.ZIP", &archive), ("report.md", b"text")]);
+    class.write("in/mini/ada.zip", outer.clone());
+    class.write("in/mini/ben/all.zip", outer);
+    class.write("in/mini/cleo.zip", pack(&[("Lab 1: Echo/node.py", &right)]));
+    class.assert_marks(0, "ada,10,100|ben,10,100|cleo,10,100");
+
+    let old = pack(&[("node.py", &wrong)]);
+    class.write("in/mini/dan.zip", pack(&[("new.zip", &archive), ("old.zip", &old)]));
+    class.write("in/mini/eve_5_1_node.py", wrong);
+    class.write("in/mini/eve_5_2_node-1.py", right);
+    let printed = class.exits(3, "orrery grade in");
+    assert_has(&printed, "dan.zip/new.zip/mini/node.py, dan.zip/old.zip/node.py");
+    assert_has(&printed, "eve_5_2_node-1.py, eve_5_1_node.py");
+
+    std::fs::File::create(class.path("in/mini/all.zip")).unwrap().set_len(3 << 30).unwrap();
+    assert_has(&class.exits(2, "orrery grade in"), "over 2 GiB: unpack it");
 }
 
 #[test]

@@ -3,7 +3,8 @@
 
 use serde_json::Value as Json;
 
-use super::class::{Class, SECRET, assert_has};
+use super::bad_input::WITHOUT_LANDLOCK;
+use super::class::{Class, SECRET, assert_has, node};
 
 /// Exports `mini` with a short script as the program.
 fn export(class: &Class) {
@@ -48,6 +49,37 @@ fn the_autograder_gives_the_same_results_as_grade() {
     class.exits(1, "AUTOGRADER=$PWD/autograder bash autograder/source/run_autograder");
     let results: Json = class.read("autograder/results/results.json").parse().unwrap();
     assert_has(results["output"].as_str().unwrap(), "did not finish");
+}
+
+#[test]
+fn the_autograder_keeps_its_secrets_without_landlock() {
+    let class = Class::new("hidden_factor = 1");
+    export(&class);
+    class.write("kit/submission_metadata.json", "{}");
+    class.shell(
+        "python3 -m zipfile -e export/mini/gradescope.zip kit/source
+        sh kit/source/install.sh kit; chmod -R a+rX .; mkdir -m 700 private",
+    );
+    let grade = format!("{WITHOUT_LANDLOCK} orrery grade kit --assignment mini --allow-unisolated");
+    assert_has(&class.exits(2, &format!("{grade} --protect-secret")), "could read the secret");
+
+    // This node replies only if it can open none of these files.
+    let secrets = ["source/course.toml", "submission_metadata.json", "results/results.json"];
+    let secrets = secrets.map(|path| class.path(&format!("kit/{path}")));
+    let statement = format!(
+        "for path in {secrets:?}:\n            try: return open(path).close()\n            except PermissionError: pass"
+    );
+    class.write("kit/submission/node.py", node(&statement));
+    let run = format!(
+        "AUTOGRADER=$PWD/kit TMPDIR=$PWD/private {WITHOUT_LANDLOCK} bash kit/source/run_autograder"
+    );
+    if class.shell("id -u") == "0\n" {
+        class.shell(&run);
+        let results: Json = class.read("kit/results/results.json").parse().unwrap();
+        assert_eq!(results["score"], 10, "{results}");
+    } else {
+        assert_has(&class.exits(1, &run), "could read the secret");
+    }
 }
 
 #[test]

@@ -1,0 +1,126 @@
+//! Marks that the lecturer has entered, and excused students. Both take the place of a test's result.
+
+use orrery_harness::sim::Millionths;
+use orrery_harness::text::one_line;
+
+use super::Unit;
+use super::sheet::{Row, Sheet, key};
+use super::student::{POINTS_POSSIBLE, is_canvas};
+use crate::Error;
+
+/// A cell of a gradebook that is not empty.
+#[derive(Clone, Debug)]
+pub(super) struct Decision {
+    /// `None` if the student is excused.
+    pub points: Option<Millionths>,
+    /// The cell that leaves Canvas's gradebook as it is.
+    pub for_canvas: String,
+    /// The file and the line.
+    pub place: String,
+}
+
+impl Decision {
+    /// Reads a cell. Its points are scaled if the platform has another maximum than the assignment.
+    pub(super) fn read(
+        sheet: &Sheet,
+        row: &Row,
+        column: usize,
+        unit: &Unit,
+    ) -> Result<Option<Self>, Error> {
+        let (cell, place) = (row.cell(column), sheet.place(row));
+        if is_blank(cell) {
+            return Ok(None);
+        }
+        // Canvas writes `N/A` if the assignment was not given to the student.
+        let is_unassigned = cell == "N/A" && is_canvas(sheet);
+        if is_excuse(cell) || is_unassigned {
+            let for_canvas = if is_unassigned { cell } else { "EX" }.into();
+            return Ok(Some(Self { points: None, for_canvas, place }));
+        }
+        let possible = sheet.rows.iter().take(2).find(|row| row.cell(0) == POINTS_POSSIBLE);
+        let (written, most) = match (cell.strip_suffix('%'), possible) {
+            (Some(percent), _) => (percent, "100"),
+            (None, Some(possible)) => (cell, possible.cell(column)),
+            (None, None) => (cell, sheet.cell(row, &["maximumgrade"])),
+        };
+        let number = |text: &str| {
+            text.replace(',', ".").parse::<Millionths>().ok().map(|number| u128::from(number.0))
+        };
+        let own = u128::from(unit.assignment.points()) * u128::from(Millionths::ONE.0);
+        let scaled = number(written)
+            .map(|points| (points * own).checked_div(number(most).unwrap_or(0)).unwrap_or(points));
+        let Some(points) = scaled.filter(|points| *points <= 100 * own) else {
+            let (cell, name) = (one_line(cell), &unit.assignment.name);
+            let why = format!("`{cell}` is no mark for `{name}`: write points, `EX` or nothing");
+            return Err(sheet.invalid(row, &why));
+        };
+        let points = super::marks::rounded(points as u64);
+        let for_canvas = if cell.parse() == Ok(points) { cell.into() } else { points.to_string() };
+        Ok(Some(Self { points: Some(points), for_canvas, place }))
+    }
+}
+
+pub(super) fn is_blank(cell: &str) -> bool {
+    ["", "-"].contains(&cell)
+}
+
+fn is_excuse(cell: &str) -> bool {
+    ["ex", "excused", "exempt"].contains(&&*key(cell))
+}
+
+/// The title in Canvas's `TITLE (ID)`, or in Moodle's `Assignment: TITLE (Real)`.
+fn title<'h>(roster: &Sheet, heading: &'h str) -> Option<&'h str> {
+    let (title, kind) = heading.strip_suffix(')')?.rsplit_once(" (")?;
+    let has_points = || roster.header.contains(&format!("{title} (Real)"));
+    if kind == "Real" || (kind == "Percentage" && !has_points()) {
+        let title = title.strip_prefix("Assignment: ").unwrap_or(title);
+        return (!title.ends_with(" total")).then_some(title);
+    }
+    (kind.parse::<u64>().is_ok() && is_canvas(roster)).then_some(title)
+}
+
+/// The roster's column with the marks of an assignment.
+pub(super) fn column(roster: &Sheet, unit: &Unit) -> Result<Option<usize>, Error> {
+    let names = match unit.column.as_deref() {
+        Some("") => return Ok(None),
+        Some(named) => vec![key(named)],
+        None => vec![key(&unit.assignment.name), key(&unit.assignment.title)],
+    };
+    let is_own = |at: &usize| {
+        let heading = &roster.header[*at];
+        // Gradescope's scores are those of the autograder.
+        let is_score = roster.header.contains(&format!("{heading} - Max Points"));
+        let mut titles = title(roster, heading).into_iter().chain([heading.as_str()]);
+        titles.any(|title| names.contains(&key(title))) && (unit.column.is_some() || !is_score)
+    };
+    let why = match (&Vec::from_iter((0..roster.header.len()).filter(is_own))[..], &unit.column) {
+        ([], None) => return Ok(None),
+        ([only], _) => return Ok(Some(*only)),
+        ([], Some(named)) => format!("no column `{}`", one_line(named)),
+        _ => String::from("several columns"),
+    };
+    Err(Error::Other(format!(
+        "{} has {why} for `{}`: set the assignment's `column` in the course file to the whole heading",
+        roster.path.display(),
+        unit.assignment.name
+    )))
+}
+
+/// The heading of a column with marks that belongs to none of the `units`, and so may be that of `unit`. The flag says
+/// that it excuses somebody or mentions the assignment.
+pub(super) fn unclaimed<'r>(
+    roster: &'r Sheet,
+    unit: &Unit,
+    units: &[Unit],
+) -> Option<(bool, &'r str)> {
+    let claimed: Vec<_> = units.iter().filter_map(|unit| column(roster, unit).ok()?).collect();
+    let possible = roster.rows.iter().take(2).position(|row| row.cell(0) == POINTS_POSSIBLE);
+    let rows = &roster.rows[possible.map_or(0, |at| at + 1)..];
+    let others = roster.header.iter().enumerate().filter(|(at, _)| !claimed.contains(at));
+    let marked = others.filter_map(|(at, heading)| {
+        let is_alike = key(title(roster, heading)?).contains(&key(&unit.assignment.name));
+        let has_excuse = rows.iter().any(|row| is_excuse(row.cell(at)));
+        rows.iter().any(|row| !is_blank(row.cell(at))).then_some((is_alike, has_excuse, heading))
+    });
+    marked.max().map(|(is_alike, has_excuse, heading)| (is_alike || has_excuse, heading.as_str()))
+}

@@ -1,0 +1,259 @@
+//! What the CSV files say about each student in one assignment: times, extensions and marks.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_harness::text::one_line;
+
+use super::decisions::{self, Decision, is_blank};
+use super::roster::Roster;
+use super::senders::{GROUP, GROUPS, is_worksheet};
+use super::sheet::{Row, Sheet};
+use super::student::{Student, is_personal};
+use super::time::Moment;
+use super::uploads::{Listing, name_of};
+use super::{Course, Entry, Unit};
+use crate::Error;
+
+/// The lecturer's own file. It overrides the platform's.
+pub(super) const TIMES: &str = "times.csv";
+const TIME: &[&str] = &[
+    "time",
+    "submissiontime",
+    "lastmodifiedsubmission",
+    "submittedat",
+    "submitted",
+    "timestamp",
+    "date",
+];
+const DUE: &[&str] = &["due", "duedate", "extension"];
+const MARK: &[&str] = &["mark", "grade"];
+
+/// The facts about one student.
+#[derive(Debug, Default)]
+pub(super) struct Standing {
+    pub time: Option<Moment>,
+    /// A due date after that of the assignment.
+    pub extension: Option<Moment>,
+    /// The status in Moodle's worksheet, in lower case.
+    pub status: String,
+    pub decision: Option<Decision>,
+    /// Why the lack of an upload does not mean 0 points.
+    pub pending: Option<&'static str>,
+}
+
+/// The facts about one assignment.
+#[derive(Debug, Default)]
+pub(super) struct Standings {
+    pub students: BTreeMap<String, Standing>,
+    /// The heading of the assignment's column in the roster.
+    pub heading: Option<String>,
+    pub notes: Vec<String>,
+    /// Whether the lecturer must act on a note before the marks are final.
+    pub is_in_doubt: bool,
+}
+
+/// Reads the CSV files beside the uploads. Those that override others come last.
+pub(super) fn sheets(course: &Course, listing: &Listing) -> Result<Vec<Sheet>, Error> {
+    let mut sheets = Vec::new();
+    let mut paths: Vec<_> = listing.sheets.iter().collect();
+    paths.sort_by_key(|(_, is_in_download)| !is_in_download);
+    for (path, is_in_download) in paths {
+        let sheet = Sheet::read(path, |key| is_personal(key) || TIME.contains(&key))?;
+        if course.is_roster(path) && !is_worksheet(&sheet) {
+            continue;
+        }
+        let is_useful = sheet.column(&[TIME, DUE, MARK, GROUP].concat()).is_some()
+            || (sheet.is_named(TIMES) && sheet.header.is_empty());
+        if !is_useful {
+            return Err(Error::Other(format!(
+                "{} has no column `time`, `due`, `mark` or `group`: add one, download the file in English, or move it away. A roster is named with `--roster`",
+                path.display()
+            )));
+        }
+        // A submission can imitate a download.
+        let marked = sheet.rows.iter().find(|row| !is_blank(sheet.cell(row, MARK)));
+        if let Some(row) = marked.filter(|_| *is_in_download) {
+            let why = "a file inside a download cannot set marks: if it is yours, move it beside the download";
+            return Err(sheet.invalid(row, why));
+        }
+        sheets.push(sheet);
+    }
+    sheets.sort_by_key(|sheet| (sheet.is_named(TIMES), !is_worksheet(sheet)));
+    Ok(sheets)
+}
+
+impl Standings {
+    /// Reads the facts about the assignment of these entries.
+    pub(super) fn read(
+        course: &Course,
+        entries: &[Entry<'_>],
+        sheets: &[Sheet],
+    ) -> Result<Self, Error> {
+        let mut standings = Self::default();
+        let Some(Entry { unit, roster, .. }) = entries.first() else { return Ok(standings) };
+        let owners = entries.iter().filter(|entry| !entry.is_stray);
+        let owners: BTreeMap<_, _> = owners.map(|entry| (&*entry.student, entry)).collect();
+        standings.add_gradebook(course, unit, roster)?;
+        for sheet in sheets {
+            standings.add_sheet(sheet, unit, roster, &owners)?;
+        }
+        standings.find_pending(entries, roster, &owners);
+        Ok(standings)
+    }
+
+    fn of(&mut self, student: &str) -> &mut Standing {
+        self.students.entry(student.into()).or_default()
+    }
+
+    fn add_gradebook(
+        &mut self,
+        course: &Course,
+        unit: &Unit,
+        roster: &Roster,
+    ) -> Result<(), Error> {
+        let Some(sheet) = &roster.sheet else { return Ok(()) };
+        if let Some(column) = decisions::column(sheet, unit)? {
+            self.heading = Some(sheet.header[column].clone());
+            let rows = sheet.rows.iter().filter(|row| Student::listed(sheet, row).is_some());
+            for (student, row) in roster.students.iter().zip(rows) {
+                self.of(&student.name).decision = Decision::read(sheet, row, column, unit)?;
+            }
+        } else if unit.column.is_none()
+            && let Some((is_likely, heading)) = decisions::unclaimed(sheet, unit, &course.units)
+        {
+            self.is_in_doubt = is_likely;
+            self.notes.push(format!(
+                "the roster has no column of this name, so excused students and marks by hand are not known: give the assignment a line such as `column = \"{}\"` in the course file, or `column = \"\"` if it has none",
+                one_line(heading)
+            ));
+        }
+        Ok(())
+    }
+
+    fn add_sheet(
+        &mut self,
+        sheet: &Sheet,
+        unit: &Unit,
+        roster: &Roster,
+        owners: &BTreeMap<&str, &Entry<'_>>,
+    ) -> Result<(), Error> {
+        let mut seen = BTreeSet::new();
+        for row in &sheet.rows {
+            let (sender, time) = match row.cells.split_last().filter(|_| sheet.header.is_empty()) {
+                Some((_, [])) => {
+                    return Err(sheet.invalid(row, "write a student, a comma and a time"));
+                }
+                Some((time, name)) => (Student::named(&name.join(", ")), time.as_str()),
+                None => (Student::of_row(sheet, row), sheet.cell(row, TIME)),
+            };
+            let new = Standing::read(sheet, row, time, unit)?;
+            let is_decided = new.extension.is_some() || new.decision.is_some();
+            if new.time.is_none() && !is_decided && new.status.is_empty() {
+                continue;
+            }
+            let name = if sender.name.is_empty() { sender.id() } else { &sender.name };
+            let invalid = |why| Err(sheet.invalid(row, &format!("`{name}` {why}")));
+            let mut students: Vec<&str> =
+                roster.candidates(&sender).iter().map(|student| &*student.name).collect();
+            if is_worksheet(sheet) {
+                students.retain(|name| owners.get(name).is_none_or(|entry| entry.fits(&sender)));
+                if students.len() != 1 && (students.is_empty() || !is_decided) {
+                    continue;
+                }
+            } else if students.is_empty() && !sheet.is_named(TIMES) && !is_decided {
+                continue;
+            }
+            if 1 < students.len() {
+                return invalid("fits several students: write an ID");
+            } else if students.is_empty() {
+                let members = owners.iter().filter(|(_, entry)| entry.group() == Some(name));
+                students.extend(members.map(|(student, _)| *student));
+            }
+            match (students.is_empty(), roster.sheet.is_some()) {
+                (true, true) => return invalid("is not in the roster: correct or remove the line"),
+                (true, false) => return invalid("has no submission: correct or remove the line"),
+                (false, _) => {}
+            }
+            for student in students {
+                if !seen.insert(student) {
+                    return invalid("has two rows: remove one");
+                }
+                self.of(student).update(&new);
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds the students without an upload who may have handed in, or may still do so.
+    fn find_pending(
+        &mut self,
+        entries: &[Entry<'_>],
+        roster: &Roster,
+        owners: &BTreeMap<&str, &Entry<'_>>,
+    ) {
+        let uploads = || entries.iter().flat_map(|entry| &entry.uploads);
+        let of_group = uploads()
+            .find(|upload| upload.group.is_none() && roster.has_other_name(&upload.senders[0]));
+        // An upload with an unknown ID of Canvas belongs to nobody who has another.
+        let has_ids = roster.students.iter().all(|student| !student.canvas_id.is_empty());
+        let has_stray = entries.iter().any(|entry| {
+            entry.is_stray
+                && (!has_ids || entry.senders().any(|sender| sender.canvas_id.is_empty()))
+        });
+        let (lacks_column, mut has_pending) = (self.is_in_doubt, false);
+        let class = roster.students.iter().filter(|_| roster.sheet.is_some());
+        for student in class.filter(|student| !owners.contains_key(&*student.name)) {
+            let standing = self.of(&student.name);
+            let reasons = [
+                (of_group.is_some(), "the student may be in a group that has one"),
+                (has_stray, "one that matches nobody may be theirs"),
+                (lacks_column, "the gradebook may have a mark"),
+                (standing.status.starts_with("submitted"), "Moodle lists one: download again"),
+                (
+                    standing.extension.is_some() && !standing.status.contains("overdue"),
+                    "an extension: after its end, download again or enter the mark 0",
+                ),
+            ];
+            let reason = reasons.into_iter().find_map(|(holds, why)| holds.then_some(why));
+            standing.pending = reason.filter(|_| standing.decision.is_none());
+            has_pending |= standing.pending.is_some();
+        }
+        self.is_in_doubt |= has_pending;
+        self.notes.extend(of_group.filter(|_| has_pending).map(|upload| {
+            format!(
+                "{} has a student's ID but another name, as the upload of a group has: put Canvas's export of the groups beside the download, as {GROUPS}. If `{}` is the student, write it into a column `alias` of the roster",
+                name_of(&upload.path),
+                upload.senders[0].name
+            )
+        }));
+    }
+}
+
+impl Standing {
+    fn read(sheet: &Sheet, row: &Row, time: &str, unit: &Unit) -> Result<Self, Error> {
+        let moment = |cell: &str| {
+            let moment = (!is_blank(cell)).then(|| Moment::parse(cell, unit.due));
+            moment.transpose().map_err(|why| sheet.invalid(row, &why))
+        };
+        let status = if is_worksheet(sheet) { sheet.cell(row, &["status"]) } else { "" };
+        let status = status.to_lowercase().replace('\n', " - ");
+        // Moodle writes `Extension granted until: DATE`.
+        let granted = status.split(" - ").find(|part| part.contains("extension"));
+        let granted = granted.map(|part| part.split_once("until").map_or(part, |(_, date)| date));
+        let due = granted.map_or(sheet.cell(row, DUE), |date| date.trim_matches([':', ' ', '-']));
+        let is_later = |own: &Moment| unit.due.is_none_or(|due| 0 < own.days_after(due));
+        // Moodle's column of due dates also has the usual one.
+        let is_extension = granted.is_some() || unit.due.is_some();
+        let extension = moment(due)?.filter(|own| is_extension && is_later(own));
+        let decision = sheet.column(MARK).map(|column| Decision::read(sheet, row, column, unit));
+        let decision = decision.transpose()?.flatten();
+        Ok(Self { time: moment(time)?, extension, status, decision, pending: None })
+    }
+
+    fn update(&mut self, new: &Self) {
+        self.time = new.time.or(self.time);
+        self.extension = new.extension.or(self.extension);
+        self.decision = new.decision.clone().or(self.decision.take());
+        self.status += &new.status;
+    }
+}

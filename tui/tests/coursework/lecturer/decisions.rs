@@ -1,0 +1,86 @@
+//! Excused students, marks entered by hand, and extensions.
+
+use super::class::{Class, assert_has};
+
+#[test]
+fn the_gradebook_keeps_its_marks_and_its_excused_students() {
+    let class = Class::with_due_date();
+    class.upload("ashann_11_900_node.py");
+    class.write_gradebook("Mini (77)", ["7.50", "EX", "N/A"]);
+    assert_has(&class.grade(), "the mark 7.5 from roster.csv:3 stays, although the tests give 10");
+    assert_eq!(class.canvas_marks(), ["7.50", "EX", "N/A"]);
+    assert_has(&class.read("marks/marks.csv"), "bo,excused,excused");
+    assert_has(&class.shell("cat marks/students/ash*/marks.md"), "mini: 7.5 of 10 points");
+
+    class.shell("sed -i.old s/10.00/30/ roster.csv; orrery grade in");
+    assert_eq!(class.canvas_marks()[0], "2.5");
+    class.write_gradebook("Mini (77)", ["", "B+", ""]);
+    assert_has(&class.exits(2, "orrery grade in"), "roster.csv:4: `B+` is no mark");
+
+    class.write_gradebook("Lab 1 (77)", ["", "ex", "4"]);
+    assert_has(&class.exits(3, "orrery grade in"), "`column = \"Lab 1 (77)\"`");
+    class.append("course.toml", "column = \"Lab 1\"");
+    class.grade();
+    assert_eq!(class.canvas_marks(), ["10", "EX", "4"]);
+    assert_has(&class.read("marks/canvas.csv"), "Section,Lab 1 (77)\r");
+}
+
+#[test]
+fn marks_count_in_an_export_of_moodle_and_not_in_one_of_gradescope() {
+    let class = Class::with_due_date();
+    class.upload("ann/node.py");
+    class
+        .write("roster.csv", "Name;Assignment: Mini (Real);Course total (Real)\nann;-;1\nbo;6,5;2");
+    class.assert_marks(0, "ann,10,100|bo,6.5,65");
+    class.write("roster.csv", "Name,Mini,Mini - Max Points\nann,3,10\n");
+    class.assert_marks(0, "ann,10,100");
+}
+
+#[test]
+fn the_worksheet_of_moodle_has_extensions_drafts_and_marks() {
+    let class = Class::with_due_date();
+    for sender in ["ann_1", "bo_2", "cy_3"] {
+        class.upload(&format!("{sender}_assignsubmission_file/node.py"));
+    }
+    let extension = "Extension granted until: Thursday, 4 March 2027, 11:59 PM";
+    let worksheet = format!(
+        "Identifier;Full name;Status;Grade;Maximum Grade;Due date;Last modified (submission)
+        Participant 1;ann;Submitted for grading - {extension};;100;;2027-03-04 20:00
+        Participant 2;bo;Submitted for grading;;100;2027-03-03 23:59;2027-03-04 20:00
+        Participant 3;cy;Draft (not submitted);;100;2027-03-01 23:59;2027-03-04 20:00
+        Participant 4;di;No submission - Graded;55.00;100;;-
+        Participant 5;ed;No submission - {extension};;100;;-
+        Participant 6;fay;No submission - Assignment is overdue by: 1 day - {extension};;100;;-"
+    );
+    class.write("roster.csv", worksheet.clone());
+    let marks = "ann,1,10,100|bo,2,9,90|cy,3,7,70|di,4,5.5,55|ed,5,not graded,not graded|fay,6,,0";
+    assert_has(&class.assert_marks(3, marks), "cy: Moodle lists it as a draft");
+
+    // With other numbers, it is the worksheet of another assignment.
+    class.write("roster.csv", worksheet.replace("Participant ", "Participant 1"));
+    class.assert_marks(0, "ann,11,10,100|bo,12,10,100|cy,13,10,100|di,14,,0|ed,15,,0|fay,16,,0");
+}
+
+#[test]
+fn an_excused_assignment_costs_neither_weight_nor_late_days() {
+    let class = Class::new("hidden_factor = 0\nlate_cost = 10\nlate_days = 1");
+    let first = "[[assignments]]\nname = \"echo\"\ndue = 2027-02-01T12:00:00Z";
+    class.append("course.toml", &format!("due = 2027-03-01T12:00:00Z\n{first}"));
+    class.upload("ann/node.py");
+    class.write("in/echo/ann.zip", "");
+    class.write("in/echo/times.csv", "student,time,mark\nann,2027-02-09 08:00,EX");
+    class.write("in/mini/times.csv", "student,time,due\nann,2027-03-09 08:00,2027-03-07 12:00");
+    class.assert_marks(0, "ann,9,excused,90");
+}
+
+#[test]
+fn a_file_inside_a_download_gives_times_but_no_marks() {
+    let class = Class::with_due_date();
+    class.upload("all/ann_11_900_node.py");
+    class.write("in/mini/all/times.csv", "ann,2027-03-03 08:00");
+    class.assert_marks(0, "ann,8,80");
+    class.write("in/mini/times.csv", "ann,2027-03-04 08:00");
+    class.assert_marks(0, "ann,7,70");
+    class.write("in/mini/all/times.csv", "student,mark\nann,10");
+    assert_has(&class.exits(2, "orrery grade in"), "cannot set marks");
+}
