@@ -180,6 +180,12 @@ impl Runner {
         self.world.dictate(turns);
     }
 
+    /// Says why the events are only a part of the run, which then cannot pass.
+    #[doc(hidden)]
+    pub fn doubt(&mut self, reason: String) {
+        self.doubts.push(reason);
+    }
+
     /// Adds the interventions that the plan does not have yet: those after the first ones of `interventions`, which it
     /// has already. They must happen after the last event or later.
     ///
@@ -263,7 +269,7 @@ impl Runner {
         match panics::catch(step) {
             Ok(Ok(true)) => self.judge(),
             Ok(Ok(false)) => {
-                self.doubts.extend(self.world.divergence().map(String::from));
+                self.doubts.splice(..0, self.world.divergence().map(String::from));
                 self.has_ended = true;
                 return false;
             }
