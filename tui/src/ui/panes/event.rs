@@ -138,10 +138,24 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
         }
         RowKind::Fault { .. } => {
             let words = words::fault_words(row, nodes, theme).unwrap_or_default();
+            if process_change(model, row).is_some() {
+                return words;
+            }
             let who = if model.is_by_hand(row.number) { "by hand" } else { "the scenario" };
             format!("{who}: {words}")
         }
         RowKind::Panic => format!("the code of {node} panicked; the run ends here"),
+    }
+}
+
+/// The cause of a crash or a restart in a recording that no token repeats, such as that of a real cluster.
+fn process_change(model: &Model, row: &Row) -> Option<&'static str> {
+    let session = model.session();
+    match row.kind {
+        _ if session.case().is_some() || !session.header().token.is_empty() => None,
+        RowKind::Fault { word: "crash", .. } => Some("its process ended"),
+        RowKind::Fault { word: "restart", .. } => Some("its process was started again"),
+        _ => None,
     }
 }
 
@@ -158,7 +172,9 @@ fn origin(model: &Model, row: &Row) -> Line {
         (None, RowKind::Fault { .. }) if model.is_by_hand(row.number) => {
             String::from("an intervention in this run")
         }
-        (None, RowKind::Fault { .. }) => String::from("the scenario's plan says so"),
+        (None, RowKind::Fault { .. }) => {
+            String::from(process_change(model, row).unwrap_or("the scenario's plan says so"))
+        }
         (None, RowKind::Ask { .. }) => String::from("the client wants it"),
         (None, RowKind::GiveUp { .. }) => String::from("no answer came in time"),
         (None, RowKind::Timer) => String::from("its time has come"),
