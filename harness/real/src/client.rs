@@ -1,15 +1,18 @@
 //! A client that retries and follows redirections, as the simulator's clients do.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::net::{SocketAddr, TcpStream};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use orrery_sim::{ClientId, Ending, NodeId, OperationId};
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use crate::Error;
+use crate::members::Members;
 use crate::wire::{self, CLIENT_FRAME, NODE_FRAME, Request, Response};
+use crate::{Error, identity};
 
 /// The pause before a node is asked that nobody has named.
 const RETRY: Duration = Duration::from_millis(10);
@@ -24,13 +27,26 @@ pub struct Client {
     last: Option<OperationId>,
     timeout: Duration,
     patience: Duration,
+    folder: Option<PathBuf>,
+    /// What the folder and the nodes that have answered know about the cluster.
+    members: Members,
+    /// The addresses at which another cluster answered the last connection.
+    foreign: BTreeSet<SocketAddr>,
 }
 
 impl Client {
-    /// A client of the nodes at these addresses, `n1` first. It connects when it needs to.
+    /// A client of the nodes at these addresses, `n1` first. It connects when it needs to, and keeps to the cluster that
+    /// answers first.
     pub fn new(peers: &[SocketAddr]) -> Self {
         let (timeout, patience) = (Duration::from_millis(500), Duration::from_secs(5));
-        Self { peers: peers.into(), node: (0, None), last: None, timeout, patience }
+        let (node, last, folder, members, foreign) = Default::default();
+        Self { peers: peers.into(), node, last, timeout, patience, folder, members, foreign }
+    }
+
+    /// Asks only nodes of the cluster that keeps its files below `folder`, whoever else has their addresses.
+    #[must_use]
+    pub fn of_folder(self, folder: impl Into<PathBuf>) -> Self {
+        Self { folder: Some(folder.into()), members: Members::default(), node: (0, None), ..self }
     }
 
     /// Asks the next node after `timeout`, and gives an operation up after `patience`. The defaults are 500 ms and 5 s.
@@ -41,10 +57,21 @@ impl Client {
 
     /// What the node at `address` says about itself, for people: its process and its role, or why it says nothing.
     pub fn status(address: SocketAddr) -> String {
-        match Self::new(&[address]).exchange(&Request::Status) {
-            Ok(Response::Status(status)) => status,
-            Ok(_) => String::from("down"),
-            Err(refusal) => refusal.0,
+        Self::new(&[address]).status_of(NodeId(1)).unwrap_or_else(|error| error.0)
+    }
+
+    /// The process and the role of `node`, for people.
+    ///
+    /// # Errors
+    /// If it is down, or refuses the client.
+    pub fn status_of(&mut self, node: NodeId) -> Result<String, Error> {
+        let unknown = || Error(format!("the client has no address of {node}"));
+        let address = *self.peers.get(node.index()).ok_or_else(unknown)?;
+        self.node = (node.index(), None);
+        match self.exchange(&Request::Status)? {
+            Response::Status(status) => Ok(status),
+            _ if self.foreign.contains(&address) => Err(self.other_cluster(address)),
+            _ => Err(Error(String::from("down"))),
         }
     }
 
@@ -93,19 +120,55 @@ impl Client {
         while self.last.is_none() && !self.peers.is_empty() && started.elapsed() < self.patience {
             match self.exchange(&Request::NewId)? {
                 Response::Id(client) => self.last = Some(OperationId { client, number: 0 }),
+                _ if self.foreign.len() == self.peers.len() => break,
                 _ => self.move_on(None),
             }
         }
-        let silence = || Error(format!("no node answers at {:?}: start the cluster", self.peers));
-        self.last.map(|last| last.client).ok_or_else(silence)
+        self.last.map(|last| last.client).ok_or_else(|| match self.foreign.first() {
+            Some(address) => self.other_cluster(*address),
+            None => Error(format!("no node answers at {:?}: start the cluster", self.peers)),
+        })
+    }
+
+    fn other_cluster(&self, address: SocketAddr) -> Error {
+        Error(match self.folder.as_ref().map(|folder| folder.display()) {
+            Some(folder) if self.members.ids.is_empty() => format!(
+                "{address} may belong to another cluster, because no node has run in {folder}: copy `members` there from the folder of a node's machine"
+            ),
+            Some(folder) => format!(
+                "{address} belongs to another cluster than {folder}: name that cluster's folder, or stop it and start this one"
+            ),
+            None => {
+                format!("{address} belongs to another cluster than the one that answered first")
+            }
+        })
+    }
+
+    /// Connects to a node of this cluster. A node of another one counts as down.
+    fn connect(&mut self, address: SocketAddr) -> io::Result<TcpStream> {
+        self.foreign.remove(&address);
+        // The node says by itself that the timeout has passed.
+        let (socket, members) = wire::connect(address, None, self.timeout.saturating_mul(2))?;
+        let is_member = match &self.folder {
+            _ if self.members.is_same_cluster(&members) => true,
+            Some(folder) => {
+                self.members.join(&identity::known(folder, None));
+                self.members.is_same_cluster(&members)
+            }
+            None => self.members.conflict(&members).is_none(),
+        };
+        if !is_member {
+            self.foreign.insert(address);
+            return Err(io::ErrorKind::ConnectionRefused.into());
+        }
+        self.members.join(&members);
+        Ok(socket)
     }
 
     /// Asks the current node. A request that was not sent ends as `Elsewhere`, and one without an answer as `HandedOver`.
     fn exchange(&mut self, request: &Request) -> Result<Response, Error> {
         let address = self.peers[self.node.0];
-        // The node says by itself that the timeout has passed.
-        let connect = || wire::connect(address, None, self.timeout.saturating_mul(2));
-        let socket = match self.node.1.take().map_or_else(connect, Ok) {
+        let socket = match self.node.1.take().map_or_else(|| self.connect(address), Ok) {
             Ok(socket) => &*self.node.1.insert(socket),
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
                 return Err(Error(format!("{address}: {error}")));

@@ -1,24 +1,22 @@
 //! The folder of one node. Only one process uses it at a time.
-//!
-//! It has a log of calls for each start. A call is logged before its handler runs, so a killed process has logged the cause
-//! of all that it did. A log has neither payloads of messages nor random draws, because the handlers make them again.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use orrery_sim::real::{Input, Readings};
 use orrery_sim::{ClientId, NodeId};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::Error;
 
 /// The highest id of a client. A merge keeps a place for each id.
 pub(crate) const CLIENTS: u32 = 1_000_000;
 
-/// A line of a log, in JSON. The last part is the payload of an operation, and otherwise null.
-pub(crate) type Entry = (Readings, Input, serde_json::Value);
-
 pub(crate) struct Folder {
+    pub cluster: PathBuf,
+    pub node: NodeId,
     pub path: PathBuf,
     /// The system releases the lock when the process ends, however it ends.
     _lock: File,
@@ -38,34 +36,65 @@ impl Folder {
                 Error(format!("{} is in use: stop the process that runs {node}", path.display()))
             }
         })?;
-        sync_entry(&path).map_err(Error::of_file(cluster))?;
-        Ok(Self { path, _lock: lock })
+        Ok(Self { cluster: cluster.into(), node, path, _lock: lock })
+    }
+
+    /// Makes every name on the folder's path durable. Any of them may be new, also from a process that was killed.
+    pub(crate) fn sync_path(&self) -> Result<(), Error> {
+        use io::ErrorKind::{InvalidInput, PermissionDenied, ReadOnlyFilesystem, Unsupported};
+        let path = std::path::absolute(&self.path).map_err(Error::of_file(&self.path))?;
+        // No name was made in a folder that answers so.
+        let harmless = [InvalidInput, PermissionDenied, ReadOnlyFilesystem, Unsupported];
+        path.ancestors().filter(|name| name.parent().is_some()).try_for_each(
+            |name| match sync_entry(name) {
+                Err(error) if harmless.contains(&error.kind()) => Ok(()),
+                result => result.map_err(Error::of_file(name)),
+            },
+        )
+    }
+
+    /// Removes a folder that has only its lock, so that the right one can be moved to its place.
+    pub(crate) fn remove_if_empty(&self) {
+        if names(&self.path).eq(["lock"]) {
+            let _ =
+                fs::remove_file(self.path.join("lock")).and_then(|()| fs::remove_dir(&self.path));
+        }
     }
 
     /// An id that no node of the cluster has given out or will. Of three nodes, `n2` gives out `c2`, `c5` and so on.
-    pub(crate) fn next_client(&self, node: NodeId, nodes: u32) -> Result<ClientId, Error> {
+    pub(crate) fn next_client(&self, nodes: u32) -> Result<ClientId, Error> {
         let path = self.path.join("last-client");
         let next = match fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => node.0,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => self.node.0,
             last => nodes.saturating_add(last.map_err(Error::of_file(&path))?),
         };
         replace(&path, next.to_string().as_bytes()).map_err(Error::of_file(&path))?;
         Ok(ClientId(next))
     }
+}
 
-    pub(crate) fn log(&self, life: u32) -> PathBuf {
-        self.path.join(format!("calls-{life}.jsonl"))
-    }
+pub(crate) fn names(folder: &Path) -> impl Iterator<Item = String> {
+    fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .filter_map(|file| file.ok()?.file_name().into_string().ok())
+}
 
-    /// The number of starts so far. Old logs may have been deleted.
-    pub(crate) fn lives(&self) -> Result<u32, Error> {
-        let files = fs::read_dir(&self.path).map_err(Error::of_file(&self.path))?;
-        let counts = files.filter_map(|file| {
-            let name = file.ok()?.file_name().into_string().ok()?;
-            name.strip_prefix("calls-")?.strip_suffix(".jsonl")?.parse::<u32>().ok()?.checked_add(1)
-        });
-        Ok(counts.max().unwrap_or(0))
-    }
+/// The nodes after which something in `folder` is named.
+pub(crate) fn nodes(folder: &Path) -> BTreeSet<NodeId> {
+    names(folder).filter_map(|name| name.strip_prefix('n')?.parse().ok().map(NodeId)).collect()
+}
+
+/// A CRC-32 in hexadecimal, a space, and the value in JSON.
+pub(crate) fn write_line(value: &impl Serialize) -> String {
+    let json = serde_json::to_string(value).expect("it has a form in JSON");
+    format!("{:08x} {json}\n", crc32fast::hash(json.as_bytes()))
+}
+
+pub(crate) fn read_line<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+    let (sum, json) = str::from_utf8(bytes).ok()?.strip_suffix('\n')?.split_once(' ')?;
+    let is_whole = sum == format!("{:08x}", crc32fast::hash(json.as_bytes()));
+    serde_json::from_str(json).ok().filter(|_| is_whole)
 }
 
 /// Replaces a file durably. After a crash, it has the old content or the new one. The returned file continues at its end.
@@ -80,7 +109,7 @@ pub(crate) fn replace(path: &Path, content: &[u8]) -> io::Result<File> {
 }
 
 /// Makes the name of a file durable. Windows cannot open a folder for that.
-fn sync_entry(path: &Path) -> io::Result<()> {
+pub(crate) fn sync_entry(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     if cfg!(unix) { File::open(folder.unwrap_or(Path::new(".")))?.sync_all() } else { Ok(()) }
 }

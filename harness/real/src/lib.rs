@@ -16,11 +16,16 @@
     reason = "this crate gives nodes real clocks, and waits on threads"
 )]
 
+mod calls;
 mod client;
 mod folder;
+mod identity;
 mod journal;
+mod members;
+mod membership;
 mod merge;
 mod network;
+mod recovery;
 mod server;
 mod service;
 mod wire;
@@ -46,7 +51,8 @@ pub use {network::listen, service::Service};
 /// There is no authentication. Use loopback addresses, unless you trust the whole network.
 ///
 /// # Errors
-/// If the folder is in use, the port is taken, the journal is damaged, the disk fails, or the node stops or panics.
+/// If the folder is in use, the port is taken, the journal is missing, outdated or damaged, the disk fails, or the node
+/// stops or panics.
 pub fn serve<N>(
     id: NodeId,
     config: <N::Protocol as Protocol>::Config,
@@ -69,7 +75,9 @@ where
         topology: Topology::default(),
         bugs: Bugs::default(),
         seed: orrery_sim::real::fingerprint(&peers),
-        identity: 0,
+        settings: 0,
+        log_limit: calls::LIMIT,
+        case: None,
         definition: None,
     };
     service.serve(id, peers, folder.as_ref(), false)

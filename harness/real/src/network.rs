@@ -1,7 +1,7 @@
 //! The threads of a node's sockets. Each pair of nodes has one connection, which the node with the higher id makes.
 //!
-//! A frame between nodes has the message's origin as a line of JSON, and then the message. An empty frame shows that the
-//! sender is alive.
+//! After the greeting, both nodes have the other's [`Members`], and say whether they find a [`Mismatch`]. Each later frame has a
+//! [`Header`] as a line of JSON, and then a message. An empty frame shows that the sender is alive.
 
 use std::collections::BTreeSet;
 use std::io::{self, BufReader, ErrorKind, Write};
@@ -17,6 +17,9 @@ use orrery_sim::real::Origin;
 use orrery_sim::{Ending, NodeId};
 
 use crate::Error;
+use crate::identity::Mismatch;
+use crate::members::Members;
+use crate::membership::Membership;
 use crate::server::Event;
 use crate::wire::{self, CLIENT_FRAME, NODE_FRAME, Request, Response, SILENCE, VERSION, malformed};
 
@@ -31,6 +34,9 @@ const KEEP_ALIVE: Duration = Duration::from_secs(1);
 const PAUSE: Duration = Duration::from_millis(20);
 /// A warning is not repeated until so many others have been given.
 const WARNINGS: usize = 100;
+
+/// The origin of a message, and what its sender knows if that has changed.
+pub(crate) type Header = (Origin, Option<Members>);
 
 /// Opens the port of a node.
 ///
@@ -87,7 +93,9 @@ impl Link {
 /// What the threads share.
 pub(crate) struct Network {
     pub node: NodeId,
-    pub cluster: u64,
+    /// A digest of the protocol, its settings and the addresses.
+    pub settings: u64,
+    pub membership: Membership,
     pub codec: Codec,
     pub inbox: SyncSender<Event>,
     /// A lock for each node, so that its next connection begins after the last one has ended.
@@ -118,8 +126,12 @@ impl Network {
     /// Keeps a connection to `peer` for as long as the node runs.
     pub(crate) fn dial(&self, peer: NodeId, address: SocketAddr) {
         while !self.has_ended.load(Relaxed) {
-            let socket = wire::connect(address, Some((self.node, self.cluster)), SILENCE);
-            self.warn(peer, socket.and_then(|socket| self.converse(peer, &socket)));
+            let socket = wire::connect(address, Some((self.node, self.settings)), SILENCE);
+            let result = socket.and_then(|(socket, members)| {
+                wire::send(&socket, &self.membership.members())?;
+                self.converse(peer, &socket, &members)
+            });
+            self.warn(peer, result);
             thread::sleep(PAUSE);
         }
     }
@@ -154,12 +166,12 @@ impl Network {
             _ if version != VERSION => format!(
                 "{me} runs Orrery {VERSION}, and the other side {version:.40}: use one version on both"
             ),
-            Some((_, cluster)) if cluster != self.cluster => format!(
+            Some((_, settings)) if settings != self.settings => format!(
                 "{me} belongs to another cluster: all nodes need the same protocol, settings and addresses"
             ),
             Some((node, _)) if me < node && node.index() < self.peers.len() => {
-                wire::send(socket, &Response::Welcome)?;
-                return self.converse(node, socket);
+                wire::send(socket, &Response::Welcome(self.membership.members()))?;
+                return self.converse(node, socket, &wire::receive(socket, CLIENT_FRAME)?);
             }
             Some((node, _)) => format!("{me} expects no connection from {node}"),
             None if open < CLIENTS => return self.answer(socket),
@@ -170,7 +182,7 @@ impl Network {
 
     /// Lets the node answer the requests of a client.
     fn answer(&self, socket: &TcpStream) -> io::Result<()> {
-        wire::send(socket, &Response::Welcome)?;
+        wire::send(socket, &Response::Welcome(self.membership.members()))?;
         socket.set_read_timeout(Some(PATIENCE))?;
         loop {
             let request = wire::receive(socket, CLIENT_FRAME)?;
@@ -187,7 +199,10 @@ impl Network {
     }
 
     /// Passes the messages of a greeted peer to the node, until the connection breaks.
-    fn converse(&self, peer: NodeId, socket: &TcpStream) -> io::Result<()> {
+    fn converse(&self, peer: NodeId, socket: &TcpStream, members: &Members) -> io::Result<()> {
+        let mine = self.membership.mismatch(members);
+        wire::send(socket, &mine)?;
+        self.admit(peer, members, [mine, wire::receive(socket, CLIENT_FRAME)?])?;
         let _only = self.peers[peer.index()].lock();
         self.tell(Event::Connection(peer, Some(Link::new(socket)?)))?;
         let mut reader = BufReader::new(socket);
@@ -195,16 +210,51 @@ impl Network {
         let result =
             frames.filter(|frame| !frame.as_ref().is_ok_and(Vec::is_empty)).try_for_each(|frame| {
                 let unread = |error| malformed(format!("a message is malformed: {error}"));
-                self.tell(self.decode(peer, &frame?).map_err(unread)?)
+                let (message, members) = self.decode(peer, &frame?).map_err(unread)?;
+                if let Some(members) = members {
+                    self.admit(peer, &members, [self.membership.mismatch(&members), None])?;
+                }
+                self.tell(message)
             });
         let _ = socket.shutdown(Shutdown::Both);
         self.tell(Event::Connection(peer, None)).and(result)
     }
 
-    fn decode(&self, node: NodeId, frame: &[u8]) -> Result<Event, Box<dyn std::error::Error>> {
-        let (origin, text) = str::from_utf8(frame)?.split_once('\n').ok_or("it has no header")?;
-        let origin = Origin { node, ..serde_json::from_str(origin)? };
-        Ok(Event::Message(origin, (self.codec.decode_message)(text)?))
+    /// Learns what `peer` knows, unless this node or that peer has found a mismatch.
+    fn admit(
+        &self,
+        peer: NodeId,
+        members: &Members,
+        found: [Option<Mismatch>; 2],
+    ) -> io::Result<()> {
+        let result = match found {
+            [None, None] => self.membership.learn(members),
+            [None, Some(_)] => Ok(()),
+            [Some(mine), theirs] => {
+                self.membership.refuse_if_unfit(mine, (peer, theirs.is_none()), members)
+            }
+        };
+        if let Err(error) = result {
+            return self.tell(Event::Failed(error)).and(Err(ErrorKind::BrokenPipe.into()));
+        }
+        Err(malformed(match found {
+            [None, None] => return Ok(()),
+            [Some(Mismatch::Cluster(node)), _] | [_, Some(Mismatch::Cluster(node))] => format!(
+                "{peer} belongs to another cluster, which has another {node}. Stop one cluster, or give a new one other `--peers`"
+            ),
+            [None, _] => format!("the folder of {peer} is an older copy"),
+            _ => format!("{peer} belongs to a copy of this cluster that has run separately"),
+        }))
+    }
+
+    fn decode(
+        &self,
+        node: NodeId,
+        frame: &[u8],
+    ) -> Result<(Event, Option<Members>), Box<dyn std::error::Error>> {
+        let (header, text) = str::from_utf8(frame)?.split_once('\n').ok_or("it has no header")?;
+        let (origin, members): Header = serde_json::from_str(header)?;
+        Ok((Event::Message(Origin { node, ..origin }, (self.codec.decode_message)(text)?), members))
     }
 }
 

@@ -1,7 +1,6 @@
 //! The thread that calls a node's handlers, and carries out their effects.
 
 use std::collections::BTreeMap;
-use std::fs::File;
 use std::io::{self, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
@@ -17,12 +16,16 @@ use orrery_sim::erased::{AnyData, AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::journal::Change;
 use orrery_sim::real::{Call, Driver, Input, Origin, Readings, fingerprint};
 use orrery_sim::{LocalTime, Node, NodeId, OperationId, Position, WallTime};
+use serde_json::Value as Json;
 use serde_json::value::RawValue;
-use serde_json::{Value as Json, json};
 
-use crate::folder::{CLIENTS, Entry, Folder, replace};
+use crate::calls::{self, CallLog};
+use crate::folder::{CLIENTS, Folder};
 use crate::journal::{Journal, Record};
-use crate::network::{Link, Network, listen};
+use crate::members::{Life, Members};
+use crate::membership::Membership;
+use crate::network::{Header, Link, Network, listen};
+use crate::recovery::recover;
 use crate::wire::{Request, Response, SILENCE};
 use crate::{Error, Service};
 
@@ -30,6 +33,8 @@ use crate::{Error, Service};
 const INBOX: usize = 16;
 /// A node takes no event while more effects and syncs than this wait for its disk.
 const BACKLOG: usize = 1_000;
+/// How far the clocks of two machines may differ, in nanoseconds. Only folders without an identity depend on it.
+const SKEW: i64 = 60_000_000_000;
 
 /// What other threads tell the node.
 pub(crate) enum Event {
@@ -40,11 +45,20 @@ pub(crate) enum Event {
     Forget(OperationId),
     Wake,
     End,
+    Failed(Error),
 }
 
-/// When a sync began, and its changes.
-type Sync = (Instant, Vec<Change<Record>>);
+/// When a sync began, the number of calls until then, and its changes.
+type Sync = (Instant, usize, Vec<Change<Record>>);
 type Synced = Result<Instant, Error>;
+
+/// What a node starts with.
+struct Start {
+    life: Life,
+    now: Readings,
+    records: Vec<AnyData>,
+    log: CallLog,
+}
 
 impl Service {
     /// Runs one node. If it `is_attached`, it ends with standard input.
@@ -62,17 +76,19 @@ impl Service {
             return Err(Error(format!("{node} is not among n1 to n{}", self.nodes())));
         };
         let (folder, listener) = (Folder::lock(folder, node)?, listen(address)?);
+        let (start, journal, membership) = self.open(&folder, peers)?;
         let ((inbox, events), (disk, syncs)) = (mpsc::sync_channel(INBOX), mpsc::channel());
         let network = Arc::new(Network {
             node,
-            cluster: fingerprint(&(self.identity, peers)),
+            settings: fingerprint(&(self.settings, peers)),
+            membership,
             codec: self.codec,
             inbox,
             peers: peers.iter().map(|_| Mutex::default()).collect(),
             warned: Mutex::default(),
             has_ended: false.into(),
         });
-        let (server, journal) = Server::start(self, &folder, &network, disk)?;
+        let server = Server::start(self, &folder, &network, disk, start)?;
         for (peer, &address) in NodeId::all(node.0 - 1).zip(peers) {
             let network = Arc::clone(&network);
             thread::spawn(move || network.dial(peer, address));
@@ -96,10 +112,44 @@ impl Service {
             scope.spawn(move || write(journal, &syncs, &done, network));
             std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| server.run(&events, &synced)))
         });
+        network.membership.close();
         network.has_ended.store(true, Ordering::Relaxed);
         // The listener's thread sees the end when it accepts.
         let _ = TcpStream::connect_timeout(&address, SILENCE);
         result.unwrap_or_else(|_| Err(Error(format!("{node} panicked"))))
+    }
+
+    /// Checks the node's files, and records its start in them.
+    fn open(
+        &self,
+        folder: &Folder,
+        peers: &[SocketAddr],
+    ) -> Result<(Start, Journal, Membership), Error> {
+        let is_local = |peer: &SocketAddr| peer.ip() == peers[0].ip() || peer.ip().is_loopback();
+        let (nodes, skew) = (self.nodes(), if peers.iter().all(is_local) { 0 } else { SKEW });
+        let (mut identity, journal, records) =
+            recover(folder, self, (readings().wall.as_nanos(), skew))?;
+        let records = records.iter().map(|record| (self.codec.decode_record)(record.get()));
+        let records = records.collect::<Result<_, _>>().map_err(|error| {
+            Error(format!("{} was written by another protocol: {error}", journal.path.display()))
+        })?;
+        let last = identity.lives.last().map(|life| life.number);
+        let number = last.max(calls::numbers(&folder.path).pop_last()).map_or(0, |last| last + 1);
+        // Nothing after a gap can be repeated.
+        let limit = if identity.is_log_full { 0 } else { self.log_limit };
+        let (now, mut log) = (readings(), CallLog::new(&folder.path, number, limit));
+        log.append(&(
+            now,
+            Input::Start { seed: self.seed, journal: journal.position },
+            Json::Null,
+        ))?;
+        if log.is_full() {
+            identity.is_log_full = true;
+            warn_of_full_log(folder.node);
+        }
+        let life = Life::new(number, now.wall.as_nanos(), journal.position);
+        let membership = Membership::begin(folder, (nodes, skew), identity, life)?;
+        Ok((Start { life, now, records, log }, journal, membership))
     }
 
     fn host(&self) -> Option<&dyn Host> {
@@ -111,10 +161,12 @@ impl Service {
 fn write(mut journal: Journal, syncs: &Receiver<Sync>, done: &Sender<Synced>, network: &Network) {
     let mut result = Ok(());
     while let Ok(first) = syncs.recv() {
-        let (starts, changes): (Vec<_>, Vec<_>) =
-            [first].into_iter().chain(syncs.try_iter()).unzip();
-        let commit = |()| journal.commit(&changes.concat()).map_err(Error::of_file(&journal.path));
-        result = result.and_then(commit);
+        let (starts, calls, changes): (Vec<_>, Vec<_>, Vec<_>) =
+            [first].into_iter().chain(syncs.try_iter()).collect();
+        result = result.and_then(|()| {
+            journal.commit(&changes.concat()).map_err(Error::of_file(&journal.path))?;
+            network.membership.record_sync(journal.position, calls[calls.len() - 1])
+        });
         for start in starts {
             let _ = done.send(result.clone().map(|()| start));
         }
@@ -132,8 +184,11 @@ fn readings() -> Readings {
     Readings { local: LocalTime::from_nanos(local), wall: WallTime::from_nanos(wall) }
 }
 
-fn line(entry: &Entry) -> Vec<u8> {
-    (serde_json::to_string(entry).expect("its keys are text") + "\n").into_bytes()
+fn warn_of_full_log(node: NodeId) {
+    let _ = writeln!(
+        io::stderr(),
+        "{node}: the call logs are full. The node goes on, but `merge` cannot check its further calls"
+    );
 }
 
 struct Server<'s> {
@@ -142,10 +197,11 @@ struct Server<'s> {
     network: &'s Network,
     driver: Driver<AnyNode>,
     disk: Sender<Sync>,
-    log: File,
+    log: CallLog,
     /// The last line of the log, and the last message.
     last: Origin,
-    links: BTreeMap<NodeId, Link>,
+    /// Each with what its peer was last told.
+    links: BTreeMap<NodeId, (Link, Members)>,
     to_self: Vec<Event>,
     clients: BTreeMap<OperationId, Sender<Response>>,
 }
@@ -156,25 +212,14 @@ impl<'s> Server<'s> {
         folder: &'s Folder,
         network: &'s Network,
         disk: Sender<Sync>,
-    ) -> Result<(Self, Journal), Error> {
-        let (node, life, path) = (network.node, folder.lives()?, folder.path.join("journal"));
-        let (journal, records, torn) = Journal::open(&path).map_err(Error::of_file(&path))?;
-        if 0 < torn {
-            let _ = writeln!(io::stderr(), "{node}: cut {torn} unsynced bytes off the journal");
-        }
-        let records = records.iter().map(|record| (service.codec.decode_record)(record.get()));
-        let records = records.collect::<Result<_, _>>().map_err(|error| {
-            Error(format!("{} was written by another protocol: {error}", path.display()))
-        })?;
-        let (now, path, seed) = (readings(), folder.log(life), service.seed);
-        // The first line is durable, because the restart count depends on it.
-        let start = line(&(now, Input::Start { seed, journal: journal.position }, Json::Null));
-        let log = replace(&path, &start).map_err(Error::of_file(&path))?;
+        Start { life, now, records, log }: Start,
+    ) -> Result<Self, Error> {
+        let (node, seed, Life { number: life, found, .. }) = (network.node, service.seed, life);
         service.host().inspect(|host| host.serve());
         let (driver, outside) = Driver::start(
             (node, life, service.configs[node.index()].clone()),
             (Surroundings::new(service.nodes(), service.topology, service.bugs.clone()), seed),
-            (records, Position(journal.position)),
+            (records, Position(found)),
             now,
         );
         let last = Origin { node, life, line: 0, number: 0 };
@@ -182,7 +227,7 @@ impl<'s> Server<'s> {
         let mut server =
             Self { service, folder, network, driver, disk, log, last, links, to_self, clients };
         server.carry_out(outside)?;
-        Ok((server, journal))
+        Ok(server)
     }
 
     /// Takes the sources of events in turns, so that none starves another.
@@ -215,7 +260,10 @@ impl<'s> Server<'s> {
                 None => Duration::MAX,
             };
             match events.recv_timeout(wait) {
-                Ok(Event::End) => return self.log(Input::End, Json::Null).map(drop),
+                Ok(Event::End) => {
+                    self.log(Input::End, Json::Null)?;
+                    return self.record_log_end();
+                }
                 event => self.take(event.unwrap_or(Event::Wake))?,
             }
         }
@@ -226,7 +274,7 @@ impl<'s> Server<'s> {
             Event::Connection(peer, link) => {
                 let is_up = link.is_some();
                 self.links.remove(&peer);
-                self.links.extend(link.map(|link| (peer, link)));
+                self.links.extend(link.map(|link| (peer, (link, Members::default()))));
                 let input = Input::Connection { peer, is_up };
                 self.call(input, Json::Null, Call::Connection { peer, is_up })?;
             }
@@ -236,6 +284,7 @@ impl<'s> Server<'s> {
             }
             Event::Request(request, respond) => self.request(request, respond)?,
             Event::Forget(operation) => drop(self.clients.remove(&operation)),
+            Event::Failed(error) => return Err(error),
             Event::Wake | Event::End => {}
         }
         Ok(())
@@ -244,7 +293,7 @@ impl<'s> Server<'s> {
     fn request(&mut self, request: Request, respond: Sender<Response>) -> Result<(), Error> {
         let (process, nodes) = (std::process::id(), self.service.nodes());
         let response = match request {
-            Request::NewId => Response::Id(self.folder.next_client(self.last.node, nodes)?),
+            Request::NewId => Response::Id(self.folder.next_client(nodes)?),
             Request::Status => Response::Status(match self.node()?.role() {
                 "" => format!("process {process}"),
                 role => format!("process {process}  {role} in epoch {}", self.node()?.epoch()),
@@ -275,8 +324,18 @@ impl<'s> Server<'s> {
     fn log(&mut self, input: Input, payload: Json) -> Result<Readings, Error> {
         let now = readings();
         self.last.line += 1;
-        let written = self.log.write_all(&line(&(now, input, payload)));
-        written.map(|()| now).map_err(Error::of_file(&self.folder.log(self.last.life)))
+        if !self.log.is_full() {
+            self.log.append(&(now, input, payload))?;
+            if self.log.is_full() {
+                self.record_log_end()?;
+                warn_of_full_log(self.last.node);
+            }
+        }
+        Ok(now)
+    }
+
+    fn record_log_end(&self) -> Result<(), Error> {
+        self.network.membership.record_log_end(self.last.line + 1, self.log.is_full())
     }
 
     fn call(&mut self, input: Input, payload: Json, call: Call<AnyProtocol>) -> Result<(), Error> {
@@ -288,7 +347,8 @@ impl<'s> Server<'s> {
     fn carry_out(&mut self, outside: Outside<AnyProtocol>) -> Result<(), Error> {
         while let Some(changes) = self.driver.take_sync() {
             let changes = changes.into_iter().map(|change| self.encode(change));
-            let _ = self.disk.send((Instant::now(), changes.collect::<Result<_, _>>()?));
+            let sync = (Instant::now(), self.last.line + 1, changes.collect::<Result<_, _>>()?);
+            let _ = self.disk.send(sync);
         }
         outside.sent.into_iter().try_for_each(|(to, message)| self.send(to, message))?;
         for (operation, ending) in outside.answers {
@@ -311,9 +371,13 @@ impl<'s> Server<'s> {
         self.last.number += 1;
         if to == from {
             self.to_self.push(Event::Message(self.last, message));
-        } else if let Some(link) = self.links.get(&to) {
+        } else if let Some((link, told)) = self.links.get_mut(&to) {
             let text = (self.service.codec.encode_message)(&message).map_err(unfit)?;
-            self.network.warn(to, link.send(format!("{}\n{text}", json!(self.last))));
+            let members = self.network.membership.members();
+            let header: Header = (self.last, (members != *told).then(|| members.clone()));
+            *told = members;
+            let header = serde_json::to_string(&header).map_err(unfit)?;
+            self.network.warn(to, link.send(format!("{header}\n{text}")));
         }
         Ok(())
     }

@@ -23,7 +23,9 @@ pub struct Service {
     pub(crate) bugs: Bugs,
     pub(crate) seed: u64,
     /// A digest of the protocol and its settings.
-    pub(crate) identity: u64,
+    pub(crate) settings: u64,
+    pub(crate) log_limit: u64,
+    pub(crate) case: Option<Case>,
     /// The protocol of a scenario, with its parameters.
     pub definition: Option<Arc<dyn Definition>>,
 }
@@ -47,7 +49,9 @@ impl Service {
         let reader = Arc::clone(&definition);
         let configs = definition.set_up(case.nodes).map_err(Error)?;
         Ok(Self {
-            identity: fingerprint(&(definition.name(), &configs, &case.bugs, case.seed)),
+            log_limit: crate::calls::LIMIT,
+            case: Some(case.clone()),
+            settings: fingerprint(&(definition.name(), &configs, &case.bugs, case.seed)),
             configs,
             codec,
             operation: Box::new(move |json| reader.operation(json)),
@@ -56,6 +60,16 @@ impl Service {
             seed: case.seed,
             definition: Some(definition),
         })
+    }
+
+    /// Limits the call logs of each node to so many bytes.
+    pub const fn limit_logs(&mut self, bytes: u64) {
+        self.log_limit = bytes;
+    }
+
+    /// Whether both have the same protocol, configurations, bugs and seed.
+    pub const fn has_settings_of(&self, other: &Self) -> bool {
+        self.settings == other.settings
     }
 
     /// The number of processes. Maelstrom's services add one to the nodes of a scenario.

@@ -1,6 +1,7 @@
 //! What travels over TCP. A frame is its length in four bytes, the highest first, and then its content.
 //!
-//! Whoever connects sends a [`Hello`], and gets a [`Response`]. A client then sends [`Request`]s, one at a time.
+//! Whoever connects sends a [`Hello`], and gets a [`Response`]. A welcome names the members of the cluster. A client then sends
+//! [`Request`]s, one at a time.
 
 use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -11,6 +12,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
+use crate::members::Members;
+
 /// The largest frame of a node, in bytes.
 pub(crate) const NODE_FRAME: usize = 16 << 20;
 /// The largest frame of a client, in bytes. Dozens of its operations fit into one message between nodes.
@@ -18,7 +21,7 @@ pub(crate) const CLIENT_FRAME: usize = 128 << 10;
 /// A peer that is silent for so long is gone.
 pub(crate) const SILENCE: Duration = Duration::from_secs(5);
 /// The version of Orrery, and of these frames.
-pub(crate) const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+wire1");
+pub(crate) const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+wire2");
 
 /// The sender's version. A client is no peer.
 pub(crate) type Hello = (String, Option<Peer>);
@@ -34,7 +37,7 @@ pub(crate) enum Request {
 
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Response {
-    Welcome,
+    Welcome(Members),
     Refused(String),
     Id(ClientId),
     Status(String),
@@ -81,12 +84,16 @@ pub(crate) fn tune(socket: &TcpStream, timeout: Duration) -> io::Result<()> {
 }
 
 /// Connects to a node and greets it. A refusal is an error of the kind `InvalidData`.
-pub(crate) fn connect(to: SocketAddr, peer: Option<Peer>, wait: Duration) -> io::Result<TcpStream> {
+pub(crate) fn connect(
+    to: SocketAddr,
+    peer: Option<Peer>,
+    wait: Duration,
+) -> io::Result<(TcpStream, Members)> {
     let socket = TcpStream::connect_timeout(&to, wait)?;
     tune(&socket, wait)?;
     send(&socket, &(VERSION, peer))?;
     match receive(&socket, CLIENT_FRAME)? {
-        Response::Welcome => Ok(socket),
+        Response::Welcome(members) => Ok((socket, members)),
         Response::Refused(reason) => Err(malformed(reason)),
         _ => Err(malformed("it does not answer as a node of Orrery does")),
     }

@@ -125,11 +125,13 @@ fn a_node_drops_a_peer_that_sends_wrong_frames_and_dials_again() {
     let _error = start(2, &peers, &folder("frames"));
     for wrong in [&b"\xff\xff\xff\xff"[..], b"\0\0\0\x03a\nb"] {
         let (mut socket, _) = first.accept().unwrap();
-        socket.write_all(&[b"\0\0\0\x09\"Welcome\"", wrong].concat()).unwrap();
+        let welcome = br#"{"Welcome":{"ids":{},"lives":{},"contacts":{}}}"#;
+        let length = (welcome.len() as u32).to_be_bytes();
+        socket.write_all(&[&length[..], welcome, b"\0\0\0\x04null", wrong].concat()).unwrap();
         // Only the greeting arrives. A node that kept the connection would send an empty frame after a second.
         let mut received = vec![];
         socket.read_to_end(&mut received).unwrap();
-        assert!(received.ends_with(b"]]"));
+        assert!(received.ends_with(b"null"));
     }
     assert_eq!(Client::new(&peers[1..]).invoke(&4), Ok(Ending::Ok(json!(4))));
 }

@@ -8,5 +8,6 @@ mod maelstrom;
 #[path = "../support/python.rs"]
 mod python;
 mod real;
+mod real_folders;
 mod support;
 mod unmodified;

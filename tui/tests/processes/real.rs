@@ -3,6 +3,7 @@
 #![expect(clippy::disallowed_methods, reason = "real processes need real time")]
 
 use std::collections::BTreeSet;
+use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
@@ -18,7 +19,7 @@ use serde_json::json;
 use crate::support::{Folder, blocks};
 
 /// Free addresses, and the option that names them.
-fn addresses(count: usize) -> (Vec<SocketAddr>, String) {
+pub(crate) fn addresses(count: usize) -> (Vec<SocketAddr>, String) {
     let listeners: Vec<_> = (0..count).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
     let peers: Vec<_> = listeners.iter().map(|listener| listener.local_addr().unwrap()).collect();
     let texts: Vec<_> = peers.iter().map(ToString::to_string).collect();
@@ -26,16 +27,24 @@ fn addresses(count: usize) -> (Vec<SocketAddr>, String) {
 }
 
 /// One node. Dropping it kills the process.
-struct Process(Child);
+pub(crate) struct Process(Child);
 
 impl Process {
     fn start(folder: &Folder, node: usize) -> Self {
+        Self::with(folder, &format!("--node n{node}"))
+    }
+
+    /// Its warnings are added to the file `warnings`.
+    #[track_caller]
+    pub(crate) fn with(folder: &Folder, options: &str) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
-        command.args(["serve", "--node", &format!("n{node}")]).current_dir(folder.path());
-        let mut child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
+        command.arg("serve").args(options.split_whitespace()).current_dir(folder.path());
+        let warnings =
+            File::options().create(true).append(true).open(folder.path().join("warnings"));
+        let mut child = command.stdout(Stdio::piped()).stderr(warnings.unwrap()).spawn().unwrap();
         let mut line = String::new();
         BufReader::new(child.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
-        assert!(line.contains("listens"), "n{node} did not start");
+        assert!(line.contains("listens"), "{options}: {}", folder.run("cat warnings", 0, &[]));
         Self(child)
     }
 }
@@ -49,7 +58,7 @@ impl Drop for Process {
 
 /// Runs `commands` while `orrery serve` runs with these options. All nodes have ended when it returns.
 #[track_caller]
-fn serving(folder: &Folder, options: &str, commands: &str, parts: &[&str]) {
+pub(crate) fn serving(folder: &Folder, options: &str, commands: &str, parts: &[&str]) {
     let start = format!(": > said; orrery serve {options} > said & serve=$!");
     let wait = "until grep -q Ctrl-C said || ! kill -0 $serve; do sleep 0.05; done";
     folder.run(&format!("{start}; {wait}; {commands}; kill $serve; cat said"), 0, parts);
@@ -64,14 +73,24 @@ fn the_demonstration_of_the_manual_keeps_a_value_and_merges() {
     let leader = "$(orrery client status | awk '/leader/ { print $3 }')";
     let typed = typed.join("; ").replace("19935", leader) + "; orrery client load 100ms";
     let printed = ["no authentication", "Written", "Start it again", "blue", "a second"];
-    serving(&folder, &format!("raft --nodes 3 {}", addresses(3).1), &typed, &printed);
-    serving(&folder, "", "orrery client get colour", &["blue"]);
+    let peers = addresses(3).1;
+    serving(&folder, &format!("raft --nodes 3 {peers}"), &typed, &printed);
+    serving(&folder, &format!("raft {peers}"), "orrery client get colour", &["blue"]);
+    folder.run("orrery client status", 1, &["n3  down"]);
     folder.run("orrery merge orrery-cluster", 0, &["linearizable (kv)", "crash", "sync:"]);
     folder.run("orrery merge orrery-cluster --json --out away.orrery", 0, &["\"write_time\""]);
     let screen = |file| folder.run(&format!("orrery export screen {file}"), 0, &["✓ pass"]);
     assert!(screen("orrery-cluster/run.orrery").contains("committed"), "Raft's own figure");
     assert!(!screen("away.orrery").contains("committed"));
-    folder.run("orrery serve raft --nodes 5", 2, &["has a cluster with other settings"]);
+    for other in
+        ["--nodes 5", &format!("{peers} --set sticky=false"), &format!("{peers} --set think=1s")]
+    {
+        folder.run(
+            &format!("orrery serve raft {other}"),
+            2,
+            &["has a cluster with other settings"],
+        );
+    }
     folder.run("orrery client put x", 2, &["write `put KEY VALUE`"]);
 }
 
@@ -136,7 +155,7 @@ const STORE: &str = "maelstrom/lin-kv --command 'python3 store.py' --nodes 1 --s
 fn a_program_that_forgets_its_values_fails_the_merge() {
     let folder = Folder::python("forgetful");
     let options = format!("{STORE} --set clients.patience=2s {}", addresses(1).1);
-    serving(&folder, &options, "orrery client write 1 5; orrery client read 1", &["read_ok\":5"]);
+    serving(&folder, &options, "orrery client put 1 5; orrery client get 1", &["read_ok\":5"]);
     folder.run("orrery merge orrery-cluster", 0, &["pass"]);
     serving(&folder, "", "orrery client read 1", &["read_ok\":null"]);
     folder.run("orrery merge orrery-cluster", 1, &["fail  linearizability", "--at violation"]);
@@ -183,8 +202,7 @@ fn a_node_says_what_is_wrong_with_its_disk_and_loses_nothing() {
     folder.run(&format!("sed s/Put/Pot/ {journal} > damaged; cp damaged {journal}"), 0, &[]);
     folder.run("orrery serve", 2, &["n1/journal: line", "is damaged"]);
     folder.run(&format!("cmp damaged {journal} && rm {journal}"), 0, &[]);
-    serving(&folder, "", "orrery client get a", &["null"]);
-    folder.run("orrery merge orrery-cluster", 3, &["has lost records that were synced"]);
+    folder.run("orrery serve", 2, &["n1/journal is missing", "no node has started"]);
 }
 
 #[test]
@@ -193,7 +211,7 @@ fn a_node_refuses_wrong_frames_and_goes_on() {
     serving(&folder, &format!("raft --nodes 2 {option}"), "true", &[]);
     let _first = Process::start(&folder, 1);
     let frame = |text: &str| [&(text.len() as u32).to_be_bytes(), text.as_bytes()].concat();
-    let hello = |peer| frame(&format!(r#"["{}+wire1", {peer}]"#, env!("CARGO_PKG_VERSION")));
+    let hello = |peer| frame(&format!(r#"["{}+wire2", {peer}]"#, env!("CARGO_PKG_VERSION")));
     for (sent, expected) in [
         (vec![0xff; 4], "at most 131072 fit"),
         (frame("hello"), "a frame is malformed"),
@@ -209,5 +227,6 @@ fn a_node_refuses_wrong_frames_and_goes_on() {
     }
     let _second = Process::start(&folder, 2);
     folder.run("orrery client put a 1", 0, &["Written"]);
-    folder.run("orrery client read a", 2, &["expected one of `Put`"]);
+    folder.run("orrery client read a", 0, &[r#"{"Value":"1"}"#]);
+    folder.run(r#"orrery client '{"Read": {}}'"#, 2, &["expected one of `Put`"]);
 }

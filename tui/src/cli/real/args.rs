@@ -38,6 +38,9 @@ pub(in crate::cli) struct Serve {
     /// Run only this node, in this process
     #[arg(long, value_name = "n1")]
     pub node: Option<NodeId>,
+    /// The most that the call logs of each node take, such as 500kB or 1GB. The folder remembers it [default: 16MB]
+    #[arg(long, value_name = "SIZE", value_parser = bytes)]
+    pub log_limit: Option<u64>,
     /// End when standard input ends
     #[arg(long, hide = true, requires = "node")]
     pub attached: bool,
@@ -53,11 +56,20 @@ pub(in crate::cli) struct Serve {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Client {
-    /// `put KEY VALUE`, `get KEY`, `append KEY VALUE`, `cas KEY OLD NEW`, `delete KEY`, or an operation in JSON. Programs also
-    /// take `read` and `write`. `status` shows each node's process and role. `load 10s` runs the scenario's clients
+    /// `put KEY VALUE`, `get KEY`, `append KEY VALUE`, `cas KEY OLD NEW`, `delete KEY`, or an operation in JSON. `write` and `read`
+    /// mean `put` and `get`. `status` shows each node's process and role, and exits with 1 if all are down. `load 10s` runs the scenario's clients
     #[arg(value_name = "WORD", required = true, allow_negative_numbers = true)]
     pub words: Vec<String>,
     /// The folder of the cluster
     #[arg(long, default_value = FOLDER)]
     pub folder: PathBuf,
+}
+
+fn bytes(text: &str) -> Result<u64, &'static str> {
+    let text = text.to_lowercase();
+    let in_unit = |(unit, power)| {
+        text.strip_suffix(unit)?.trim().parse::<u64>().ok()?.checked_mul(1_000_u64.pow(power))
+    };
+    let bytes = ["b", "kb", "mb", "gb"].into_iter().zip(0..).find_map(in_unit);
+    bytes.ok_or("write a whole number with B, kB, MB or GB, such as 100MB")
 }

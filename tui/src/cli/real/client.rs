@@ -15,14 +15,10 @@ use crate::cli::output::Output;
 use crate::cli::{CliError, Exit};
 
 pub(super) fn ask(of: &Cluster, words: &[String], output: &mut Output) -> Result<Exit, CliError> {
-    let status = |(peer, node): (&_, u32)| format!("{}  {}", NodeId(node), Client::status(*peer));
-    let is_program = of.resolved.subject.runs_programs();
     let (text, exit) = match (&*words[0], &words[1..]) {
-        ("status", []) => {
-            (of.peers.iter().zip(1..).map(status).collect::<Vec<_>>().join("\n"), Exit::AsExpected)
-        }
+        ("status", []) => status(of),
         ("load", [time]) => (load(of, real(time.parse().map_err(invalid)?))?, Exit::AsExpected),
-        (first, rest) => match client(of).invoke(&operation(first, rest, is_program)?)? {
+        (first, rest) => match client(of).invoke(&known_operation(of, first, rest)?)? {
             Ending::Ok(result) => (result.to_string(), Exit::AsExpected),
             Ending::Fail => (String::from("failed: it has no effect"), Exit::NotAsExpected),
             _ => (String::from("unknown: it may take effect, now or later"), Exit::Unknown),
@@ -30,6 +26,32 @@ pub(super) fn ask(of: &Cluster, words: &[String], output: &mut Output) -> Result
     };
     output.line(text)?;
     Ok(exit)
+}
+
+fn status(cluster: &Cluster) -> (String, Exit) {
+    let mut client = Client::new(&cluster.peers).of_folder(&cluster.folder);
+    let (mut lines, mut exit) = (vec![], Exit::NotAsExpected);
+    for node in NodeId::all(cluster.service.nodes()) {
+        let status = client.status_of(node).inspect(|_| exit = Exit::AsExpected);
+        lines.push(format!("{node}  {}", status.unwrap_or_else(|error| error.to_string())));
+    }
+    (lines.join("\n"), exit)
+}
+
+/// Reads an operation, under its other name if the protocol knows only that.
+fn known_operation(cluster: &Cluster, first: &str, rest: &[String]) -> Result<Json, CliError> {
+    let is_program = cluster.resolved.subject.runs_programs();
+    let typed = operation(first, rest, is_program)?;
+    let synonym = match &*first.to_lowercase() {
+        "put" => "write",
+        "write" => "put",
+        "get" => "read",
+        "read" => "get",
+        _ => return Ok(typed),
+    };
+    let other = operation(synonym, rest, is_program)?;
+    let is_known = |json| cluster.service.definition.iter().any(|of| of.operation(json).is_ok());
+    Ok(if !is_known(&typed) && is_known(&other) { other } else { typed })
 }
 
 /// Reads `put colour blue`, or an operation in JSON.
@@ -65,7 +87,9 @@ fn real(duration: orrery_sim::Duration) -> Duration {
 fn client(cluster: &Cluster) -> Client {
     let case = &cluster.resolved.case;
     let peers = &cluster.peers[..case.nodes as usize];
-    Client::new(peers).waiting(real(case.clients.timeout), real(case.clients.patience))
+    Client::new(peers)
+        .of_folder(&cluster.folder)
+        .waiting(real(case.clients.timeout), real(case.clients.patience))
 }
 
 /// Runs the scenario's clients, each on a thread.

@@ -48,13 +48,28 @@ pub(super) fn execute(cli: &Cli, command: &Command, output: &mut Output) -> Resu
 }
 
 /// Starts a process for each node, and waits for them. They end with this process, because their input does.
+/// A node that cannot start says why, and the others go on.
 fn serve_all(nodes: u32, folder: &Path, output: &mut Output) -> Result<(), CliError> {
-    let mut children = vec![];
+    let (mut children, mut down) = (vec![], vec![]);
     for node in NodeId::all(nodes) {
         let failed = |error| invalid(format!("cannot start {node}: {error}"));
-        let (child, line) = spawn(node, folder).map_err(failed)?;
-        output.text(&line)?;
-        children.push((node, child));
+        let (mut child, line) = spawn(node, folder).map_err(failed)?;
+        if line.is_empty() {
+            child.wait().map_err(failed)?;
+            down.push(node.to_string());
+        } else {
+            output.text(&line)?;
+            children.push((node, child));
+        }
+    }
+    if children.is_empty() {
+        return Err(invalid("no node has started"));
+    } else if !down.is_empty() {
+        output.line(format!(
+            "{} of {nodes} nodes started, without {}.",
+            children.len(),
+            down.join(", ")
+        ))?;
     }
     let (command, shown) = (environment::command(), shell_path(folder));
     let option = if shown == args::FOLDER { "" } else { &format!(" --folder {shown}") };
@@ -77,7 +92,7 @@ fn serve_all(nodes: u32, folder: &Path, output: &mut Output) -> Result<(), CliEr
     Err(invalid("all processes that this command started have ended"))
 }
 
-/// Starts a node, and returns the line in which it says that it listens.
+/// Starts a node, and returns the line in which it says that it listens. The line is empty if the node has ended.
 fn spawn(node: NodeId, folder: &Path) -> io::Result<(Child, String)> {
     let mut command = process::Command::new(std::env::current_exe()?);
     command.args(["serve", "--attached", "--node", &node.to_string(), "--folder"]);
@@ -86,10 +101,8 @@ fn spawn(node: NodeId, folder: &Path) -> io::Result<(Child, String)> {
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(&mut command, 0);
     let (mut child, mut line) = (command.spawn()?, String::new());
-    match BufReader::new(child.stdout.as_mut().expect("it is piped")).read_line(&mut line)? {
-        0 => Err(io::Error::other("its process has ended")),
-        _ => Ok((child, line)),
-    }
+    BufReader::new(child.stdout.as_mut().expect("it is piped")).read_line(&mut line)?;
+    Ok((child, line))
 }
 
 /// `orrery merge FOLDER`.
