@@ -5,9 +5,16 @@
 //! participant refuses work for another count, and reports its own. The coordinator then sends the work again, unless
 //! it has begun the commit.
 //!
-//! The count travels as a last posting, for an account that no bank has. A count of 0 is left out.
+//! The released [`Message`] cannot gain a field, so it holds the count as a last posting, for an account that no bank has.
+//! Readable formats get the fields `restarts` and `is_refused` in its place. A count of 0 is left out.
 
-use crate::bank::Posting;
+use serde::{Serialize, Serializer};
+
+use orrery_sim::OperationId;
+
+use crate::bank::{Posting, TxId};
+
+use super::Message;
 
 /// The account whose amount is the restart count.
 const RESTARTS: u32 = u32::MAX;
@@ -45,5 +52,41 @@ impl Session {
             }
             _ => (Self::Of(0), postings),
         }
+    }
+}
+
+/// The messages to and from a participant that has restarted, as people read them.
+#[derive(Serialize)]
+#[serde(rename = "Message")]
+enum Readable<'a> {
+    Work { tx: TxId, operation: OperationId, postings: &'a [Posting], restarts: u32 },
+    Worked { tx: TxId, read: &'a [Posting], restarts: u32, is_refused: bool },
+}
+
+impl<'a> Readable<'a> {
+    fn of(message: &'a Message) -> Option<Self> {
+        let detach = |postings| match Session::detach(postings) {
+            (Session::Of(0), _) => None,
+            (Session::Of(restarts), rest) => Some((rest, restarts, false)),
+            (Session::RefusedBy(restarts), rest) => Some((rest, restarts, true)),
+        };
+        if let &Message::Work { tx, operation, ref postings } = message {
+            let (postings, restarts, _) = detach(postings.as_slice())?;
+            return Some(Self::Work { tx, operation, postings, restarts });
+        }
+        let &Message::Worked { tx, ref read } = message else { return None };
+        let (read, restarts, is_refused) = detach(read.as_slice())?;
+        Some(Self::Worked { tx, read, restarts, is_refused })
+    }
+}
+
+impl Serialize for Message {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable()
+            && let Some(readable) = Readable::of(self)
+        {
+            return readable.serialize(serializer);
+        }
+        Self::serialize(self, serializer)
     }
 }
