@@ -1,5 +1,6 @@
 //! Read-only views of a world, for monitors.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
@@ -9,6 +10,7 @@ use crate::erased::{AnyData, AnyNode, AnyProtocol};
 use crate::id::{NodeId, OperationId};
 use crate::journal::{Damage, Damaged, Journal, Position};
 use crate::ledger::{Counters, Ledger, WriteCount};
+use crate::link::LinkUsage;
 use crate::node::{Node, Protocol};
 use crate::sequence::Sequence;
 use crate::time::{LocalTime, SimTime};
@@ -179,6 +181,11 @@ impl<'a, N: Node> WorldRef<'a, N> {
     /// The directed pairs that are clogged, in order. Messages that reach the end of such a link wait.
     pub fn clogged_pairs(self) -> Vec<(NodeId, NodeId)> {
         either!(self.world, world => world.clogged_pairs())
+    }
+
+    /// The usage of each link to which a bandwidth has applied, by sender and receiver.
+    pub fn link_usage(self) -> BTreeMap<(NodeId, NodeId), LinkUsage> {
+        either!(self.world, world => world.link_usage())
     }
 
     /// The history of the clients' operations so far.

@@ -124,7 +124,7 @@ impl Counters {
     pub fn total(&self) -> MessageCount {
         self.messages().fold(MessageCount::default(), |sum, (_, one)| MessageCount {
             sent: sum.sent + one.sent,
-            bytes: sum.bytes + one.bytes,
+            bytes: sum.bytes.wrapping_add(one.bytes),
             delivered: sum.delivered + one.delivered,
         })
     }

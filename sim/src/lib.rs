@@ -128,7 +128,7 @@ pub use figure::{Labelled, Sketch};
 pub use id::{ClientId, NodeId, OperationId, ProcessId};
 pub use journal::{Journal, Position};
 pub use law::{Law, Millionths};
-pub use link::{Bandwidth, Burst, Link, Order};
+pub use link::{Bandwidth, Burst, Link, LinkUsage, Order};
 pub use measure::Kind;
 pub use monitor::{
     Changes, Conformance, Monitor, Monitors, NodeSummary, Panel, Summarize, Violation,

@@ -105,6 +105,16 @@ impl Link {
     }
 }
 
+/// How much a directed link with a [`Bandwidth`] has been used.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LinkUsage {
+    /// The time in which it transmitted.
+    pub busy: Duration,
+    /// The sum of the times that its messages have waited, or will wait, for earlier ones.
+    pub waited: Duration,
+}
+
 impl Bandwidth {
     /// Checks that the parameters are valid.
     ///

@@ -191,6 +191,27 @@ impl Statistic {
         about: "1 for the part that is closest to its capacity",
     };
 
+    /// A statistic of parts. If it is 1 together with [`Self::BOTTLENECK`], reports name the disk of the part.
+    pub const BOTTLENECK_DISK: Self = Self {
+        name: "bottleneck_disk",
+        about: "1 if the bottleneck is its disk",
+        ..Self::BOTTLENECK
+    };
+
+    /// Two statistics of parts. Reports name the link between the parts for which they are 1.
+    pub const BOTTLENECK_LINK: [Self; 2] = [
+        Self {
+            name: "bottleneck_from",
+            about: "1 if the bottleneck is a link from it",
+            ..Self::BOTTLENECK
+        },
+        Self {
+            name: "bottleneck_to",
+            about: "1 if the bottleneck is a link to it",
+            ..Self::BOTTLENECK
+        },
+    ];
+
     /// How often the leader or the group of participants changed after the first decision, whatever the protocol calls
     /// this. All protocols that are compared by this statistic report it under this name.
     pub const ELECTIONS: Self = Self {

@@ -10,8 +10,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::id::NodeId;
-use crate::link::Link;
+use crate::link::{Link, LinkUsage};
 use crate::random::{Domain, Stream, StreamId};
+use crate::time::SimTime;
 
 pub(crate) use barrier::{Barrier, Barriers};
 pub use geography::Geography;
@@ -122,6 +123,16 @@ impl Network {
             None => self.sparse.insert(from, to, place),
         }
         place
+    }
+
+    /// The usage of each link to which a bandwidth has applied.
+    pub(crate) fn usage(&self, now: SimTime) -> BTreeMap<(NodeId, NodeId), LinkUsage> {
+        let all = || NodeId::all(self.nodes as u32);
+        let pairs = all().flat_map(|from| all().map(move |to| (from, to)));
+        let links = pairs.zip(self.dense.iter().copied()).chain(self.sparse.iter());
+        links
+            .filter_map(|(ends, place)| Some((ends, self.states.get(place as usize)?.usage(now)?)))
+            .collect()
     }
 
     /// The approximate size of a copy in bytes.

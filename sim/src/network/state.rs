@@ -2,7 +2,7 @@
 
 use crate::law::Law;
 use crate::ledger::{Family, Ledger};
-use crate::link::{Bandwidth, Link, Order};
+use crate::link::{Bandwidth, Link, LinkUsage, Order};
 use crate::probability::Probability;
 use crate::random::{Randomness, Stream, join};
 use crate::step::Passage;
@@ -36,6 +36,8 @@ struct Rough {
     is_bad: bool,
     /// When the last queued message will have been transmitted.
     busy_until: SimTime,
+    /// The usage until then.
+    usage: LinkUsage,
     /// The latest arrival so far, if messages stay in order.
     last_arrival: SimTime,
     /// The order of the last of simultaneous arrivals, if messages stay in order and ties are shuffled.
@@ -175,13 +177,22 @@ impl LinkState {
         }
     }
 
+    /// Its usage until `now`, if a bandwidth has applied to any of its messages.
+    pub(super) fn usage(&self, now: SimTime) -> Option<LinkUsage> {
+        let rough = self.rough.as_ref().filter(|rough| rough.usage != LinkUsage::default())?;
+        let ahead = rough.busy_until.since(now).min(rough.usage.busy);
+        Some(LinkUsage { busy: rough.usage.busy - ahead, ..rough.usage })
+    }
+
     /// Stops the link from losing, damaging and duplicating messages. Returns whether it did.
     pub(super) fn calm(&mut self) -> bool {
         let Some(rough) = &mut self.rough else { return false };
         let changed = rough.law.calm();
         rough.is_bad = false;
         if rough.law.is_plain() {
-            self.rough = None;
+            let usage = rough.usage;
+            self.rough = (usage != LinkUsage::default())
+                .then(|| Box::new(Rough { usage, ..Rough::default() }));
         }
         changed
     }
@@ -200,7 +211,10 @@ impl Rough {
         if bandwidth.queue.is_some_and(|limit| limit < bandwidth.bytes_in(waits)) {
             return None;
         }
-        self.busy_until = self.busy_until.max(now).saturating_add(bandwidth.time_for(bytes));
+        let takes = bandwidth.time_for(bytes);
+        self.busy_until = self.busy_until.max(now).saturating_add(takes);
+        self.usage.busy = self.usage.busy.saturating_add(takes);
+        self.usage.waited = self.usage.waited.saturating_add(waits);
         Some(self.busy_until)
     }
 

@@ -45,6 +45,11 @@ impl Table {
         self.used += 1;
     }
 
+    /// All links with their positions, in no particular order.
+    pub(super) fn iter(&self) -> impl Iterator<Item = ((NodeId, NodeId), u32)> {
+        self.cells.iter().copied().filter(|(key, _)| *key != FREE)
+    }
+
     /// The cell of a link, or the free cell where it belongs.
     #[inline]
     fn cell(&self, from: NodeId, to: NodeId) -> usize {

@@ -1,5 +1,7 @@
 //! What monitors, predicates and debuggers can read from a world between two events.
 
+use std::collections::BTreeMap;
+
 use crate::bug::Bugs;
 use crate::client::HistoryEntry;
 use crate::clock::{Clock, WallRun};
@@ -8,6 +10,7 @@ use crate::digest::Digest;
 use crate::id::NodeId;
 use crate::journal::Journal;
 use crate::ledger::{Counters, Ledger, Probes, WriteCount};
+use crate::link::LinkUsage;
 use crate::network::Barrier;
 use crate::node::{Node, Protocol};
 use crate::plan::MessageAddress;
@@ -195,6 +198,11 @@ impl<N: Node> World<N> {
     /// The directed pairs that are clogged, in order. Messages that arrive there wait.
     pub fn clogged_pairs(&self) -> Vec<(NodeId, NodeId)> {
         self.network.barriers.pairs(Barrier::Clog)
+    }
+
+    /// The usage of each link to which a bandwidth has applied, by sender and receiver.
+    pub(crate) fn link_usage(&self) -> BTreeMap<(NodeId, NodeId), LinkUsage> {
+        self.network.usage(self.now)
     }
 
     /// The nodes that a node has links with, in order.
