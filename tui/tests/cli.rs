@@ -590,6 +590,30 @@ fn a_run_names_the_bottleneck_and_a_comparison_draws_several_statistics() {
 }
 
 #[test]
+fn the_bottleneck_can_be_a_disk_a_link_or_none() {
+    for (command, expected) in [
+        ("run service/flash-sale --set disk.sync=20ms", "disk of inventory"),
+        ("run service/edge --set compare=upload --set uplink=300kB/s", "link from site to cloud"),
+        ("run service/rollout --set devices=5", "none"),
+    ] {
+        let text = out(&orrery(&command.split(' ').collect::<Vec<_>>()));
+        assert!(text.contains(&format!("bottleneck: {expected}\n")), "{text}");
+    }
+}
+
+#[test]
+fn an_export_names_the_restarts_of_a_participant_and_an_older_recording_is_the_same_run() {
+    let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/restarted");
+    for format in ["jsonl", "shiviz", "perfetto"] {
+        let text = out(&orrery(&["export", format, &format!("{released}.toml")]));
+        assert!(text.contains("restarts: 1, is_refused: true"), "{text}");
+        assert!(!text.contains("429496729"), "{text}");
+    }
+    let text = out(&orrery(&["replay", &format!("{released}.orrery")]));
+    assert!(text.starts_with("the same"), "{text}");
+}
+
+#[test]
 fn a_link_names_the_run_its_violation_and_the_site() {
     let link = |more: &[&str]| orrery(&[&["link", "raft/figure-8", "--bug", "R1"], more].concat());
     let text = out(&link(&["--site", "https://lab.example/ds/#run=ping/hello"]));

@@ -65,6 +65,11 @@ const REVISIONS: &[Change] = &[
     of(&["records"], "copies carry the entries of a record, and clients read them"),
     of(&["federated-averaging"], "an update carries a vector and its number of examples"),
     of(&["dht"], "nodes store values, and do not repeat their look-ups after a late restart"),
+    of(
+        &["commit"],
+        "predicates and exports see the restart count of `Work` and `Worked` as `restarts`, not as a posting",
+    ),
+    of(&["service"], "the sizes in `sends` and `receives` fill the bandwidth of a link"),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.

@@ -6,9 +6,11 @@
     reason = "statistics of finished runs"
 )]
 
+mod bottlenecks;
 mod computation;
 mod controls;
 mod coordination;
+mod fleets;
 mod messages;
 mod peers;
 mod queues;

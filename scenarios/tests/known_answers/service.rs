@@ -6,7 +6,7 @@ use orrery_scenarios::{Scenario, registry};
 
 use crate::support::{agrees, exp, measure};
 
-fn sweep(name: &str, settings: &str, runs: u64) -> SweepReport {
+pub(crate) fn sweep(name: &str, settings: &str, runs: u64) -> SweepReport {
     let settings: Vec<&str> = settings.split_whitespace().collect();
     measure(&format!("service/{name}"), &settings, None, runs)
 }
@@ -16,7 +16,7 @@ fn mean(name: &str, settings: &str, statistic: &str) -> f64 {
 }
 
 /// Runs the parts, which are inline tables. `more` has further keys of the scenario.
-fn compose(nodes: u32, parts: &str, more: &str) -> Result<Report, String> {
+pub(crate) fn compose(nodes: u32, parts: &str, more: &str) -> Result<Report, String> {
     let text = format!(
         "format = 1\ntitle = 't'\nprotocol = 'service'\nnodes = {nodes}\nstop_at = '100h'\n{more}\n\
         parameters.parts = [\n{parts}]"
@@ -38,14 +38,14 @@ fn pair(source: &str, count: u32, server: &str, more: &str, statistic: &str) -> 
 }
 
 #[track_caller]
-fn value(report: &Report, statistic: &str) -> f64 {
+pub(crate) fn value(report: &Report, statistic: &str) -> f64 {
     assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violation);
     let measured = report.stats[statistic];
     measured.value as f64 / measured.scale as f64
 }
 
 #[track_caller]
-fn assert_near(measured: f64, expected: f64, tolerance: f64) {
+pub(crate) fn assert_near(measured: f64, expected: f64, tolerance: f64) {
     assert!((measured - expected).abs() <= tolerance, "{measured}, not {expected}");
 }
 

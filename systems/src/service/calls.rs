@@ -11,15 +11,16 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use orrery_sim::measure::Padding;
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::{Duration, LocalTime, NodeId};
 
 use super::agenda::Alarm;
 use super::bugs::{Y4, Y5};
 use super::compose::Part;
 use super::node::{Io, Job};
+use super::policy::Tariff;
 use super::route::{Passage, Route};
 use super::slab::Slab;
-use super::wire::{Answer, Message, Note, Status, Timer};
+use super::wire::{Answer, Message, Note, Payload, Status, Timer};
 
 /// Which parts a job calls.
 #[derive(Clone, Copy)]
@@ -33,12 +34,23 @@ pub(super) enum Target {
 #[derive(Clone, Serialize)]
 struct Join {
     job: Job,
+    #[serde(skip)]
+    began: LocalTime,
     /// The routes that it has not called yet.
     rest: Range<usize>,
     /// The successes that the current calls must still have, and the failures that they may.
     needed: u32,
     spare: u32,
     answer: Answer,
+}
+
+impl Join {
+    fn end(&self, answer: Answer, io: &mut Io<'_, '_>) {
+        if answer.status != Status::TimedOut {
+            io.common.meter.add_wait(io.ctx.now().since(self.began));
+        }
+        io.end_calls(self.job, answer);
+    }
 }
 
 #[derive(Clone, Copy, Serialize)]
@@ -93,7 +105,8 @@ impl Calls {
             Target::Calls => 0..self.part.calls.len(),
             Target::Aside => self.part.calls.len()..self.routes.len(),
         };
-        self.proceed(Join { job, rest, needed: 0, spare: 0, answer: Answer::default() }, io);
+        let (began, answer) = (io.now(), Answer::default());
+        self.proceed(Join { job, began, rest, needed: 0, spare: 0, answer }, io);
     }
 
     /// Calls the next part, or all of them in parallel. The job ends if none is left.
@@ -124,7 +137,7 @@ impl Calls {
             }
         }
         if join.needed == 0 {
-            return io.end_calls(join.job, join.answer);
+            return join.end(join.answer, io);
         }
         self.joins.insert(join);
         for call in first_call..self.open.next_number() {
@@ -152,7 +165,7 @@ impl Calls {
             io.note(Note::Retried { number: job.request.id.number, attempt: call.tries });
         }
         let left = job.deadline.map(|deadline| deadline.since(io.now()));
-        let wait = route.policy.timeout.into_iter().chain(left).min();
+        let wait = route.timeout(io.now()).into_iter().chain(left).min();
         call.timeout = wait.map(|wait| io.set(Timer::Timeout, wait, number));
         call.hedge = route.policy.hedge.map(|after| io.set(Timer::Hedge, after, number));
         let server = call.pinned.unwrap_or_else(|| route.choose(job.request.key, None, io));
@@ -189,11 +202,19 @@ impl Calls {
         let route = &mut self.routes[call.route];
         route.occupy(server, call.route as u64, io);
         io.common.unanswered += 1;
+        let Tariff { sends, receives, .. } = route.policy.tariff;
         let message = if self.part.offload.is_some() && call.route == self.part.calls.len() {
-            let bytes = Padding::new(route.policy.tariff.sends as u32);
-            Message::Offload { request, call: number, attempt, left, bytes }
+            let bytes = Padding::new(sends as u32);
+            Message::Offload { request, call: number, attempt, left, bytes, receives }
         } else {
-            Message::Request { request, call: number, attempt, left }
+            Message::Request {
+                request,
+                call: number,
+                attempt,
+                left,
+                bytes: Payload(sends),
+                receives,
+            }
         };
         io.ctx.send(route.policy.to.node(server), message);
     }
@@ -212,6 +233,7 @@ impl Calls {
         let index = call.as_ref().map(|call| call.route);
         let index = index.or_else(|| self.routes.iter().position(|route| route.leads_to(from)));
         let Some(route) = index.map(|index| &mut self.routes[index]) else { return };
+        route.silent_since = None;
         route.payloads += u64::from(answer.status == Status::Ok);
         let Some(call) = call else { return };
         let is_meant = |open: &mut Attempt| open.number == attempt;
@@ -279,7 +301,7 @@ impl Calls {
         } else if 0 < join.spare {
             join.spare -= 1;
         } else if let Some(join) = self.joins.remove(call.join) {
-            io.end_calls(join.job, answer);
+            join.end(answer, io);
         }
     }
 }

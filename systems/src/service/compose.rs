@@ -10,12 +10,14 @@ use orrery_sim::{Duration, NodeId, Probability};
 
 use orrery_sim::suggest::did_you_mean;
 
-use super::keys::Keys;
+use super::keys::{Keys, MILLION, whole};
 use super::policy::{self, Balance, Policy};
 use super::tally::Measured;
-use super::{broker, cache, device, gate, guard, replayer, rollout, server, sizing, source};
+use super::{
+    broker, cache, device, gate, groups, guard, replayer, rollout, server, sizing, source,
+};
 
-const NODES_MAX: u64 = 100_000;
+pub(super) const NODES_MAX: u64 = 100_000;
 /// The most bytes of an offloaded request.
 const OFFLOAD_MAX: u64 = 1_000_000_000;
 const PARTS_MAX: usize = 200;
@@ -58,7 +60,9 @@ pub(super) struct Address {
     /// Its place in the list of parts.
     pub(super) index: usize,
     pub(super) first: NodeId,
+    /// Its nodes, and its `count` as written. Only a node of a fleet can stand for several members.
     pub(super) count: u32,
+    pub(super) members: u32,
 }
 
 impl Address {
@@ -268,6 +272,7 @@ impl Serialize for Config {
 pub(super) fn configs(written: &[Json], nodes: u32) -> Result<Vec<Config>, String> {
     let mut parts = if written.is_empty() { parts(&default(nodes)) } else { parts(written) }?;
     sizing::complete(&mut parts)?;
+    groups::divide(&mut parts)?;
     let needed: u64 = parts.iter().map(|part| u64::from(part.address.count)).sum();
     if needed != u64::from(nodes) {
         return Err(format!(
@@ -281,15 +286,19 @@ pub(super) fn configs(written: &[Json], nodes: u32) -> Result<Vec<Config>, Strin
     Ok(parts.into_iter().flat_map(copies).collect())
 }
 
-/// The name and the count of each part. A wrong count reads as 1, and [`parts`] reports it.
+/// The name and the nodes of each part. A wrong count reads as 1, and [`parts`] reports it.
 pub(super) fn sizes(written: &[Json]) -> Vec<(String, u32)> {
     let name = |table: &Json| table["name"].as_str().unwrap_or_default().into();
-    written.iter().map(|table| (name(table), count(table).unwrap_or(1))).collect()
+    written.iter().map(|table| (name(table), count(table).map_or(1, |(nodes, _)| nodes))).collect()
 }
 
-fn count(table: &Json) -> Option<u32> {
-    let count = table.get("count").map_or(Some(1), super::keys::whole)?;
-    (1..=NODES_MAX).contains(&count).then_some(count as u32)
+/// The nodes and the members of a part.
+fn count(table: &Json) -> Option<(u32, u32)> {
+    let members = table.get("count").map_or(Some(1), whole)?;
+    let nodes =
+        table.get("max_nodes").and_then(whole).map_or(members, |most| members.min(most.max(1)));
+    ((1..=NODES_MAX).contains(&nodes) && members <= MILLION)
+        .then_some((nodes as u32, members as u32))
 }
 
 fn default(nodes: u32) -> [Json; 2] {
@@ -341,14 +350,16 @@ fn address(table: &Json, earlier: &[Address]) -> Result<Address, String> {
             did_you_mean(word, Kind::VARIANTS, "kinds")
         ));
     };
-    let Some(count) = count(table) else {
+    let Some((count, members)) = count(table) else {
         let count = &table["count"];
+        let more =
+            if kind == Kind::Device { &format!(", or to {MILLION} with `max_nodes`") } else { "" };
         return Err(format!(
-            "the part `{name}` cannot have `count = {count}`: write a whole number from 1 to {NODES_MAX}"
+            "the part `{name}` cannot have `count = {count}`: write a whole number from 1 to {NODES_MAX}{more}"
         ));
     };
     let first = earlier.last().map_or(NodeId(1), |last| last.node(last.count));
-    Ok(Address { name: name.into(), kind, index, first, count })
+    Ok(Address { name: name.into(), kind, index, first, count, members })
 }
 
 /// Refuses cycles, and parts that no request can reach.

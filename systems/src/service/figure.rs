@@ -54,7 +54,7 @@ pub(super) fn sketch(member: &Member, row: Row) -> Sketch {
     sketch = sketch.column("state", clipped(&state));
     let part = &member.part.0;
     if let State::Device(device) = &member.state {
-        return sketch.curve(BUFFERED, Combine::Sum, device.buffer.len()).dot(device.dot());
+        return sketch.curve(BUFFERED, Combine::Sum, device.buffered()).dot(device.dot());
     }
     if part.has_fleet {
         // The first curve of the first node is the one that the figure shows.
@@ -164,7 +164,7 @@ impl Facts for Record {
         match self {
             Self::Applied(id) | Self::Accepted(id) => request(id),
             Self::Reading { number } => format!("#{number}"),
-            Self::Slot { firmware } => format!("{firmware:?}"),
+            Self::Slot { firmware, .. } => format!("{firmware:?}"),
             Self::Reached { devices } => format!("{devices} devices"),
             Self::Decided { is_halted } => if *is_halted { "to halt" } else { "to keep" }.into(),
             Self::Delivered { sequence } => format!("message {sequence}"),

@@ -16,8 +16,10 @@ use crate::numbers::ratio;
 
 fn all(world: World<'_>) -> impl Iterator<Item = (NodeId, &device::Settings, Flash)> {
     NodeId::all(world.node_count()).filter_map(move |id| {
-        let Settings::Device(settings) = &world.config(id).0.settings else { return None };
-        Some((id, &**settings, Flash::read(&mut world.journal(id).as_written())))
+        let part = &world.config(id).0;
+        let Settings::Device(settings) = &part.settings else { return None };
+        let place = id.0 - part.address.first.0;
+        Some((id, &**settings, Flash::read(settings, place, &mut world.journal(id).as_written())))
     })
 }
 
@@ -77,13 +79,24 @@ pub(super) fn recall_is_final(
     }
 }
 
+/// Returns a function that gives the number of writes in a request: the readings of a batch, and otherwise 1.
+pub(super) fn weights(world: World<'_>) -> impl Fn(RequestId) -> u128 {
+    let batching = all(world).filter(|(_, settings, _)| settings.batches);
+    let disks: BTreeMap<NodeId, Flash> = batching.map(|(id, _, flash)| (id, flash)).collect();
+    move |id| disks.get(&id.source).map_or(1, |flash| flash.batch(id.number).into())
+}
+
 /// `readings`, `buffered`, `rolled_back` and `dead`.
 pub(super) fn measure(world: World<'_>) -> [Option<u128>; 4] {
-    let disks: Vec<Flash> = all(world).map(|(.., flash)| flash).collect();
-    let share = |firmware| {
-        ratio(disks.iter().filter(|flash| flash.firmware == firmware).count(), disks.len())
-    };
-    let taken = disks.iter().map(|flash| u128::from(flash.taken)).reduce(|sum, one| sum + one);
-    let buffered = taken.map(|taken| taken - released(world).count() as u128);
-    [taken, buffered, share(Firmware::RolledBack), share(Firmware::Bricked)]
+    let (weight, mut taken) = (weights(world), None);
+    let (mut devices, mut rolled_back, mut dead) = (0, 0, 0);
+    for (source, _, flash) in all(world) {
+        let readings = (1..=flash.taken).map(|number| weight(RequestId { source, number }));
+        *taken.get_or_insert(0_u128) += readings.sum::<u128>();
+        devices += flash.devices;
+        rolled_back += flash.rolled_back();
+        dead += flash.dead();
+    }
+    let released: u128 = released(world).map(|(id, _)| weight(id)).sum();
+    [taken, taken.map(|taken| taken - released), ratio(rolled_back, devices), ratio(dead, devices)]
 }

@@ -11,6 +11,7 @@
 mod agenda;
 mod authority;
 mod autoscaler;
+mod bottleneck;
 mod broker;
 mod bugs;
 mod cache;
@@ -22,6 +23,7 @@ mod figure;
 mod fleet;
 mod function;
 mod gate;
+mod groups;
 mod guard;
 mod invariants;
 mod keys;

@@ -24,7 +24,7 @@ use super::rollout::Rollout;
 use super::server::Server;
 use super::source::Source;
 use super::tally::Sample;
-use super::wire::{Answer, Message, Note, Record, Request, Status, Timer};
+use super::wire::{Answer, Message, Note, Payload, Record, Request, Status, Timer, is_default};
 use super::{Ctx, Service};
 use crate::numbers::happens;
 
@@ -37,6 +37,8 @@ struct Caller {
     node: NodeId,
     call: u64,
     attempt: u32,
+    #[serde(skip_serializing_if = "is_default")]
+    receives: u64,
 }
 
 /// A request at one node.
@@ -47,6 +49,7 @@ pub(super) struct Job {
     pub(super) arrived: LocalTime,
     pub(super) deadline: Option<LocalTime>,
     /// A number by which the part recognizes the job when its calls have ended.
+    #[serde(serialize_with = "super::offload::serialize_tag")]
     pub(super) tag: u64,
 }
 
@@ -168,6 +171,8 @@ impl Io<'_, '_> {
         if !meter.is_warm && self.common.sample.follows_warm_up(job.request.id) {
             meter.reset(now);
             meter.is_warm = true;
+        } else if answer.status == Status::Ok && job.caller.is_some() {
+            meter.add_reply(job.arrived, now);
         } else if answer.status == Status::Ok {
             meter.times.add(now.since(job.arrived));
         }
@@ -176,8 +181,10 @@ impl Io<'_, '_> {
 
     /// Answers the caller of a job, and counts nothing.
     pub(super) fn answer(&mut self, job: &Job, answer: Answer) {
-        if let Some(Caller { node, call, attempt }) = job.caller {
-            self.ctx.send(node, Message::Reply { id: job.request.id, answer, call, attempt });
+        if let Some(Caller { node, call, attempt, receives }) = job.caller {
+            let bytes = Payload(if answer.status == Status::Ok { receives } else { 0 });
+            self.ctx
+                .send(node, Message::Reply { id: job.request.id, answer, call, attempt, bytes });
         }
     }
 
@@ -190,6 +197,7 @@ impl Io<'_, '_> {
     pub(super) fn persist(&mut self, record: Record, note: Option<Note>) {
         let position = self.ctx.append(record);
         self.ctx.sync();
+        self.common.meter.begin_sync(position, self.ctx.now());
         self.common.undurable.extend(note.map(|note| (position.0, note)));
     }
 }
@@ -284,7 +292,8 @@ impl Node for Member {
                 State::Rollout(Rollout::new(settings, first, records, io))
             }
             Settings::Device(settings) => {
-                State::Device(Device::new(settings, &Flash::read(records), io).into())
+                let flash = Flash::read(settings, io.common.place, records);
+                State::Device(Device::new(settings, &flash, io).into())
             }
         };
         let (calls, is_in_crowd) = (Calls::new(part, first), figure::CROWD < ctx.node_count());
@@ -295,10 +304,10 @@ impl Node for Member {
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         self.handle(ctx, |state, calls, io| match message {
-            Message::Request { request, call, attempt, left }
-            | Message::Offload { request, call, attempt, left, .. } => {
+            Message::Request { request, call, attempt, left, receives, .. }
+            | Message::Offload { request, call, attempt, left, receives, .. } => {
                 let job = Job {
-                    caller: Some(Caller { node: from, call, attempt }),
+                    caller: Some(Caller { node: from, call, attempt, receives }),
                     deadline: left.map(|left| io.now() + left),
                     ..Job::own(request, 0, io.now())
                 };
@@ -332,6 +341,7 @@ impl Node for Member {
     }
 
     fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_>) {
+        self.common.meter.end_sync(through, ctx.now());
         let undurable = &mut self.common.undurable;
         while let Some((_, note)) = undurable.pop_front_if(|(position, _)| *position <= through.0) {
             ctx.note(note);

@@ -1,7 +1,7 @@
 //! Edge computing: a server keeps a few requests, and sends the others to a larger part far away. If that call fails, the
 //! server does the work itself, so a site works on without its uplink.
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::bugs::Y27;
 use super::keys::Keys;
@@ -10,6 +10,15 @@ use super::wire::{Answer, Note, Status};
 
 /// The tag of an offloaded job. No task has this number.
 pub(super) const TAG: u64 = u64::MAX;
+
+/// Shows [`TAG`] by its meaning.
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+pub(super) fn serialize_tag<S: Serializer>(tag: &u64, serializer: S) -> Result<S::Ok, S::Error> {
+    if *tag == TAG && serializer.is_human_readable() {
+        return serializer.serialize_str("offloaded");
+    }
+    serializer.serialize_u64(*tag)
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Settings {

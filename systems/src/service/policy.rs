@@ -11,7 +11,7 @@ use super::compose::{Address, Directory, Kind};
 use super::keys::{Keys, LONGEST, MILLION, UNLIMITED};
 
 /// The keys of a call. They stand in the calling part, or in one entry of its `calls`.
-pub(super) const KEYS: [&str; 18] = [
+pub(super) const KEYS: [&str; 19] = [
     "balance",
     "choices",
     "stale",
@@ -20,6 +20,7 @@ pub(super) const KEYS: [&str; 18] = [
     "fan_out",
     "quorum",
     "timeout",
+    "timeout_grows_after",
     "retries",
     "backoff",
     "max_backoff",
@@ -87,6 +88,7 @@ pub(super) struct Policy {
     pub(super) fan_out: u32,
     pub(super) quorum: u32,
     pub(super) timeout: Option<Duration>,
+    pub(super) timeout_grows_after: Option<Duration>,
     pub(super) retries: Retries,
     pub(super) hedge: Option<Duration>,
     pub(super) breaker: Option<Breaker>,
@@ -130,6 +132,7 @@ impl Policy {
         let (fan_out, quorum) = read_fan_out(&to, keys);
         keys.exclude("fan_out", "autoscale");
         keys.depend("breaker", "timeout");
+        keys.depend("timeout_grows_after", "timeout");
         let balance = read_balance(&to, keys);
         let autoscale = keys.table("autoscale", |keys| autoscaler::Settings::read(keys, to.count));
         let text = "would move keys between nodes with `autoscale`: choose another `balance`";
@@ -142,6 +145,7 @@ impl Policy {
             fan_out,
             quorum,
             timeout: keys.period("timeout"),
+            timeout_grows_after: keys.period("timeout_grows_after"),
             retries: Retries::read(keys),
             hedge: keys.duration("hedge"),
             breaker: keys.table("breaker", |keys| {

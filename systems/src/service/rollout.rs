@@ -1,5 +1,5 @@
 //! Sends an update to a fleet in growing waves, and halts when too many devices fail (Beyer et al., *Site Reliability
-//! Engineering*, 2016, chapter 27). The update of a device is one write, whose key is the device's number.
+//! Engineering*, 2016, chapter 27). The update of a device is one write, whose key is the number of the device or of its group.
 //!
 //! If the fleet consists of [devices](super::device), a halt also recalls the update, even after the last wave. The rollout
 //! keeps on disk how far it has gone and what it has decided, so that a restart neither forgets a device nor undoes a halt.
@@ -13,6 +13,7 @@ use orrery_sim::{Duration, NodeId};
 
 use super::bugs::Y23;
 use super::figure::Row;
+use super::groups::Groups;
 use super::keys::{self, Keys, MILLION};
 use super::node::{Behaviour, Io, Job};
 use super::policy::Policy;
@@ -28,6 +29,7 @@ pub(super) struct Settings {
     pause: Duration,
     /// Its call, if that goes to devices.
     pub(super) fleet: Option<Arc<Policy>>,
+    pub(super) groups: Groups,
 }
 
 impl Settings {
@@ -46,15 +48,21 @@ impl Settings {
             halt_above: keys.number("halt_above", 0..=MILLION).unwrap_or(0),
             pause: keys.duration("pause").unwrap_or_default(),
             fleet: None,
+            groups: Groups::default(),
         }
     }
 
     pub(super) fn aim_at(&mut self, call: &Arc<Policy>, keys: &mut Keys<'_>) {
-        let (name, count) = (&call.to.name, call.to.count);
-        let text = format!("has more `devices` than `{name}` has nodes: write `devices = {count}`");
+        let (name, count) = (&call.to.name, call.to.members);
+        let text = format!("has more `devices` than `{name}`: write `devices = {count}`");
         keys.refuse(u64::from(count) < self.devices, &text);
         keys.refuse(call.timeout.is_none(), "has no `timeout` in `calls`: write one");
         self.fleet = Some(Arc::clone(call));
+    }
+
+    /// The devices that are updated after each wave.
+    pub(super) fn sizes(&self) -> impl Iterator<Item = u64> {
+        self.waves.iter().map(|share| (share * self.devices).div_ceil(MILLION))
     }
 
     pub(super) const fn is_too_many(&self, failed: u64, updated: u64) -> bool {
@@ -71,6 +79,8 @@ pub(super) struct Rollout {
     updated: u64,
     open: u64,
     failed: u64,
+    #[serde(skip)]
+    healthy: u64,
     is_halted: bool,
     /// The devices that it has ever sent the update to, also before a restart.
     #[serde(skip)]
@@ -97,8 +107,17 @@ impl Rollout {
         }
         let (settings, recalling) = (settings.clone(), BTreeSet::new());
         let is_halted = decided == Some(true);
-        let mut rollout =
-            Self { settings, first, updated: 0, open: 0, failed: 0, is_halted, reached, recalling };
+        let mut rollout = Self {
+            settings,
+            first,
+            updated: 0,
+            open: 0,
+            failed: 0,
+            healthy: 0,
+            is_halted,
+            reached,
+            recalling,
+        };
         match decided {
             Some(_) => rollout.conclude(io),
             None => _ = io.set(Timer::Wave, Duration::ZERO, 0),
@@ -111,7 +130,8 @@ impl Rollout {
         let settled = (!self.is_halted).then_some(Note::Settled { recalled: 0 });
         io.persist(Record::Decided { is_halted: self.is_halted }, settled);
         if self.is_halted {
-            self.recalling = fleet.to.nodes().take(self.reached as usize).collect();
+            let nodes = self.settings.groups.nodes(self.reached);
+            self.recalling = fleet.to.nodes().take(nodes as usize).collect();
             self.recall(io);
         }
     }
@@ -140,27 +160,30 @@ impl Behaviour for Rollout {
         if timer == Timer::Recall {
             return self.recall(io);
         }
-        let Settings { devices, ref waves, .. } = self.settings;
-        let mut sizes = waves.iter().map(|share| (share * devices).div_ceil(MILLION));
-        let Some(size) = sizes.find(|size| self.updated < *size) else { return };
+        let Some(size) = self.settings.sizes().find(|size| self.updated < *size) else { return };
         self.open = size - self.updated;
-        io.note(Note::Wave { devices: self.open, updated: self.updated, healthy: io.common.ok });
+        io.note(Note::Wave { devices: self.open, updated: self.updated, healthy: self.healthy });
         self.reached = self.reached.max(size);
         if self.settings.fleet.is_some() {
             io.persist(Record::Reached { devices: self.reached }, None);
         }
-        for device in self.updated + 1..=size {
-            let id = RequestId { source: io.ctx.id(), number: self.first + device };
-            io.call(Job::own(Request::new(id, device as u32, true), 0, io.now()));
+        let groups = &self.settings.groups;
+        for key in groups.nodes(self.updated) + 1..=groups.nodes(size) {
+            let id = RequestId { source: io.ctx.id(), number: self.first + key };
+            io.call(Job::own(Request::new(id, key as u32, true), 0, io.now()));
         }
         self.updated = size;
     }
 
     fn on_result(&mut self, job: Job, answer: Answer, io: &mut Io<'_, '_>) {
         io.reply(&job, answer);
-        let is_overlooked = answer.status == Status::TimedOut && io.ctx.bug(&Y23);
-        self.failed += u64::from(answer.status != Status::Ok && !is_overlooked);
-        self.open -= 1;
+        let devices = self.settings.groups.size(job.request.key - 1);
+        let failed =
+            if answer.status == Status::Ok { answer.failed_devices.into() } else { devices };
+        let are_silent = matches!(answer.status, Status::Ok | Status::TimedOut);
+        self.failed += if are_silent && io.ctx.bug(&Y23) { 0 } else { failed };
+        self.healthy += devices - failed;
+        self.open -= devices;
         if 0 < self.open {
             return;
         }
@@ -171,7 +194,7 @@ impl Behaviour for Rollout {
             io.note(Note::Halted { updated, failed });
         }
         if self.is_halted || updated == self.settings.devices {
-            io.note(Note::Finished { requests: updated, succeeded: io.common.ok });
+            io.note(Note::Finished { requests: updated, succeeded: self.healthy });
             self.conclude(io);
         } else {
             io.set(Timer::Wave, self.settings.pause, 0);

@@ -11,7 +11,7 @@ use orrery_sim::{Duration, LocalTime, NodeId};
 
 use super::autoscaler::Autoscaler;
 use super::bugs::Y6;
-use super::keys::MILLION;
+use super::keys::{LONGEST, MILLION};
 use super::node::Io;
 use super::policy::{Balance, Policy};
 use super::wire::{Note, Timer};
@@ -57,6 +57,9 @@ pub(super) struct Route {
     /// Attempts, and the successful replies that arrived.
     pub(super) sent: u64,
     pub(super) payloads: u64,
+    /// When it sent the first attempt after the last reply.
+    #[serde(skip)]
+    pub(super) silent_since: Option<LocalTime>,
 }
 
 impl Route {
@@ -77,7 +80,16 @@ impl Route {
             most_tries: 0,
             sent: 0,
             payloads: 0,
+            silent_since: None,
         }
+    }
+
+    /// The timeout of an attempt. After a long silence it is as long as that silence, so it doubles from one attempt to the next.
+    pub(super) fn timeout(&self, now: LocalTime) -> Option<Duration> {
+        let (timeout, silence) =
+            (self.policy.timeout?, now.since(self.silent_since.unwrap_or(now)));
+        let grows = self.policy.timeout_grows_after.is_some_and(|limit| limit <= silence);
+        Some(if grows { timeout.max(silence.min(LONGEST)) } else { timeout })
     }
 
     pub(super) fn leads_to(&self, node: NodeId) -> bool {
@@ -133,6 +145,7 @@ impl Route {
     /// Counts an attempt that is sent. `number` is that of the route.
     pub(super) fn occupy(&mut self, server: u32, number: u64, io: &mut Io<'_, '_>) {
         self.sent += 1;
+        self.silent_since.get_or_insert(io.now());
         if let Some(load) = self.load.get_mut(server as usize) {
             *load += 1;
         }

@@ -165,20 +165,21 @@ fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
         return [None; 3];
     }
     let (mut applied, mut duplicates, mut anywhere) = (0, 0, BTreeSet::new());
+    let weight = fleet::weights(world);
     let is_store = |id: &NodeId| world.config(*id).0.address.kind == Kind::Store;
     for store in NodeId::all(world.node_count()).filter(is_store) {
         let mut here = BTreeSet::new();
         for write in recorded(world, store) {
-            applied += 1;
-            duplicates += u128::from(!here.insert(write));
+            applied += weight(write);
+            duplicates += if here.insert(write) { 0 } else { weight(write) };
         }
         anywhere.extend(here);
     }
     let writes = sources(world).flat_map(|(id, source)| confirmed(id, source));
     let readings = fleet::released(world).filter(|(_, device)| device.keeper.is_some());
     let writes = writes.chain(readings.map(|(id, _)| id));
-    let lost = writes.filter(|write| !anywhere.contains(write)).count();
-    [applied, duplicates, lost as u128].map(Some)
+    let lost = writes.filter(|write| !anywhere.contains(write)).map(weight).sum();
+    [applied, duplicates, lost].map(Some)
 }
 
 fn of_others(world: World<'_>) -> [Option<u128>; 5] {

@@ -2,13 +2,14 @@
 
 use std::fmt;
 
-use serde::Serialize;
+use serde::ser::SerializeTuple;
+use serde::{Serialize, Serializer};
 use strum::VariantNames;
 
 use orrery_sim::measure::Padding;
 use orrery_sim::{Duration, NodeId, WallTime};
 
-use super::device::Firmware;
+use super::device::{Failed, Firmware};
 
 /// The name of a request in the whole system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -81,6 +82,9 @@ pub struct Answer {
     pub(super) is_hit: bool,
     pub(super) is_cold: bool,
     pub(super) is_retried: bool,
+    /// The devices of a node on which an update failed, although it succeeded on others.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) failed_devices: u32,
 }
 
 impl From<Status> for Answer {
@@ -89,15 +93,66 @@ impl From<Status> for Answer {
     }
 }
 
+pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+/// So many bytes of data, which fill the bandwidth of a link. They may be more than one [`Padding`] holds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Payload(pub(super) u64);
+
+impl Serialize for Payload {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        const PIECE: u64 = u32::MAX as u64;
+        if serializer.is_human_readable() {
+            return serializer.serialize_u64(self.0);
+        }
+        let count = self.0.div_ceil(PIECE);
+        let mut pieces = serializer.serialize_tuple(count as usize)?;
+        for piece in 0..count {
+            pieces.serialize_element(&Padding::new(PIECE.min(self.0 - piece * PIECE) as u32))?;
+        }
+        pieces.end()
+    }
+}
+
+/// `bytes` is the data that a message carries, and `receives` the size of the data in a successful reply.
 /// `call` and `attempt` tell the caller which of its requests a reply answers. `left` is the time until the deadline,
 /// so clocks need not agree. A `Purge` tells a cache that all versions below this one are obsolete.
-/// An `Offload` is a request with its data. A `Recall` tells a device to return to its old firmware, which `Reverted` confirms.
+/// An `Offload` is a request that a server does not keep. A `Recall` tells a device to return to its old firmware, which `Reverted` confirms.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
 pub enum Message {
-    Request { request: Request, call: u64, attempt: u32, left: Option<Duration> },
-    Reply { id: RequestId, answer: Answer, call: u64, attempt: u32 },
-    Purge { key: u32, version: u64 },
-    Offload { request: Request, call: u64, attempt: u32, left: Option<Duration>, bytes: Padding },
+    Request {
+        request: Request,
+        call: u64,
+        attempt: u32,
+        left: Option<Duration>,
+        #[serde(skip_serializing_if = "is_default")]
+        bytes: Payload,
+        #[serde(skip_serializing_if = "is_default")]
+        receives: u64,
+    },
+    Reply {
+        id: RequestId,
+        answer: Answer,
+        call: u64,
+        attempt: u32,
+        #[serde(skip_serializing_if = "is_default")]
+        bytes: Payload,
+    },
+    Purge {
+        key: u32,
+        version: u64,
+    },
+    Offload {
+        request: Request,
+        call: u64,
+        attempt: u32,
+        left: Option<Duration>,
+        bytes: Padding,
+        #[serde(skip_serializing_if = "is_default")]
+        receives: u64,
+    },
     Recall,
     Reverted,
 }
@@ -129,12 +184,26 @@ pub enum Timer {
 pub enum Record {
     Applied(Request),
     Accepted(Request),
-    Delivered { sequence: u64 },
-    Revoked { token: NodeId },
-    Reading { number: u64 },
-    Slot { firmware: Firmware },
-    Reached { devices: u64 },
-    Decided { is_halted: bool },
+    Delivered {
+        sequence: u64,
+    },
+    Revoked {
+        token: NodeId,
+    },
+    Reading {
+        number: u64,
+    },
+    Slot {
+        firmware: Firmware,
+        #[serde(skip_serializing_if = "is_default")]
+        failed: Failed,
+    },
+    Reached {
+        devices: u64,
+    },
+    Decided {
+        is_halted: bool,
+    },
 }
 
 /// Why a guard rejects a request.

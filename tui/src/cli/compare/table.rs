@@ -83,8 +83,13 @@ fn blocks(rows: &[Row]) -> Vec<&[Row]> {
 
 /// Columns that each row needs.
 fn width(rows: &[Row]) -> usize {
-    let longest = rows.iter().map(|row| row.name.chars().count()).max().unwrap_or(0);
+    let texts = rows.iter().map(|row| row.name.clone()).chain(rows.iter().filter_map(bottleneck));
+    let longest = texts.map(|text| text.chars().count()).max().unwrap_or(0);
     (longest + 2).max(LEAST)
+}
+
+fn bottleneck(row: &Row) -> Option<String> {
+    parts::bottleneck(row.stats.iter().map(|(name, runs)| (name, runs.mean)))
 }
 
 fn line(label: &str, cell: impl Fn(&Row) -> Option<String> + 'static) -> Line {
@@ -114,9 +119,7 @@ fn lines(rows: &[Row]) -> Vec<Line> {
         lines.push(line("elections after first", mean(Statistic::ELECTIONS.name)));
     }
     lines.extend(own(rows));
-    lines.push(line(Statistic::BOTTLENECK.name, |row| {
-        parts::bottleneck(row.stats.iter().map(|(name, runs)| (name, runs.mean)))
-    }));
+    lines.push(line(Statistic::BOTTLENECK.name, bottleneck));
     lines.retain(|line| rows.iter().any(|row| (line.cell)(row).is_some()));
     lines
 }
