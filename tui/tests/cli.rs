@@ -584,6 +584,7 @@ fn a_run_names_the_bottleneck_and_a_comparison_draws_several_statistics() {
     let command = "compare service/capacity --vary connections=1,8 --plot db.p95,goodput";
     let text = out(&orrery(&command.split(' ').collect::<Vec<_>>()));
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(!text.contains("operations completed"), "{text}");
     for expected in ["bottleneck db web", "mean of db.p95 (s)", "mean of goodput"] {
         assert!(text.contains(expected), "{text}");
     }

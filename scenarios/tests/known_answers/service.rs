@@ -104,6 +104,8 @@ fn thresholds_are_exact() {
         ("retry-storm", "rate=0.255 retries=3", "recovered", 0.0),
         ("retry-storm", "rate=0.7 budget=40%", "recovered", 1.0),
         ("retry-storm", "rate=0.7 budget=45%", "recovered", 0.0),
+        ("retry-storm", "rate=60", "recovered", 0.0),
+        ("retry-storm", "rate=200 retries=0", "recovered", 0.0),
         ("retry-layers", "retries=2", "jobs", 27.0),
         ("bucket", "rate=7 burst=1", "worst_window", 8.0),
         ("bucket", "rate=1.5 burst=9 window=4", "worst_window", 15.0),

@@ -137,6 +137,9 @@ pub(super) struct Source {
     backlog: u64,
     /// Whether the last request that ended before the source stopped succeeded without a retry.
     pub(super) is_healthy: Option<bool>,
+    /// The requests that failed after it stopped. A short, heavy load ends before its first failure.
+    #[serde(skip)]
+    pub(super) failed_late: u64,
     /// The numbers of the writes that succeeded.
     #[serde(skip)]
     pub(super) confirmed: Vec<u64>,
@@ -164,6 +167,7 @@ impl Source {
             remainder: 0,
             backlog: 0,
             is_healthy: None,
+            failed_late: 0,
             confirmed: vec![],
             tally: Tally::default(),
         };
@@ -271,6 +275,7 @@ impl Behaviour for Source {
             self.confirmed.push(number);
         }
         if self.is_stopped {
+            self.failed_late += u64::from(status.is_transient());
             return self.stop(io);
         }
         self.is_healthy = Some(status == Status::Ok && !answer.is_retried);

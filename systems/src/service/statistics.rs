@@ -118,7 +118,8 @@ fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
     let (ok, slow) = (sum(|tally| tally.ok.into()), sum(|tally| tally.slow.into()));
     let has_limit = measured.iter().any(|(source, _)| source.settings.slow_after.is_some());
     let is_healthy = |(source, open): &(&Source, Open)| {
-        if open.is_stuck { Some(false) } else { source.is_healthy }
+        let has_collapsed = source.tally.ok < source.failed_late;
+        if open.is_stuck || has_collapsed { Some(false) } else { source.is_healthy }
     };
     [
         sum(|tally| tally.latency).checked_div(ok),

@@ -100,11 +100,13 @@ fn line(label: &str, cell: impl Fn(&Row) -> Option<String> + 'static) -> Line {
 /// own.
 fn lines(rows: &[Row]) -> Vec<Line> {
     let mean = |name: &'static str| move |row: &Row| row.mean(name).map(shown);
+    // Only a run in which a client invoked something has this statistic.
+    let has_clients = rows.iter().any(|row| row.mean("given_up").is_some());
     let mut lines = vec![
         line("verdict", |row| Some(row.verdict())),
         line("nodes", |row| Some(row.nodes.to_string())),
-        line("operations completed", mean("operations")),
-        line("  per second", |row| row.operations_per_s.map(shown)),
+        line("operations completed", move |row| mean("operations")(row).filter(|_| has_clients)),
+        line("  per second", move |row| row.operations_per_s.filter(|_| has_clients).map(shown)),
         line("  given up", mean("given_up")),
         line("latency p50 (ms)", mean("latency_p50")),
         line("latency p90 (ms)", mean("latency_p90")),
