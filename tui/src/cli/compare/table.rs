@@ -83,8 +83,13 @@ fn blocks(rows: &[Row]) -> Vec<&[Row]> {
 
 /// Columns that each row needs.
 fn width(rows: &[Row]) -> usize {
-    let longest = rows.iter().map(|row| row.name.chars().count()).max().unwrap_or(0);
+    let texts = rows.iter().map(|row| row.name.clone()).chain(rows.iter().filter_map(bottleneck));
+    let longest = texts.map(|text| text.chars().count()).max().unwrap_or(0);
     (longest + 2).max(LEAST)
+}
+
+fn bottleneck(row: &Row) -> Option<String> {
+    parts::bottleneck(row.stats.iter().map(|(name, runs)| (name, runs.mean)))
 }
 
 fn line(label: &str, cell: impl Fn(&Row) -> Option<String> + 'static) -> Line {
@@ -95,11 +100,13 @@ fn line(label: &str, cell: impl Fn(&Row) -> Option<String> + 'static) -> Line {
 /// own.
 fn lines(rows: &[Row]) -> Vec<Line> {
     let mean = |name: &'static str| move |row: &Row| row.mean(name).map(shown);
+    // Only a run in which a client invoked something has this statistic.
+    let has_clients = rows.iter().any(|row| row.mean("given_up").is_some());
     let mut lines = vec![
         line("verdict", |row| Some(row.verdict())),
         line("nodes", |row| Some(row.nodes.to_string())),
-        line("operations completed", mean("operations")),
-        line("  per second", |row| row.operations_per_s.map(shown)),
+        line("operations completed", move |row| mean("operations")(row).filter(|_| has_clients)),
+        line("  per second", move |row| row.operations_per_s.filter(|_| has_clients).map(shown)),
         line("  given up", mean("given_up")),
         line("latency p50 (ms)", mean("latency_p50")),
         line("latency p90 (ms)", mean("latency_p90")),
@@ -114,9 +121,7 @@ fn lines(rows: &[Row]) -> Vec<Line> {
         lines.push(line("elections after first", mean(Statistic::ELECTIONS.name)));
     }
     lines.extend(own(rows));
-    lines.push(line(Statistic::BOTTLENECK.name, |row| {
-        parts::bottleneck(row.stats.iter().map(|(name, runs)| (name, runs.mean)))
-    }));
+    lines.push(line(Statistic::BOTTLENECK.name, bottleneck));
     lines.retain(|line| rows.iter().any(|row| (line.cell)(row).is_some()));
     lines
 }
