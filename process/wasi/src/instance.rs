@@ -8,6 +8,7 @@ use wasmi::{
     ResumableCallOutOfFuel, Store, Val,
 };
 
+use crate::exports::START;
 use crate::limits::Limits;
 use crate::memory::Memory;
 use crate::system::{Call, Interruption, STDOUT_BYTES, System};
@@ -80,6 +81,8 @@ enum State {
 pub struct Instance {
     store: Store<Host>,
     state: State,
+    /// `_start`, while the function of the start section runs.
+    main: Option<Func>,
     /// The monotonic time that it waits for.
     deadline: Option<u64>,
     goroutine: Option<Global>,
@@ -119,7 +122,9 @@ impl Instance {
         let start =
             exports.get_func(&store, "_start").expect("`Module::new` has checked the exports");
         let goroutine = exports.get_global(&store, go::GOROUTINE);
-        Ok(Self { store, state: State::New(start), deadline: None, goroutine })
+        let first = exports.get_func(&store, START);
+        let (state, main) = (State::New(first.unwrap_or(start)), first.map(|_| start));
+        Ok(Self { store, state, main, deadline: None, goroutine })
     }
 
     fn system(&mut self) -> &mut System {
@@ -201,7 +206,7 @@ impl Instance {
         self.state = match checked(outcome, &self.store)? {
             ResumableCall::HostTrap(rest) => State::InCall(rest),
             ResumableCall::OutOfFuel(rest) => State::Running(rest),
-            ResumableCall::Finished => return Err(Stop::Exited(0)),
+            ResumableCall::Finished => State::New(self.main.take().ok_or(Stop::Exited(0))?),
         };
         let used = fuel - self.store.get_fuel().expect("fuel is counted");
         Ok(Some((used + take(&mut self.store.data_mut().overdrawn)) / fuel_per_step))
@@ -258,7 +263,9 @@ fn system_call(
     let argument = |index| values.get(index).and_then(Val::i32).unwrap_or(0).cast_unsigned().into();
     let (mut memory, host) = split(&mut caller);
     let began = host.system.clock.monotonic();
-    let call = Call { name: Arc::clone(name), arguments: std::array::from_fn(argument), began };
+    let offset = values.iter().find_map(Val::i64).unwrap_or(0).cast_unsigned();
+    let call =
+        Call { name: Arc::clone(name), arguments: std::array::from_fn(argument), offset, began };
     let errno = match host.system.call(&call, &mut memory) {
         Ok(()) => 0,
         Err(Interruption::Errno(errno)) => errno,

@@ -1,6 +1,10 @@
 #![doc = include_str!("../README.md")]
 
 mod clock;
+mod errno;
+mod exports;
+mod file_calls;
+mod files;
 mod go;
 mod instance;
 mod limits;

@@ -2,10 +2,24 @@
 
 use wasmi::{Config, CustomFuelCosts, Engine, ExternType, ImportType, ValType};
 
-use crate::go;
+use crate::{exports, go};
 
 const WASI: &str = "wasi_snapshot_preview1";
 const ADVICE: &str = "compile a program for WASI preview 1, as with `GOOS=wasip1 GOARCH=wasm` or `--target wasm32-wasip1`";
+/// Features that the interpreter lacks: words of its error, the feature's name, and how to do without it.
+const FEATURES: [(&[&str], &str, &str); 7] = [
+    (&["simd", "v128"], "SIMD", "compile it without `simd128`"),
+    (&["threads", "shared mem"], "threads", "compile it without `atomics` and `-pthread`"),
+    (&["exception"], "exception handling", "compile it with `-fno-exceptions` or `panic=abort`"),
+    (&["memory64"], "64-bit memory", "compile it for `wasm32`"),
+    (&["multiple memories", "multi-memory"], "multiple memories", "compile it with one"),
+    (
+        &["gc ", "`gc`", "function references"],
+        "garbage-collected types",
+        "run it as a native program",
+    ),
+    (&["component"], "the component model", ADVICE),
+];
 /// The limits of the call stack.
 const STACK_FRAMES: usize = 100_000;
 const STACK_BYTES: usize = 64 << 20;
@@ -28,9 +42,11 @@ impl Module {
         if !bytes.starts_with(&Self::MAGIC) {
             return Err(format!("is not WebAssembly: {ADVICE}"));
         }
+        let started = exports::without_start_section(bytes);
+        let bytes = started.as_deref().unwrap_or(bytes);
         let go = go::with_exported_goroutine(bytes);
         let code = wasmi::Module::new(&engine(), go.as_deref().unwrap_or(bytes))
-            .map_err(|error| format!("cannot be loaded ({error}): {ADVICE}"))?;
+            .map_err(|error| refusal(&error.to_string()))?;
         if let Some(import) = code.imports().find(|import| !is_system_call(import)) {
             let name = format!("{}.{}", import.module(), import.name());
             return Err(format!("imports `{}`: {ADVICE}", name.escape_debug()));
@@ -41,6 +57,14 @@ impl Module {
             }
             _ => Err(format!("does not export `_start` and `memory`: {ADVICE}")),
         }
+    }
+}
+
+fn refusal(error: &str) -> String {
+    let lower = error.to_lowercase();
+    match FEATURES.iter().find(|(words, ..)| words.iter().any(|word| lower.contains(word))) {
+        Some((_, name, advice)) => format!("uses {name}, which Orrery cannot simulate: {advice}"),
+        None => format!("cannot be loaded ({error}): {ADVICE}"),
     }
 }
 

@@ -1,8 +1,9 @@
 //! `poll_oneoff`, the call in which a program waits for input or for a deadline.
 
 use crate::clock::REALTIME;
+use crate::errno::INVAL;
 use crate::memory::Memory;
-use crate::system::{INVAL, Interruption, LONGEST_ARRAY, STDIN, System};
+use crate::system::{Interruption, LONGEST_ARRAY, STDIN, System};
 
 /// The sizes of a `subscription` and of an `event`.
 const SUBSCRIPTION: u64 = 48;

@@ -1,9 +1,6 @@
 //! The system calls. Names, numbers and layouts are those of WASI preview 1.
-//!
-//! The root folder is empty and stays so. Many nodes exit if they cannot open their log, so a file can be created, and what
-//! is written to it goes to standard error.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::io::Read;
 use std::sync::Arc;
 
@@ -11,31 +8,16 @@ use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
 
 use crate::clock::Clock;
+use crate::errno::{AGAIN, FAULT, INVAL, NOSPC, NOSYS};
+use crate::files::{CAPACITY, Files};
 use crate::memory::{Memory, OutOfBounds};
 
 pub(crate) const STDIN: u64 = 0;
 const STDOUT: u64 = 1;
-const STDERR: u64 = 2;
-const ROOT: u64 = 3;
-/// The descriptor of every created file.
-const LOG: u64 = 4;
+pub(crate) const STDERR: u64 = 2;
 
-/// Values of `filetype`. WASI has none for a pipe.
-const UNKNOWN: u64 = 0;
-const DIRECTORY: u64 = 3;
-const REGULAR_FILE: u64 = 4;
-/// A bit of `fdflags`.
-const NONBLOCK: u64 = 4;
-/// A bit of `oflags`.
-const CREAT: u64 = 1;
-
-const AGAIN: Interruption = Interruption::Errno(6);
-const BADF: Interruption = Interruption::Errno(8);
-const FAULT: Interruption = Interruption::Errno(21);
-pub(crate) const INVAL: Interruption = Interruption::Errno(28);
-const NOENT: Interruption = Interruption::Errno(44);
-const NOSYS: Interruption = Interruption::Errno(52);
-
+/// The lowest process id. No real process has such a high one.
+const FIRST_PID: u64 = 1 << 23;
 /// The most buffers or subscriptions in one call, as `IOV_MAX` on Linux.
 pub(crate) const LONGEST_ARRAY: u64 = 1024;
 /// The most bytes of standard output that may wait for the caller.
@@ -47,14 +29,16 @@ const STDERR_BYTES: usize = 8 << 10;
 #[derive(Clone, Debug)]
 pub(crate) struct Call {
     pub name: Arc<str>,
-    /// The 32-bit arguments. No call needs the others, which are 0.
+    /// The 32-bit arguments. The others are 0 here.
     pub arguments: [u64; 9],
+    /// The first 64-bit argument: a place in a file or folder. No call needs another.
+    pub offset: u64,
     /// The monotonic time of the first try.
     pub began: u64,
 }
 
 /// Why a call did not succeed.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Interruption {
     Errno(i32),
     Wait { deadline: Option<u64> },
@@ -77,6 +61,9 @@ pub(crate) struct System {
     pub is_stdin_blocking: bool,
     /// The bytes that calls have produced or copied, and that have not yet been counted as steps.
     pub work: u64,
+    pub files: Files,
+    pub pid: u64,
+    remarks: BTreeSet<String>,
     arguments: Vec<String>,
     random: ChaCha8Rng,
 }
@@ -90,16 +77,38 @@ impl System {
             stderr: VecDeque::new(),
             is_stdin_blocking: true,
             work: 0,
+            files: Files::new(),
+            pid: FIRST_PID + seed % FIRST_PID,
+            remarks: BTreeSet::new(),
             arguments: arguments.to_vec(),
             random: ChaCha8Rng::seed_from_u64(seed),
         }
     }
 
+    /// Carries out a call. Programs drop errors, so standard error names those that a real system would not give.
     pub(crate) fn call(
         &mut self,
         call: &Call,
         memory: &mut Memory<'_>,
     ) -> Result<(), Interruption> {
+        let name = &call.name;
+        self.dispatch(call, memory).inspect_err(|error| match *error {
+            NOSYS => self.remark(&format!("the call `{name}` cannot be simulated, and fails")),
+            NOSPC => {
+                self.remark(&format!("`{name}` fails: files hold {} MiB in all", CAPACITY >> 20))
+            }
+            _ => {}
+        })
+    }
+
+    /// Writes a line to standard error, once.
+    pub(crate) fn remark(&mut self, text: &str) {
+        if self.remarks.insert(text.into()) {
+            self.stderr.extend(format!("orrery: {text}\n").bytes());
+        }
+    }
+
+    fn dispatch(&mut self, call: &Call, memory: &mut Memory<'_>) -> Result<(), Interruption> {
         match (&*call.name, call.arguments) {
             ("clock_time_get", [id, _, result, ..]) => {
                 memory.store(result, 8, self.clock.read(id))?;
@@ -109,14 +118,16 @@ impl System {
                 self.work += count.min(LONGEST_ARRAY);
                 self.poll(memory, [subscriptions, events, count, result], call.began)?;
             }
-            ("fd_read" | "fd_write", [_, _, count, ..]) if LONGEST_ARRAY < count => {
+            ("fd_read" | "fd_write" | "fd_pread" | "fd_pwrite", [_, _, count, ..])
+                if LONGEST_ARRAY < count =>
+            {
                 return Err(INVAL);
             }
             ("fd_read", [STDIN, buffers, count, result, ..]) => {
                 let length = self.read(memory, buffers, count)?;
                 memory.store(result, 4, length)?;
             }
-            ("fd_write", [file @ (STDOUT | STDERR | LOG), buffers, count, result, ..]) => {
+            ("fd_write", [file @ (STDOUT | STDERR), buffers, count, result, ..]) => {
                 let lengths =
                     (0..count).map(|index| self.write(file, memory.buffer(buffers, index)?));
                 let length = lengths.sum::<Result<u64, _>>()?;
@@ -131,49 +142,8 @@ impl System {
             ("environ_sizes_get", [count, size, ..]) => sizes(memory, &[], count, size)?,
             ("environ_get" | "sched_yield", _) => {}
             ("proc_exit", [code, ..]) => return Err(Interruption::Exit(code as i32)),
-            _ => self.call_on_file(call, memory)?,
-        }
-        Ok(())
-    }
-
-    fn call_on_file(&mut self, call: &Call, memory: &mut Memory<'_>) -> Result<(), Interruption> {
-        match (&*call.name, call.arguments) {
-            ("fd_fdstat_get", [file, result, ..]) => {
-                let is_blocking = file != STDIN || self.is_stdin_blocking;
-                // The last 16 bytes are the rights.
-                memory.bytes(result, 24)?.fill(0xff);
-                memory.store(result, 8, file_type(file)?)?;
-                memory.store(result + 2, 2, if is_blocking { 0 } else { NONBLOCK })?;
-            }
-            ("fd_fdstat_set_flags", [STDIN, flags, ..]) => {
-                self.is_stdin_blocking = flags & NONBLOCK == 0;
-            }
-            ("fd_filestat_get", [file, result, ..]) => {
-                memory.bytes(result, 64)?.fill(0);
-                memory.store(result + 16, 1, file_type(file)?)?;
-            }
-            ("fd_prestat_get", [ROOT, result, ..]) => {
-                memory.store(result, 4, 0)?;
-                memory.store(result + 4, 4, "/".len() as u64)?;
-            }
-            ("fd_prestat_dir_name", [ROOT, result, ..]) => memory.write(result, b"/")?,
-            ("path_open", [ROOT, _, _, _, flags, .., result]) if flags & CREAT != 0 => {
-                self.write(
-                    STDERR,
-                    b"orrery: a module has no files; what it writes to one is shown here\n",
-                )?;
-                memory.store(result, 4, LOG)?;
-            }
-            (
-                "fd_close"
-                | "fd_sync"
-                | "fd_datasync"
-                | "fd_fdstat_set_flags"
-                | "path_create_directory",
-                _,
-            ) => {}
-            (name, _) if name.starts_with("path_") => return Err(NOENT),
-            (name, _) if name.starts_with("fd_") => return Err(BADF),
+            (name, _) if name.starts_with("fd_") => self.call_on_file(call, memory)?,
+            (name, _) if name.starts_with("path_") => self.call_on_path(call, memory)?,
             _ => return Err(NOSYS),
         }
         Ok(())
@@ -201,7 +171,7 @@ impl System {
         Ok(length as u64)
     }
 
-    fn write(&mut self, file: u64, bytes: &[u8]) -> Result<u64, Interruption> {
+    pub(crate) fn write(&mut self, file: u64, bytes: &[u8]) -> Result<u64, Interruption> {
         if file != STDOUT {
             self.stderr.extend(&bytes[bytes.len().saturating_sub(STDERR_BYTES)..]);
             self.stderr.drain(..self.stderr.len().saturating_sub(STDERR_BYTES));
@@ -212,15 +182,6 @@ impl System {
         }
         self.work += 1 + bytes.len() as u64;
         Ok(bytes.len() as u64)
-    }
-}
-
-const fn file_type(file: u64) -> Result<u64, Interruption> {
-    match file {
-        STDIN | STDOUT | STDERR => Ok(UNKNOWN),
-        ROOT => Ok(DIRECTORY),
-        LOG => Ok(REGULAR_FILE),
-        _ => Err(BADF),
     }
 }
 

@@ -7,21 +7,37 @@ const WRITE: u8 = 1;
 
 /// A program with one page of memory that repeats `body` for ever. Address 0 has an `iovec` of one byte.
 fn looping(body: &[u8]) -> Module {
+    program(None, body).unwrap()
+}
+
+/// Like [`looping`], after the code of a start section.
+fn program(start: Option<&[u8]>, body: &[u8]) -> Result<Module, String> {
     let sized = |bytes: &[u8]| [&[u8::try_from(bytes.len()).unwrap()], bytes].concat();
     let section = |id: u8, content: &[u8]| [vec![id], sized(content)].concat();
     let import = |name: &[u8]| [sized(b"wasi_snapshot_preview1"), sized(name), vec![0, 0]].concat();
     let types = section(1, b"\x02\x60\x04\x7f\x7f\x7f\x7f\x01\x7f\x60\0\0");
     let imports = section(2, &[vec![2], import(b"fd_read"), import(b"fd_write")].concat());
-    let (functions, memory) = (section(3, &[1, 1]), section(5, &[1, 0, 1]));
+    let (functions, memory) = (section(3, &[2, 1, 1]), section(5, &[1, 0, 1]));
     let exports = section(7, b"\x02\x06_start\0\x02\x06memory\x02\0");
-    let code =
-        section(10, &[vec![1], sized(&[b"\0\x03\x40", body, b"\x0c\0\x0b\x0b"].concat())].concat());
+    let main = sized(&[b"\0\x03\x40", body, b"\x0c\0\x0b\x0b"].concat());
+    let first = sized(&[b"\0", start.unwrap_or_default(), b"\x0b"].concat());
+    let code = section(10, &[vec![2], main, first].concat());
+    let start = start.map_or(vec![], |_| section(8, &[3]));
     let data = section(11, b"\x01\0\x41\0\x0b\x05\x10\0\0\0\x01");
     Module::new(
-        &[b"\0asm\x01\0\0\0".to_vec(), types, imports, functions, memory, exports, code, data]
-            .concat(),
+        &[
+            b"\0asm\x01\0\0\0".to_vec(),
+            types,
+            imports,
+            functions,
+            memory,
+            exports,
+            start,
+            code,
+            data,
+        ]
+        .concat(),
     )
-    .unwrap()
 }
 
 /// Calls a function with a file and the address of one `iovec`, and drops the result.
@@ -56,5 +72,35 @@ fn a_program_stops_at_its_limits_and_stays_stopped() {
     ] {
         let mut instance = Instance::new(&looping(body), &[], 1, 4 << 16).unwrap();
         assert_eq!([instance.run(1_000_000), instance.run(1)], [Err(stop.clone()), Err(stop)]);
+    }
+}
+
+#[test]
+fn a_start_section_runs_first_and_may_wait() {
+    let cat = [call(READ, 0, 0), call(WRITE, 1, 0)].concat();
+    let skipping = program(Some(&call(READ, 0, 0)), &cat).unwrap();
+    let mut instance = Instance::new(&skipping, &[], 1, 1 << 16).unwrap();
+    instance.run(100_000).unwrap();
+    instance.send(b"abc\n");
+    instance.run(100_000).unwrap();
+    assert_eq!(instance.take_lines(), b"bc\n");
+}
+
+#[test]
+fn a_refusal_names_the_missing_feature() {
+    let module = |sections: &[u8]| Module::new(&[b"\0asm\x01\0\0\0", sections].concat());
+    for (result, feature) in [
+        (program(None, b"\x41\0\xfd\x11\x1a"), "SIMD"),
+        (module(b"\x01\x05\x01\x60\x01\x7b\0"), "SIMD"),
+        (program(None, b"\xfe\x03\0"), "threads"),
+        (module(b"\x05\x04\x01\x03\x01\x01"), "threads"),
+        (program(None, b"\x06\x40\x0b"), "exception handling"),
+        (module(b"\x05\x03\x01\x04\x01"), "64-bit memory"),
+        (module(b"\x05\x05\x02\0\x01\0\x01"), "multiple memories"),
+        (module(b"\x01\x03\x01\x5f\0"), "garbage-collected types"),
+        (Module::new(b"\0asm\x0d\0\x01\0"), "the component model"),
+    ] {
+        let refusal = result.err().unwrap();
+        assert!(refusal.starts_with(&format!("uses {feature},")), "{feature}: {refusal}");
     }
 }
