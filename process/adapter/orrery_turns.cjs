@@ -4,19 +4,31 @@
 // loop runs empty whenever the program waits. That ends a turn.
 "use strict";
 
-const fs = require("node:fs");
+const { readSync, writeSync } = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
-const { Readable, Writable } = require("node:stream");
 const { isMainThread } = require("node:worker_threads");
 const { installRandom } = require("./orrery_random.cjs");
-const { clock, installClocks, installTimers, nextTimer, real, schedule } = require("./orrery_time.cjs");
+const { deliver, installStreams } = require("./orrery_streams.cjs");
+const { installThreads } = require("./orrery_threads.cjs");
+const { MILLISECOND, clock, installClocks, installTimers, nextTimer, real, schedule } = require("./orrery_time.cjs");
 
 /** These programs start the node as another process. */
 const LAUNCHERS = /(^|[\\/])((npm|npx|pnpm|yarn|tsx)(-cli)?|tsx[\\/]dist[\\/]cli)(\.[cm]?js)?$/;
 /** The real milliseconds after which a turn says what it waits for. */
 const STALL = 3000;
+/** The calls that open what keeps the event loop running. @type {Record<string, string>} */
+const OPENERS = {
+  FSEventWrap: "fs.watch",
+  MessagePort: "new Worker",
+  PipeWrap: "net.Socket",
+  ProcessWrap: "child_process.spawn",
+  StatWatcher: "fs.watchFile",
+  TCPServerWrap: "server.listen",
+  TCPSocketWrap: "net.connect",
+  UDPWrap: "dgram.createSocket",
+};
 
-const { createReadStream, readSync, writeSync } = fs;
+const { wait } = Atomics;
 
 /** @typedef {{ src: string, dest: string, now: number, draw: number, id: number, body: Record<string, unknown> }} Input */
 
@@ -28,7 +40,7 @@ function blocking(transfer) {
       return transfer();
     } catch (error) {
       if (/** @type {NodeJS.ErrnoException} */ (error).code !== "EAGAIN") throw error;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.1);
+      wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.1);
     }
   }
 }
@@ -66,7 +78,6 @@ class Turns {
   lines = inputLines();
   /** @type {Input} */
   init = JSON.parse(this.lines.next().value);
-  stdin = Object.assign(new Readable({ read() {} }), { fd: 0, ref() {}, unref() {} });
   /** What ends the first turn. Orrery checks it, as it does in real time. @type {Input["body"]} */
   initReply = { type: "init_ok", in_reply_to: this.init.body.msg_id };
   isFirstTurn = true;
@@ -111,7 +122,7 @@ class Turns {
       const timer = hasTimers ? nextTimer() : undefined;
       if (timer && timer.deadline <= clock.monotonic) return () => timer.fire();
       const line = this.due.shift();
-      if (line) return () => this.stdin.push(`${line}\n`);
+      if (line) return () => deliver(line);
       this.endTurn(timer && { name: timer.name, deadline: timer.deadline });
       this.receive(this.lines.next().value);
     }
@@ -155,51 +166,14 @@ class Turns {
     }
   }
 
-  /** `fs.readSync` of standard input.
-   * @param {Uint8Array} buffer @param {number | { offset?: number, length?: number }} [place] @param {number} [size]
-   * @returns {number} */
-  readSync(buffer, place, size) {
-    const options = place && typeof place === "object" ? place : { offset: place ?? 0, length: size };
-    const { offset = 0, length = buffer.length - offset } = options;
-    if (this.stdin.readableLength === 0) this.nextTask(false)();
-    return this.stdin.read(Math.min(length, this.stdin.readableLength))?.copy(buffer, offset) ?? 0;
+  /** Takes turns without running the program. Its input and its timers wait. @param {number} milliseconds */
+  block(milliseconds) {
+    const deadline = clock.monotonic + Math.ceil(milliseconds * MILLISECOND);
+    while (clock.monotonic < deadline) {
+      this.endTurn({ name: "wait", deadline });
+      this.receive(this.lines.next().value);
+    }
   }
-}
-
-/** @param {Turns} turns */
-function installStreams(turns) {
-  /** @type {(fd: number, onOutput: (bytes: Buffer) => void) => Writable} */
-  const writable = (fd, onOutput) => {
-    const stream = new Writable({
-      write(bytes, _encoding, done) {
-        onOutput(bytes);
-        done();
-      },
-    });
-    return Object.assign(stream, { fd });
-  };
-  const stdout = writable(1, (bytes) => turns.onOutput(bytes));
-  const stderr = writable(2, (bytes) => write(2, bytes));
-  for (const [name, value] of Object.entries({ stdin: turns.stdin, stdout, stderr })) {
-    Object.defineProperty(process, name, { value });
-  }
-  Object.assign(fs, {
-    /** @type {(path: fs.PathLike, options?: { fd?: number, encoding?: BufferEncoding }) => Readable} */
-    createReadStream(path, options) {
-      if (path !== "/dev/stdin" && options?.fd !== 0) return createReadStream(path, options);
-      return options?.encoding ? turns.stdin.setEncoding(options.encoding) : turns.stdin;
-    },
-    /** @type {(file: number, ...rest: [Uint8Array]) => number} */
-    readSync: (file, ...rest) => (file === 0 ? turns.readSync(...rest) : readSync(file, ...rest)),
-    /** @type {(file: number, ...rest: [Uint8Array, number?, number?]) => number} */
-    writeSync(file, ...rest) {
-      if (file !== 1) return writeSync(file, ...rest);
-      const [data, offset, length] = rest;
-      const bytes = Buffer.from(typeof data === "string" ? data : data.subarray(offset).subarray(0, length));
-      turns.onOutput(bytes);
-      return bytes.length;
-    },
-  });
 }
 
 /** @param {Turns} turns */
@@ -207,10 +181,10 @@ function installLoop(turns) {
   const stall = real.setTimeout(() => {
     // A slow machine can delay a task or a read of a file, but these end by themselves.
     const open = process.getActiveResourcesInfo().filter((kind) => !/Immediate|Req/.test(kind));
-    if (open.length) console.error(`orrery: no turn ends while a socket or a process is open: ${open}`);
+    const calls = [...new Set(open)].map((kind) => `\`${OPENERS[kind] ?? kind}\``).join(", ");
+    if (calls) console.error(`orrery: ${calls} cannot be simulated: no turn ends while it is open`);
   }, STALL);
   stall.unref();
-  process.on("worker", () => console.error("orrery: a worker runs outside of simulated time, and can hold up a turn"));
   // The program must not see `beforeExit`, which it would take for its end.
   process.emit = new Proxy(process.emit, {
     apply(emit, self, values) {
@@ -229,7 +203,11 @@ if (isMainThread && !LAUNCHERS.test(process.argv[1] ?? "")) {
   installRandom(`${turns.init.draw} ${turns.init.dest}`);
   installClocks();
   installTimers();
-  installStreams(turns);
+  installStreams(
+    (fd, bytes) => (fd === 1 ? turns.onOutput(bytes) : write(fd, bytes)),
+    () => turns.nextTask(false)(),
+  );
+  installThreads((milliseconds) => turns.block(milliseconds));
   installLoop(turns);
   syncBuiltinESMExports();
 }

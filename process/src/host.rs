@@ -105,7 +105,8 @@ impl Processes {
         if program.is_real_time() && self.parameters.turns == Some(true) {
             return Err(String::from(
                 "this program cannot take turns: `--turns` needs Python, Node.js, a module for WASI, or the folder of a Go program \
-                 in place of its binary. A script that starts the node must keep PYTHONPATH and NODE_OPTIONS. \
+                 in place of its binary. A script that starts the node must keep PYTHONPATH and NODE_OPTIONS, \
+                 and no child process or native addon may write its messages. \
                  Leave `--turns` out to run in real time",
             ));
         }
@@ -120,6 +121,7 @@ impl Host for Processes {
             .into_iter()
             .filter(|_| program.embedded.is_none() || checker.is_some());
         let mut remarks: Vec<String> = gaps.map(|gap| format!("not isolated: {gap}")).collect();
+        remarks.extend(program.embedded.as_ref().and_then(|it| it.remark()).map(String::from));
         if names.is_from_zero {
             remarks.push(format!("the node that the program calls n0 is shown as n{}", case.nodes));
         }

@@ -15,11 +15,14 @@ use crate::phases::{Distribution, Nemesis};
 use crate::program::Command;
 
 /// The files that make a program in Python or Node.js take turns.
-const ADAPTER: [(&str, &str); 7] = [
+const ADAPTER: [(&str, &str); 10] = [
     ("sitecustomize.py", include_str!("../adapter/sitecustomize.py")),
     ("orrery_asyncio.py", include_str!("../adapter/orrery_asyncio.py")),
     ("orrery_threads.py", include_str!("../adapter/orrery_threads.py")),
     ("orrery_turns.py", include_str!("../adapter/orrery_turns.py")),
+    ("orrery_calls.cjs", include_str!("../adapter/orrery_calls.cjs")),
+    ("orrery_streams.cjs", include_str!("../adapter/orrery_streams.cjs")),
+    ("orrery_threads.cjs", include_str!("../adapter/orrery_threads.cjs")),
     ("orrery_random.cjs", include_str!("../adapter/orrery_random.cjs")),
     ("orrery_time.cjs", include_str!("../adapter/orrery_time.cjs")),
     ("orrery_turns.cjs", include_str!("../adapter/orrery_turns.cjs")),

@@ -89,7 +89,10 @@ fn starts_without_offer(command: &Command, names: &Names) -> bool {
     let command = &Command { turn_limit, ..command.clone() };
     command.start().is_ok_and(|mut process| {
         let (output, _) = initialize(command, &mut process, &names, None);
-        output.breach.is_none() && !ends(&mut process, SURVIVAL)
+        // An adapter takes turns unasked. The offer is then not what made the program fail.
+        let end = output.lines.last().and_then(|line| line.read::<TurnEnd>().ok());
+        let takes_turns = end.is_some_and(|end| end.turns.is_some());
+        output.breach.is_none() && !takes_turns && !ends(&mut process, SURVIVAL)
     })
 }
 

@@ -132,6 +132,8 @@ pub(crate) type TakeTurn = Box<dyn FnMut(&str) -> Output + Send>;
 pub(crate) trait Embedded: Send + Sync {
     /// Whether it speaks the protocol of turns itself.
     fn knows_turns(&self) -> bool;
+    /// What its user must know about its simulation.
+    fn remark(&self) -> Option<&'static str>;
     /// A node that waits for `init`.
     fn start(self: Arc<Self>) -> TakeTurn;
 }

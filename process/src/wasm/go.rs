@@ -94,21 +94,22 @@ impl<'a> Sources<'a> {
 
 /// Writes the `index` for `go build -overlay`, and beside it the changed copies of the files of these `packages`.
 fn write_overlay(packages: &str, index: &Path) -> io::Result<()> {
-    let mut copies = Map::new();
+    let (mut files, mut copies) = (Vec::new(), Map::new());
     for package in packages.lines() {
         let mut fields = package.split('\t').skip(1);
         let folder = Path::new(fields.next().unwrap_or_default());
         for original in fields.map(|name| folder.join(name)) {
             let text = String::from_utf8_lossy(&fs::read(&original)?).into_owned();
-            // A program with Orrery's library must not pause within a turn.
-            if text.contains("\"turn_ok\"") {
-                return fs::write(index, "{}");
-            }
-            if let Some(changed) = overlay::rewrite(&text, copies.len()) {
-                let copy = index.with_file_name(format!("{}.go", copies.len()));
-                fs::write(&copy, changed)?;
-                copies.insert(original.display().to_string(), copy.display().to_string().into());
-            }
+            files.push((original, text));
+        }
+    }
+    // A program with Orrery's library must not pause within a turn.
+    let may_pause = !files.iter().any(|(_, text)| text.contains("\"turn_ok\""));
+    for (original, text) in files {
+        if let Some(changed) = overlay::rewrite(&text, copies.len(), may_pause) {
+            let copy = index.with_file_name(format!("{}.go", copies.len()));
+            fs::write(&copy, changed)?;
+            copies.insert(original.display().to_string(), copy.display().to_string().into());
         }
     }
     fs::write(index, json!({"Replace": copies}).to_string())

@@ -22,6 +22,8 @@ use node::Node;
 
 /// The most bytes of output that a program keeps for later runs.
 const CACHE_BYTES: usize = 64 << 20;
+/// A module from Go has the name of each function that it calls.
+const GETPID: &[u8] = b"syscall.Getpid";
 
 /// The program of a command that names a module or the sources of a Go program.
 pub(crate) fn program(
@@ -48,6 +50,7 @@ pub(crate) fn program(
         arguments: [&[String::from("node")], arguments].concat(),
         command: command.clone(),
         knows_turns: true,
+        has_constant_pid: bytes.windows(GETPID.len()).any(|name| name == GETPID),
         cache: Mutex::default(),
     };
     let features = offer_turns(&shared, names, config);
@@ -99,6 +102,7 @@ struct Shared {
     arguments: Vec<String>,
     command: Command,
     knows_turns: bool,
+    has_constant_pid: bool,
     cache: Mutex<Cache>,
 }
 
@@ -122,6 +126,12 @@ impl Cache {
 impl Embedded for Shared {
     fn knows_turns(&self) -> bool {
         self.knows_turns
+    }
+
+    fn remark(&self) -> Option<&'static str> {
+        self.has_constant_pid.then_some(
+            "`os.Getpid` gives 3 in every node, except in your own packages if `--bin` names the program's folder",
+        )
     }
 
     fn start(self: Arc<Self>) -> TakeTurn {

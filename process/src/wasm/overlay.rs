@@ -1,9 +1,11 @@
-//! Changes a copy of a Go file, so that no goroutine runs for ever. All lines keep their numbers.
+//! Changes a copy of a Go file, so that no goroutine runs for ever and each node has its own process id. All lines
+//! keep their numbers.
 //!
 //! Go for WASI has one thread and preempts nothing. It reads no input while any goroutine can run. So a busy loop gets a
 //! pause, which a real scheduler could make too. The runtime's own loop that waits for signals is never started.
 
 const PAUSE: &str = include_str!("../../adapter/pause.go");
+const PID: &str = include_str!("../../adapter/pid.go");
 
 /// Calls that start the loop for signals, and their replacements. A node gets no signals.
 const SIGNALS: [(&str, &str); 2] = [
@@ -18,10 +20,10 @@ const IMPORTS: [(&str, &str); 3] =
     [("orreryTime", "time"), ("orreryContext", "context"), ("orreryOS", "os")];
 
 /// The changed text, if it needs a change. No other file of the package may get the same `number`.
-pub(super) fn rewrite(text: &str, number: usize) -> Option<String> {
+pub(super) fn rewrite(text: &str, number: usize, may_pause: bool) -> Option<String> {
     let (code, counter) = (only_code(text), format!("orreryLoop{number}"));
-    let mut edits = Vec::new();
-    for start in keywords(&code, "for").map(|at| at + "for".len()) {
+    let (mut edits, mut changed) = (Vec::new(), text.to_string());
+    for start in keywords(&code, "for").filter(|_| may_pause).map(|at| at + "for".len()) {
         if let Some(end) = condition(&code[start..]).map(|length| start + length) {
             edits.push((start..start, format!(" orreryRounds := ({counter}{{}});")));
             edits.push((end..end, String::from("; orreryRounds = orreryRounds.next() ")));
@@ -32,12 +34,23 @@ pub(super) fn rewrite(text: &str, number: usize) -> Option<String> {
             code.match_indices(call).map(|(at, _)| (at..at + call.len(), replacement.into())),
         );
     }
+    if !edits.is_empty() {
+        changed += &PAUSE.split_once("\"time\"")?.1.replace("orreryLoop", &counter);
+    }
+    for package in ["os", "syscall"] {
+        let Some(name) = imported_as(text, &code, package) else { continue };
+        let (call, pid) = (format!("{name}.Getpid"), format!("orreryPid{number}{package}"));
+        if keywords(&code, &call).next().is_some() {
+            edits.extend(keywords(&code, &call).map(|at| (at..at + call.len(), pid.clone())));
+            changed += &PID.split_once("\"os\"")?.1.replace("orreryPid", &pid);
+            // The import must stay in use.
+            changed.extend(["var _ = ", &call, "\n"]);
+        }
+    }
     if edits.is_empty() {
         return None;
     }
     edits.sort_by_key(|(range, _)| range.start);
-    let mut changed =
-        text.to_string() + &PAUSE.split_once("\"time\"")?.1.replace("orreryLoop", &counter);
     for (range, replacement) in edits.into_iter().rev() {
         changed.replace_range(range, &replacement);
     }
@@ -49,6 +62,12 @@ pub(super) fn rewrite(text: &str, number: usize) -> Option<String> {
         }
     }
     Some(changed)
+}
+
+/// The name under which a file imports a package.
+fn imported_as<'a>(text: &str, code: &'a str, package: &'a str) -> Option<&'a str> {
+    let before = code[..text.find(&format!("\"{package}\""))?].rsplit(['\n', ';', '(']).next()?;
+    Some(before.split_whitespace().find(|word| *word != "import").unwrap_or(package))
 }
 
 /// The length of the condition, which may be empty, if this `for` has nothing else before its body.
@@ -106,7 +125,7 @@ mod tests {
     #[test]
     fn a_loop_gets_its_pause_on_its_own_line() {
         let text = "\u{feff}// package ä\r\npackage main // x\r\nfunc f() {\r\nfor{}\r\nfor s != \"{\" {}\r\n}";
-        let changed = rewrite(text, 7).unwrap();
+        let changed = rewrite(text, 7, true).unwrap();
         let lines: Vec<&str> = changed.lines().collect();
         assert_eq!(lines[1], "package main; import orreryTime \"time\" // x");
         assert_eq!(
@@ -128,8 +147,9 @@ mod tests {
             r#"c := '"'; s := "\" for {""#,
             "/* for { */ // for {",
             "signal.Notify(peer)",
+            "import \"os\"\nvar pid = chaos.Getpid() // os.Getpid()",
         ] {
-            assert_eq!(rewrite(&format!("package main\n{code}"), 0), None, "{code}");
+            assert_eq!(rewrite(&format!("package main\n{code}"), 0, true), None, "{code}");
         }
     }
 }

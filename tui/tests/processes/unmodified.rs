@@ -48,6 +48,21 @@ fn a_go_program_may_spin_await_signals_and_open_a_log() {
 }
 
 #[test]
+fn a_go_node_has_its_own_files_and_process_id() {
+    let Some(folder) = go("go-system") else { return };
+    let text = folder.run(&format!("orrery run {IDS} --bin ./system"), 0, &[]);
+    assert!(!text.contains("Getpid"), "{text}");
+    let build = "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o node.wasm ./system";
+    folder.run(
+        &format!("{build} && orrery run {IDS} --bin node.wasm"),
+        1,
+        &["`os.Getpid` gives 3"],
+    );
+    let calls = ["`path_symlink` cannot be simulated", "`fd_filestat_set_size` fails"];
+    folder.run(&format!("orrery run {IDS} --bin 'node.wasm more'"), 1, &calls);
+}
+
+#[test]
 fn a_module_that_cannot_continue_says_why() {
     let Some(folder) = go("go-limits") else { return };
     folder.run(
@@ -112,6 +127,28 @@ fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
         ("mute'", "expected `init_ok`"),
     ] {
         folder.run(&format!("orrery run {BROADCAST} --bin 'node styles.mjs {style}"), 1, &[part]);
+    }
+}
+
+#[test]
+fn a_call_of_node_js_is_simulated_or_named() {
+    if !is_installed("node", "--version") {
+        return;
+    }
+    let folder = Folder::new("node-calls", "tui/tests/processes/js");
+    for (arguments, code, part) in [
+        ("stdin file timers", 0, "pass"),
+        ("read write immediates", 0, "pass"),
+        ("stream stream readings", 0, "pass"),
+        ("socket vector waits", 0, "pass"),
+        ("stdin promise channels", 0, "pass"),
+        ("stdin stdout", 0, "pass"),
+        ("stdin stdout throws", 1, "the clock is wrong"),
+        ("stdin stdout forever", 1, "`Atomics.wait` without a timeout cannot be simulated"),
+        ("stdin stdout handle", 1, "`fs.promises.open` of stdin cannot be simulated"),
+    ] {
+        let run = "orrery run maelstrom/echo --node-count 1 --time-limit 2 --turns";
+        folder.run(&format!("{run} --bin 'node calls.cjs {arguments}'"), code, &[part]);
     }
 }
 
