@@ -11,6 +11,7 @@
 
 #![forbid(unsafe_code)]
 
+mod backoff;
 pub mod compute;
 pub mod learning;
 pub mod ledger;

@@ -16,6 +16,7 @@ pub(crate) use orrery_sim::{
     NodeId, Probability, Protocol, Registration, Sketch, Start, Step, Vocabulary, WorldRef,
 };
 
+pub(crate) use crate::backoff::Backoff;
 pub(crate) use crate::numbers::{BILLION, check_range, decimal, decimal_in, happens, ratio};
 
 /// The bounds of a setting that is the length of a timer.

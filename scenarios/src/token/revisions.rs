@@ -65,6 +65,10 @@ const REVISIONS: &[Change] = &[
     of(&["records"], "copies carry the entries of a record, and clients read them"),
     of(&["federated-averaging"], "an update carries a vector and its number of examples"),
     of(&["dht"], "nodes store values, and do not repeat their look-ups after a late restart"),
+    Change {
+        scope: Scope::Scenarios(can_wait_without_end),
+        what: "a node that has had no answer for long asks less often, and miners give up an attack that does not end",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
@@ -117,6 +121,11 @@ fn has_workload_of_maelstrom(document: &Tree) -> bool {
     let parameters = document.as_table().and_then(|top| top.get("parameters")?.value.as_table());
     compare::protocol_of(document).0 == Some("process")
         && parameters.is_some_and(|parameters| parameters.get("workload").is_some())
+}
+
+fn can_wait_without_end(document: &Tree) -> bool {
+    let protocols = ["all-reduce", "at-least-once", "federated-averaging", "ledger", "work-queue"];
+    compare::protocol_of(document).0.is_some_and(|protocol| protocols.contains(&protocol))
 }
 
 fn affecting(changes: &[Change], document: &Tree) -> Vec<Change> {

@@ -150,6 +150,8 @@ pub struct Worker {
     /// The number of steps that the successor has acknowledged.
     acknowledged: usize,
     values_sent: usize,
+    #[serde(skip)]
+    backoff: Backoff,
 }
 
 impl Node for Worker {
@@ -159,8 +161,15 @@ impl Node for Worker {
         let (id, length) = (start.id, start.config.length as usize);
         let values = (0..length).map(|place| gradient(id, place)).collect();
         let summands = vec![1; ctx.node_count() as usize];
-        let mut worker =
-            Self { id, values, summands, received: 0, acknowledged: 0, values_sent: 0 };
+        let mut worker = Self {
+            id,
+            values,
+            summands,
+            received: 0,
+            acknowledged: 0,
+            values_sent: 0,
+            backoff: Backoff::default(),
+        };
         start.journal.records().for_each(|values| worker.advance(values, ctx));
         worker.send(0, ctx);
         worker
@@ -180,6 +189,7 @@ impl Node for Worker {
                 ctx.send(from, Message::Ack { steps: self.received });
             }
             Message::Ack { steps } => {
+                self.backoff.reset();
                 self.acknowledged = self.acknowledged.max(steps);
                 if self.acknowledged == self.steps() {
                     ctx.cancel_timer(Retry);
@@ -189,6 +199,7 @@ impl Node for Worker {
     }
 
     fn on_timer(&mut self, Retry: Retry, ctx: &mut Ctx<'_>) {
+        self.backoff.repeat();
         self.send(self.acknowledged, ctx);
     }
 
@@ -239,7 +250,7 @@ impl Worker {
             self.values_sent += places.len();
             let message = Message::Chunk { step, chunk, values: self.values[places].to_vec() };
             ctx.send(successor(self.id, ctx.node_count()), message);
-            ctx.set_timer(Retry, RETRY);
+            ctx.set_timer(Retry, self.backoff.wait(RETRY));
         }
     }
 

@@ -32,6 +32,8 @@ pub struct Learner {
     /// What the figure shows for the last rounds.
     #[serde(skip)]
     shown: BTreeMap<u32, Cell>,
+    #[serde(skip)]
+    backoff: Backoff,
 }
 
 impl Node for Learner {
@@ -53,6 +55,7 @@ impl Node for Learner {
             collected: BTreeMap::new(),
             done,
             shown: BTreeMap::new(),
+            backoff: Backoff::default(),
         };
         if node.id == SERVER {
             node.begin_round(ctx);
@@ -70,6 +73,7 @@ impl Node for Learner {
             Message::Upload(data) => _ = self.collected.insert(from, data),
         }
         self.reported.push(from);
+        self.backoff.reset();
         if self.reported.len() == self.sample.len() {
             self.end_round(ctx);
         }
@@ -77,6 +81,7 @@ impl Node for Learner {
 
     fn on_timer(&mut self, Retry: Retry, ctx: &mut Ctx<'_>) {
         if !self.config.parameters.is_partial(self.round) {
+            self.backoff.repeat();
             self.ask_clients(ctx);
         } else if self.reported.is_empty() {
             self.begin_round(ctx);
@@ -160,7 +165,7 @@ impl Learner {
         for client in self.sample.iter().filter(|client| !self.reported.contains(client)) {
             ctx.send(*client, Message::Train { round: self.round, model: self.model.clone() });
         }
-        ctx.set_timer(Retry, self.config.parameters.deadline);
+        ctx.set_timer(Retry, self.backoff.wait(self.config.parameters.deadline));
     }
 
     fn end_round(&mut self, ctx: &mut Ctx<'_>) {

@@ -132,6 +132,10 @@ impl Miner {
         if !self.is_mining {
             return;
         }
+        if self.parameters.last_height().is_some_and(|last| last < self.chain.height()) {
+            ctx.cancel_timer(Timer::Pay);
+            return ctx.cancel_timer(Timer::Mine);
+        }
         let (power, all) = self.parameters.power(ctx.id(), ctx.node_count());
         let wait = ctx.draw(&Law::Exponential(self.parameters.interval()));
         let (work, speed) = (self.difficulty() * all, DIFFICULTY * power);

@@ -129,6 +129,18 @@ impl Parameters {
         (q < p).then(|| chances.take_while(|chance| 1_000 <= *chance).count())
     }
 
+    /// The height at which a miner gives up waiting for the end of an attack. Without a crash, the attacker's lead would
+    /// have to stray by six standard deviations.
+    pub(super) fn last_height(&self) -> Option<usize> {
+        (self.strategy != Strategy::Honest).then(|| {
+            let share = self.share.as_ppb();
+            let inverse_drift = BILLION.div_ceil(BILLION.abs_diff(2 * share));
+            let blocks =
+                u64::from(self.blocks + 2 * self.confirmations) + 64 * inverse_drift.pow(2);
+            (blocks * BILLION / (BILLION - share)) as usize
+        })
+    }
+
     /// The heights that are not measured under selfish mining. The attacker's lead is a random walk that forgets its start
     /// within about 1/(p - q)² blocks.
     pub(super) fn warm_up(&self) -> usize {

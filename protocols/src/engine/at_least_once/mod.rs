@@ -7,8 +7,8 @@
 //! succeeds with probability *s* = (1 − *p*)², so that a message is sent 1 / *s* times and delivered 1 / (1 −
 //! *p*) times. With *r* retries at most and *f* = 1 − *s*, it is sent (1 − *f*^(*r*+1)) / (1 − *f*) times.
 //!
-//! **Kept:** one message at a time, numbered; a retry when a timer is due. **Ours:** a limit on retries. **Left out:**
-//! backoff, windows, removing duplicates at the receiver.
+//! **Kept:** one message at a time, numbered; a retry when a timer is due. **Ours:** a limit on retries, and backoff once the
+//! receiver seems to be down. **Left out:** windows, removing duplicates at the receiver.
 //!
 //! **System model:** messages may be lost, duplicated, delayed and overtaken; nodes do not crash. The means assume that
 //! links do not duplicate messages and that `resend` is longer than a round trip.
@@ -32,6 +32,13 @@ use super::{SCALE, mean};
 const SENDER: NodeId = NodeId(1);
 /// Who receives.
 const RECEIVER: NodeId = NodeId(2);
+
+/// The sender backs off once a message has needed this many times the mean number of attempts.
+const PATIENCE: u64 = 40;
+/// The mean that it assumes for its first message: that of a loss of 94 %.
+const FIRST_MEAN: u64 = 300;
+/// Its wait then doubles after this many attempts.
+const DOUBLING: u64 = 64;
 
 /// The faults that it tolerates.
 const FAMILIES: [Family; 14] = [
@@ -236,7 +243,18 @@ impl Sender {
         self.attempts += 1;
         self.sends += 1;
         ctx.send(RECEIVER, Message::Data { number: self.current });
-        ctx.set_timer(Resend, self.config.resend);
+        ctx.set_timer(Resend, self.wait());
+    }
+
+    /// Without a limit on retries, a constant wait would fill the run if the receiver is down for good.
+    fn wait(&self) -> Duration {
+        if self.config.retries.is_some() {
+            return self.config.resend;
+        }
+        let attempts = u64::from(self.attempts);
+        let mean = (FIRST_MEAN + self.sends - attempts).div_ceil(self.current);
+        let doublings = (attempts.saturating_sub(PATIENCE * mean) / DOUBLING).min(20);
+        Duration::from_nanos(self.config.resend.as_nanos().saturating_mul(1 << doublings))
     }
 
     fn is_finished(&self) -> bool {

@@ -113,8 +113,12 @@ impl Node for Member {
             QUEUE => Self::Queue(Queue::recover(&start, ctx)),
             STORE => Self::Store(Store::recover(&start)),
             _ => {
-                let mut worker =
-                    Worker { parameters: start.config.clone(), lease: None, phase: Phase::Idle };
+                let mut worker = Worker {
+                    parameters: start.config.clone(),
+                    lease: None,
+                    phase: Phase::Idle,
+                    backoff: Backoff::default(),
+                };
                 worker.enter(Phase::Idle, ctx);
                 Self::Worker(worker)
             }
@@ -137,7 +141,10 @@ impl Node for Member {
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
         match (self, timer) {
             (Self::Queue(queue), Timer::Expire(job)) => queue.expire(job, ctx),
-            (Self::Worker(worker), Timer::Retry) => worker.enter(worker.phase, ctx),
+            (Self::Worker(worker), Timer::Retry) => {
+                worker.backoff.repeat();
+                worker.enter(worker.phase, ctx);
+            }
             (Self::Worker(worker), Timer::Work) => {
                 let fails = happens(worker.parameters.failure, ctx);
                 worker.enter(if fails { Phase::Idle } else { Phase::Writing }, ctx);
@@ -364,10 +371,13 @@ pub struct Worker {
     /// Its job and its token. The worker does not know whether the lease has expired.
     lease: Option<(usize, u32)>,
     phase: Phase,
+    #[serde(skip)]
+    backoff: Backoff,
 }
 
 impl Worker {
     fn receive(&mut self, message: &Message, ctx: &mut Ctx<'_>) {
+        self.backoff.reset();
         let holds = |job, token| self.lease == Some((job, token));
         match (self.phase, message) {
             (Phase::Idle, Message::Empty) => ctx.cancel_timer(Timer::Retry),
@@ -409,6 +419,6 @@ impl Worker {
                 ctx.send(QUEUE, Message::Take);
             }
         }
-        ctx.set_timer(Timer::Retry, RETRY);
+        ctx.set_timer(Timer::Retry, self.backoff.wait(RETRY));
     }
 }
