@@ -32,6 +32,8 @@ const DIGITS: usize = 8;
 const CODES: usize = 1 << 12;
 /// The last release in which the engine changed runs. It does not follow the version of the package.
 const ENGINE: &str = "0.1.0";
+/// The notes of built-in scenarios whose `when` was corrected after a release: `SCENARIO | RELEASED | CORRECTED`.
+const CORRECTED_NOTES: &str = include_str!("corrected-notes.txt");
 
 /// A token that repeats a run. It prints without characters that a shell would interpret.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -207,7 +209,22 @@ impl Token {
 /// The digits of the scenario's text and its plan file's, then those of the engine and the protocol.
 fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
     let revision = revisions::counted(&scenario.document_with(overrides)).len();
-    text_digits(scenario.text(), scenario.plan_file().map(PlanFile::text)) + &code_digits(revision)
+    text_digits(&released_text(scenario), scenario.plan_file().map(PlanFile::text))
+        + &code_digits(revision)
+}
+
+/// The text without the [`CORRECTED_NOTES`]. Notes change no run, so their scenarios keep their tokens.
+fn released_text(scenario: &Scenario) -> String {
+    let mut text = scenario.text().to_string();
+    let notes = CORRECTED_NOTES.lines().filter_map(|line| {
+        line.strip_prefix(scenario.name())?.strip_prefix(" | ")?.split_once(" | ")
+    });
+    for (released, corrected) in notes {
+        if let Some((before, after)) = text.rsplit_once(&format!("when = \"{corrected}\"")) {
+            text = format!("{before}when = \"{released}\"{after}");
+        }
+    }
+    text
 }
 
 /// The line `one_seed = true` changes no run, so a scenario that gains it keeps its tokens.
@@ -240,7 +257,8 @@ fn digits(text: &str, count: usize) -> String {
 /// Whether `digits` identify the scenario's text. Tokens of version 0.1 identify the bytes of the file, including its
 /// line endings.
 fn is_text_of(digits: &str, scenario: &Scenario) -> bool {
-    let texts = saved(scenario.text());
+    let released = released_text(scenario);
+    let texts = saved(&released);
     match scenario.plan_file().map(|file| saved(file.text())) {
         None => texts.iter().any(|text| text_digits(text, None) == digits),
         Some(plans) => texts

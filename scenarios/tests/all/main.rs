@@ -5,6 +5,7 @@ mod answers;
 mod broadcast_clocks_byzantine;
 mod catalogue;
 mod conformance;
+mod crashes;
 mod damage;
 mod explore;
 mod golden;

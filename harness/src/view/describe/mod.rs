@@ -1,5 +1,7 @@
 //! Describes typed steps as text: the rows that users and files see.
 
+mod general;
+
 use std::sync::Arc;
 
 use orrery_sim::context::Effect;
@@ -12,6 +14,7 @@ use orrery_sim::{Kind, Labelled, Node, NodeId, Protocol, Value, World};
 
 use crate::run::case::Narration;
 use crate::run::host::OUTPUT;
+use crate::run::runner::Runner;
 use crate::run::words::{self, Words};
 use crate::view::marks::{FaultWord, Mark, MarkKind};
 use crate::view::session::{Row, RowKind, SentRow};
@@ -24,6 +27,10 @@ pub struct Describer {
     narration: Arc<[Narration]>,
     /// How often the predicate of each narrated sentence has matched.
     occurrences: Vec<Occurrences>,
+    /// The place in the plan from which on the items are interventions.
+    first_intervention: usize,
+    /// Whether the run has left the scenario's plan. Only general notes are told from then on.
+    has_left_plan: bool,
 }
 
 /// Additional information about an event.
@@ -42,6 +49,19 @@ impl Describer {
             roles: vec![""; nodes as usize],
             occurrences: vec![Occurrences::default(); narration.len()],
             narration: narration.into(),
+            first_intervention: usize::MAX,
+            has_left_plan: false,
+        }
+    }
+
+    /// For a run that has not begun.
+    pub(crate) fn of(runner: &Runner) -> Self {
+        let case = runner.case();
+        Self {
+            first_intervention: case.plan.items.len().saturating_sub(case.interventions.len()),
+            has_left_plan: case.only_interventions,
+            // The swarm may have changed the number of nodes.
+            ..Self::new(runner.world().node_count(), &case.narration)
         }
     }
 
@@ -64,16 +84,20 @@ impl Describer {
     }
 
     fn narrate<N: Node>(&mut self, world: &World<N>) -> Vec<String> {
+        if let Event::Deed(ActionOutcome { item: Some(place), .. }) = world.last().event {
+            self.has_left_plan |= self.first_intervention <= place;
+        }
+        let applies = |narration| !self.has_left_plan || general::is_general(narration);
         let mut told = Vec::new();
         for (narration, occurrences) in self.narration.iter().zip(&mut self.occurrences) {
             if narration.when.event.is_none() {
-                if occurrences.after_event(&narration.when, world) {
+                if occurrences.after_event(&narration.when, world) && applies(narration) {
                     told.push(fill(&narration.say, None));
                 }
                 continue;
             }
             facts(world, &mut |fact: &EventFacts<'_>| {
-                if occurrences.after_fact(&narration.when, fact, world) {
+                if occurrences.after_fact(&narration.when, fact, world) && applies(narration) {
                     told.push(fill(&narration.say, Some(fact)));
                 }
             });

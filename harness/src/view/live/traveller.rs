@@ -47,9 +47,7 @@ impl Traveller {
 
     pub(super) fn of(mut runner: Runner) -> Self {
         runner.trace();
-        // The swarm may have changed the number of nodes.
-        let nodes = runner.world().node_count();
-        Self { describer: Describer::new(nodes, &runner.case().narration), runner }
+        Self { describer: Describer::of(&runner), runner }
     }
 
     /// Whether its plan contains no interventions except the first ones of these.

@@ -95,7 +95,7 @@ impl Recorder {
         runner.trace();
         let nodes = runner.world().node_count();
         Self {
-            describer: Describer::new(nodes, &runner.case().narration),
+            describer: Describer::of(&runner),
             runner,
             tracker: Tracker::new(nodes),
             source: source.clone(),

@@ -1,0 +1,150 @@
+//! A user may crash any node of any built-in scenario. The run then ends soon, and its narration stays true.
+//!
+//! The tests try a sample. With `ORRERY_ALL=1` they try every scenario with every node, or in a large one with nodes of each role.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_harness::Case;
+use orrery_harness::marks::{Mark, MarkKind};
+use orrery_harness::session::Row;
+use orrery_scenarios::{Catalogue, Golden, registry};
+use orrery_sim::plan::{Action, Item, Target, Trigger};
+use orrery_sim::{Duration, NodeId, SimTime};
+
+/// The most nodes of a scenario that are all tried.
+const FEW_NODES: u32 = 12;
+/// The sample has no scenario with more events, unless its end is far away.
+const SHORT_RUN: u64 = 1_500;
+
+#[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+fn tries_all() -> bool {
+    std::env::var("ORRERY_ALL").is_ok_and(|value| value == "1")
+}
+
+fn case(name: &str, setting: Option<&str>) -> Case {
+    let set: Vec<_> = setting.iter().map(|text| text.parse().unwrap()).collect();
+    Catalogue::builtin().load(name).unwrap().case(&registry(), None, &set, &[]).unwrap()
+}
+
+fn with_crash(case: &Case, node: NodeId, event: u64) -> Case {
+    let action = Action::Crash { node: Target::Node(node), after_effects: None };
+    let crash = Item { name: None, trigger: Trigger::Behind(event), within: None, action };
+    Case { interventions: vec![crash], ..case.clone() }
+}
+
+/// The number of events of a run, and its wanted rows.
+fn run(case: &Case, is_wanted: fn(&Mark) -> bool) -> (u64, Vec<Row>) {
+    let (events, mut rows) = (Cell::new(0), Vec::new());
+    let wants = |event, mark: &Mark| {
+        events.set(event);
+        is_wanted(mark)
+    };
+    let registry = registry();
+    let subject = registry.get(&case.protocol).unwrap();
+    subject.tell(case, &wants, &mut |row| rows.push(row)).unwrap();
+    (events.get(), rows)
+}
+
+fn story(case: &Case) -> String {
+    let (_, rows) = run(case, Mark::is_narrated);
+    rows.into_iter().flat_map(|row| row.narration).collect::<Vec<_>>().join("\n")
+}
+
+/// All nodes, or the first and the last of each role.
+fn victims(case: &Case) -> Vec<NodeId> {
+    let start = Case { event_budget: 4 * u64::from(case.nodes), ..case.clone() };
+    let mut roles = BTreeMap::<_, BTreeSet<NodeId>>::new();
+    for row in run(&start, |mark| mark.kind == MarkKind::Start).1 {
+        roles.entry(row.new_role).or_default().extend(row.node);
+    }
+    for nodes in roles.values_mut().filter(|_| FEW_NODES < case.nodes) {
+        *nodes = nodes.first().into_iter().chain(nodes.last()).copied().collect();
+    }
+    roles.into_values().flatten().collect()
+}
+
+fn nodes_in(text: &str) -> impl Iterator<Item = NodeId> {
+    let words = text.split(|letter: char| !letter.is_alphanumeric());
+    words.filter_map(|word| word.strip_prefix('n')?.parse().ok().map(NodeId))
+}
+
+/// The sentences that say more than their event shows: they name another node, another fault, or a missing field.
+fn unfounded(row: &Row) -> impl Iterator<Item = &String> {
+    let event = format!("{:?}", Row { narration: vec![], ..row.clone() }).replace("NodeId(", "n");
+    row.narration.iter().filter(move |sentence| {
+        nodes_in(sentence).any(|named| nodes_in(&event).all(|node| node != named))
+            || (sentence.contains(" crashes") && !row.title.starts_with("crash"))
+            || sentence.starts_with('{')
+    })
+}
+
+#[test]
+fn no_crash_causes_a_runaway_or_an_unfounded_sentence() {
+    let mut faults = Vec::new();
+    for (place, golden) in Golden::all().enumerate() {
+        let part = golden.part().map(|part| part.to_string());
+        let mut case = case(golden.scenario(), part.as_deref());
+        let usual: u64 = golden.result.split(' ').nth(2).unwrap().parse().unwrap();
+        let is_open_ended = SimTime::ZERO + Duration::from_secs(3_600) <= case.stop_at;
+        if !(tries_all() || is_open_ended || usual <= SHORT_RUN) {
+            continue;
+        }
+        case.event_budget = 30_000 + 10 * usual;
+        let mut nodes = victims(&case);
+        if !(tries_all() || (is_open_ended && usual <= SHORT_RUN)) {
+            nodes = vec![nodes[place % nodes.len()]];
+        }
+        let moments = [Some(usual / 3), tries_all().then_some(case.nodes.into())];
+        for event in moments.into_iter().flatten() {
+            for node in &nodes {
+                let (events, rows) = run(&with_crash(&case, *node, event), Mark::is_narrated);
+                let crash = format!("{}, {node} crashes behind event {event}", golden.name);
+                if case.event_budget <= events {
+                    faults.push(format!("{crash}: a run of {usual} events has {events} or more"));
+                }
+                let later = rows.iter().filter(|row| event < row.number).flat_map(unfounded);
+                faults.extend(later.map(|sentence| format!("{crash}: {sentence}")));
+            }
+        }
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+/// Users also add crashes to the plan itself.
+#[test]
+fn a_note_on_any_crash_or_restart_takes_its_node_from_the_event() {
+    for golden in Golden::all() {
+        for note in case(golden.scenario(), None).narration {
+            let is_of_any = ["crash", "restart"].contains(&note.when.text());
+            assert!(!is_of_any || note.say.starts_with("{node} "), "{}: {}", golden.name, note.say);
+        }
+    }
+}
+
+#[test]
+fn a_crash_silences_the_notes_that_it_makes_false() {
+    for (name, node, event, claim) in [
+        ("store/ring", 1, 50, "The other owners of its keys go on"),
+        ("paxos/two-reports", 3, 3, "n1 and n3 are a majority"),
+        ("raft/stale-read", 1, 60, "goes on as leader"),
+        ("gossip/residue", 1, 30, "Nobody tells the rumor any more"),
+        ("service/autoscale", 1, 50, "The load rises"),
+    ] {
+        let case = case(name, None);
+        assert!(story(&case).contains(claim), "{name}");
+        assert!(!story(&with_crash(&case, NodeId(node), event)).contains(claim), "{name}");
+    }
+}
+
+#[test]
+fn general_notes_go_on_after_a_crash() {
+    let story = story(&with_crash(&case("raft/election", None), NodeId(1), 5));
+    assert!(story.contains("a majority: it leads term"), "{story}");
+}
+
+#[test]
+fn a_choke_frees_a_slot_only_if_there_are_slots() {
+    let frees = |setting| story(&case("peers/swarm", Some(setting))).contains("frees a slot");
+    assert_eq!(["choking=true", "choking=false"].map(frees), [true, false]);
+}
