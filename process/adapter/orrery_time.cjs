@@ -178,7 +178,7 @@ function clear(timer) {
 
 /** How many immediates have led to the running code, each set by the one before. */
 let chain = 0;
-/** How many immediates the current task has led to. */
+/** How many immediates in long chains the current task has led to. */
 let immediates = 0;
 let hasBusyLoop = false;
 

@@ -20,7 +20,6 @@ const STALL = 3000;
 const OPENERS = {
   FSEventWrap: "fs.watch",
   MessagePort: "new Worker",
-  PipeWrap: "net.Socket",
   ProcessWrap: "child_process.spawn",
   StatWatcher: "fs.watchFile",
   TCPServerWrap: "server.listen",
@@ -181,8 +180,8 @@ function installLoop(turns) {
   const stall = real.setTimeout(() => {
     // A slow machine can delay a task or a read of a file, but these end by themselves.
     const open = process.getActiveResourcesInfo().filter((kind) => !/Immediate|Req/.test(kind));
-    const calls = [...new Set(open)].map((kind) => `\`${OPENERS[kind] ?? kind}\``).join(", ");
-    if (calls) console.error(`orrery: ${calls} cannot be simulated: no turn ends while it is open`);
+    const call = open.map((kind) => OPENERS[kind]).find(Boolean) ?? open[0];
+    if (call) console.error(`orrery: \`${call}\` cannot be simulated: no turn ends while it is open`);
   }, STALL);
   stall.unref();
   // The program must not see `beforeExit`, which it would take for its end.

@@ -22,8 +22,8 @@ use node::Node;
 
 /// The most bytes of output that a program keeps for later runs.
 const CACHE_BYTES: usize = 64 << 20;
-/// A module from Go has the name of each function that it calls.
-const GETPID: &[u8] = b"syscall.Getpid";
+/// A module from Go names its compiler.
+const GO: &[u8] = b"Go cmd/compile";
 
 /// The program of a command that names a module or the sources of a Go program.
 pub(crate) fn program(
@@ -34,6 +34,7 @@ pub(crate) fn program(
     let words = &command.launch.command[..];
     // The compiler is not isolated, so it gets no program whose reads are restricted.
     let sources = go::Sources::of(words).filter(|_| command.launch.reads.is_none());
+    let is_prebuilt = sources.is_none();
     let (name, bytes, arguments) = match (sources, words) {
         (Some((sources, arguments)), [name, ..]) => (name, sources.build()?, arguments),
         (None, [name, arguments @ ..]) if is_module(Path::new(name)) => {
@@ -50,7 +51,7 @@ pub(crate) fn program(
         arguments: [&[String::from("node")], arguments].concat(),
         command: command.clone(),
         knows_turns: true,
-        has_constant_pid: bytes.windows(GETPID.len()).any(|name| name == GETPID),
+        has_constant_pid: is_prebuilt && bytes.windows(GO.len()).any(|name| name == GO),
         cache: Mutex::default(),
     };
     let features = offer_turns(&shared, names, config);
@@ -130,7 +131,7 @@ impl Embedded for Shared {
 
     fn remark(&self) -> Option<&'static str> {
         self.has_constant_pid.then_some(
-            "`os.Getpid` gives 3 in every node, except in your own packages if `--bin` names the program's folder",
+            "`os.Getpid` gives 3 in every node of this module: if the program needs it, name its folder with `--bin`",
         )
     }
 

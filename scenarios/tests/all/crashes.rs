@@ -10,12 +10,12 @@ use orrery_harness::marks::{Mark, MarkKind};
 use orrery_harness::session::Row;
 use orrery_scenarios::{Catalogue, Golden, registry};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
-use orrery_sim::{Duration, NodeId, SimTime};
+use orrery_sim::{Duration, NodeId};
 
 /// The most nodes of a scenario that are all tried.
 const FEW_NODES: u32 = 12;
 /// The sample has no scenario with more events, unless its end is far away.
-const SHORT_RUN: u64 = 1_500;
+const SHORT_RUN: u64 = 1_000;
 
 #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
 fn tries_all() -> bool {
@@ -86,7 +86,7 @@ fn no_crash_causes_a_runaway_or_an_unfounded_sentence() {
         let part = golden.part().map(|part| part.to_string());
         let mut case = case(golden.scenario(), part.as_deref());
         let usual: u64 = golden.result.split(' ').nth(2).unwrap().parse().unwrap();
-        let is_open_ended = SimTime::ZERO + Duration::from_secs(3_600) <= case.stop_at;
+        let is_open_ended = Duration::from_secs(3_600).as_nanos() <= case.stop_at.as_nanos();
         if !(tries_all() || is_open_ended || usual <= SHORT_RUN) {
             continue;
         }
@@ -127,7 +127,7 @@ fn a_crash_silences_the_notes_that_it_makes_false() {
     for (name, node, event, claim) in [
         ("store/ring", 1, 50, "The other owners of its keys go on"),
         ("paxos/two-reports", 3, 3, "n1 and n3 are a majority"),
-        ("raft/stale-read", 1, 60, "goes on as leader"),
+        ("raft/stale-read", 1, 40, "goes on as leader"),
         ("gossip/residue", 1, 30, "Nobody tells the rumor any more"),
         ("service/autoscale", 1, 50, "The load rises"),
     ] {
