@@ -22,6 +22,8 @@ use node::Node;
 
 /// The most bytes of output that a program keeps for later runs.
 const CACHE_BYTES: usize = 64 << 20;
+/// A module from Go names its compiler.
+const GO: &[u8] = b"Go cmd/compile";
 
 /// The program of a command that names a module or the sources of a Go program.
 pub(crate) fn program(
@@ -32,6 +34,7 @@ pub(crate) fn program(
     let words = &command.launch.command[..];
     // The compiler is not isolated, so it gets no program whose reads are restricted.
     let sources = go::Sources::of(words).filter(|_| command.launch.reads.is_none());
+    let is_prebuilt = sources.is_none();
     let (name, bytes, arguments) = match (sources, words) {
         (Some((sources, arguments)), [name, ..]) => (name, sources.build()?, arguments),
         (None, [name, arguments @ ..]) if is_module(Path::new(name)) => {
@@ -48,6 +51,7 @@ pub(crate) fn program(
         arguments: [&[String::from("node")], arguments].concat(),
         command: command.clone(),
         knows_turns: true,
+        has_constant_pid: is_prebuilt && bytes.windows(GO.len()).any(|name| name == GO),
         cache: Mutex::default(),
     };
     let features = offer_turns(&shared, names, config);
@@ -99,6 +103,7 @@ struct Shared {
     arguments: Vec<String>,
     command: Command,
     knows_turns: bool,
+    has_constant_pid: bool,
     cache: Mutex<Cache>,
 }
 
@@ -122,6 +127,12 @@ impl Cache {
 impl Embedded for Shared {
     fn knows_turns(&self) -> bool {
         self.knows_turns
+    }
+
+    fn remark(&self) -> Option<&'static str> {
+        self.has_constant_pid.then_some(
+            "`os.Getpid` gives 3 in every node of this module: if the program needs it, name its folder with `--bin`",
+        )
     }
 
     fn start(self: Arc<Self>) -> TakeTurn {
