@@ -103,7 +103,9 @@ mod view;
 pub mod workloads;
 
 pub use find::{determinism, hunt, inevitable, search, shrink, sweep};
-pub use run::{case, definition, history, host, properties, report, runner, service, statistics, swarm};
+pub use run::{
+    case, definition, history, host, properties, report, runner, service, statistics, swarm,
+};
 pub use support::text;
 #[doc(hidden)]
 pub use support::traceback;

@@ -203,7 +203,10 @@ fn natural(field: &str, unit: &str, value: &Value, at: usize) -> Result<Option<u
         None => {
             let is_quoted = value.name().is_some_and(|text| text.parse::<u64>().is_ok());
             let how = if is_quoted { " in quotes" } else { "" };
-            Err(wrong(at, format!("`{field}` is {unit}, a whole number from 0, not `{value}`{how}")))
+            Err(wrong(
+                at,
+                format!("`{field}` is {unit}, a whole number from 0, not `{value}`{how}"),
+            ))
         }
     }
 }

@@ -50,8 +50,9 @@ impl Failing {
         let (small, came_to, size, runs, is_spent) = if report.verdict == Verdict::Fail {
             let runs = runs.max(FEWEST_RUNS);
             let options = ShrinkOptions { runs, progress: &|made, _| progress(made) };
-            let shrunk =
-                watchdog::shrinking(case.seed, || shrink::shrink_until(subject, case, &options, is_due))?;
+            let shrunk = watchdog::shrinking(case.seed, || {
+                shrink::shrink_until(subject, case, &options, is_due)
+            })?;
             let size = [shrunk.before, shrunk.after];
             (shrunk.case, shrunk.report, size, shrunk.runs, shrunk.is_spent)
         } else {

@@ -4,7 +4,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use orrery_harness::property::prelude::*;
-use orrery_sim::{Context, Monitor, Node, NodeId, OperationId, Protocol, Start, Step, Violation, WorldRef};
+use orrery_sim::{
+    Context, Monitor, Node, NodeId, OperationId, Protocol, Start, Step, Violation, WorldRef,
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -32,8 +32,8 @@ const DIGITS: usize = 8;
 const CODES: usize = 1 << 12;
 /// The last release in which the engine changed runs. It does not follow the version of the package.
 const ENGINE: &str = "0.1.0";
-/// The notes of built-in scenarios whose `when` was corrected after a release: `SCENARIO | RELEASED | CORRECTED`.
-const CORRECTED_NOTES: &str = include_str!("corrected-notes.txt");
+/// The edits of built-in scenarios since their release: `SCENARIO | RELEASED TEXT | CORRECTED TEXT`, with `\n` for a line break.
+const CORRECTIONS: &str = include_str!("corrections.txt");
 
 /// A token that repeats a run. It prints without characters that a shell would interpret.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -213,15 +213,16 @@ fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
         + &code_digits(revision)
 }
 
-/// The text without the [`CORRECTED_NOTES`]. Notes change no run, so their scenarios keep their tokens.
+/// The text without the [`CORRECTIONS`], so that tokens and links stay valid. A correction that can change a run needs a
+/// revision too.
 fn released_text(scenario: &Scenario) -> String {
     let mut text = scenario.text().to_string();
-    let notes = CORRECTED_NOTES.lines().filter_map(|line| {
+    let corrections = CORRECTIONS.lines().filter_map(|line| {
         line.strip_prefix(scenario.name())?.strip_prefix(" | ")?.split_once(" | ")
     });
-    for (released, corrected) in notes {
-        if let Some((before, after)) = text.rsplit_once(&format!("when = \"{corrected}\"")) {
-            text = format!("{before}when = \"{released}\"{after}");
+    for (released, corrected) in corrections {
+        if let Some((before, after)) = text.rsplit_once(&corrected.replace("\\n", "\n")) {
+            text = [before, &released.replace("\\n", "\n"), after].concat();
         }
     }
     text

@@ -17,11 +17,6 @@ const FEW_NODES: u32 = 12;
 /// The sample has no scenario with more events, unless its end is far away.
 const SHORT_RUN: u64 = 1_000;
 
-#[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-fn tries_all() -> bool {
-    std::env::var("ORRERY_ALL").is_ok_and(|value| value == "1")
-}
-
 fn case(name: &str, setting: Option<&str>) -> Case {
     let set: Vec<_> = setting.iter().map(|text| text.parse().unwrap()).collect();
     Catalogue::builtin().load(name).unwrap().case(&registry(), None, &set, &[]).unwrap()
@@ -87,15 +82,15 @@ fn no_crash_causes_a_runaway_or_an_unfounded_sentence() {
         let mut case = case(golden.scenario(), part.as_deref());
         let usual: u64 = golden.result.split(' ').nth(2).unwrap().parse().unwrap();
         let is_open_ended = Duration::from_secs(3_600).as_nanos() <= case.stop_at.as_nanos();
-        if !(tries_all() || is_open_ended || usual <= SHORT_RUN) {
+        if !(tests_all() || is_open_ended || usual <= SHORT_RUN) {
             continue;
         }
         case.event_budget = 30_000 + 10 * usual;
         let mut nodes = victims(&case);
-        if !(tries_all() || (is_open_ended && usual <= SHORT_RUN)) {
+        if !(tests_all() || (is_open_ended && usual <= SHORT_RUN)) {
             nodes = vec![nodes[place % nodes.len()]];
         }
-        let moments = [Some(usual / 3), tries_all().then_some(case.nodes.into())];
+        let moments = [Some(usual / 3), tests_all().then_some(case.nodes.into())];
         for event in moments.into_iter().flatten() {
             for node in &nodes {
                 let (events, rows) = run(&with_crash(&case, *node, event), Mark::is_narrated);

@@ -70,7 +70,8 @@ fn a_shrunk_failure_needs_its_planted_bug() {
         let small = small.case(&registry, None, &[], &[]).unwrap();
         let (with, without) = (run(&small), run(&Case { bugs: vec![], ..small }));
         if with.verdict != Verdict::Fail || without.verdict == Verdict::Fail {
-            wrong.push(format!("{line}: {} with it, {:?} without", with.verdict, without.violation));
+            wrong
+                .push(format!("{line}: {} with it, {:?} without", with.verdict, without.violation));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

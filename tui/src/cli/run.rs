@@ -11,9 +11,9 @@ use orrery_check::formats;
 use orrery_check::subject::Options;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
-use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::Header;
+use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
 use serde::Serialize;
@@ -100,7 +100,14 @@ pub(super) fn execute(
         let recording = later.as_ref().map(|path| path.display().to_string());
         let stats = shown_statistics(&report);
         output
-            .json(&Json { report: &report, properties: &properties, stats, wall_ns, real_time, recording })
+            .json(&Json {
+                report: &report,
+                properties: &properties,
+                stats,
+                wall_ns,
+                real_time,
+                recording,
+            })
             .map_err(CliError::from)
     } else if let Some(moments) = &story {
         let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);

@@ -53,7 +53,8 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
         resolve(cli, &arguments.which)?.repeatable()?.announced()
     };
     let out = arguments.out.clone().unwrap_or_else(|| default_path(&resolved));
-    let (deadline, is_silent) = (Deadline::after(arguments.time), arguments.json || arguments.quiet);
+    let (deadline, is_silent) =
+        (Deadline::after(arguments.time), arguments.json || arguments.quiet);
     let shrunk = search(&resolved, arguments.max_runs, &|| deadline.is_due(), is_silent)?;
     let token = write(cli, &resolved, &shrunk, &out)?;
     let file = out.display().to_string();
@@ -97,7 +98,12 @@ pub(super) fn after_run(
 }
 
 /// The smallest run that fails in the same way.
-pub(super) fn search(resolved: &Resolved, runs: u64, is_due: &dyn Fn() -> bool, is_silent: bool) -> Result<Shrunk, CliError> {
+pub(super) fn search(
+    resolved: &Resolved,
+    runs: u64,
+    is_due: &dyn Fn() -> bool,
+    is_silent: bool,
+) -> Result<Shrunk, CliError> {
     let bar = bar(runs, "{bar:30} {pos} of at most {len} runs  {msg}", is_silent);
     let progress = |made: u64, left: usize| {
         bar.set_position(made);
@@ -215,7 +221,11 @@ fn tell(
 }
 
 /// Says that shrinking has ended early, and how to continue it from `file`.
-pub(super) fn tell_stop(stop: Option<Stop>, file: &str, output: &mut Output) -> Result<(), CliError> {
+pub(super) fn tell_stop(
+    stop: Option<Stop>,
+    file: &str,
+    output: &mut Output,
+) -> Result<(), CliError> {
     let Some(stop) = stop else { return Ok(()) };
     let why = if stop == Stop::Interrupt { "was interrupted" } else { "reached its time limit" };
     let (command, file) = (environment::command(), shell_path(file));

@@ -222,7 +222,12 @@ pub(super) fn failure(
 }
 
 /// The counts and the results of the checks.
-pub(super) fn numbers(report: &Report, properties: &[PropertyResult], resolved: &Resolved, output: &mut Output) -> io::Result<()> {
+pub(super) fn numbers(
+    report: &Report,
+    properties: &[PropertyResult],
+    resolved: &Resolved,
+    output: &mut Output,
+) -> io::Result<()> {
     let sim_ms = report.sim_ns / 1_000_000;
     let time = if resolved.is_real_time() { "real" } else { "simulated" };
     output.line(format!(

@@ -66,11 +66,16 @@ impl Found {
     ///
     /// # Errors
     /// If the failure does not repeat, because the nodes are not deterministic.
-    pub fn shrink_until(self, subject: &dyn Subject, is_due: &dyn Fn() -> bool) -> Result<Finding, CaseError> {
+    pub fn shrink_until(
+        self,
+        subject: &dyn Subject,
+        is_due: &dyn Fn() -> bool,
+    ) -> Result<Finding, CaseError> {
         let (case, report) = match self.0 {
             Find::Script(script) => script.shrunk(is_due)?,
             Find::Run(run) => {
-                let shrunk = shrink::shrink_until(subject, &run.0, &ShrinkOptions::default(), is_due)?;
+                let shrunk =
+                    shrink::shrink_until(subject, &run.0, &ShrinkOptions::default(), is_due)?;
                 (shrunk.case, shrunk.report)
             }
         };

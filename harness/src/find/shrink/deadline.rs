@@ -1,6 +1,9 @@
 //! Ends shrinking after some time or at Ctrl-C, so that its best result so far can be shown.
 
-#![expect(clippy::disallowed_types, reason = "it decides how many runs are made, not what happens in them")]
+#![expect(
+    clippy::disallowed_types,
+    reason = "it decides how many runs are made, not what happens in them"
+)]
 
 use std::cell::Cell;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -96,7 +99,10 @@ impl Drop for Deadline {
 
 /// Handles the signals for the rest of the process, because a handler cannot be removed.
 #[cfg(unix)]
-#[expect(clippy::disallowed_methods, reason = "a second Ctrl-C must also end a run that never returns")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a second Ctrl-C must also end a run that never returns"
+)]
 fn listen() {
     use signal_hook::consts::{SIGINT, SIGTERM};
     /// `timeout` and similar programs send one signal twice within this time.

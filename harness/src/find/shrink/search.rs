@@ -111,7 +111,9 @@ impl<'a> Search<'a> {
         (self.options.progress)(self.runs, left);
         let Some(report) = self.fails(&candidate) else { return false };
         self.runs += u64::from(self.control.is_some());
-        if !self.passes_control(&candidate) || !self.keeps_to_crash_limit(&candidate, &report.digest) {
+        if !self.passes_control(&candidate)
+            || !self.keeps_to_crash_limit(&candidate, &report.digest)
+        {
             return false;
         }
         self.best = candidate;
@@ -211,7 +213,8 @@ impl<'a> Search<'a> {
         let Some((definition, failure)) = definition.zip(self.report.violation.as_ref()) else {
             return Ok(());
         };
-        let Some((case, report)) = adversary::shrunk_as_episode(&*definition, &self.best, failure, self.is_due)?
+        let Some((case, report)) =
+            adversary::shrunk_as_episode(&*definition, &self.best, failure, self.is_due)?
         else {
             return Ok(());
         };

@@ -8,8 +8,8 @@ use std::path::Path;
 use orrery_sim::Digest;
 use serde::{Deserialize, Serialize};
 
-use super::outcome::FORMAT;
 use super::SweepHeader;
+use super::outcome::FORMAT;
 use super::properties::Run;
 use crate::run::properties::PropertyResult;
 use crate::support::text::shell_path;
@@ -114,7 +114,8 @@ impl Reader {
             let is_last = self.file.fill_buf().map_err(failed)?.is_empty();
             return if is_last { Ok(None) } else { Err(self.damaged(place)) };
         };
-        let Run { outcome, properties } = serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
+        let Run { outcome, properties } =
+            serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
         let seed = self.header.shard.seed(&self.header.range(), self.runs);
         if outcome.seed != seed || !outcome.fits(&self.header) {
             return Err(self.damaged(place));

@@ -74,7 +74,10 @@ impl PropertyOfRuns {
 
     fn add(&mut self, result: &PropertyResult) {
         use PropertyStatus::{Held, NotChecked, Violated};
-        if matches!((self.result.status, result.status), (NotChecked, Held | Violated) | (Held, Violated)) {
+        if matches!(
+            (self.result.status, result.status),
+            (NotChecked, Held | Violated) | (Held, Violated)
+        ) {
             self.result = result.clone();
         }
         match result.status {

@@ -70,7 +70,10 @@ impl Script {
 
     /// The smallest case and its report. In a fair end the network decides, so such a run is shrunk once more, with a decision
     /// for each message.
-    pub(in crate::find::hunt) fn shrunk(mut self, is_due: &dyn Fn() -> bool) -> Result<(Case, Report), CaseError> {
+    pub(in crate::find::hunt) fn shrunk(
+        mut self,
+        is_due: &dyn Fn() -> bool,
+    ) -> Result<(Case, Report), CaseError> {
         self.shrink(is_due)?;
         let (case, report) = self.written()?;
         let has_end = matches!(self.choices.last(), Some(Choice::End(_)));
@@ -110,7 +113,11 @@ impl Script {
     }
 
     /// Removes decisions until each of the rest is needed.
-    fn reduced(&self, choices: Vec<Choice>, is_due: &dyn Fn() -> bool) -> Result<Vec<Choice>, CaseError> {
+    fn reduced(
+        &self,
+        choices: Vec<Choice>,
+        is_due: &dyn Fn() -> bool,
+    ) -> Result<Vec<Choice>, CaseError> {
         let start = Game::start(&self.arena, None)?.episode;
         let mut shrinker = Shrinker { best: choices, script: self, start, events: 0, is_due };
         loop {
