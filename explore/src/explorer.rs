@@ -5,8 +5,11 @@ use std::fmt;
 use thiserror::Error;
 
 use crate::model::{Demand, Model};
-use crate::report::ReportOf;
+use crate::report::{Path, ReportOf};
 use crate::search;
+
+/// A path that was repeated from its initial state.
+type Replayed<M> = Result<Path<<M as Model>::State, <M as Model>::Action>, Refusal>;
 
 /// The order in which states are examined.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -189,7 +192,21 @@ impl<'m, M: Model> Explorer<'m, M> {
     /// Returns an error if the options contradict each other, or if the model violates its contract.
     pub fn run(&self) -> Result<ReportOf<M>, Refusal> {
         self.refuse()?;
-        search::run(self)
+        Ok(search::run(self, None)?.0)
+    }
+
+    /// Like [`run`](Self::run), and shows each new state to `selects`. Also returns the paths to the states that it selects, in
+    /// the order in which they were found. A path is computed when the iterator reaches it.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn run_with_paths(
+        &self,
+        selects: &mut dyn FnMut(&M::State) -> bool,
+    ) -> Result<(ReportOf<M>, impl Iterator<Item = Replayed<M>> + use<'m, M>), Refusal> {
+        self.refuse()?;
+        let (report, mut visited, selected) = search::run(self, Some(selects))?;
+        Ok((report, selected.into_iter().map(move |id| visited.path_to(id))))
     }
 
     /// Whether a state is examined again when it is reached on a shorter path.

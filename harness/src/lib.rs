@@ -103,7 +103,11 @@ mod view;
 pub mod workloads;
 
 pub use find::{determinism, hunt, inevitable, search, shrink, sweep};
-pub use run::{case, definition, history, host, report, runner, service, statistics, swarm};
+pub use run::{
+    case, definition, history, host, properties, report, runner, service, statistics, swarm,
+};
+#[doc(hidden)]
+pub use support::content::digest_of_bytes;
 pub use support::text;
 #[doc(hidden)]
 pub use support::traceback;

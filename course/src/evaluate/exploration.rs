@@ -1,7 +1,7 @@
 //! Explores the first scenario of a requirement.
 
-use orrery_harness::explore::{ExploreOptions, Faults};
-use orrery_harness::{Case, Verdict};
+use orrery_harness::explore::{ExploreOptions, Faults, explore_steps};
+use orrery_harness::{Case, CaseError, Verdict};
 use orrery_scenarios::PlanFile;
 
 use super::bench::{Bench, Recipe};
@@ -34,7 +34,11 @@ pub(super) fn search(
         ..ExploreOptions::default()
     };
     let case = bench.case(recipe)?;
-    let (found, doubt) = match bench.subject(&case).explore(&case, &options) {
+    let definition = bench
+        .subject(&case)
+        .definition()
+        .ok_or_else(|| CaseError(format!("`{}` cannot be explored", case.protocol)));
+    let (found, doubt) = match definition.and_then(|it| explore_steps(&*it, &case, &options)) {
         Ok(exploration) => {
             counts.states = exploration.states;
             let is_unknown = exploration.verdict == Verdict::Unknown;

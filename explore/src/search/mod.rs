@@ -13,15 +13,21 @@ use crate::visited::Visited;
 use frontier::Frontier;
 use graph::Graph;
 
-/// Explores with the options of `explorer`, which must have been checked.
-pub(crate) fn run<M: Model>(explorer: &Explorer<'_, M>) -> Result<ReportOf<M>, Refusal> {
-    let mut search = Search::new(explorer);
+/// Selects states whose paths are wanted.
+type Selector<'e, M> = Option<&'e mut dyn FnMut(&<M as Model>::State) -> bool>;
+
+/// Explores with the options of `explorer`, which must have been checked. Also returns all states, and the selected ones.
+pub(crate) fn run<'e, 'm, M: Model>(
+    explorer: &'e Explorer<'m, M>,
+    selects: Selector<'e, M>,
+) -> Result<(ReportOf<M>, Visited<'m, M>, Vec<Id>), Refusal> {
+    let mut search = Search { selects, ..Search::new(explorer) };
     if explorer.has_partial_order || explorer.looks_again() {
         reduced::run(&mut search)?;
     } else {
         plain::run(&mut search);
     }
-    search.finish()
+    Ok((search.finish()?, search.visited, search.selected))
 }
 
 /// A state to be examined.
@@ -53,6 +59,8 @@ pub(crate) struct Search<'e, 'm, M: Model> {
     pub(crate) depth: u32,
     pub(crate) bound: Option<Bound>,
     is_stopped: bool,
+    selects: Selector<'e, M>,
+    selected: Vec<Id>,
 }
 
 /// The number of new states between two calls of the listener.
@@ -82,6 +90,8 @@ impl<'e, 'm, M: Model> Search<'e, 'm, M> {
             depth: 0,
             bound: None,
             is_stopped: false,
+            selects: None,
+            selected: Vec::new(),
         }
     }
 
@@ -150,6 +160,9 @@ impl<'e, 'm, M: Model> Search<'e, 'm, M> {
         if id.is_multiple_of(HEARD) {
             self.tell();
         }
+        if self.selects.as_mut().is_some_and(|selects| selects(state)) {
+            self.selected.push(id);
+        }
         let mut has_news = false;
         for index in &self.open {
             let property = &self.properties[*index];
@@ -192,7 +205,7 @@ impl<'e, 'm, M: Model> Search<'e, 'm, M> {
         }
     }
 
-    fn finish(mut self) -> Result<ReportOf<M>, Refusal> {
+    fn finish(&mut self) -> Result<ReportOf<M>, Refusal> {
         if self.visited.len() == 0 {
             return Err(Refusal::NoInitialState);
         }

@@ -1,20 +1,22 @@
 //! Explores the states of a case: everything that can follow its start, or one of its events.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use orrery_explore::{Bound, Demand, Explorer, Finding as Outcome, Order, Progress, ReportOf};
+use orrery_explore::{Explorer, Model, Order, Progress, Refusal, ReportOf};
 use orrery_sim::erased::{AnyData, AnyNode};
 use orrery_sim::plan::{Action as Intervention, Item, Target, Trigger};
-use orrery_sim::predicate::EventKind;
-use orrery_sim::{ClientId, NodeId, Predicate, Sequence};
+use orrery_sim::{ClientId, NodeId, Sequence};
 
-use super::judge::Judge;
-use super::retrace::{act, retrace};
-use super::{ExploreError, Faults, Nodes, Possible};
-use crate::run::case::{Case, CaseError, Goal, RunOptions};
+use super::confirm::Runs;
+use super::draws::Draws;
+use super::ends::Ends;
+use super::results::{Evidence, Explored};
+use super::retrace::{PathOf, act};
+use super::{ExploreError, Faults, Nodes, Possible, goals};
+use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
 use crate::run::history::{self, Judgement};
 use crate::run::host::Host;
@@ -69,13 +71,13 @@ impl Default for ExploreOptions<'_> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Finding {
-    /// The invariant holds in every state that was to be explored; the goal can be reached.
+    /// The invariant holds in every state that was to be explored; every order reaches the goal.
     Holds,
-    /// The invariant is violated; the goal cannot be reached.
+    /// The invariant is violated; a run misses the goal.
     Violated,
-    /// Not all states were explored.
+    /// Not all states were explored, or they do not decide it.
     Unknown,
-    /// The goal refers to something that an exploration does not have: items of the plan, counts of events, or faults.
+    /// The goal refers to something that an exploration does not have: items of the plan, or faults.
     NotAsked,
 }
 
@@ -91,8 +93,7 @@ pub struct Found {
 /// The result of an exploration.
 #[derive(Clone, Debug, Serialize)]
 pub struct Exploration {
-    /// Pass if no invariant is violated on any path within the limits, fail if one is, unknown if not all paths were
-    /// followed.
+    /// Pass if all invariants and goals hold on every path within the limits, fail if one is violated, and unknown otherwise.
     pub verdict: Verdict,
     /// The number of different states.
     pub states: u64,
@@ -108,16 +109,16 @@ pub struct Exploration {
     pub doubt: Option<String>,
     /// The invariants, and the consistency of the clients' history.
     pub rules: Vec<Found>,
-    /// The goals, and whether they can be reached.
+    /// The goals, and whether every order reaches them.
     pub goals: Vec<Found>,
     /// An example of a violation.
     pub counterexample: Option<Counterexample>,
 }
 
-/// A path to a state in which an invariant is violated.
+/// A path to a state in which an invariant is violated, or after which a goal is missed.
 #[derive(Clone, Debug, Serialize)]
 pub struct Counterexample {
-    /// The invariant.
+    /// The invariant, or what else [found](crate::report::Failure::found_by) the failure.
     pub rule: String,
     /// The facts that conflict.
     pub facts: Vec<String>,
@@ -137,20 +138,108 @@ pub fn explore(
     case: &Case,
     options: &ExploreOptions<'_>,
 ) -> Result<Exploration, CaseError> {
+    Ok(explore_properties(definition, case, options)?.exploration)
+}
+
+/// Like [`explore`], with the result of each property and its reason.
+///
+/// # Errors
+/// As there.
+pub fn explore_properties(
+    definition: &dyn Definition,
+    case: &Case,
+    options: &ExploreOptions<'_>,
+) -> Result<Explored, CaseError> {
+    search(definition, case, options, true)
+}
+
+/// Like [`explore`], but only for what is checked after each step. Goals and the checks at the end of a run are left out.
+///
+/// # Errors
+/// As there.
+pub fn explore_steps(
+    definition: &dyn Definition,
+    case: &Case,
+    options: &ExploreOptions<'_>,
+) -> Result<Exploration, CaseError> {
+    Ok(search(definition, case, options, false)?.exploration)
+}
+
+fn search(
+    definition: &dyn Definition,
+    case: &Case,
+    options: &ExploreOptions<'_>,
+    checks_ends: bool,
+) -> Result<Explored, CaseError> {
     if case.checks.has_conformance() {
         return Err(CaseError(String::from(
             "an exploration cannot check conformance rules: add `--set check.conformance=false`, or use a sweep",
         )));
     }
-    let runner = begin(definition, case, options.from)?;
-    let nodes = nodes(case, &runner, options)?;
-    let mut explorer = Explorer::new(&nodes).order(options.order).max_states(options.states);
+    let (calm, planned) = &begin(definition, case, options.from)?;
+    let nodes = &nodes(case, calm, options, checks_ends)?;
+    let mut explorer = Explorer::new(nodes).order(options.order).max_states(options.states);
     explorer = explorer.progress(options.progress).symmetry(options.has_symmetry);
     if let Some(depth) = options.depth {
         explorer = explorer.max_depth(depth);
     }
-    let report = nodes.search(&explorer);
-    let report = report.map_err(|error| match error {
+    // The runs take about as long as the states may.
+    let events = u64::from(options.states) / if definition.host().is_some() { 100 } else { 2 };
+    let events = events.max(5_000);
+    let mut runs =
+        Runs { case, nodes, calm, planned, events, evaluated: None, doubts: BTreeMap::new() };
+    loop {
+        let mut ends = Ends::default();
+        let searched = nodes
+            .search(|| explorer.run_with_paths(&mut |state| checks_ends && ends.add(nodes, state)));
+        let (report, to_ends) = searched.map_err(refusal)?;
+        let mut paths = report.judged.iter().filter_map(|judged| judged.finding.path());
+        let found = match paths.find_map(|path| Some((path, path.last().broken()?))) {
+            Some((path, broken)) => match (runs.violation(path, broken), &nodes.judge) {
+                (Err(reason), Some(judge)) if judge.ignore(&broken.rule, &reason) => continue,
+                (found, _) => found.ok(),
+            },
+            None if checks_ends => failing_end(&mut runs, &report, to_ends, &mut ends)
+                .map_err(|error| refusal(error.into()))?,
+            None => None,
+        };
+        let (ends, has_failed) = (checks_ends.then_some(&ends), found.is_some());
+        let mut explored =
+            Evidence { options, report: &report, runs: &runs, ends, has_failed }.summary();
+        if let Some(found) = found {
+            explored.fail(found);
+        }
+        return Ok(explored);
+    }
+}
+
+/// The first run that fails after a path that misses a goal, or after a path to an end.
+fn failing_end(
+    runs: &mut Runs<'_>,
+    report: &ReportOf<Nodes<AnyNode>>,
+    to_ends: impl Iterator<Item = Result<PathOf, Refusal>>,
+    ends: &mut Ends,
+) -> Result<Option<Counterexample>, Refusal> {
+    let mut misses = report.judged.iter().filter_map(|judged| judged.finding.path());
+    if let Some(found) = misses.find_map(|path| runs.missed_goal(path)) {
+        return Ok(Some(found));
+    }
+    // The path without steps gives a run even if no order ends.
+    let nodes = runs.nodes;
+    let first = nodes.initial().into_iter().filter(|state| nodes.end(state).is_none());
+    let empty = first.map(|initial| Ok(PathOf { initial, steps: vec![], repeats_from: None }));
+    for path in to_ends.chain(empty) {
+        let (path, before) = (path?, runs.events);
+        let found = runs.broken_end(&path, ends).or_else(|| runs.missed_goal(&path));
+        if found.is_some() || runs.events == before {
+            return Ok(found);
+        }
+    }
+    Ok(None)
+}
+
+fn refusal(error: ExploreError) -> CaseError {
+    match error {
         ExploreError::ReadsClock { node, action } => CaseError(format!(
             "{node} asks for the time, or draws a duration, in `{action}`: there is no time when every order is explored. \
              With `--freeze-time`, every clock is frozen"
@@ -158,18 +247,17 @@ pub fn explore(
         error @ (ExploreError::Panicked { .. } | ExploreError::Refused(_)) => {
             CaseError(error.to_string())
         }
-    })?;
-    let case = Case {
-        only_interventions: case.only_interventions || options.from.is_none(),
-        ..case.clone()
-    };
-    let counterexample = counterexample(&case, runner, &nodes, &report);
-    Ok(exploration(&case, &nodes, &report, counterexample, options))
+    }
 }
 
-/// Makes the run up to the event at which the exploration starts.
-fn begin(definition: &dyn Definition, case: &Case, from: Option<u64>) -> Result<Runner, CaseError> {
+/// Makes the run up to the event at which the exploration starts: with its faults ended, and as it is planned.
+fn begin(
+    definition: &dyn Definition,
+    case: &Case,
+    from: Option<u64>,
+) -> Result<(Runner, Runner), CaseError> {
     let Some(event) = from else {
+        let mut planned = Runner::new(definition, case, &RunOptions::default())?;
         let calm = Item {
             name: None,
             trigger: Trigger::Behind(0),
@@ -184,7 +272,8 @@ fn begin(definition: &dyn Definition, case: &Case, from: Option<u64>) -> Result<
             let facts = failure.facts.join("\n  ");
             return Err(CaseError(format!("the run fails while its nodes start:\n  {facts}")));
         }
-        return Ok(runner);
+        while planned.world().events() < starts && planned.step() {}
+        return Ok((runner, planned));
     };
     let mut case = case.clone();
     case.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
@@ -196,13 +285,14 @@ fn begin(definition: &dyn Definition, case: &Case, from: Option<u64>) -> Result<
             "the run ends with event {last}: nothing follows there; begin at an earlier one"
         )));
     }
+    let planned = runner.clone();
     act(&mut runner, Intervention::Calm)?;
     for id in NodeId::all(runner.world().node_count()) {
         if runner.world().is_paused(id) {
             act(&mut runner, Intervention::Resume(Target::Node(id)))?;
         }
     }
-    Ok(runner)
+    Ok((runner, planned))
 }
 
 /// The nodes in the run's current state, with everything that may happen to them, and the monitors.
@@ -210,6 +300,7 @@ fn nodes(
     case: &Case,
     runner: &Runner,
     options: &ExploreOptions<'_>,
+    follows_goals: bool,
 ) -> Result<Nodes<AnyNode>, CaseError> {
     let world = runner.world();
     let nodes = Nodes::from_world(world, runner.monitors()).map_err(|reason| {
@@ -225,25 +316,34 @@ fn nodes(
     for (client, operation) in operations(case, runner, options)? {
         nodes = nodes.asks(client, operation, world.entries());
     }
-    let goals =
-        case.checks.goals.iter().filter_map(|goal| {
-            Some(Possible { name: goal.name.clone(), when: asked(goal)?.clone() })
-        });
-    let (events, conditions) = goals.partition(|goal| goal.when.event.is_some());
-    nodes.conditions = conditions;
+    nodes.draws = Draws::new(options.states);
+    nodes.seeks_cycles =
+        !options.has_symmetry && (options.order == Order::Breadth || options.depth.is_none());
     if let Some(judge) = &mut nodes.judge {
+        let goals = case.checks.goals.iter().zip(runner.goal_reports());
+        let open = goals.filter(|(_, report)| follows_goals && report.reached_at_event.is_none());
+        let followed = open.filter_map(|(goal, _)| {
+            Some(Possible { name: goal.name.clone(), when: goals::predicate(goal).ok()?.clone() })
+        });
+        judge.goals = followed.take(goals::MOST).collect();
         if let Some(model) = case.checks.linearizable.clone() {
+            let definition = runner.shared_definition();
             let check = move |history: &_| history::of_run(&*definition, &model, history);
-            judge.model = Some((LINEARIZABILITY, Box::new(check)));
-        } else if let Some(workload) = definition.host().and_then(Host::workload) {
+            judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
+        }
+        if let Some(kept) = case.checks.history.clone() {
+            let (name, administrative) = (kept.asked().into(), definition.administrative());
+            let check = move |history: &_| history::kept(&kept, history, administrative);
+            judge.models.push((name, Box::new(check)));
+        }
+        if let Some(workload) = definition.host().and_then(Host::workload) {
             let check = move |history: &Sequence<_>| {
                 Ok(definition
                     .host()
                     .map_or(Judgement::Holds, |host| host.judge_prefix(history.into())))
             };
-            judge.model = Some((workload, Box::new(check)));
+            judge.models.push((workload.into(), Box::new(check)));
         }
-        judge.expect(events);
     }
     if options.has_symmetry {
         nodes = nodes.alike().map_err(|reason| CaseError(reason.to_string()))?;
@@ -288,121 +388,4 @@ fn operations(
     }
     asked.truncate(options.operations);
     Ok(asked)
-}
-
-/// The predicate of a goal, if it can be evaluated on states of the explorer.
-fn asked(goal: &Goal) -> Option<&Predicate> {
-    let happens = |kind: EventKind| {
-        matches!(
-            kind,
-            EventKind::Deliver
-                | EventKind::Timer
-                | EventKind::Note
-                | EventKind::Restart
-                | EventKind::Sync
-                | EventKind::Invoke
-                | EventKind::Complete
-                | EventKind::Fail
-                | EventKind::Unknown
-        )
-    };
-    goal.when.as_ref().filter(|when| {
-        goal.after.is_none()
-            && when.occurrence == 1
-            && when.event.as_ref().is_none_or(|event| happens(event.kind))
-    })
-}
-
-fn counterexample(
-    case: &Case,
-    runner: Runner,
-    nodes: &Nodes<AnyNode>,
-    report: &ReportOf<Nodes<AnyNode>>,
-) -> Option<Counterexample> {
-    let violated = report.judged.iter().filter(|judged| judged.demand == Demand::Always);
-    let path = violated.filter(|judged| judged.finding.is_violated());
-    let path = path.into_iter().find_map(|judged| judged.finding.path())?;
-    let broken = path.last().broken()?.clone();
-    let run = retrace(runner, nodes, path).and_then(|runner| {
-        let interventions = runner.interventions().to_vec();
-        let report = runner.finish();
-        if report.verdict != Verdict::Fail {
-            let reason = "a run in which all of that happens does not fail: please report this";
-            return Err(CaseError(String::from(reason)));
-        }
-        Ok((interventions, report))
-    });
-    let run = run.map(|(interventions, report)| {
-        let case = Case { interventions, ..case.clone() };
-        (Box::new(case), Box::new(report))
-    });
-    let steps = path.actions().map(|action| nodes.describe(action)).collect();
-    Some(Counterexample { rule: broken.rule, facts: broken.facts, steps, run })
-}
-
-/// The summary of an exploration.
-fn exploration(
-    case: &Case,
-    nodes: &Nodes<AnyNode>,
-    report: &ReportOf<Nodes<AnyNode>>,
-    counterexample: Option<Counterexample>,
-    options: &ExploreOptions<'_>,
-) -> Exploration {
-    let doubt = nodes.judge.as_ref().and_then(Judge::doubt);
-    // Everything within the limits was explored, unless there were too many states.
-    let is_asked = |bound: Option<Bound>| matches!(bound, None | Some(Bound::Depth(_)));
-    let rules = report.judged.iter().filter(|judged| judged.demand == Demand::Always);
-    let rules = rules.map(|judged| Found {
-        name: judged.property.clone(),
-        finding: match &judged.finding {
-            Outcome::Holds(_) => Finding::Holds,
-            Outcome::Violated(_) => Finding::Violated,
-            Outcome::Unknown(bound) if is_asked(Some(*bound)) => Finding::Holds,
-            Outcome::Unknown(_) => Finding::Unknown,
-        },
-    });
-    let rules: Vec<Found> = rules.collect();
-    let is_broken = rules.iter().any(|rule| rule.finding == Finding::Violated);
-    let verdict = match (is_broken, is_asked(report.bound) && doubt.is_none()) {
-        (true, _) => Verdict::Fail,
-        (false, true) => Verdict::Pass,
-        (false, false) => Verdict::Unknown,
-    };
-    let depth = match report.bound {
-        None => Some(report.depth),
-        Some(Bound::Depth(depth)) => Some(depth),
-        // Not all states at the largest depth were found.
-        Some(Bound::States(_)) if options.order == Order::Breadth => {
-            Some(report.depth.saturating_sub(1))
-        }
-        Some(Bound::States(_) | Bound::Boundary | Bound::Violation | Bound::Decided) => None,
-    };
-    Exploration {
-        verdict,
-        states: report.states,
-        transitions: report.transitions,
-        terminal: report.terminal,
-        depth,
-        bound: report.bound.map(|bound| bound.to_string()),
-        doubt,
-        rules,
-        goals: case.checks.goals.iter().map(|goal| found(goal, nodes, report)).collect(),
-        counterexample,
-    }
-}
-
-/// Whether a goal can be reached.
-fn found(goal: &Goal, nodes: &Nodes<AnyNode>, report: &ReportOf<Nodes<AnyNode>>) -> Found {
-    let name = goal.name.clone();
-    let Some(when) = asked(goal) else { return Found { name, finding: Finding::NotAsked } };
-    let is_reached = match (&when.event, &nodes.judge) {
-        (Some(_), Some(judge)) => judge.has_seen(&goal.name),
-        _ => report.finding(&goal.name).is_some_and(Outcome::is_holding),
-    };
-    let finding = match (is_reached, report.bound) {
-        (true, _) => Finding::Holds,
-        (false, None) => Finding::Violated,
-        (false, Some(_)) => Finding::Unknown,
-    };
-    Found { name, finding }
 }

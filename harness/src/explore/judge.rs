@@ -9,6 +9,7 @@
 //! do not, and then the result holds whatever the state of those nodes is.
 
 use std::cell::{Cell, LazyCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 use std::rc::Rc;
 
@@ -23,7 +24,6 @@ use super::memory::{History, Judged, Memory};
 use super::state::Placed;
 use super::told::Told;
 use crate::run::history::Judgement;
-use crate::run::report::LINEARIZABILITY;
 
 /// The name of the rule that nodes must not panic.
 pub(super) const PANIC: &str = "panic";
@@ -114,14 +114,15 @@ pub(super) struct Judge<N: Node> {
     shown: RefCell<Vec<Option<Fingerprint>>>,
     /// The memory in the initial state.
     first: Rc<Judged<N>>,
-    /// The names of the monitors.
-    names: Vec<&'static str>,
-    /// The rule for the history with its check, if there is one.
-    pub model: Option<(&'static str, HistoryCheck<N>)>,
-    /// The events that must be reachable, and whether each has happened.
-    events: Vec<(Possible, Cell<bool>)>,
-    /// Why something could not be judged.
-    doubt: RefCell<Option<String>>,
+    /// The rules for the history, with their checks.
+    pub models: Vec<(String, HistoryCheck<N>)>,
+    pub has_judged_history: Cell<bool>,
+    /// The goals that paths must reach.
+    pub goals: Vec<Possible>,
+    /// Why rules and goals could not be judged, by their names.
+    doubts: RefCell<BTreeMap<String, String>>,
+    /// The rules whose violations are ignored.
+    ignored: RefCell<BTreeSet<String>>,
     known: Known<N>,
 }
 
@@ -131,8 +132,8 @@ struct Known<N: Node> {
     steps: Results<Checked<Judged<N>>>,
     monitors: Results<Checked<Memory<N>>>,
     histories: Cache<Option<Rc<Broken>>>,
-    /// The steps in which the expected events were sought.
-    sought: Results<()>,
+    /// The indexes of the goals whose events a step has, once for each event.
+    sought: Results<Vec<usize>>,
     conditions: Cache<bool>,
     /// The memories after steps. States with equal ones share them.
     memories: Cache<Rc<Judged<N>>>,
@@ -145,11 +146,12 @@ impl<N: Node + Clone + 'static> Judge<N> {
         Self {
             stage: RefCell::new(Stage::new(world)),
             shown: RefCell::new(vec![None; world.node_count() as usize]),
-            names: monitors.names(),
-            first: Rc::new(Judged::new(Memory::of_each(monitors), Rc::new(history))),
-            model: None,
-            events: Vec::new(),
-            doubt: RefCell::new(None),
+            first: Rc::new(Judged::new(Memory::of_each(monitors), Rc::new(history), vec![])),
+            models: Vec::new(),
+            has_judged_history: Cell::new(false),
+            goals: Vec::new(),
+            doubts: RefCell::default(),
+            ignored: RefCell::default(),
             known: Known {
                 steps: Cache::new(KEPT),
                 monitors: Cache::new(KEPT),
@@ -161,25 +163,56 @@ impl<N: Node + Clone + 'static> Judge<N> {
         }
     }
 
-    /// Watches for these events from now on.
-    pub(super) fn expect(&mut self, events: Vec<Possible>) {
-        self.events = events.into_iter().map(|event| (event, Cell::new(false))).collect();
-    }
-
-    /// Whether the event of this name happened.
-    pub(super) fn has_seen(&self, name: &str) -> bool {
-        self.events.iter().any(|(event, happened)| event.name == name && happened.get())
+    /// The names of the monitors.
+    pub(super) fn names(&self) -> impl Iterator<Item = &'static str> {
+        self.first.monitors.iter().map(|memory| memory.name)
     }
 
     /// The names of the rules.
     pub(super) fn rules(&self) -> Vec<String> {
-        let model = self.model.iter().map(|(rule, _)| *rule);
-        self.names.iter().copied().chain(model).map(String::from).collect()
+        self.names()
+            .map(String::from)
+            .chain(self.models.iter().map(|(rule, _)| rule.clone()))
+            .collect()
     }
 
-    /// Why something could not be judged, if that happened.
-    pub(super) fn doubt(&self) -> Option<String> {
-        self.doubt.borrow().clone()
+    /// Why a rule or a goal could not be judged, if that happened.
+    pub(super) fn doubt(&self, name: &str) -> Option<String> {
+        self.doubts.borrow().get(name).cloned()
+    }
+
+    fn add_doubt(&self, name: &str, reason: impl FnOnce() -> String) {
+        self.doubts.borrow_mut().entry(name.into()).or_insert_with(reason);
+    }
+
+    /// Leaves a rule undecided. Returns whether another search can get past its violations.
+    pub(super) fn ignore(&self, rule: &str, reason: &str) -> bool {
+        self.add_doubt(rule, || reason.into());
+        rule != PANIC && self.ignored.borrow_mut().insert(rule.into())
+    }
+
+    /// Doubts `name` if its check has just asked for something that a stage does not have.
+    fn note_missing(&self, name: &str, stage: &Stage<N>) {
+        if let Some(missing) = stage.missing() {
+            self.add_doubt(name, || format!("it depends on {missing}, which only a run knows"));
+        }
+    }
+
+    /// The monitors whose check at the end of a run fails on these nodes, or needs more than a stage has.
+    pub(super) fn undecided_at_end(
+        &self,
+        judged: &Judged<N>,
+        sites: &[Rc<Placed<N>>],
+    ) -> Vec<&'static str> {
+        self.show(sites);
+        let mut stage = self.stage.borrow_mut();
+        stage.set_history(&judged.history.entries);
+        let undecided = judged.monitors.iter().filter(|memory| {
+            let mut panel = memory.panel.copy();
+            let holds = panel.finish(stage.world().into()).is_empty();
+            stage.missing().is_some() || !holds
+        });
+        undecided.map(|memory| memory.name).collect()
     }
 
     /// Forgets the results of earlier checks. Returns the memory in the initial state.
@@ -232,18 +265,23 @@ impl<N: Node + Clone + 'static> Judge<N> {
             monitors.push(memory);
             broken = broken.or(violation);
         }
-        if self.events.iter().any(|(_, has_happened)| !has_happened.get()) {
-            scene.recall(&self.known.sought, past, || {
+        let mut matches = before.matches.clone();
+        if self.goals.iter().any(|goal| goal.when.event.is_some()) {
+            let matched = scene.recall(&self.known.sought, past, || {
                 LazyCell::force(&staged);
-                self.watching(scene, node, |stage| self.look_for_events(stage.world()));
+                self.watching(scene, node, |stage| self.matched_goals(stage))
             });
+            for place in matched {
+                matches.resize(self.goals.len(), 0);
+                matches[place] = self.goals[place].when.occurrence.min(matches[place] + 1);
+            }
         }
         drop(staged);
         if has_answer && broken.is_none() {
             let judge = || self.judge_history(&history.entries).map(Rc::new);
             broken = self.known.histories.get_or_insert_with(history.fingerprint(), judge);
         }
-        let judged = Judged::new(monitors, history);
+        let judged = Judged::new(monitors, history, matches);
         let key = Fingerprint::of(&judged.digest);
         (self.known.memories.get_or_insert_with(key, || Rc::new(judged)), broken)
     }
@@ -282,15 +320,12 @@ impl<N: Node + Clone + 'static> Judge<N> {
     /// Shows the step on the stage to a copy of a monitor.
     fn ask(&self, before: &Rc<Memory<N>>, stage: &Stage<N>) -> Checked<Memory<N>> {
         let (name, world) = (before.name, stage.world());
+        if self.ignored.borrow().contains(name) {
+            return (Rc::clone(before), None);
+        }
         let mut panel = before.panel.copy();
         let violations = panel.after_changes(Changes::ALL, world.last(), world.into());
-        if let Some(missing) = stage.missing() {
-            self.doubt.borrow_mut().get_or_insert_with(|| {
-                format!(
-                    "the invariant `{name}` looks at {missing}, which only a run has: choose others"
-                )
-            });
-        }
+        self.note_missing(name, stage);
         let broken = violations.into_iter().next().map(|(_, violation)| {
             Rc::new(Broken { rule: String::from(name), facts: violation.facts })
         });
@@ -308,40 +343,41 @@ impl<N: Node + Clone + 'static> Judge<N> {
         }
     }
 
-    /// Whether `condition` is true of these nodes. `place` identifies it.
-    pub(super) fn holds(
-        &self,
-        sites: &[Rc<Placed<N>>],
-        place: usize,
-        condition: &Predicate,
-    ) -> bool {
+    /// Whether the condition of the goal with this index is true of these nodes.
+    pub(super) fn holds(&self, sites: &[Rc<Placed<N>>], place: usize) -> bool {
         self.known.conditions.get_or_insert_with(Fingerprint::of(&(place, sites)), || {
             self.show(sites);
-            condition.holds(self.stage.borrow().world())
+            let (goal, stage) = (&self.goals[place], self.stage.borrow());
+            let holds = goal.when.holds(stage.world());
+            self.note_missing(&goal.name, &stage);
+            holds
         })
     }
 
-    fn look_for_events(&self, world: &World<N>) {
-        for (event, has_happened) in self.events.iter().filter(|(_, happened)| !happened.get()) {
+    fn matched_goals(&self, stage: &Stage<N>) -> Vec<usize> {
+        let (world, mut matched) = (stage.world(), Vec::new());
+        for (place, goal) in self.goals.iter().enumerate() {
             facts(world, &mut |fact| {
-                has_happened.set(has_happened.get() || event.when.matches_event(fact, world));
+                matched.extend(goal.when.matches_event(fact, world).then_some(place))
             });
+            self.note_missing(&goal.name, stage);
         }
+        matched
     }
 
     fn judge_history(&self, history: &Sequence<HistoryEntry<N::Protocol>>) -> Option<Broken> {
-        let (rule, check) = self.model.as_ref()?;
-        match check(history) {
+        self.has_judged_history.set(true);
+        let mut models =
+            self.models.iter().filter(|(rule, _)| !self.ignored.borrow().contains(rule));
+        models.find_map(|(rule, check)| match check(history) {
             Ok(Judgement::Holds) => None,
             Ok(Judgement::Violated(failure)) => {
-                Some(Broken { rule: String::from(*rule), facts: failure.facts })
+                Some(Broken { rule: rule.clone(), facts: failure.facts })
             }
             Ok(Judgement::Unknown(reason)) | Err(reason) => {
-                let asked = if *rule == LINEARIZABILITY { "linearizable" } else { "valid" };
-                let reason = format!("whether the history is {asked}: {reason}");
-                self.doubt.borrow_mut().get_or_insert(reason);
+                self.add_doubt(rule, || reason);
                 None
             }
-        }
+        })
     }
 }

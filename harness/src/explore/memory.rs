@@ -10,17 +10,26 @@ use orrery_sim::{Digest, Node, Panel, Protocol, Sequence, Value};
 pub(super) struct Judged<N: Node> {
     pub monitors: Vec<Rc<Memory<N>>>,
     pub history: Rc<History<N::Protocol>>,
+    /// For each goal, how often its event has happened, up to the number that it needs. Empty before the first one.
+    pub matches: Vec<u32>,
     /// The digest of everything here.
     pub digest: u128,
 }
 
 impl<N: Node> Judged<N> {
-    pub(super) fn new(monitors: Vec<Rc<Memory<N>>>, history: Rc<History<N::Protocol>>) -> Self {
+    pub(super) fn new(
+        monitors: Vec<Rc<Memory<N>>>,
+        history: Rc<History<N::Protocol>>,
+        matches: Vec<u32>,
+    ) -> Self {
         let mut digest = history.digest;
+        for count in &matches {
+            digest.word(u64::from(*count));
+        }
         for monitor in &monitors {
             digest.pair(monitor.digest as u64, (monitor.digest >> 64) as u64);
         }
-        Self { monitors, history, digest: digest.bits() }
+        Self { monitors, history, matches, digest: digest.bits() }
     }
 
     /// The whole memory as a tree, without times.
@@ -35,7 +44,7 @@ impl<N: Node> Judged<N> {
             Value::List(vec![Value::of(&(entry.process, entry.operation, entry.node)), what])
         });
         let monitors = self.monitors.iter().flat_map(|monitor| monitor.panel.memory_trees());
-        Value::List(history.chain(monitors).collect())
+        Value::List(history.chain(monitors).chain([Value::of(&self.matches)]).collect())
     }
 }
 

@@ -12,23 +12,28 @@
 mod action;
 mod cache;
 mod case;
+mod confirm;
+mod draws;
+mod ends;
+mod goals;
 mod judge;
 mod memory;
 mod model;
 mod outcome;
+mod results;
 mod retrace;
 mod state;
 mod symmetry;
 mod told;
 mod view;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use orrery_explore::{Refusal, ReportOf};
+use orrery_explore::{Bound, Refusal, ReportOf};
 use orrery_sim::alone::{LoneNode, Surroundings};
 use orrery_sim::world::{ClientState, Unsettled, WorldParts};
 use orrery_sim::{
@@ -42,13 +47,18 @@ pub use action::{Action, Event};
 
 /// The name of [`Event`] in release 0.1.0. A type alias would not let programs import the variants.
 pub use action::Event as Deed;
-pub use case::{Counterexample, Exploration, ExploreOptions, Finding, Found, explore};
+pub use case::{
+    Counterexample, Exploration, ExploreOptions, Finding, Found, explore, explore_properties,
+    explore_steps,
+};
 pub use judge::{Broken, Possible};
+pub use results::Explored;
 pub use state::NodesState;
 pub use symmetry::NotAlike;
 pub use view::View;
 
 use cache::Cache;
+use draws::Draws;
 use judge::Judge;
 use outcome::Outcome;
 use state::{Letter, Placed};
@@ -147,12 +157,16 @@ pub struct Nodes<N: Node + Clone> {
     is_time_frozen: bool,
     questions: Vec<(Demand, String, Question<N>)>,
     judge: Option<Judge<N>>,
-    /// The conditions that must be reachable, apart from events.
-    conditions: Vec<Possible>,
+    /// Whether the search looks for endless paths that miss a goal.
+    seeks_cycles: bool,
+    draws: Draws,
+    has_read_clock: Cell<bool>,
     /// The first node that read a clock although clocks are not available.
     trouble: RefCell<Option<ExploreError>>,
     /// The outcomes of inputs, by the lineage of their node.
     outcomes: Cache<Rc<[Outcome<N>]>>,
+    /// How many outcomes draws have added to these.
+    drawn_outcomes: Cell<usize>,
     /// The messages that nodes have sent.
     sent: Cache<Rc<Letter<N::Protocol>>>,
     symmetry: Option<Symmetry>,
@@ -190,7 +204,10 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             is_time_frozen: false,
             questions: Vec::new(),
             judge: None,
-            conditions: Vec::new(),
+            seeks_cycles: false,
+            draws: Draws::new(u32::MAX),
+            has_read_clock: Cell::new(false),
+            drawn_outcomes: Cell::new(0),
             trouble: RefCell::new(None),
             outcomes: Cache::new(outcome::KEPT),
             sent: Cache::new(outcome::KEPT),
@@ -335,7 +352,8 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         self
     }
 
-    /// Explores with the settings of `how`.
+    /// Explores with the settings of `how`. If a handler has more than 65,536 combinations of draws, only a few are tried, and
+    /// the others count as outside of the [boundary](Bound::Boundary).
     ///
     /// # Errors
     /// If a node reads a clock that is not stopped, or if the options contradict each other.
@@ -343,12 +361,23 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         &self,
         how: impl for<'m> FnOnce(Explorer<'m, Self>) -> Explorer<'m, Self>,
     ) -> Result<ReportOf<Self>, ExploreError> {
-        self.search(&how(Explorer::new(self)))
+        use orrery_explore::Finding::{Holds, Unknown, Violated};
+        let mut report = self.search(|| how(Explorer::new(self)).run())?;
+        if self.draws.incomplete.get().is_some() {
+            report.bound.get_or_insert(Bound::Boundary);
+            for judged in &mut report.judged {
+                if matches!(judged.finding, Holds(None) | Violated(None)) {
+                    judged.finding = Unknown(Bound::Boundary);
+                }
+            }
+        }
+        Ok(report)
     }
 
-    fn search(&self, explorer: &Explorer<'_, Self>) -> Result<ReportOf<Self>, ExploreError> {
+    fn search<R>(&self, run: impl FnOnce() -> Result<R, Refusal>) -> Result<R, ExploreError> {
         *self.trouble.borrow_mut() = None;
-        let report = explorer.run();
+        self.draws.incomplete.set(None);
+        let report = run();
         match self.trouble.borrow_mut().take() {
             Some(trouble) => Err(trouble),
             None => Ok(report?),

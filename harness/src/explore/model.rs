@@ -11,7 +11,7 @@ use orrery_sim::{Node, NodeId, OperationId, ProcessId, Protocol};
 
 use super::action::{Action, Budget, Event};
 use super::judge::{Broken, PANIC, Scene};
-use super::outcome::{Done, Outcome};
+use super::outcome::{Done, KEPT, Outcome};
 use super::state::{Answer, Letter, NodesState};
 use super::told::{self, Told};
 use super::{Demand, ExploreError, Nodes, View, Wire};
@@ -27,6 +27,8 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
     /// and notices those that are not pure.
     fn initial(&self) -> Vec<NodesState<N>> {
         self.outcomes.clear();
+        self.drawn_outcomes.set(0);
+        self.draws.begin();
         let mut first = NodesState {
             sites: self.sites.clone(),
             wire: Vec::new(),
@@ -36,6 +38,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
             timers_left: self.timers,
             judged: self.judge.as_ref().map(super::judge::Judge::begin),
             broken: None,
+            reached: 0,
             representative: None,
         };
         for letter in &self.letters {
@@ -48,6 +51,10 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
         for id in NodeId::all(self.sites.len() as u32) {
             let mut next = Vec::new();
             for state in states {
+                if KEPT < next.len() {
+                    self.draws.leave_out(id);
+                    break;
+                }
                 let mut actions = Vec::new();
                 let start = Action::new(id, Event::Start { survivors: 0 });
                 self.branch(&state, start, &mut actions);
@@ -63,8 +70,8 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
     }
 
     fn actions(&self, state: &NodesState<N>, actions: &mut Vec<Action<N::Protocol>>) {
-        // The exploration already has its result, a failure.
-        if self.trouble.borrow().is_some() || state.broken().is_some() {
+        // The exploration already has its result: a failure, or none.
+        if self.trouble.borrow().is_some() || state.broken().is_some() || self.draws.is_spent() {
             return;
         }
         self.on_the_wire(state, actions);
@@ -128,14 +135,13 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
                 state.broken().is_none_or(|broken| broken.rule != rule)
             })
         });
-        let conditions = self.conditions.iter().enumerate().map(|(place, condition)| {
-            let when = condition.when.clone();
-            let holds = move |model: &Self, state: &NodesState<N>| {
-                model.judge.as_ref().is_some_and(|judge| judge.holds(&state.sites, place, &when))
-            };
-            Property::sometimes(condition.name.clone(), holds)
+        let goals = self.judge.iter().filter(|_| self.seeks_cycles).flat_map(|judge| &judge.goals);
+        let goals = goals.enumerate().map(|(place, goal)| {
+            Property::eventually(&goal.name, move |_: &Self, state: &NodesState<N>| {
+                state.has_reached(place)
+            })
         });
-        questions.chain(rules).chain(conditions).collect()
+        questions.chain(rules).chain(goals).collect()
     }
 
     fn canonicalize(&self, state: &mut NodesState<N>) {
@@ -231,6 +237,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             let tell = || self.told(state, &before.site, action, notes.clone(), &answers);
             let (judged, broken) = judge.after(judged, &scene, tell);
             (state.judged, state.broken) = (Some(judged), broken);
+            self.note_goals(state);
         }
         for letter in sent {
             state.put(Rc::clone(letter), self.wire_of(letter.from, letter.to));
@@ -252,7 +259,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     }
 
     /// Whether the client may invoke this operation now. Its previous operation must have ended.
-    fn may_ask(&self, state: &NodesState<N>, number: usize) -> bool {
+    pub(super) fn may_ask(&self, state: &NodesState<N>, number: usize) -> bool {
         let has_ended =
             |before: usize| state.answers[before].as_ref().is_some_and(|answer| answer.is_last());
         !state.asked[number] && self.tasks[number].after.is_none_or(has_ended)
@@ -347,6 +354,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         // Most handlers draw nothing, and then the action need not be copied.
         let Some((last, others)) = outcomes.split_last() else { return };
         for outcome in others {
+            self.draws.spend(action.node, 1);
             actions.push(Action { drawn: outcome.drawn.clone(), ..action.clone() });
         }
         actions.push(Action { drawn: last.drawn.clone(), ..action });

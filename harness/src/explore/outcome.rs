@@ -39,7 +39,7 @@ pub(super) struct Done<N: Node> {
 }
 
 impl<N: Node + Clone + 'static> Nodes<N> {
-    /// The outcomes of `action` for all combinations of draws, sorted by the draws. There are none if nothing reaches
+    /// The outcomes of `action` for the combinations of draws, sorted by the draws. There are none if nothing reaches
     /// the node.
     pub(super) fn outcomes(
         &self,
@@ -49,13 +49,14 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let before = &state.sites[action.node.index()];
         let key = Fingerprint::of(&(before.lineage, action.key));
         self.outcomes.get_or_insert_with(key, || {
-            let mut outcomes = Vec::new();
-            let mut choices = Some(Choices::default());
-            while let Some(now) = choices {
-                outcomes.extend(self.run(before, action, &now));
-                choices = now.next();
+            let results =
+                self.draws.results(action.node, |choices| self.run(before, action, choices));
+            self.drawn_outcomes.set(self.drawn_outcomes.get() + results.len() - 1);
+            if KEPT < self.drawn_outcomes.get() {
+                self.outcomes.clear();
+                self.drawn_outcomes.set(results.len());
             }
-            outcomes.into()
+            results.into_iter().flatten().collect()
         })
     }
 
@@ -69,6 +70,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let (node, input) = (action.node, self.input(action)?);
         let mut site = before.site.clone();
         let outside = panics::catch(|| site.take(input, &self.surroundings, choices));
+        self.has_read_clock.set(self.has_read_clock.get() || choices.has_read_clock());
         if choices.has_read_clock() && !self.is_time_frozen {
             let mut trouble = self.trouble.borrow_mut();
             trouble.get_or_insert(ExploreError::ReadsClock { node, action: format!("{action:?}") });

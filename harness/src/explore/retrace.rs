@@ -6,19 +6,21 @@ use serde_json::Value as Json;
 use orrery_explore::Path;
 use orrery_sim::erased::{AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::plan::{Action as Intervention, DiskFault, Item, MessageAddress, Target, Trigger};
+use orrery_sim::step::Event as Happened;
 use orrery_sim::{Kind, NodeId};
 
 use super::action::{Action, Event};
+use super::judge::PANIC;
 use super::{Nodes, NodesState};
 use crate::run::case::CaseError;
 use crate::run::runner::Runner;
 
 /// The number of seeds to try if a step of the path depends on a random draw.
 const SEEDS: u64 = 1_000;
-/// The same for a turn of a program, whose draws the explorer does not see.
-const SEEDS_OF_PROGRAMS: u64 = 20;
+/// The same for a turn of a program, whose draws the explorer does not see, and for a run that has left the path.
+const FEW_SEEDS: u64 = 20;
 
-type PathOf = Path<NodesState<AnyNode>, Action<AnyProtocol>>;
+pub(super) type PathOf = Path<NodesState<AnyNode>, Action<AnyProtocol>>;
 
 /// Applies an intervention directly after the last event of a run, and lets its immediate consequences happen.
 pub(super) fn act(runner: &mut Runner, action: Intervention<Json>) -> Result<(), CaseError> {
@@ -30,42 +32,119 @@ pub(super) fn act(runner: &mut Runner, action: Intervention<Json>) -> Result<(),
     Ok(())
 }
 
-/// Repeats the steps of `path` in the run. The path must begin at the run's current state.
+/// When the timers and the requests of a path happen in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Pace {
+    /// At once, like all other steps.
+    Forced,
+    /// At their own times. The run leaves the path if something else comes first.
+    Timed,
+}
+
+/// A run that has followed a path as far as it could.
+pub(super) struct Retraced {
+    pub runner: Runner,
+    /// The number of steps that it has taken.
+    pub steps: usize,
+    /// The same, with those that were taken back.
+    pub tries: u64,
+    /// Where it first differs from the path, if it does.
+    pub deviation: Option<String>,
+}
+
+/// Repeats the steps of `path` in the run. The path must begin at the run's current state. Where no seed gives the draws of a
+/// step, `attempt` selects others.
 pub(super) fn retrace(
-    mut runner: Runner,
+    runner: Runner,
     nodes: &Nodes<AnyNode>,
     path: &PathOf,
-) -> Result<Runner, CaseError> {
-    for (place, (action, state)) in path.steps.iter().enumerate() {
-        let survivors = survivors(path, place);
-        let goes =
-            |runner: &Runner| runner.has_ended() || is_as_in(runner, action.node, state, survivors);
-        let deed = deed(&runner, nodes, action)?;
-        let attempt = |seed: Option<u64>| {
-            let mut next = runner.clone();
+    pace: Pace,
+    attempt: u64,
+) -> Retraced {
+    let mut run = Retraced { runner, steps: 0, tries: 0, deviation: None };
+    while let Some((action, _)) = path.steps.get(run.steps).filter(|_| !run.runner.has_ended()) {
+        let is_same =
+            if pace == Pace::Timed && matches!(action.deed, Event::Timer(_) | Event::Ask(_)) {
+                wait_for(&mut run.runner, nodes, action).then_some(true)
+            } else {
+                run.force(nodes, path, attempt)
+            };
+        if is_same != Some(true) {
+            let step = run.steps + 1;
+            run.deviation.get_or_insert_with(|| {
+                format!("in a run, step {step}, {action:?}, has a different result")
+            });
+        }
+        if is_same.is_none() {
+            break;
+        }
+        run.steps += 1;
+    }
+    run
+}
+
+impl Retraced {
+    /// Takes the next step. Returns whether its result is that of the path; `None` if it is impossible.
+    fn force(&mut self, nodes: &Nodes<AnyNode>, path: &PathOf, attempt: u64) -> Option<bool> {
+        let ((action, state), survivors) = (&path.steps[self.steps], survivors(path, self.steps));
+        let has_sent = |runner: &Runner| {
+            let mut sent = state.wire.iter().filter(|letter| letter.from == action.node);
+            action.drawn.is_empty()
+                || sent.all(|it| address(runner, (it.from, it.to), &it.message).is_ok())
+        };
+        let has_panicked = state.broken().is_some_and(|broken| broken.rule == PANIC);
+        let goes = |runner: &Runner| {
+            runner.has_ended()
+                || (!has_panicked
+                    && is_as_in(runner, action.node, state, survivors)
+                    && has_sent(runner))
+        };
+        let deed = deed(&self.runner, nodes, action).ok()?;
+        let mut take = |seed: Option<u64>| {
+            self.tries += 1;
+            let mut next = self.runner.clone();
             seed.map_or(Ok(()), |seed| act(&mut next, Intervention::Reseed(seed))).ok()?;
             act(&mut next, deed.clone()).ok()?;
             follow(&mut next, &action.deed);
             Some(next)
         };
-        let is_turn = runner.definition().host().is_some()
-            && action.drawn.is_empty()
-            && state.site(action.node).node().is_some();
         // Another seed may give the draws that the path needs.
-        let seeds = 0..if is_turn { SEEDS_OF_PROGRAMS } else { SEEDS };
-        let same = std::iter::once(None).chain(seeds.map(Some)).filter_map(attempt).find(goes);
-        // A program may keep a time or a random number in its state, which no run repeats. The later steps and the
-        // verdict then show whether the run still follows the path.
-        let found = same.or_else(|| is_turn.then(|| attempt(None))?);
-        runner = found.ok_or_else(|| {
-            let step = place + 1;
-            CaseError(format!("in a run, step {step}, {action:?}, has a different result"))
-        })?;
-        if runner.has_ended() {
-            break;
-        }
+        let seeds = if !action.drawn.is_empty() || matches!(action.deed, Event::Crash) {
+            if self.deviation.is_none() { SEEDS } else { FEW_SEEDS }
+        } else if self.deviation.is_none() && self.runner.definition().host().is_some() {
+            FEW_SEEDS
+        } else {
+            0
+        };
+        let same =
+            std::iter::once(None).chain((0..seeds).map(Some)).filter_map(&mut take).find(goes);
+        let is_same = same.is_some();
+        // A node may keep a time or a random number in its state, which no run repeats. The later steps and the verdict then
+        // show whether the run still follows the path.
+        self.runner = same.or_else(|| take((0 < attempt && 0 < seeds).then_some(attempt)))?;
+        Some(is_same)
     }
-    Ok(runner)
+}
+
+/// Lets the run reach the next event of a node. Returns whether that is `action`, a timer or a request.
+pub(super) fn wait_for(
+    runner: &mut Runner,
+    nodes: &Nodes<AnyNode>,
+    action: &Action<AnyProtocol>,
+) -> bool {
+    while runner.step() {
+        let last = runner.world().last();
+        let Some(node) = last.handled_by else { continue };
+        return node == action.node
+            && match (&last.event, &action.deed) {
+                (Happened::Timer { timer, .. }, Event::Timer(wanted)) => timer == wanted,
+                (Happened::Ask { operation, .. }, Event::Ask(number)) => {
+                    *operation == nodes.tasks[*number].id
+                }
+                _ => false,
+            };
+    }
+    false
 }
 
 /// Lets the forced action happen. It is the next event.

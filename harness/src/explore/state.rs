@@ -127,6 +127,8 @@ pub struct NodesState<N: Node> {
     /// The memory of the monitors, if there are any.
     pub(super) judged: Option<Rc<Judged<N>>>,
     pub(super) broken: Option<Rc<Broken>>,
+    /// The goals that the path to it has reached, one bit for each.
+    pub(super) reached: u64,
     /// A digest that is the same for all states that differ only by a permutation of nodes. Set only if symmetry is
     /// used.
     pub(super) representative: Option<Fingerprint>,
@@ -135,6 +137,10 @@ pub struct NodesState<N: Node> {
 impl<N: Node> NodesState<N> {
     pub(super) fn site(&self, id: NodeId) -> &LoneNode<N> {
         &self.sites[id.index()].site
+    }
+
+    pub(super) const fn has_reached(&self, goal: usize) -> bool {
+        self.reached >> goal & 1 == 1
     }
 
     pub(super) fn put(&mut self, letter: Rc<Letter<N::Protocol>>, wire: Wire) {
@@ -172,7 +178,7 @@ impl<N: Node> NodesState<N> {
         let answered = self.answers.iter();
         let answered = answered.fold(0_u64, |bits, answer| bits << 1 | u64::from(answer.is_some()));
         let broken = self.broken().map(|broken| &broken.rule);
-        (&*self.asked, answered, self.left, self.timers_left, broken)
+        (&*self.asked, answered, self.left, self.timers_left, broken, self.reached)
     }
 
     /// The digests of all parts that are compared by digest, because nodes need not implement `Eq`.
@@ -194,6 +200,7 @@ impl<N: Node> Clone for NodesState<N> {
             timers_left: self.timers_left,
             judged: self.judged.clone(),
             broken: self.broken.clone(),
+            reached: self.reached,
             representative: self.representative,
         }
     }
@@ -206,6 +213,7 @@ impl<N: Node> Clone for NodesState<N> {
         (self.left, self.timers_left) = (other.left, other.timers_left);
         self.judged.clone_from(&other.judged);
         self.broken.clone_from(&other.broken);
+        self.reached = other.reached;
         self.representative = other.representative;
     }
 }

@@ -1,5 +1,6 @@
 //! Text and files. Nothing here knows a run.
 
 pub(crate) mod atomic_file;
+pub(crate) mod content;
 pub mod text;
 pub mod traceback;

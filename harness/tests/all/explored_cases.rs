@@ -117,25 +117,32 @@ fn it_begins_at_any_event_of_a_run() {
 }
 
 #[test]
-fn goals_are_reached_or_there_is_no_way_to_them() {
-    let mut case = asking(None, &[put("a")]);
-    for (name, when) in [
-        ("written", "complete Put"),
-        ("read", "complete Get"),
-        ("first version", "n1.version = 1"),
-        ("third version", "n1.version = 3"),
-        ("twice", "complete Put #2"),
+fn a_goal_holds_if_every_order_reaches_it_and_fails_with_a_run() {
+    for (when, operations, finding, verdict) in [
+        ("complete Put", 1, Finding::Holds, Verdict::Pass),
+        ("n1.version = 1", 1, Finding::Holds, Verdict::Pass),
+        ("complete Put #2", 2, Finding::Holds, Verdict::Pass),
+        ("complete Put #2", 1, Finding::Unknown, Verdict::Unknown),
+        ("send", 1, Finding::NotAsked, Verdict::Unknown),
+        ("complete Get", 2, Finding::Violated, Verdict::Fail),
+        ("n1.version = 3", 2, Finding::Violated, Verdict::Fail),
     ] {
-        let (name, when) = (String::from(name), Some(when.parse::<Predicate>().unwrap()));
+        let mut case = asking(None, &[put("a"), put("b")]);
+        case.clients.entries = Some(vec![orrery_sim::NodeId(1)]);
+        for item in &mut case.plan.items {
+            item.trigger = Trigger::At(orrery_sim::SimTime::from_nanos(1_000));
+        }
+        let (name, when) = (String::from(when), Some(when.parse::<Predicate>().unwrap()));
         case.checks.goals.push(orrery_harness::case::Goal {
             name,
             when,
             after: None,
             within: None,
         });
+        let all = explored(&case, &options(operations));
+        assert_eq!((all.goals[0].finding, all.verdict), (finding, verdict), "{all:?}");
+        if verdict == Verdict::Fail {
+            assert!(broken(&case, &options(operations)).0.starts_with("goal"));
+        }
     }
-    let findings: Vec<_> =
-        explored(&case, &options(1)).goals.iter().map(|goal| goal.finding).collect();
-    let (yes, no) = (Finding::Holds, Finding::Violated);
-    assert_eq!(findings, [yes, no, yes, no, Finding::NotAsked]);
 }

@@ -1,8 +1,8 @@
 //! Exploration finds each of these planted bugs, and no violation in the correct protocol within the same bounds.
 
-use orrery_harness::explore::{Exploration, ExploreOptions, Faults};
+use orrery_harness::explore::{Exploration, ExploreOptions, Faults, Finding};
 use orrery_harness::{Report, RunOptions, Verdict};
-use orrery_scenarios::{Catalogue, Override, PlanFile, Token, registry};
+use orrery_scenarios::{Catalogue, Override, PlanFile, Scenario, Token, registry};
 
 const NO_FAULTS: Faults = Faults { drops: 0, duplicates: 0, crashes: 0 };
 const ONE_CRASH: Faults = Faults { crashes: 1, ..NO_FAULTS };
@@ -44,7 +44,11 @@ fn tells(name: &str, set: &[&str], (bug, rule): (&str, &str), options: &ExploreO
     assert_eq!(report.violation.unwrap().found_by, rule);
     assert!(token.contains("+plan=found.toml~"), "{token}");
     let (right, _) = explored(name, set, None, options);
-    assert_eq!(right.verdict, Verdict::Pass, "{right:?}");
+    assert_ne!(right.verdict, Verdict::Fail, "{right:?}");
+    assert!(
+        right.rules.iter().any(|it| it.name == rule && it.finding == Finding::Holds),
+        "{right:?}"
+    );
 }
 
 #[test]
@@ -81,4 +85,42 @@ fn a_promise_that_a_crash_takes_is_broken() {
         ..ExploreOptions::default()
     };
     tells("paxos/forgotten-promise", &[], ("P1", "Promises Kept"), &options);
+}
+
+/// Explores three nodes without timers.
+fn explored_text(keys: &str, faults: Faults, states: u32) -> Exploration {
+    let text = format!("format = 1\ntitle = 'Three'\nnodes = 3\nstop_at = '1s'\n{keys}");
+    let case = Scenario::from_text("three.toml", &text)
+        .unwrap()
+        .case(&registry(), None, &[], &[])
+        .unwrap();
+    let options = ExploreOptions {
+        faults,
+        states,
+        timers: Some(0),
+        is_time_frozen: true,
+        ..ExploreOptions::default()
+    };
+    registry().get(&case.protocol).unwrap().explore(&case, &options).unwrap()
+}
+
+#[test]
+fn an_invariant_that_needs_a_run_is_left_open_and_the_others_are_still_decided() {
+    let keys = "protocol = 'commit'\nparameters.accounts = 2\nclients.count = 1\n\
+                plan = [{ at = '10ms', request = { client = 'c1', operation = { Audit = {} } } }]";
+    let all = explored_text(keys, Faults { duplicates: 1, ..NO_FAULTS }, 100_000);
+    let of = |name| all.rules.iter().find(|rule| rule.name.starts_with(name)).unwrap().finding;
+    assert_eq!(
+        (all.verdict, of("AC1"), of("AC4")),
+        (Verdict::Unknown, Finding::Holds, Finding::Unknown)
+    );
+}
+
+#[test]
+fn a_wide_draw_is_sampled_and_gives_no_pass() {
+    for states in [10, 1_000_000] {
+        let some = explored_text("protocol = 'dynamo'", ONE_CRASH, states);
+        assert!(some.verdict == Verdict::Unknown && some.transitions < 1_000, "{some:?}");
+        assert!(some.bound.unwrap().contains("too many random values"));
+    }
 }

@@ -1,9 +1,12 @@
 //! `orrery explore`: explores every state that the nodes of a scenario can reach.
 
-use orrery_harness::Verdict;
 use orrery_harness::explore::{
-    Counterexample, Exploration, ExploreOptions, Faults, Finding, Found, Order, Progress,
+    Counterexample, Exploration, ExploreOptions, Explored, Faults, Order, Progress,
+    explore_properties,
 };
+use orrery_harness::properties::PropertyStatus;
+use orrery_harness::report::Failure;
+use orrery_harness::{Case, CaseError, Verdict};
 use serde::Serialize;
 
 use super::args::Explore;
@@ -22,7 +25,7 @@ struct Json<'a> {
     scenario: &'a str,
     seed: u64,
     #[serde(flatten)]
-    exploration: &'a Exploration,
+    explored: &'a Explored,
     /// The token of the run that shows the counterexample. It names a file.
     token: Option<&'a str>,
     file: Option<&'a str>,
@@ -62,17 +65,19 @@ pub(super) fn explore(
         has_symmetry: arguments.symmetry,
         progress: &progress,
     };
-    let explored = resolved.subject.explore(&resolved.case, &options);
+    let explored = search(&resolved, &options);
     bar.finish_and_clear();
-    let exploration = explored?;
+    let explored = explored?;
+    let exploration = &explored.exploration;
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-    let shown = exploration.counterexample.as_ref().map(|found| show(cli, arguments, found));
+    let shown =
+        exploration.counterexample.as_ref().map(|found| show(cli, &resolved, arguments, found));
     if arguments.json {
         let run = shown.as_ref().and_then(|shown| shown.as_ref().ok());
         output.json(&Json {
             scenario: &resolved.case.scenario,
             seed: resolved.case.seed,
-            exploration: &exploration,
+            explored: &explored,
             token: run.map(|(token, _)| token.as_str()),
             file: run.map(|(_, file)| file.as_str()),
             wall_ns,
@@ -80,8 +85,8 @@ pub(super) fn explore(
     } else if arguments.quiet {
         output.line(exploration.verdict.to_string())?;
     } else {
-        heading(&resolved, &exploration, wall_ns, output)?;
-        tell(&exploration, output)?;
+        heading(&resolved, arguments, exploration, wall_ns, output)?;
+        tell(&explored, output)?;
         if let Some(found) = &exploration.counterexample {
             steps(found, &shown, output)?;
         }
@@ -89,19 +94,33 @@ pub(super) fn explore(
     Ok(Exit::of(exploration.verdict, exploration.verdict == Verdict::Pass))
 }
 
+fn search(resolved: &Resolved, options: &ExploreOptions<'_>) -> Result<Explored, CaseError> {
+    let Resolved { subject, case, .. } = resolved;
+    let Some(definition) = subject.definition() else {
+        return subject.explore(case, options).map(Explored::from);
+    };
+    let mut explored = explore_properties(&*definition, case, options)?;
+    let seeds = if options.from.is_none() { resolved.other_seeds() } else { 0..0 };
+    explored.compare_with_runs(&*definition, case, seeds)?;
+    Ok(explored)
+}
+
 /// Writes a run that shows the counterexample. Returns its token and the file that the token names.
 fn show(
     cli: &Cli,
+    resolved: &Resolved,
     arguments: &Explore,
     found: &Counterexample,
 ) -> Result<(String, String), String> {
     let (case, _) = found.run.as_ref().map_err(ToString::to_string)?;
-    let saved = save(&cli.catalogue, case, arguments.out.as_deref())?;
+    let case = Case { token: resolved.token(case.seed), ..Case::clone(case) };
+    let saved = save(&cli.catalogue, &case, arguments.out.as_deref())?;
     Ok((saved.token, saved.path))
 }
 
 fn heading(
     resolved: &Resolved,
+    arguments: &Explore,
     exploration: &Exploration,
     wall_ns: u64,
     output: &mut Output,
@@ -126,7 +145,7 @@ fn heading(
         (Verdict::Fail, _, _) => return Ok(()),
         (_, None, _) => String::from("Nothing else can happen within these bounds."),
         (_, Some(bound), None) => format!("Not everything was explored: {bound}."),
-        (_, Some(_), Some(depth)) if exploration.verdict == Verdict::Pass => {
+        (_, Some(_), Some(depth)) if arguments.depth == Some(depth) => {
             format!("Everything within {depth} steps was explored.")
         }
         (_, Some(bound), Some(depth)) => {
@@ -139,36 +158,49 @@ fn heading(
     Ok(())
 }
 
-fn tell(exploration: &Exploration, output: &mut Output) -> Result<(), CliError> {
-    if let Some(doubt) = &exploration.doubt {
-        output.line(output.paint(Tone::Doubtful, &format!("  undecided: {doubt}")))?;
+/// Lists the properties by their results. Those that were not checked for the same reason share a row.
+fn tell(explored: &Explored, output: &mut Output) -> Result<(), CliError> {
+    if explored.exploration.verdict != Verdict::Fail && !explored.left_out.is_empty() {
+        output.line(format!("  Only runs have {}.", explored.left_out.join(", ")))?;
     }
-    let named = |finding: Finding, all: &[Found]| {
-        let names = all.iter().filter(|found| found.finding == finding);
-        names.map(|found| found.name.clone()).collect::<Vec<_>>().join(", ")
-    };
-    let rows = [
-        ("holds", named(Finding::Holds, &exploration.rules)),
-        ("broken", named(Finding::Violated, &exploration.rules)),
-        ("open", named(Finding::Unknown, &exploration.rules)),
-        ("reached", named(Finding::Holds, &exploration.goals)),
-        ("no way to", named(Finding::Violated, &exploration.goals)),
-        ("not reached", named(Finding::Unknown, &exploration.goals)),
-        ("not asked", named(Finding::NotAsked, &exploration.goals)),
+    let words = [
+        (PropertyStatus::Violated, "violated"),
+        (PropertyStatus::Held, "held"),
+        (PropertyStatus::NotChecked, "not checked"),
     ];
-    for (word, names) in rows.iter().filter(|(_, names)| !names.is_empty()) {
-        output.line(format!("  {word:<12} {names}"))?;
+    for (status, word) in words {
+        let mut rows: Vec<(Option<&str>, Vec<&str>)> = Vec::new();
+        for property in explored.properties.iter().filter(|it| it.status == status) {
+            // The facts of a violation follow the list.
+            let reason =
+                property.reason.as_deref().filter(|_| status == PropertyStatus::NotChecked);
+            match rows.iter_mut().find(|(known, _)| *known == reason) {
+                Some((_, names)) => names.push(&property.name),
+                None => rows.push((reason, vec![&property.name])),
+            }
+        }
+        for (reason, names) in rows {
+            let reason = reason.map_or_else(String::new, |reason| format!(": {reason}"));
+            output.line(format!("  {word:<12} {}{reason}", names.join(", ")))?;
+        }
     }
     Ok(())
 }
 
 fn steps(found: &Counterexample, shown: &Shown, output: &mut Output) -> Result<(), CliError> {
     output.line("")?;
-    output.line(output.paint(Tone::Strong, &found.rule))?;
+    let title = found.failure().map_or_else(|| found.rule.clone(), Failure::headline);
+    output.line(output.paint(Tone::Strong, &title))?;
     for fact in &found.facts {
         output.line(format!("  - {fact}"))?;
     }
     output.line("")?;
+    if let (Ok((case, _)), []) = (&found.run, &found.steps[..]) {
+        output.line(format!(
+            "  It needs no chosen order: the run with seed {} fails by itself.",
+            case.seed
+        ))?;
+    }
     let skipped = found.steps.len().saturating_sub(TOLD);
     for (place, step) in found.steps.iter().enumerate() {
         if 0 < skipped && place == TOLD / 2 {

@@ -64,6 +64,11 @@ impl Resolved {
         }
     }
 
+    /// The seeds of the short sweep with which a search compares its result.
+    pub(super) fn other_seeds(&self) -> std::ops::Range<u64> {
+        0..if self.scenario.is_about_one_seed() { 0 } else { 100 }
+    }
+
     /// The token that repeats the run of `seed`.
     pub(super) fn token(&self, seed: u64) -> String {
         Token::of(&self.scenario, seed, &self.overrides, &self.bugs).to_string()

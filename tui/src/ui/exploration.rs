@@ -1,7 +1,7 @@
 //! Explores what else can follow the event at the cursor. Unlike random endings, this covers every order of events.
 
-use orrery_harness::Verdict;
-use orrery_harness::explore::{Counterexample, Exploration, ExploreOptions, Faults};
+use orrery_harness::explore::{Counterexample, Exploration, ExploreOptions, Faults, Finding};
+use orrery_harness::report::Failure;
 
 use super::menu::{Entry, Menu, Then};
 use super::model::Model;
@@ -66,7 +66,7 @@ impl Model {
         };
         match found.counterexample {
             Some(counterexample) => self.open_counterexample(counterexample),
-            None if found.verdict == Verdict::Unknown && round.states < LAST => {
+            None if found.bound.is_some() && round.states < LAST => {
                 let round = Round { states: round.states.saturating_mul(MORE).min(LAST), ..round };
                 self.exploration = Some(round);
                 self.say(under_way(round));
@@ -77,6 +77,8 @@ impl Model {
 
     /// Switches to the run that shows the violation.
     fn open_counterexample(&mut self, found: Counterexample) {
+        let verb =
+            if found.failure().is_some_and(Failure::is_goal) { "is missed" } else { "breaks" };
         let Counterexample { rule, steps, run, .. } = found;
         let here = self.cursor();
         let opened = run.map_err(|error| error.to_string()).and_then(|(case, _)| {
@@ -88,12 +90,13 @@ impl Model {
         match opened {
             Ok(session) => {
                 let steps = match steps.len() {
-                    1 => String::from("one step"),
-                    count => format!("{count} steps"),
+                    0 => String::from("if the run goes on by itself"),
+                    1 => String::from("one step from here"),
+                    count => format!("{count} steps from here"),
                 };
                 self.open_fork(format!("explored: {rule}"), session);
                 self.say(format!(
-                    "{rule} breaks {steps} from here: this is the run that shows it, u goes back"
+                    "{rule} {verb} {steps}: this is the run that shows it, u goes back"
                 ));
             }
             Err(reason) => {
@@ -111,14 +114,19 @@ fn under_way(round: Round) -> String {
 /// The message if no rule is violated.
 fn told(found: &Exploration) -> String {
     let states = found.states;
-    if let Some(doubt) = &found.doubt {
-        return format!("{states} states, undecided: {doubt}");
-    }
-    match (&found.bound, found.depth) {
+    let reach = match (&found.bound, found.depth) {
+        (None, _) if found.doubt.is_some() => format!("nothing was found in all {states} states"),
         (None, _) => format!("whatever follows, no rule breaks: these are all {states} states"),
         (Some(_), Some(depth)) => {
             format!("no rule breaks within {depth} steps, whatever happens: {states} states")
         }
         (Some(bound), None) => format!("no rule breaks in {states} states: {bound}"),
+    };
+    let open = found.goals.iter().filter(|goal| goal.finding != Finding::Holds);
+    let open: Vec<&str> = open.map(|goal| goal.name.as_str()).collect();
+    match &found.doubt {
+        Some(doubt) => format!("{reach}; {doubt}"),
+        None if open.is_empty() => reach,
+        None => format!("{reach}; not checked: {}", open.join(", ")),
     }
 }

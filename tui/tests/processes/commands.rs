@@ -79,7 +79,11 @@ fn an_exploration_finds_a_run_that_fails() {
         let found = folder.run(&format!("orrery explore {options} --node-count 2"), 1, &[rule]);
         folder.run(&format!("orrery replay {}", token(&found)), 1, &[rule]);
     }
-    folder.run(&format!("orrery explore {ELECTION} --node-count 2 --timers 2"), 0, &[]);
+    folder.run(
+        &format!("orrery explore {ELECTION} --node-count 2 --timers 2"),
+        3,
+        &["Election Safety", "one leader: it counts from `quiet`"],
+    );
 }
 
 #[test]

@@ -24,6 +24,14 @@ pub trait Host {
     /// If the case names no program.
     fn hosting(&self, case: &Case) -> Result<Hosting, String>;
 
+    /// A digest of the code of the programs that `case` runs, if it is known.
+    ///
+    /// # Errors
+    /// If the case names no program.
+    fn fingerprint(&self, _case: &Case) -> Result<Option<u128>, String> {
+        Ok(None)
+    }
+
     /// Writes into `case` what its parameters stand for, and returns the definition for this one run. Preparing the
     /// result again must not change it. The methods below are called on the returned definition.
     ///
@@ -42,6 +50,12 @@ pub trait Host {
 
     /// Checks a history that may still continue.
     fn judge_prefix(&self, history: HistoryRef<'_, AnyProtocol>) -> Judgement;
+
+    /// Whether [`judge`](Self::judge) has rules that [`judge_prefix`](Self::judge_prefix) cannot apply at all, such as those of
+    /// a checker program.
+    fn needs_whole_runs(&self) -> bool {
+        false
+    }
 
     /// Adds what [`judge`](Self::judge) must know about the last event.
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed);

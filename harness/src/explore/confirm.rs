@@ -1,0 +1,231 @@
+//! Repeats paths as runs. A run confirms a violation, and makes the checks that need the end of a run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::{Action as Intervention, MessageFilter};
+
+use super::ends::{End, Ends};
+use super::retrace::{Pace, PathOf, Retraced, act, retrace, wait_for};
+use super::{Broken, Counterexample, Event, Nodes};
+use crate::run::case::{Case, CaseError, Goal};
+use crate::run::report::{Failure, Report, Verdict};
+use crate::run::runner::Runner;
+
+/// How often a path to a violation is repeated if no seed gives its draws.
+const ATTEMPTS: u64 = 8;
+
+/// The runs of one exploration.
+pub(super) struct Runs<'a> {
+    pub case: &'a Case,
+    pub nodes: &'a Nodes<AnyNode>,
+    /// The run whose state is the first of the exploration.
+    pub calm: &'a Runner,
+    /// The run at the same point with the scenario's plan and faults.
+    pub planned: &'a Runner,
+    /// How many more events the runs from ends may take.
+    pub events: u64,
+    /// The invariants that some run has evaluated; `None` before the first run.
+    pub evaluated: Option<BTreeSet<String>>,
+    /// Why properties are not known to hold, by what [finds](Failure::found_by) their failures.
+    pub doubts: BTreeMap<String, String>,
+}
+
+const NEEDS_TIME: &str =
+    "it fails in an order that ignores time, and no run with the scenario's times confirms that";
+
+impl Runs<'_> {
+    /// The counterexample for a path to a violation, or why the path proves nothing.
+    pub(super) fn violation(
+        &self,
+        path: &PathOf,
+        broken: &Broken,
+    ) -> Result<Counterexample, String> {
+        let (rule, facts) = (broken.rule.clone(), broken.facts.clone());
+        let doubt = self.nodes.judge.as_ref().and_then(|judge| judge.doubt(&rule));
+        // An invariant that asks which faults struck does not expect an early timer.
+        let needs_time = doubt.is_some() || self.relies_on_time();
+        let pace = if has_timer(path) && needs_time { Pace::Timed } else { Pace::Forced };
+        let runs_programs = self.calm.definition().host().is_some();
+        if (pace == Pace::Timed && self.measures_delays())
+            || (!runs_programs && self.holds_with_punctual_timer(path))
+        {
+            return Err(NEEDS_TIME.into());
+        }
+        let mut problem = None;
+        for attempt in 0..ATTEMPTS {
+            let Retraced { runner, steps, deviation, .. } =
+                retrace(self.start(pace), self.nodes, path, pace, attempt);
+            let (case, report) = (self.case_of(&runner), runner.finish());
+            let is_same = failure(&report)
+                .filter(|it| !it.is_goal())
+                .map(|it| it.found_by == rule || it.is_of_history());
+            if let Some(is_same) = is_same {
+                let found = Counterexample::of_run(case, report, self.steps(path, steps));
+                return Ok(if is_same { Counterexample { rule, facts, ..found } } else { found });
+            }
+            if pace == Pace::Timed {
+                return Err(NEEDS_TIME.into());
+            }
+            problem = Some(
+                deviation
+                    .ok_or("it fails in an explored state, but not in a run with the same steps")?,
+            );
+        }
+        // A run cannot make every timer expire early.
+        if let Some(doubt) =
+            doubt.or_else(|| (has_timer(path) && !runs_programs).then(|| NEEDS_TIME.into()))
+        {
+            return Err(doubt);
+        }
+        let run = Err(CaseError(problem.unwrap_or_default()));
+        Ok(Counterexample { rule, facts, steps: self.steps(path, path.steps.len()), run })
+    }
+
+    /// Whether the last step of `path` is a timer that breaks nothing if it expires at its time, with new messages held back.
+    fn holds_with_punctual_timer(&self, path: &PathOf) -> bool {
+        let mut before = path.clone();
+        let timer = before.steps.pop().filter(|(last, _)| matches!(last.deed, Event::Timer(_)));
+        let Some((timer, _)) = timer else { return false };
+        let mut runner = retrace(self.calm.clone(), self.nodes, &before, Pace::Forced, 0).runner;
+        if act(&mut runner, Intervention::Hold(MessageFilter::default())).is_err() {
+            return false;
+        }
+        while !runner.has_ended() && !wait_for(&mut runner, self.nodes, &timer) {}
+        runner.failure().is_none()
+    }
+
+    /// Whether nodes can notice that the messages of a path arrive sooner than their links allow.
+    fn measures_delays(&self) -> bool {
+        self.nodes.has_read_clock.get() && self.calm.definition().host().is_none()
+    }
+
+    /// Whether the protocol may take a timer as proof that no message is on its way.
+    fn relies_on_time(&self) -> bool {
+        let definition = self.calm.definition();
+        let model = definition.fault_model(self.calm.case().nodes);
+        !model.families.contains(&Family::Delay) || definition.message_lifetime().is_some()
+    }
+
+    /// A run that follows `path` and then misses a goal that the path has not reached.
+    pub(super) fn missed_goal(&mut self, path: &PathOf) -> Option<Counterexample> {
+        let is_open = |goal: &&Goal| {
+            self.nodes.goal(goal).is_none_or(|place| !path.last().has_reached(place))
+        };
+        let open: Vec<&Goal> = self.case.checks.goals.iter().filter(is_open).collect();
+        // The goals of a script describe what its faults do at their times.
+        if open.is_empty() || (is_script(self.case) && !path.steps.is_empty()) {
+            return None;
+        }
+        self.timed(path, &|failure| {
+            failure.is_goal() && open.iter().any(|goal| goal.name == failure.rule)
+        })
+    }
+
+    /// A run that follows `path` and then fails a check other than a goal. Closes what was open at the path's end.
+    pub(super) fn broken_end(&mut self, path: &PathOf, ends: &mut Ends) -> Option<Counterexample> {
+        let (run, report) = self.run(path, Pace::Forced)?;
+        let Some(failed) = failure(&report).filter(|failure| !failure.is_goal()) else {
+            let is_quiet = self.nodes.end(path.last()) == Some(End::Quiet);
+            if is_quiet && run.deviation.is_none() && report.verdict != Verdict::Unknown {
+                for name in self.nodes.undecided_at_end(path.last()) {
+                    ends.open.entry(name).and_modify(|open| *open = open.saturating_sub(1));
+                }
+            }
+            return None;
+        };
+        let found_by = failed.found_by.clone();
+        let asked = path.actions().filter(|action| matches!(action.deed, Event::Ask(_))).count();
+        let is_whole = !is_script(self.case) && self.planned.case().plan.items.len() <= asked;
+        if is_whole
+            && !self.measures_delays()
+            && !has_timer(path)
+            && self.case.clients.workload.is_none()
+        {
+            return Some(Counterexample::of_run(
+                self.case_of(&run.runner),
+                report,
+                self.steps(path, run.steps),
+            ));
+        }
+        // The failure may come from an early timer, or from items of the plan that the run lacks.
+        if self.nodes.end(path.last()).is_some() {
+            self.doubts.insert(found_by.clone(), NEEDS_TIME.into());
+        }
+        if is_script(self.case) || path.steps.is_empty() || self.measures_delays() {
+            return None;
+        }
+        self.timed(path, &|failure| failure.found_by == found_by)
+    }
+
+    /// The scenario's run with the order of `path`, if it has a failure that `counts`.
+    fn timed(
+        &mut self,
+        path: &PathOf,
+        counts: &dyn Fn(&Failure) -> bool,
+    ) -> Option<Counterexample> {
+        let (run, report) = self.run(path, Pace::Timed)?;
+        failure(&report).is_some_and(counts).then(|| {
+            Counterexample::of_run(self.case_of(&run.runner), report, self.steps(path, run.steps))
+        })
+    }
+
+    /// Follows `path`, and lets the run go on to its end. `None` if the events are spent before.
+    fn run(&mut self, path: &PathOf, pace: Pace) -> Option<(Retraced, Report)> {
+        // Each step copies the interventions before it.
+        self.events = self.events.checked_sub((path.steps.len() as u64).pow(2) / 8 + 1)?;
+        let mut run = retrace(self.start(pace), self.nodes, path, pace, 0);
+        self.events = self.events.saturating_sub(4 * run.tries);
+        while run.runner.step() {
+            self.events = self.events.checked_sub(1)?;
+        }
+        let report = run.runner.conclude();
+        self.evaluated.get_or_insert_default().extend(report.invariants.keys().cloned());
+        Some((run, report))
+    }
+
+    fn start(&self, pace: Pace) -> Runner {
+        if pace == Pace::Timed { self.planned } else { self.calm }.clone()
+    }
+
+    fn case_of(&self, runner: &Runner) -> Case {
+        let Case { only_interventions, interventions, .. } = runner.case().clone();
+        Case { interventions, only_interventions, ..self.case.clone() }
+    }
+
+    fn steps(&self, path: &PathOf, count: usize) -> Vec<String> {
+        path.actions().take(count).map(|action| self.nodes.describe(action)).collect()
+    }
+}
+
+impl Counterexample {
+    /// The failure of a run that begins with these steps.
+    pub(super) fn of_run(case: Case, report: Report, steps: Vec<String>) -> Self {
+        let (rule, facts) = report
+            .violation
+            .clone()
+            .map(|failure| (failure.found_by, failure.facts))
+            .unwrap_or_default();
+        Self { rule, facts, steps, run: Ok((Box::new(case), Box::new(report))) }
+    }
+
+    /// The failure of its run, if it has a run.
+    pub fn failure(&self) -> Option<&Failure> {
+        failure(&self.run.as_ref().ok()?.1)
+    }
+}
+
+fn failure(report: &Report) -> Option<&Failure> {
+    report.violation.as_ref().filter(|_| report.verdict == Verdict::Fail)
+}
+
+fn has_timer(path: &PathOf) -> bool {
+    path.actions().any(|action| matches!(action.deed, Event::Timer(_)))
+}
+
+/// Whether the plan has other items than requests.
+pub(super) fn is_script(case: &Case) -> bool {
+    let mut items = case.plan.items.iter().chain(&case.interventions);
+    items.any(|item| !matches!(item.action, Intervention::Request { .. }))
+}

@@ -1,0 +1,83 @@
+//! The states in which an order of events ends, and the checks that they leave open.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::alone::LoneNode;
+use orrery_sim::erased::AnyNode;
+
+use super::{Nodes, NodesState};
+
+/// So many ends of each kind become runs although nothing is open in them. Some checks exist only in runs.
+const SAMPLED: u64 = 64;
+/// The same for ends at the limit on timers, whose runs are long.
+const SAMPLED_OF_CUT: u64 = 4;
+
+/// Why only a fault can follow a state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum End {
+    /// Nothing is pending.
+    Quiet,
+    /// Only timers are pending, and no more may fire.
+    Cut,
+}
+
+/// What the ends of an exploration have shown.
+#[derive(Default)]
+pub(super) struct Ends {
+    /// The number of ends, by their kind and the goals that they have reached.
+    counts: BTreeMap<(End, u64), u64>,
+    /// The goals that any state has reached, one bit for each.
+    pub reached: u64,
+    /// For each invariant, the number of quiet ends at which only a run can decide it, and none has yet.
+    pub open: BTreeMap<&'static str, u64>,
+    /// The invariants that were undecided where an order was cut.
+    pub cut: BTreeSet<&'static str>,
+}
+
+impl Ends {
+    /// Takes note of a new state. Returns whether a run should repeat the path to it.
+    pub(super) fn add(&mut self, nodes: &Nodes<AnyNode>, state: &NodesState<AnyNode>) -> bool {
+        self.reached |= state.reached;
+        let Some(end) = nodes.end(state) else { return false };
+        let count = self.counts.entry((end, state.reached)).or_default();
+        *count += 1;
+        let undecided = nodes.undecided_at_end(state);
+        if end == End::Cut {
+            self.cut.extend(undecided);
+            return *count <= SAMPLED_OF_CUT;
+        }
+        for name in &undecided {
+            *self.open.entry(name).or_default() += 1;
+        }
+        *count <= SAMPLED || !undecided.is_empty()
+    }
+
+    pub(super) fn has(&self, end: End) -> bool {
+        self.counts.keys().any(|(kind, _)| *kind == end)
+    }
+
+    /// Whether an end of this kind lacks the goal with this index.
+    pub(super) fn misses(&self, end: End, goal: usize) -> bool {
+        self.counts.keys().any(|(kind, reached)| *kind == end && reached >> goal & 1 == 0)
+    }
+}
+
+impl Nodes<AnyNode> {
+    pub(super) fn end(&self, state: &NodesState<AnyNode>) -> Option<End> {
+        let sites = || state.sites.iter().map(|placed| &placed.site);
+        let is_idle = state.wire.is_empty()
+            && state.broken.is_none()
+            && sites().all(|site| site.node().is_some() && site.next_synced().is_none())
+            && !(0..self.tasks.len()).any(|number| self.may_ask(state, number));
+        if is_idle && sites().flat_map(LoneNode::timers).next().is_none() {
+            return Some(End::Quiet);
+        }
+        (is_idle && state.timers_left == Some(0)).then_some(End::Cut)
+    }
+
+    /// The invariants that are not known to hold if a run ends in `state`.
+    pub(super) fn undecided_at_end(&self, state: &NodesState<AnyNode>) -> Vec<&'static str> {
+        let both = self.judge.as_ref().zip(state.judged.as_ref());
+        both.map_or_else(Vec::new, |(judge, judged)| judge.undecided_at_end(judged, &state.sites))
+    }
+}

@@ -1,0 +1,307 @@
+//! The result of each property, and the verdict that follows from them.
+
+use std::ops::Range;
+
+use serde::Serialize;
+
+use orrery_explore::{Bound, Demand, Order, ReportOf};
+use orrery_sim::erased::AnyNode;
+
+use super::confirm::{Runs, is_script};
+use super::ends::{End, Ends};
+use super::judge::{Judge, PANIC};
+use super::{Counterexample, Exploration, ExploreOptions, Finding, Found, Model, Nodes, goals};
+use crate::run::case::{Case, CaseError, Goal};
+use crate::run::definition::Definition;
+use crate::run::host::Host;
+use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::report::{HISTORY, LINEARIZABILITY, Verdict};
+use crate::run::sample;
+
+/// The name of a checker program among the properties.
+const CHECKER: &str = "checker";
+const STOPPED: &str = "the search stopped at a violation";
+
+/// An exploration with the result of each property.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Explored {
+    /// The verdict, the counts and the counterexample.
+    #[serde(flatten)]
+    pub exploration: Exploration,
+    /// The invariants, the checks of the history, and the goals. The verdict is pass only if all have held.
+    pub properties: Vec<PropertyResult>,
+    /// What runs of the scenario have and the explored orders lack.
+    pub left_out: Vec<&'static str>,
+}
+
+/// For a `Subject` that explores by itself.
+impl From<Exploration> for Explored {
+    fn from(exploration: Exploration) -> Self {
+        let Exploration { rules, goals, doubt, bound, counterexample, .. } = &exploration;
+        let doubt = doubt.as_deref().or(bound.as_deref()).unwrap_or("the states do not decide it");
+        let facts = counterexample.as_ref().map(|found| found.facts.join("; ")).unwrap_or_default();
+        let rules = rules.iter().map(|rule| (PropertyKind::Invariant, rule));
+        let all = rules.chain(goals.iter().map(|goal| (PropertyKind::Goal, goal)));
+        let properties = all.map(|(kind, Found { name, finding })| match finding {
+            Finding::Holds => kind.held(name),
+            Finding::Violated => kind.violated(name, &facts),
+            Finding::Unknown | Finding::NotAsked => kind.not_checked(name, doubt),
+        });
+        Self { properties: properties.collect(), exploration, left_out: vec![] }
+    }
+}
+
+impl Explored {
+    /// Makes it a failure if an ordinary run of `case` fails, which may go beyond the bounds. Tries the seed of the case, and
+    /// as many of `seeds` as take a moment.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    pub fn compare_with_runs(
+        &mut self,
+        definition: &dyn Definition,
+        case: &Case,
+        seeds: Range<u64>,
+    ) -> Result<(), CaseError> {
+        if self.exploration.verdict != Verdict::Fail {
+            let seeds = std::iter::once(case.seed).chain(seeds);
+            if let Some((case, report)) = sample::failing_run(definition, case, seeds)? {
+                self.fail(Counterexample::of_run(case, report, vec![]));
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn fail(&mut self, found: Counterexample) {
+        let (kind, mut name) = match found.failure() {
+            Some(failure) if failure.is_goal() => (PropertyKind::Goal, failure.rule.clone()),
+            Some(failure) if failure.is_of_history() => (PropertyKind::History, found.rule.clone()),
+            _ => (PropertyKind::Invariant, found.rule.clone()),
+        };
+        // A run does not say which check of its history has failed.
+        if name == HISTORY {
+            let mut checks =
+                self.properties.iter().filter(|it| it.kind == kind && it.name != LINEARIZABILITY);
+            if let (Some(only), None) = (checks.next(), checks.next()) {
+                name.clone_from(&only.name);
+            }
+        }
+        let (is_goal, reason) = (kind == PropertyKind::Goal, found.facts.join("; "));
+        let mut known =
+            self.properties.iter_mut().filter(|it| (it.kind == PropertyKind::Goal) == is_goal);
+        match known.find(|it| it.name == name) {
+            Some(known) => *known = known.kind.violated(&name, &reason),
+            None => self.properties.push(kind.violated(&name, &reason)),
+        }
+        let Exploration { rules, goals, verdict, counterexample, doubt, .. } =
+            &mut self.exploration;
+        let list = if is_goal { goals } else { rules };
+        match list.iter_mut().find(|it| it.name == name) {
+            Some(known) => known.finding = Finding::Violated,
+            None => list.push(Found { name, finding: Finding::Violated }),
+        }
+        (*verdict, *counterexample, *doubt) = (Verdict::Fail, Some(found), None);
+    }
+}
+
+/// All that a search and its runs have shown, except for a counterexample.
+pub(super) struct Evidence<'a> {
+    pub options: &'a ExploreOptions<'a>,
+    pub report: &'a ReportOf<Nodes<AnyNode>>,
+    pub runs: &'a Runs<'a>,
+    /// `None` if only the steps were to be checked.
+    pub ends: Option<&'a Ends>,
+    pub has_failed: bool,
+}
+
+impl Evidence<'_> {
+    pub(super) fn summary(&self) -> Explored {
+        let Self { report, runs, options, .. } = self;
+        let mut properties =
+            runs.nodes.judge.as_ref().map_or_else(Vec::new, |judge| self.rules(judge));
+        let found = |result: &PropertyResult, otherwise| {
+            let finding =
+                if result.status == PropertyStatus::Held { Finding::Holds } else { otherwise };
+            Found { name: result.name.clone(), finding }
+        };
+        let rules = properties.iter().map(|rule| found(rule, Finding::Unknown)).collect();
+        let mut goals = Vec::new();
+        if let Some(ends) = self.ends {
+            for (goal, before) in runs.case.checks.goals.iter().zip(runs.calm.goal_reports()) {
+                let doubt = self.doubt_of_goal(goal, before.reached_at_event.is_some(), ends);
+                let result = result(PropertyKind::Goal, &goal.name, doubt);
+                goals.push(found(
+                    &result,
+                    runs.nodes.goal(goal).map_or(Finding::NotAsked, |_| Finding::Unknown),
+                ));
+                properties.push(result);
+            }
+        }
+        let bound = report.bound.map(|bound| bound.to_string());
+        let doubt = properties.iter().find_map(|it| {
+            let reason = it.reason.as_ref().filter(|_| it.reason != bound)?;
+            Some(format!("`{}` was not checked: {reason}", it.name))
+        });
+        let depth = match report.bound {
+            _ if self.wide_draw().is_some() => None,
+            None => Some(report.depth),
+            Some(Bound::Depth(depth)) => Some(depth),
+            // Not all states at the largest depth were found.
+            Some(Bound::States(_)) if options.order == Order::Breadth => {
+                Some(report.depth.saturating_sub(1))
+            }
+            Some(Bound::States(_) | Bound::Boundary | Bound::Violation | Bound::Decided) => None,
+        };
+        let have_held = properties.iter().all(|it| it.status == PropertyStatus::Held);
+        let exploration = Exploration {
+            verdict: if have_held { Verdict::Pass } else { Verdict::Unknown },
+            states: report.states,
+            transitions: report.transitions,
+            terminal: report.terminal,
+            depth,
+            bound: self.wide_draw().or(bound),
+            doubt,
+            rules,
+            goals,
+            counterexample: None,
+        };
+        Explored { exploration, properties, left_out: self.left_out() }
+    }
+
+    fn wide_draw(&self) -> Option<String> {
+        let node = self.runs.nodes.draws.incomplete.get()?;
+        Some(format!("{node} draws from too many random values to try them all"))
+    }
+
+    /// Why some states within the requested depth were not visited.
+    fn gap(&self) -> Option<String> {
+        match self.report.bound {
+            None | Some(Bound::Depth(_)) => self.wide_draw(),
+            Some(Bound::Violation) => Some(STOPPED.into()),
+            Some(bound) => self.wide_draw().or_else(|| Some(bound.to_string())),
+        }
+    }
+
+    fn rules(&self, judge: &Judge<AnyNode>) -> Vec<PropertyResult> {
+        let Runs { nodes, doubts, evaluated, calm, .. } = self.runs;
+        let of_steps = |name: &str| {
+            judge.doubt(name).or_else(|| self.gap()).or_else(|| doubts.get(name).cloned())
+        };
+        let need_end: Vec<_> =
+            nodes.initial().iter().flat_map(|first| nodes.undecided_at_end(first)).collect();
+        let mut results = Vec::new();
+        // A host leaves out of its reports what does not apply to its programs.
+        for name in
+            judge.names().filter(|name| evaluated.as_ref().is_none_or(|all| all.contains(*name)))
+        {
+            let doubt =
+                of_steps(name).or_else(|| self.doubt_of_end(name, need_end.contains(&name)));
+            results.push(result(PropertyKind::Invariant, name, doubt));
+        }
+        let is_idle = self.ends.is_some() && !judge.has_judged_history.get();
+        for (name, _) in &judge.models {
+            let doubt = of_steps(name).or_else(|| doubts.get(HISTORY).cloned());
+            let idle = is_idle.then(|| "no operation completes within these bounds".into());
+            results.push(result(PropertyKind::History, name, doubt.or(idle)));
+        }
+        if self.ends.is_some() && calm.definition().host().is_some_and(Host::needs_whole_runs) {
+            let name = if judge.models.is_empty() { CHECKER } else { "whole history" };
+            results.push(
+                PropertyKind::History
+                    .not_checked(name, "it is judged on whole runs, and only some orders were run"),
+            );
+        }
+        results.push(result(PropertyKind::Invariant, PANIC, of_steps(PANIC)));
+        results
+    }
+
+    /// Why the check that an invariant makes at the end of a run is not known to hold.
+    fn doubt_of_end(&self, name: &str, needs_end: bool) -> Option<String> {
+        let ends = self.ends?;
+        let open = ends.open.get(name).copied();
+        let is_cut = self.report.bound.is_some() || !ends.has(End::Quiet);
+        let why = if ends.cut.contains(name) || (is_cut && (needs_end || open.is_some())) {
+            "some orders do not end within these bounds".into()
+        } else {
+            let open = open.filter(|open| 0 < *open)?;
+            if self.has_failed {
+                return Some(STOPPED.into());
+            }
+            format!("no run has repeated {open} of the orders")
+        };
+        Some(format!("it is judged at the end of a run, and {why}"))
+    }
+
+    /// Why a goal is not known to be reached in every order.
+    fn doubt_of_goal(&self, goal: &Goal, was_reached: bool, ends: &Ends) -> Option<String> {
+        let Runs { case, nodes, .. } = self.runs;
+        if case.checks.lasting(&goal.name).is_some() {
+            return Some("it must last, and an exploration has no time".into());
+        }
+        if was_reached {
+            return None;
+        }
+        let Some(place) = nodes.goal(goal) else {
+            let too_many = || format!("an exploration follows only {} goals", goals::MOST);
+            return Some(goals::predicate(goal).err().unwrap_or_else(too_many));
+        };
+        if let Some(doubt) = nodes.judge.as_ref()?.doubt(&goal.name).or_else(|| self.gap()) {
+            return Some(doubt);
+        }
+        let mut eventual = self.report.judged.iter().filter(|it| it.demand == Demand::Eventually);
+        Some(String::from(match (eventual.nth(place), self.report.bound, goal.within) {
+            _ if ends.reached >> place & 1 == 0 => "no order reaches it within these bounds",
+            _ if ends.misses(End::Cut, place) => {
+                "some orders reach it, and others need more timers"
+            }
+            _ if ends.misses(End::Quiet, place) => {
+                "some orders miss it, but no run was found that does so with the scenario's times and plan"
+            }
+            (_, Some(_), _) => "some orders reach it, and not all were followed to their end",
+            (None, ..) => {
+                "endless orders cannot be judged with symmetry, or depth-first with a depth"
+            }
+            (Some(it), ..) if !it.finding.is_holding() => {
+                "some orders reach it, and others go on for ever without it"
+            }
+            (.., Some(within)) => {
+                return Some(format!(
+                    "every order reaches it, but only a run can show that it takes at most {within}"
+                ));
+            }
+            (.., None) => return None,
+        }))
+    }
+
+    fn left_out(&self) -> Vec<&'static str> {
+        let (Runs { case, nodes, calm, .. }, faults) = (self.runs, self.options.faults);
+        let requests = case
+            .plan
+            .items
+            .iter()
+            .filter(|item| matches!(item.action, orrery_sim::plan::Action::Request { .. }));
+        let has_workload = 0 < case.clients.count && case.clients.workload.is_some();
+        let all = [
+            (is_script(case), "the plan's faults"),
+            (case.swarm.is_some(), "the swarm's faults"),
+            (
+                faults.drops == 0 && case.links.all().any(|link| !link.loss.is_never()),
+                "lost messages",
+            ),
+            (
+                faults.duplicates == 0 && case.links.all().any(|link| !link.duplicate.is_never()),
+                "duplicates",
+            ),
+            (has_workload || self.options.operations < requests.count(), "more operations"),
+            (self.ends.is_some_and(|ends| ends.has(End::Cut)), "more timers"),
+            (nodes.has_read_clock.get(), "clocks that advance"),
+            (calm.definition().host().is_some(), "other random numbers in programs"),
+        ];
+        all.into_iter().filter_map(|(is_left_out, what)| is_left_out.then_some(what)).collect()
+    }
+}
+
+fn result(kind: PropertyKind, name: &str, doubt: Option<String>) -> PropertyResult {
+    doubt.map_or_else(|| kind.held(name), |reason| kind.not_checked(name, &reason))
+}

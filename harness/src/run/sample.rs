@@ -1,0 +1,30 @@
+//! A few ordinary runs of a case. A search makes them, so that it does not miss what `run` or a short sweep shows.
+
+use super::case::{Case, CaseError, RunOptions};
+use super::definition::Definition;
+use super::report::{Report, Verdict};
+use super::runner::Runner;
+
+/// No further run begins after so many events.
+const EVENTS: u64 = 20_000;
+/// The same for programs, which are slower.
+const EVENTS_OF_PROGRAMS: u64 = 2_000;
+
+/// The first run that fails among those with the first few `seeds`.
+pub(crate) fn failing_run(
+    definition: &dyn Definition,
+    case: &Case,
+    seeds: impl IntoIterator<Item = u64>,
+) -> Result<Option<(Case, Report)>, CaseError> {
+    let mut left = if definition.host().is_some() { EVENTS_OF_PROGRAMS } else { EVENTS };
+    for seed in seeds {
+        let case = Case { seed, ..case.clone() };
+        let report = Runner::new(definition, &case, &RunOptions::default())?.finish();
+        if report.verdict == Verdict::Fail {
+            return Ok(Some((case, report)));
+        }
+        let Some(rest) = left.checked_sub(report.events.max(1)) else { break };
+        left = rest;
+    }
+    Ok(None)
+}
