@@ -127,6 +127,16 @@ impl Host for Processes {
         Ok(Hosting { is_real_time: program.is_real_time(), workload, remarks })
     }
 
+    fn fingerprint(&self, case: &Case) -> Result<Option<u128>, String> {
+        let (program, checker) = (self.run_of(case)?.program, self.parameters.checker()?);
+        Ok(Some(crate::fingerprint::of(&program, checker.as_ref())))
+    }
+
+    fn needs_whole_runs(&self) -> bool {
+        self.checker().is_some()
+            || self.test().is_some_and(|test| !test.final_requests().is_empty())
+    }
+
     fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {
         let (run, mut parameters) = (self.run_of(case)?, self.parameters.clone());
         for nemesis in parameters.nemeses()? {

@@ -23,6 +23,7 @@ mod conversation;
 mod definition;
 mod effects;
 mod figure;
+mod fingerprint;
 mod host;
 #[doc(hidden)]
 pub mod libraries;

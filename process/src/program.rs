@@ -141,6 +141,8 @@ pub(crate) struct Program {
     pub command: Command,
     pub mode: Mode,
     pub embedded: Option<Arc<dyn Embedded>>,
+    /// The digest of an embedded program's module.
+    pub module: Option<u128>,
     idle: Mutex<Vec<Process>>,
     /// The digests of sequences of turns that came out the same twice.
     verified: Mutex<BTreeSet<u128>>,
@@ -151,7 +153,14 @@ impl std::panic::RefUnwindSafe for Program {}
 
 impl Program {
     pub(crate) fn new(command: Command, mode: Mode) -> Self {
-        Self { command, mode, embedded: None, idle: Mutex::default(), verified: Mutex::default() }
+        Self {
+            command,
+            mode,
+            embedded: None,
+            module: None,
+            idle: Mutex::default(),
+            verified: Mutex::default(),
+        }
     }
 
     pub(crate) const fn is_real_time(&self) -> bool {

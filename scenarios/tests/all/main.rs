@@ -1,5 +1,6 @@
 //! Tests in one program: each program links everything.
 
+mod agreement;
 mod aimed;
 mod answers;
 mod broadcast_clocks_byzantine;

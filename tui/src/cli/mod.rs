@@ -12,6 +12,7 @@ mod digits;
 mod environment;
 mod explore;
 mod export;
+mod fingerprint;
 mod help;
 mod hunt;
 mod inevitable;
@@ -151,6 +152,8 @@ pub struct Cli {
     registry: Registry,
     catalogue: Catalogue,
     is_builtin: bool,
+    /// The names of the protocols that the user has added.
+    added: Vec<&'static str>,
 }
 
 impl Default for Cli {
@@ -162,7 +165,12 @@ impl Default for Cli {
 impl Cli {
     /// Without protocols and scenarios. [`with`](Self::with) adds yours.
     pub fn new() -> Self {
-        Self { registry: Registry::default(), catalogue: Catalogue::empty(), is_builtin: false }
+        Self {
+            registry: Registry::default(),
+            catalogue: Catalogue::empty(),
+            is_builtin: false,
+            added: vec![],
+        }
     }
 
     /// With the protocols and scenarios that come with Orrery. Needs the feature `builtin`.
@@ -172,12 +180,14 @@ impl Cli {
             registry: orrery_scenarios::registry(),
             catalogue: Catalogue::builtin(),
             is_builtin: true,
+            added: vec![],
         }
     }
 
     /// Adds a protocol, made by [`orrery_harness::registered`].
     #[must_use]
     pub fn with(mut self, subject: Arc<dyn Subject>) -> Self {
+        self.added.push(subject.name());
         self.registry = self.registry.with(subject);
         self
     }

@@ -10,3 +10,4 @@ mod python;
 mod real;
 mod support;
 mod unmodified;
+mod verdicts;

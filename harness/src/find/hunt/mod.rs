@@ -79,7 +79,7 @@ pub fn hunt(
 ) -> Result<Hunt, CaseError> {
     let worlds = |_| Ok(case.clone());
     let search = Search::new(definition, &worlds).seed(options.seed).events(options.events).jobs(1);
-    let (coverage, found) = search.run(&mut |coverage| {
+    let (coverage, found) = search.with_runs(case, 0..0).run(&mut |coverage| {
         (options.progress)(coverage.events(), coverage.steps());
         ControlFlow::Continue(())
     })?;

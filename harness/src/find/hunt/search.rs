@@ -2,7 +2,7 @@
 //! the threads.
 
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, mpsc};
 use std::time::Duration;
@@ -14,6 +14,7 @@ use super::found::Found;
 use crate::find::sweep::Shard;
 use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
+use crate::run::sample::failing_run;
 
 /// The events of the shortest campaign.
 const SHORTEST: u64 = 50_000;
@@ -36,6 +37,8 @@ pub struct Search<'a> {
     jobs: usize,
     shard: Shard,
     coverage: Coverage,
+    /// A case whose ordinary runs are tried too, and further seeds for it.
+    plain: Option<(&'a Case, Range<u64>)>,
 }
 
 type Outcome = Result<(Coverage, Option<Find>), CaseError>;
@@ -52,6 +55,7 @@ impl<'a> Search<'a> {
             jobs: 0,
             shard: Shard::WHOLE,
             coverage,
+            plain: None,
         }
     }
 
@@ -85,6 +89,13 @@ impl<'a> Search<'a> {
         Self { coverage, ..self }
     }
 
+    /// Also makes ordinary runs of `case`, whose plan the adversary does not follow. The run with its own seed comes first. If
+    /// the search finds nothing, as many of `seeds` follow as take a moment. Only a run that fails counts as covered.
+    #[must_use]
+    pub fn with_runs(self, case: &'a Case, seeds: Range<u64>) -> Self {
+        Self { plain: Some((case, seeds)), ..self }
+    }
+
     /// Searches until a run fails, the events are spent, or `watch` breaks. `watch` is called several times a second with
     /// the campaigns that are complete.
     ///
@@ -95,6 +106,29 @@ impl<'a> Search<'a> {
         watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
     ) -> Result<(Coverage, Option<Found>), CaseError> {
         let mut coverage = std::mem::take(&mut self.coverage);
+        let Some((case, seeds)) = self.plain.take() else {
+            return self.run_campaigns(coverage, watch);
+        };
+        let mut failed = failing_run(self.definition, case, [case.seed])?;
+        if failed.is_none() {
+            coverage = match self.run_campaigns(coverage, watch)? {
+                (coverage, None) => coverage,
+                found => return Ok(found),
+            };
+            failed = failing_run(self.definition, case, seeds)?;
+        }
+        let Some((case, report)) = failed else { return Ok((coverage, None)) };
+        let mut campaign = Campaign::new(0, &|| false);
+        (campaign.episodes, campaign.events) = (1, report.events);
+        coverage.add(Coverage::of(&case, campaign));
+        Ok((coverage, Some(Found(Find::Run(Box::new((case, report)))))))
+    }
+
+    fn run_campaigns(
+        &self,
+        mut coverage: Coverage,
+        watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
+    ) -> Result<(Coverage, Option<Found>), CaseError> {
         if cfg!(target_family = "wasm") {
             return self.run_without_threads(coverage, watch);
         }

@@ -3,7 +3,7 @@
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use super::progress::{ProgressError, Reader, line};
+use super::progress::{ProgressError, Reader, first_line, line};
 use super::report::{SweepReport, Totals};
 use super::{Shard, SweepHeader};
 use crate::support::atomic_file::write_atomically;
@@ -59,7 +59,9 @@ fn add_up(
     out: &mut dyn Write,
 ) -> Result<(), ProgressError> {
     let failed = |error: io::Error| ProgressError(format!("cannot write the merged file: {error}"));
-    out.write_all(line(header).map_err(failed)?.as_bytes()).map_err(failed)?;
+    let program =
+        ranges.iter().flat_map(|range| &range.parts).find_map(|(_, part)| part.program.as_deref());
+    out.write_all(first_line(header, program).map_err(failed)?.as_bytes()).map_err(failed)?;
     for at in 0..ranges.len() {
         let range = &mut ranges[at];
         let count = range.parts.len();
@@ -115,6 +117,16 @@ fn ranges(paths: &[PathBuf]) -> Result<Vec<Range>, ProgressError> {
                 "{} and {} do not belong together: the first {reason}. Merge runs of one sweep, made by one build",
                 path.display(),
                 first.display()
+            )));
+        }
+        if let Some((first, known)) = parts.iter().find(|(_, known)| known.program.is_some())
+            && reader.program.is_some()
+            && reader.program != known.program
+        {
+            return Err(ProgressError(format!(
+                "{} and {} have runs of different versions of the program: sweep all parts with the same one",
+                first.display(),
+                path.display()
             )));
         }
         parts.push((path.clone(), reader));

@@ -65,6 +65,7 @@ pub struct Sweep<'a> {
     header: SweepHeader,
     totals: Totals,
     file: Option<Writer>,
+    program: Option<String>,
 }
 
 impl<'a> Sweep<'a> {
@@ -78,7 +79,18 @@ impl<'a> Sweep<'a> {
     ) -> Self {
         let header = SweepHeader::of(subject, case, &seeds, shard);
         let totals = Totals::new(&header, options.failures_shown);
-        Self { subject, case, options, header, totals, file: None }
+        Self { subject, case, options, header, totals, file: None, program: None }
+    }
+
+    /// Sets a fingerprint of the code under test. [`kept_in`](Self::kept_in) then stores it, and refuses a file with another.
+    #[must_use]
+    pub fn of_program(self, program: Option<String>) -> Self {
+        Self { program, ..self }
+    }
+
+    /// Whether the code has a fingerprint, but the progress file was begun without one.
+    pub fn has_runs_of_unknown_program(&self) -> bool {
+        self.file.as_ref().is_some_and(|file| file.lacks_program)
     }
 
     /// Keeps each run in a progress file, and continues after the runs that are already in it. `what` is the scenario
@@ -97,7 +109,9 @@ impl<'a> Sweep<'a> {
         self.header.what = what;
         self.header.text = text;
         let (header, totals) = (&self.header, &mut self.totals);
-        let file = Writer::open(path, header, &mut |outcome| totals.add(header, outcome))?;
+        let file = Writer::open(path, header, self.program.as_deref(), &mut |outcome| {
+            totals.add(header, outcome)
+        })?;
         self.file = Some(file);
         Ok(self)
     }
@@ -129,7 +143,7 @@ impl<'a> Sweep<'a> {
         token: &(dyn Fn(u64) -> String + Sync),
         statistic: Option<&str>,
     ) -> Result<(SweepReport, BTreeMap<i64, u64>), CaseError> {
-        let Self { subject, case, options, header, totals, file } = self;
+        let Self { subject, case, options, header, totals, file, .. } = self;
         let pool = rayon::ThreadPoolBuilder::new()
             .num_threads(options.jobs)
             .build()

@@ -50,6 +50,18 @@ pub(super) fn line<T: Serialize>(value: &T) -> io::Result<String> {
     Ok(line)
 }
 
+/// The first line of a file: the header, and the fingerprint of the code under test if it has one.
+pub(super) fn first_line(header: &SweepHeader, program: Option<&str>) -> io::Result<String> {
+    #[derive(Serialize)]
+    struct First<'a> {
+        #[serde(flatten)]
+        header: &'a SweepHeader,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        program: Option<&'a str>,
+    }
+    line(&First { header, program })
+}
+
 /// The content of a line, if its checksum is right.
 fn checked(line: &[u8]) -> Option<String> {
     let line = std::str::from_utf8(line).ok()?.strip_suffix("\"}\n")?;
@@ -68,6 +80,8 @@ pub(super) struct Reader {
     path: String,
     file: BufReader<File>,
     pub header: SweepHeader,
+    /// The fingerprint of the code under test.
+    pub program: Option<String>,
     /// The current line. Its end may not have been written yet.
     line: Vec<u8>,
     /// The number of runs read.
@@ -90,10 +104,10 @@ impl Reader {
             let is_torn = is_ours && line.last() != Some(&b'\n');
             return if is_torn { Ok(None) } else { Err(no_progress(path)) };
         };
-        let header = header(path, &text)?;
+        let (header, program) = header(path, &text)?;
         let (path, bytes) = (path.display().to_string(), line.len() as u64);
         line.clear();
-        Ok(Some(Self { path, file, header, line, runs: 0, bytes }))
+        Ok(Some(Self { path, file, header, program, line, runs: 0, bytes }))
     }
 
     /// The next run; `None` if there are no more complete lines yet.
@@ -139,11 +153,12 @@ fn no_progress(path: &Path) -> ProgressError {
     ))
 }
 
-fn header(path: &Path, text: &str) -> Result<SweepHeader, ProgressError> {
+fn header(path: &Path, text: &str) -> Result<(SweepHeader, Option<String>), ProgressError> {
     #[derive(Deserialize)]
     struct Version {
         orrery_sweep: u32,
         engine: String,
+        program: Option<String>,
     }
     let version: Version = serde_json::from_str(text).map_err(|_| no_progress(path))?;
     if version.orrery_sweep != FORMAT {
@@ -155,13 +170,19 @@ fn header(path: &Path, text: &str) -> Result<SweepHeader, ProgressError> {
             version.engine
         )));
     }
-    serde_json::from_str(text).map_err(|_| no_progress(path))
+    let header = serde_json::from_str(text).and_then(|mut keys: serde_json::Map<_, _>| {
+        keys.remove("program");
+        serde_json::from_value(keys.into())
+    });
+    Ok((header.map_err(|_| no_progress(path))?, version.program))
 }
 
 /// Appends runs to a progress file. While it exists, no other process can do so.
 pub(super) struct Writer {
     path: String,
     file: File,
+    /// Whether the file was begun without the fingerprint that the code has.
+    pub lacks_program: bool,
 }
 
 impl Writer {
@@ -169,26 +190,37 @@ impl Writer {
     pub(super) fn open(
         path: &Path,
         header: &SweepHeader,
+        program: Option<&str>,
         add: &mut dyn FnMut(Outcome),
     ) -> Result<Self, ProgressError> {
         let failed = |error: io::Error| ProgressError::file(path, &error);
         let mut options = OpenOptions::new();
         let mut file = options.read(true).append(true).create(true).open(path).map_err(failed)?;
         let begin = |file: &mut File| {
-            line(header).and_then(|line| file.write_all(line.as_bytes())).map_err(failed)
+            first_line(header, program)
+                .and_then(|line| file.write_all(line.as_bytes()))
+                .map_err(failed)
         };
         // A device or a pipe contains no runs from which to continue.
         if !file.metadata().map_err(failed)?.is_file() {
             begin(&mut file)?;
-            return Ok(Self { path: path.display().to_string(), file });
+            return Ok(Self { path: path.display().to_string(), file, lacks_program: false });
         }
         lock(path, &file)?;
+        let mut lacks_program = false;
         match Reader::open(path)? {
             None => {
                 file.set_len(0).map_err(failed)?;
                 begin(&mut file)?;
             }
             Some(mut reader) => {
+                lacks_program = reader.program.as_deref() != program;
+                if lacks_program && reader.program.is_some() && reader.header.what == header.what {
+                    return Err(ProgressError(format!(
+                        "{} has runs of another version of the program. Name another file, or remove it to start over",
+                        path.display()
+                    )));
+                }
                 if let Some(problem) = other_sweep(path, &reader.header, header) {
                     return Err(problem);
                 }
@@ -199,7 +231,7 @@ impl Writer {
                 file.set_len(reader.bytes).map_err(failed)?;
             }
         }
-        Ok(Self { path: path.display().to_string(), file })
+        Ok(Self { path: path.display().to_string(), file, lacks_program })
     }
 
     /// Appends complete lines.

@@ -13,7 +13,7 @@ fn cli(protocols: &[&str]) -> Cli {
     let all = orrery_scenarios::registry();
     let subjects = protocols.iter().map(|name| all.get(name).expect("it is there").clone());
     let registry = subjects.fold(Registry::default(), Registry::with);
-    Cli { registry, catalogue: Catalogue::builtin(), is_builtin: true }
+    Cli { registry, catalogue: Catalogue::builtin(), is_builtin: true, added: vec![] }
 }
 
 /// An empty folder of one test.

@@ -3,13 +3,13 @@
 mod progress;
 mod report;
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Finding, Found, Search};
-use orrery_harness::{CaseError, Subject, write_atomically};
+use orrery_harness::{Case, CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
 
 use super::args::Hunt;
@@ -28,6 +28,8 @@ struct Ground {
     subject: Arc<dyn Subject>,
     worlds: Worlds,
     seed: u64,
+    /// The scenario as `run` takes it, and other seeds that must give its verdict.
+    plain: Option<(Case, Range<u64>)>,
 }
 
 /// What a hunt has come to.
@@ -43,7 +45,7 @@ struct Outcome {
 pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<Exit, CliError> {
     let ground = ground(cli, arguments)?;
     let started = std::time::Instant::now();
-    let (coverage, found) = search(&ground, arguments, &|| started.elapsed())?;
+    let (coverage, found) = search(cli, &ground, arguments, &|| started.elapsed())?;
     let searched = started.elapsed();
     let found = found.map(|found| shrink(cli, &ground, arguments, found)).transpose()?;
     let outcome = Outcome { coverage, searched, found };
@@ -75,7 +77,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
                 "no scenario says what `{name}` needs and promises: name one, as in `orrery hunt mine.toml`"
             ))
         })?;
-        Ground { subject: Arc::clone(subject), worlds, seed: which.seed.unwrap_or(1) }
+        Ground { subject: Arc::clone(subject), worlds, seed: which.seed.unwrap_or(1), plain: None }
     } else {
         let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
         if !is_scenario && !which.what.contains(['/', '.', '@']) {
@@ -86,13 +88,15 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             )));
         }
         let resolved = resolve(cli, which)?.repeatable()?.announced();
+        let plain =
+            arguments.vary.is_empty().then(|| (resolved.case.clone(), resolved.other_seeds()));
         let worlds = Worlds::of_scenario(
             resolved.scenario,
             &cli.registry,
             &resolved.overrides,
             &resolved.bugs,
         );
-        Ground { subject: resolved.subject, worlds, seed: resolved.case.seed }
+        Ground { subject: resolved.subject, worlds, seed: resolved.case.seed, plain }
     };
     for vary in &arguments.vary {
         ground.worlds = ground.worlds.vary(&vary.key, &super::compare::values(vary)?)?;
@@ -101,6 +105,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
 }
 
 fn search(
+    cli: &Cli,
     ground: &Ground,
     arguments: &Hunt,
     elapsed: &dyn Fn() -> Duration,
@@ -111,13 +116,17 @@ fn search(
     let shard = sweep::shard(arguments.shard, arguments.quiet)?;
     let time = arguments.time.map(|time| Duration::from_nanos(time.as_nanos()));
     let events = arguments.events.unwrap_or(if time.is_some() { u64::MAX } else { EVENTS });
-    let mut progress = Progress::open(ground, arguments, shard)?;
+    let mut progress = Progress::open(cli, ground, arguments, shard)?;
 
     // The bar counts thousandths of the limit that is nearer.
     let bar = bar(1_000, "{bar:30} {elapsed}  {msg}", arguments.json || arguments.quiet);
     let mut problem = None;
     let worlds = |seed| ground.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()));
-    let search = Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
+    let mut search =
+        Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
+    if let Some((case, seeds)) = &ground.plain {
+        search = search.with_runs(case, seeds.clone());
+    }
     let result = search.jobs(arguments.jobs).after(progress.coverage()).run(&mut |coverage| {
         let of_time = time.map_or(0, |time| elapsed().as_nanos() * 1_000 / time.as_nanos().max(1));
         let of_events =

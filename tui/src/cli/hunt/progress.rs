@@ -10,11 +10,13 @@ use orrery_scenarios::Token;
 use serde::{Deserialize, Serialize};
 
 use super::{Ground, report};
-use crate::cli::CliError;
 use crate::cli::args::Hunt;
 use crate::cli::output::Output;
+use crate::cli::{Cli, CliError, fingerprint};
 
 const FORMAT: u32 = 1;
+/// The number of worlds whose programs the file knows.
+const WORLDS: u64 = 64;
 /// The time between two writes.
 const INTERVAL: Duration = Duration::from_secs(2);
 
@@ -23,6 +25,9 @@ struct File {
     orrery_hunt: u32,
     /// Everything that decides the campaigns, except for the limits.
     hunt: Vec<String>,
+    /// The fingerprint of the user's code, if the hunt runs any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    program: Option<String>,
     coverage: Coverage,
 }
 
@@ -35,6 +40,7 @@ pub(super) struct Progress<'a> {
 
 impl<'a> Progress<'a> {
     pub(super) fn open(
+        cli: &Cli,
         ground: &Ground,
         arguments: &'a Hunt,
         shard: Shard,
@@ -48,8 +54,11 @@ impl<'a> Progress<'a> {
         let mut hunt: Vec<String> = tokens.map(|token| token.to_string()).collect();
         hunt.extend(arguments.vary.iter().map(ToString::to_string));
         hunt.push(format!("shard {}/{}", shard.number(), shard.count()));
-        let mut file = File { orrery_hunt: FORMAT, hunt, coverage: Coverage::default() };
         let path = arguments.progress.as_deref();
+        // `--vary` can give the worlds different programs.
+        let worlds = (0..WORLDS).filter_map(|seed| ground.worlds.draw(seed).ok());
+        let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &*ground.subject, worlds))?;
+        let mut file = File { orrery_hunt: FORMAT, hunt, program, coverage: Coverage::default() };
         if let Some(path) =
             path.filter(|path| path.metadata().is_ok_and(|metadata| 0 < metadata.len()))
         {
@@ -66,6 +75,12 @@ impl<'a> Progress<'a> {
                     "belongs to a hunt with other scenarios, settings, seed or shard",
                 ));
             }
+            if saved.program.is_some() && saved.program != file.program {
+                return Err(refuse("belongs to a hunt in another version of the program"));
+            }
+            if saved.program != file.program {
+                fingerprint::note_unknown(path);
+            }
             if !arguments.json && !arguments.quiet {
                 Output::aside(&format!(
                     "{} has {}",
@@ -73,7 +88,7 @@ impl<'a> Progress<'a> {
                     report::extent(&saved.coverage)
                 ));
             }
-            file = saved;
+            file.coverage = saved.coverage;
         }
         let progress = Self { path, file, saved_at: Duration::ZERO };
         // A file that cannot be written is reported before the search.

@@ -14,9 +14,9 @@ use orrery_scenarios::{Scenario, Token};
 use super::args::{ShardChoice, Sweep, Which};
 use super::output::{Output, bar};
 use super::plot::Plot;
-use super::resolve::{is_token, resolve};
+use super::resolve::{Resolved, is_token, resolve};
 use super::story::grouped;
-use super::{Cli, CliError, Exit, environment};
+use super::{Cli, CliError, Exit, environment, fingerprint};
 
 pub(super) use merge::merge;
 
@@ -65,12 +65,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let mut sweep =
         engine::Sweep::new(resolved.subject.as_ref(), &resolved.case, seeds, shard, &options);
     if let Some(path) = &arguments.progress {
-        let token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
-        sweep = sweep.kept_in(path, token.without_seed(), token.fingerprint)?;
-        if 0 < sweep.done() && !is_silent {
-            let (done, all) = (grouped(sweep.done()), grouped(sweep.header().runs()));
-            Output::aside(&format!("{} has {done} of {all} runs", path.display()));
-        }
+        sweep = resumed(cli, sweep, &resolved, path, is_silent)?;
     }
     // Runs that were already done must not affect the rate and the remaining time.
     bar.set_position(sweep.done());
@@ -94,6 +89,27 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         note_one_seed(&resolved.scenario);
     }
     Ok(exit(&report))
+}
+
+/// The sweep after the runs that its progress file has.
+fn resumed<'a>(
+    cli: &Cli,
+    sweep: engine::Sweep<'a>,
+    resolved: &Resolved,
+    path: &std::path::Path,
+    is_silent: bool,
+) -> Result<engine::Sweep<'a>, CliError> {
+    let token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
+    let program = fingerprint::of(cli, &*resolved.subject, [resolved.case.clone()])?;
+    let sweep = sweep.of_program(program).kept_in(path, token.without_seed(), token.fingerprint)?;
+    if sweep.has_runs_of_unknown_program() {
+        fingerprint::note_unknown(path);
+    }
+    if 0 < sweep.done() && !is_silent {
+        let (done, all) = (grouped(sweep.done()), grouped(sweep.header().runs()));
+        Output::aside(&format!("{} has {done} of {all} runs", path.display()));
+    }
+    Ok(sweep)
 }
 
 fn note_one_seed(scenario: &Scenario) {

@@ -114,7 +114,7 @@ impl Arena {
             heals_core,
             has_lasting_goal,
             absences: dice.pick(&[0, 1, 4, 4]),
-            horizon,
+            horizon: if super::is_episode(case) { beyond(case.stop_at) } else { horizon },
             goal_time,
             rest: case.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),
         }))
@@ -140,6 +140,12 @@ impl Arena {
     pub(super) fn allows_disconnects(&self) -> bool {
         self.has_connections && (self.allows(Family::Disconnect) || self.allows(Family::Partition))
     }
+}
+
+/// The horizon in the file of an episode. Its run stops at its failure, which other episodes may need longer to reach.
+fn beyond(stop_at: SimTime) -> SimTime {
+    SimTime::from_nanos(stop_at.as_nanos().saturating_mul(SLACK))
+        .saturating_add(Duration::from_secs(1))
 }
 
 /// The definition and the case of one run.

@@ -1,0 +1,104 @@
+//! Explorations, hunts and progress files give a wrong program no pass.
+
+use crate::support::{Folder, token};
+
+/// n1 sends `a` and `b`. `rules.py` says after which arrivals n2 has finished.
+const NODE: &str = r#"
+from orrery import Message, Node, run
+import rules
+
+class Pair(Node):
+    def on_start(self, journal: list[object]) -> None:
+        self.got = ""
+        if self.id == "n1":
+            self.send("n2", {"type": "a"})
+            self.send("n2", {"type": "b"})
+
+    def on_message(self, message: Message) -> None:
+        self.got += message.type
+        assert self.got.count("a") < 2, "booked twice"
+        if self.got in rules.FINISHED:
+            self.note("finished")
+
+run(Pair)
+"#;
+
+const SCENARIO: &str = r#"
+format = 1
+title = "A job must finish"
+protocol = "process"
+command = "python3 pair.py"
+nodes = 2
+stop_at = "1s"
+link = { latency = { uniform = "1ms..10ms" }, fifo = false }
+check = { goals = [{ name = "the job", when = "note finished" }] }
+"#;
+
+fn folder(name: &str) -> Folder {
+    let folder = Folder::python(name);
+    folder.write("pair.py", NODE);
+    folder.write("pair.toml", SCENARIO);
+    folder.write("rules.py", "FINISHED = ['ab', 'ba']");
+    folder
+}
+
+#[test]
+fn an_exploration_passes_only_if_every_order_reaches_the_goal() {
+    let folder = folder("explored-goal");
+    folder.run("orrery explore pair.toml", 0, &["held", "the job"]);
+    folder.run(
+        "orrery explore pair.toml --depth 1 --json",
+        3,
+        &["not_checked", "no order reaches it"],
+    );
+    folder.run("orrery explore pair.toml --drops 1", 1, &["is lost"]);
+    for orders in ["[]", "['ab']", "['ba',]"] {
+        folder.write("rules.py", &format!("FINISHED = {orders}"));
+        let found =
+            folder.run("orrery explore pair.toml", 1, &["goal not reached: the job", "1. n1>n2"]);
+        folder.run(&format!("orrery run {}", token(&found)), 1, &["the job"]);
+    }
+}
+
+#[test]
+fn a_hunt_finds_the_failure_of_its_own_file_also_after_an_unrelated_change() {
+    let folder = folder("hunt-again");
+    let hunt = |what: &str| {
+        folder.run(&format!("orrery hunt {what} --jobs 1 --events 5000"), 1, &["booked twice"])
+    };
+    hunt("pair.toml --set link.duplicate=1% --out found.toml");
+    hunt("found.toml");
+    folder.write(
+        "pair.py",
+        &NODE.replacen("self.send(", "self.send('n2', {'type': 'hello'}); self.send(", 1),
+    );
+    hunt("found.toml");
+}
+
+#[test]
+fn progress_files_are_refused_after_an_imported_module_has_changed() {
+    let folder = folder("changed-program");
+    let hunt = "orrery hunt pair.toml --events 50 --progress hunt.json";
+    let sweep = |part| {
+        format!("orrery sweep pair.toml --seeds 0..4 --shard {part}/2 --progress {part}.sweep")
+    };
+    for _ in 0..2 {
+        folder.run(hunt, 3, &[]);
+        folder.run(
+            &format!("{} && {} && orrery merge 1.sweep 2.sweep", sweep(1), sweep(2)),
+            0,
+            &[],
+        );
+    }
+    folder.write("rules.py", "FINISHED = ['ab', 'ba', 'bb']");
+    folder.run(hunt, 2, &["another version of the program"]);
+    folder.run(&sweep(2), 2, &["another version of the program"]);
+    folder.run(
+        &format!("rm 2.sweep; {}; orrery merge 1.sweep 2.sweep", sweep(2)),
+        2,
+        &["different versions"],
+    );
+    // Files of earlier releases lack the key.
+    folder.run(r#"sed 's/"program":"[0-9a-f]*",//' hunt.json > old; mv old hunt.json"#, 0, &[]);
+    folder.run(hunt, 3, &["does not say which version"]);
+}
