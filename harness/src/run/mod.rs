@@ -11,6 +11,7 @@ pub(crate) mod panics;
 pub mod properties;
 pub mod report;
 pub mod runner;
+pub(crate) mod sample;
 pub mod service;
 pub mod statistics;
 mod stuck;

@@ -11,3 +11,4 @@ mod real;
 mod real_folders;
 mod support;
 mod unmodified;
+mod verdicts;
