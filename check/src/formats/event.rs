@@ -198,17 +198,12 @@ fn natural(field: &str, unit: &str, value: &Value, at: usize) -> Result<Option<u
     if value.is_nil() {
         return Ok(None);
     }
-    match whole(value).and_then(|number| u64::try_from(number).ok()) {
-        Some(number) => Ok(Some(number)),
-        None => {
-            let is_quoted = value.name().is_some_and(|text| text.parse::<u64>().is_ok());
-            let how = if is_quoted { " in quotes" } else { "" };
-            Err(wrong(
-                at,
-                format!("`{field}` is {unit}, a whole number from 0, not `{value}`{how}"),
-            ))
-        }
+    if let Some(number) = whole(value).and_then(|number| u64::try_from(number).ok()) {
+        return Ok(Some(number));
     }
+    let is_quoted = value.name().is_some_and(|text| text.parse::<u64>().is_ok());
+    let how = if is_quoted { " in quotes" } else { "" };
+    Err(wrong(at, format!("`{field}` is {unit}, a whole number from 0, not `{value}`{how}")))
 }
 
 /// Returns the number of a node, which is written `3` or `n3`. Other node names are ignored.

@@ -187,7 +187,7 @@ fn search(
     let events = u64::from(options.states) / if definition.host().is_some() { 100 } else { 2 };
     let events = events.max(5_000);
     let mut runs =
-        Runs { case, nodes, calm, planned, events, evaluated: None, doubts: BTreeMap::new() };
+        Runs { case, nodes, calm, planned, events, listed: None, doubts: BTreeMap::new() };
     loop {
         let mut ends = Ends::default();
         let searched = nodes

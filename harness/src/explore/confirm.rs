@@ -1,6 +1,6 @@
 //! Repeats paths as runs. A run confirms a violation, and makes the checks that need the end of a run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::ledger::Family;
@@ -10,6 +10,7 @@ use super::ends::{End, Ends};
 use super::retrace::{Pace, PathOf, Retraced, act, retrace, wait_for};
 use super::{Broken, Counterexample, Event, Nodes};
 use crate::run::case::{Case, CaseError, Goal};
+use crate::run::properties::{PropertyKind, PropertyStatus};
 use crate::run::report::{Failure, Report, Verdict};
 use crate::run::runner::Runner;
 
@@ -26,8 +27,8 @@ pub(super) struct Runs<'a> {
     pub planned: &'a Runner,
     /// How many more events the runs from ends may take.
     pub events: u64,
-    /// The invariants that some run has evaluated; `None` before the first run.
-    pub evaluated: Option<BTreeSet<String>>,
+    /// The invariants that the runs list, each with the reason if no run has checked it. `None` before the first run.
+    pub listed: Option<BTreeMap<String, Option<String>>>,
     /// Why properties are not known to hold, by what [finds](Failure::found_by) their failures.
     pub doubts: BTreeMap<String, String>,
 }
@@ -181,7 +182,12 @@ impl Runs<'_> {
             self.events = self.events.checked_sub(1)?;
         }
         let report = run.runner.conclude();
-        self.evaluated.get_or_insert_default().extend(report.invariants.keys().cloned());
+        let listed = self.listed.get_or_insert_default();
+        for result in run.runner.properties().iter().filter(|it| it.kind == PropertyKind::Invariant)
+        {
+            let reason = listed.entry(result.name.clone()).or_insert_with(|| result.reason.clone());
+            reason.take_if(|_| result.status != PropertyStatus::NotChecked);
+        }
         Some((run, report))
     }
 

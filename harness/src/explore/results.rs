@@ -184,7 +184,7 @@ impl Evidence<'_> {
     }
 
     fn rules(&self, judge: &Judge<AnyNode>) -> Vec<PropertyResult> {
-        let Runs { nodes, doubts, evaluated, calm, .. } = self.runs;
+        let Runs { nodes, doubts, listed, calm, .. } = self.runs;
         let of_steps = |name: &str| {
             judge.doubt(name).or_else(|| self.gap()).or_else(|| doubts.get(name).cloned())
         };
@@ -193,10 +193,11 @@ impl Evidence<'_> {
         let mut results = Vec::new();
         // A host leaves out of its reports what does not apply to its programs.
         for name in
-            judge.names().filter(|name| evaluated.as_ref().is_none_or(|all| all.contains(*name)))
+            judge.names().filter(|name| listed.as_ref().is_none_or(|all| all.contains_key(*name)))
         {
-            let doubt =
-                of_steps(name).or_else(|| self.doubt_of_end(name, need_end.contains(&name)));
+            let doubt = of_steps(name)
+                .or_else(|| self.doubt_of_end(name, need_end.contains(&name)))
+                .or_else(|| self.why_skipped(name));
             results.push(result(PropertyKind::Invariant, name, doubt));
         }
         let is_idle = self.ends.is_some() && !judge.has_judged_history.get();
@@ -214,6 +215,19 @@ impl Evidence<'_> {
         }
         results.push(result(PropertyKind::Invariant, PANIC, of_steps(PANIC)));
         results
+    }
+
+    /// Why no run has checked an invariant. States cannot tell, because a monitor's memory does not say what it has checked.
+    fn why_skipped(&self, name: &str) -> Option<String> {
+        self.ends?;
+        let Runs { listed, calm, .. } = self.runs;
+        if let Some(listed) = listed {
+            return listed.get(name)?.clone();
+        }
+        let monitors = calm.monitors();
+        let mut skipped = monitors.not_checked(calm.world().into()).into_iter();
+        let can_skip = skipped.any(|(place, _)| monitors.names()[place] == name);
+        can_skip.then(|| "it applies only to some runs, and no order was run to its end".into())
     }
 
     /// Why the check that an invariant makes at the end of a run is not known to hold.

@@ -95,7 +95,7 @@ impl System {
         self.dispatch(call, memory).inspect_err(|error| match *error {
             NOSYS => self.remark(&format!("the call `{name}` cannot be simulated, and fails")),
             NOSPC => {
-                self.remark(&format!("`{name}` fails: files hold {} MiB in all", CAPACITY >> 20))
+                self.remark(&format!("`{name}` fails: files hold {} MiB in all", CAPACITY >> 20));
             }
             _ => {}
         })
