@@ -120,7 +120,7 @@ impl Flash {
                 }
                 Record::Delivered { sequence } => flash.uploaded = sequence,
                 Record::Slot { firmware, failed } => {
-                    (flash.firmware, flash.failed) = (firmware, failed)
+                    (flash.firmware, flash.failed) = (firmware, failed);
                 }
                 _ => {}
             }
@@ -217,9 +217,9 @@ impl Device {
         for number in numbers {
             self.buffer.insert(number, io.now());
             if self.settings.buffers {
-                self.unsent.push_back(number)
+                self.unsent.push_back(number);
             } else {
-                send(number, io.now(), io)
+                send(number, io.now(), io);
             }
         }
         self.upload(io);
