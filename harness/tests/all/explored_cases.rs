@@ -123,7 +123,8 @@ fn a_goal_holds_if_every_order_reaches_it_and_fails_with_a_run() {
         ("n1.version = 1", 1, Finding::Holds, Verdict::Pass),
         ("complete Put #2", 2, Finding::Holds, Verdict::Pass),
         ("complete Put #2", 1, Finding::Unknown, Verdict::Unknown),
-        ("send", 1, Finding::NotAsked, Verdict::Unknown),
+        ("write", 1, Finding::NotAsked, Verdict::Unknown),
+        ("send", 1, Finding::Violated, Verdict::Fail),
         ("complete Get", 2, Finding::Violated, Verdict::Fail),
         ("n1.version = 3", 2, Finding::Violated, Verdict::Fail),
     ] {
