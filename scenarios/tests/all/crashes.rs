@@ -14,8 +14,9 @@ use orrery_sim::{Duration, NodeId};
 
 /// The most nodes of a scenario that are all tried.
 const FEW_NODES: u32 = 12;
-/// The sample has no scenario with more events, unless its end is far away.
+/// The most events of a scenario in the sample, and of one whose end is far away.
 const SHORT_RUN: u64 = 1_000;
+const OPEN_RUN: u64 = 10_000;
 
 #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
 fn tries_all() -> bool {
@@ -87,7 +88,8 @@ fn no_crash_causes_a_runaway_or_an_unfounded_sentence() {
         let mut case = case(golden.scenario(), part.as_deref());
         let usual: u64 = golden.result.split(' ').nth(2).unwrap().parse().unwrap();
         let is_open_ended = Duration::from_secs(3_600).as_nanos() <= case.stop_at.as_nanos();
-        if !(tries_all() || is_open_ended || usual <= SHORT_RUN) {
+        let most = if is_open_ended { OPEN_RUN } else { SHORT_RUN };
+        if most < usual && !tries_all() {
             continue;
         }
         case.event_budget = 30_000 + 10 * usual;
