@@ -90,6 +90,10 @@ impl Describer {
         let applies = |narration| !self.has_left_plan || general::is_general(narration);
         let mut told = Vec::new();
         for (narration, occurrences) in self.narration.iter().zip(&mut self.occurrences) {
+            // A note matches once, and its condition may read a large state.
+            if narration.when.occurrence <= occurrences.seen() {
+                continue;
+            }
             if narration.when.event.is_none() {
                 if occurrences.after_event(&narration.when, world) && applies(narration) {
                     told.push(fill(&narration.say, None));
