@@ -128,10 +128,8 @@ impl Trial<'_> {
 }
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "it selects the scenarios, and changes no run")]
 fn run_sweep_hunt_and_explore_agree() {
-    let is_all = std::env::var("ORRERY_ALL").is_ok_and(|value| value == "1");
-    let most = if is_all { usize::MAX } else { 1 };
+    let most = if crate::tests_all() { usize::MAX } else { 1 };
     let faults = [Faults::default(), Faults { drops: 1, duplicates: 1, crashes: 1 }];
     let (registry, mut contradictions) = (registry(), vec![]);
     let with_case =
