@@ -93,7 +93,8 @@ pub(super) fn column(roster: &Sheet, unit: &Unit) -> Result<Option<usize>, Error
         let mut titles = title(roster, heading).into_iter().chain([heading.as_str()]);
         titles.any(|title| names.contains(&key(title))) && (unit.column.is_some() || !is_score)
     };
-    let why = match (&Vec::from_iter((0..roster.header.len()).filter(is_own))[..], &unit.column) {
+    let columns: Vec<usize> = (0..roster.header.len()).filter(is_own).collect();
+    let why = match (&columns[..], &unit.column) {
         ([], None) => return Ok(None),
         ([only], _) => return Ok(Some(*only)),
         ([], Some(named)) => format!("no column `{}`", one_line(named)),

@@ -15,12 +15,14 @@ use graph::Graph;
 
 /// Selects states whose paths are wanted.
 type Selector<'e, M> = Option<&'e mut dyn FnMut(&<M as Model>::State) -> bool>;
+/// The report, all states, and the selected ones.
+type Searched<'m, M> = (ReportOf<M>, Visited<'m, M>, Vec<Id>);
 
-/// Explores with the options of `explorer`, which must have been checked. Also returns all states, and the selected ones.
+/// Explores with the options of `explorer`, which must have been checked.
 pub(crate) fn run<'e, 'm, M: Model>(
     explorer: &'e Explorer<'m, M>,
     selects: Selector<'e, M>,
-) -> Result<(ReportOf<M>, Visited<'m, M>, Vec<Id>), Refusal> {
+) -> Result<Searched<'m, M>, Refusal> {
     let mut search = Search { selects, ..Search::new(explorer) };
     if explorer.has_partial_order || explorer.looks_again() {
         reduced::run(&mut search)?;

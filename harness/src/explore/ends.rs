@@ -78,6 +78,9 @@ impl Nodes<AnyNode> {
     /// The invariants that are not known to hold if a run ends in `state`.
     pub(super) fn undecided_at_end(&self, state: &NodesState<AnyNode>) -> Vec<&'static str> {
         let both = self.judge.as_ref().zip(state.judged.as_ref());
-        both.map_or_else(Vec::new, |(judge, judged)| judge.undecided_at_end(judged, &state.sites))
+        let is_quiet = self.end(state) == Some(End::Quiet);
+        both.map_or_else(Vec::new, |(judge, judged)| {
+            judge.undecided_at_end(judged, &state.sites, is_quiet)
+        })
     }
 }

@@ -198,11 +198,13 @@ impl<N: Node + Clone + 'static> Judge<N> {
         }
     }
 
-    /// The monitors whose check at the end of a run fails on these nodes, or needs more than a stage has.
+    /// The monitors whose check at the end of a run fails on these nodes, or needs more than a stage has. If nothing
+    /// is pending, also those that skip the check, because a run may make it.
     pub(super) fn undecided_at_end(
         &self,
         judged: &Judged<N>,
         sites: &[Rc<Placed<N>>],
+        is_quiet: bool,
     ) -> Vec<&'static str> {
         self.show(sites);
         let mut stage = self.stage.borrow_mut();
@@ -210,7 +212,8 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let undecided = judged.monitors.iter().filter(|memory| {
             let mut panel = memory.panel.copy();
             let holds = panel.finish(stage.world().into()).is_empty();
-            stage.missing().is_some() || !holds
+            let is_skipped = is_quiet && !panel.not_checked(stage.world().into()).is_empty();
+            stage.missing().is_some() || !holds || is_skipped
         });
         undecided.map(|memory| memory.name).collect()
     }
@@ -358,7 +361,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let (world, mut matched) = (stage.world(), Vec::new());
         for (place, goal) in self.goals.iter().enumerate() {
             facts(world, &mut |fact| {
-                matched.extend(goal.when.matches_event(fact, world).then_some(place))
+                matched.extend(goal.when.matches_event(fact, world).then_some(place));
             });
             self.note_missing(&goal.name, stage);
         }

@@ -159,7 +159,7 @@ fn a_virtual_environment_of_any_name_is_not_handed_in() {
     files.extend((0..2_001).map(|number| (format!("lab/src/{number}.py"), vec![])));
     files.extend(["node.py", "lab/echo/node.py"].map(|path| (path.into(), vec![])));
     let unpacked = zip::unpack(&zip::pack(&files), |path| path != "pyvenv.cfg").unwrap();
-    assert_eq!(Vec::from_iter(unpacked.keys()), ["lab/echo/node.py", "lib/mine.py", "node.py"]);
+    assert_eq!(unpacked.keys().collect::<Vec<_>>(), ["lab/echo/node.py", "lib/mine.py", "node.py"]);
 }
 
 #[test]
