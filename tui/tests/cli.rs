@@ -645,8 +645,7 @@ fn an_exit_code_survives_a_closed_pipe() {
 
 #[test]
 fn an_invariant_that_was_not_checked_is_not_listed_as_held() {
-    let early = ["store/last-write", "--set", "stop_at=1ms"];
-    let with = |command, more: &[&'static str]| [&[command], &early[..], more].concat();
+    let with = |command, more: &[&'static str]| [&[command, "store/last-write"], more].concat();
     let text = out(&orrery(&with("run", &[])));
     let line = text.lines().find(|line| line.contains("Replicas Converge")).unwrap();
     assert!(line.starts_with("  not checked: Replicas Converge: "), "{text}");

@@ -47,7 +47,9 @@ fn recordings_are_read_and_made_again() {
 #[test]
 fn sweep_files_are_gone_on_with_and_merged() {
     let merged = printed(&["merge", "shard-1.sweep", "shard-2.sweep"]);
-    assert_eq!(merged, printed(&["sweep", "ping/lossy", "--seeds", "0..40"]));
+    // These files do not say which invariants their runs have checked.
+    let swept = printed(&["sweep", "ping/lossy", "--seeds", "0..40"]);
+    assert_eq!(merged, swept.replace("  held      One Answer Each\n", ""));
 
     let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join("released.sweep");
     std::fs::copy(folder().join("ping.sweep"), &copy).unwrap();

@@ -1,6 +1,6 @@
 //! Broadcast, clock synchronisation and Byzantine faults: formulas, chaos, planted bugs and impossibility.
 
-use orrery_harness::explore::ExploreOptions;
+use orrery_harness::explore::{ExploreOptions, Finding};
 use orrery_harness::{Case, Report, RunOptions, Verdict};
 use orrery_scenarios::{Catalogue, Override, registry};
 
@@ -103,7 +103,9 @@ fn no_rule_saves_three_generals_but_a_fourth_general_does() {
         // Only the rule to obey the commander survives both lieutenants, and it fails if the commander lies.
         assert_eq!(first_failure.map(|place| place == 2), Some(rule == 0b1100_1100), "{rule}");
     }
-    for traitor in ["n1", "n4"] {
-        assert_eq!(explore(&with("generals", traitor)).verdict, Verdict::Pass);
-    }
+    assert_eq!(explore(&with("generals", "n4")).verdict, Verdict::Pass);
+    // IC2 is about a loyal commander.
+    let rules = explore(&with("generals", "n1")).rules;
+    let open = rules.iter().filter(|rule| rule.finding != Finding::Holds);
+    assert!(open.map(|rule| (&*rule.name, rule.finding)).eq([("IC2", Finding::Unknown)]));
 }
