@@ -138,15 +138,17 @@ pub(crate) fn burst(burst: Burst) -> String {
     ])
 }
 
-/// A JSON value as TOML, which has no null. In tables a null is omitted, which means the same. Elsewhere it becomes an
-/// empty table, which does not read back as null.
+/// A JSON value as TOML, which has no null. In a table and at the end of a list, as in `["r", "x", null]`, a null is omitted.
+/// Elsewhere it becomes an empty table, which does not read back as null.
 pub(crate) fn json(tree: &Json) -> String {
     match tree {
         Json::Null => String::from("{}"),
         Json::Bool(flag) => flag.to_string(),
         Json::Number(number) => number.to_string(),
         Json::String(text) => quoted(text),
-        Json::Array(items) => list(items.iter().map(json)),
+        Json::Array(items) => {
+            list(items.strip_suffix(&[Json::Null]).unwrap_or(items).iter().map(json))
+        }
         Json::Object(fields) => {
             let fields = fields.iter().filter(|(_, value)| !value.is_null());
             let fields: Vec<(&str, String)> =
@@ -167,6 +169,11 @@ mod tests {
             (key("a-b_1"), key("a b"), key("")),
             ("a-b_1".into(), "\"a b\"".into(), "\"\"".into())
         );
+    }
+
+    #[test]
+    fn a_read_without_a_result_has_two_parts() {
+        assert_eq!(json(&serde_json::json!(["r", "x", null])), r#"["r", "x"]"#);
     }
 
     #[test]

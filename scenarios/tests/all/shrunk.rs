@@ -65,7 +65,10 @@ fn a_shrunk_failure_needs_its_planted_bug() {
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
         let small = shrink(&**subject, &case, &options).unwrap_or_else(|e| panic!("{line}: {e}"));
         // People run the file.
-        let text = write_case(&small.case, "small.toml", "small", &[], &registry).unwrap();
+        let text = write_case(&small.case, "small.toml", "small", &[], &registry);
+        let Ok(text) = text.map_err(|error| wrong.push(format!("{line}: {error}"))) else {
+            continue;
+        };
         let small = Scenario::from_text("small.toml", &text).unwrap();
         let small = small.case(&registry, None, &[], &[]).unwrap();
         let (with, without) = (run(&small), run(&Case { bugs: vec![], ..small }));
