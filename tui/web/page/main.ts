@@ -20,9 +20,14 @@ const player = new Player();
 /** Counts the addresses that were opened. Work for an earlier one must not show. */
 let visit = 0;
 let latest: string | undefined;
+/** The address of what is open. Another one in the location bar waits for its `hashchange`, and must stay. */
+let opened = location.hash;
 
 function updateAddress(): void {
-  if (latest && latest !== location.hash) history.replaceState(null, "", latest);
+  if (latest && latest !== opened && opened === location.hash) {
+    history.replaceState(null, "", latest);
+    opened = location.hash;
+  }
   latest = undefined;
 }
 
@@ -66,6 +71,7 @@ async function freeWorker(): Promise<void> {
 async function follow(): Promise<void> {
   const [number, address] = [++visit, read() ?? { link: FIRST }];
   latest = undefined;
+  opened = location.hash;
   player.close();
   byId("run").classList.toggle("lesson", "lesson" in address);
   for (const id of ["work", "settings", "more"]) byId(id).hidden = true;
