@@ -136,7 +136,7 @@ fn filter() -> Json {
         "from": reference("target"),
         "to": reference("target"),
         "kind": text("The kind of message."),
-        "from_role": text("The sender's role at the moment of sending."),
+        "from_role": text("The sender's role at the moment of sending. In a hold, `clients` selects the requests of clients."),
         "to_role": text("The receiver's role at the moment of sending."),
     })
 }

@@ -22,6 +22,16 @@ pub struct MessageFilter {
     pub to_role: Option<String>,
 }
 
+impl MessageFilter {
+    /// The role of the scenario's clients. A hold with this `from_role` keeps back their requests.
+    pub const CLIENTS: &str = "clients";
+
+    /// Whether it names the [clients](Self::CLIENTS) as senders.
+    pub fn selects_requests(&self) -> bool {
+        self.from_role.as_deref() == Some(Self::CLIENTS)
+    }
+}
+
 /// A fault of the messages that match, in addition to the faults of their links.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Disturbance {

@@ -208,7 +208,9 @@ impl<N: Node> World<N> {
         attempt: u32,
         payload: <N::Protocol as Protocol>::Operation,
     ) -> Result<(), QueueError> {
-        let arrival = self.reachable(node);
+        let is_held =
+            !self.held.is_empty() && self.hold_request(operation, node, attempt, &payload);
+        let arrival = if is_held { Arrival::Clogged } else { self.reachable(node) };
         let shown = self.is_described.then(|| payload.clone());
         self.step.event = Event::Ask { operation, node, attempt, arrival, payload: shown };
         self.digest_event(tag::ASK | (arrival as u64) << 4, node, &operation);
@@ -244,7 +246,7 @@ impl<N: Node> World<N> {
     fn reaches(&mut self, id: ClientId, arrival: Arrival) -> bool {
         let Some(open) = &mut self.clients[id.index()].open else { return false };
         let is_first = open.taken_up == 0;
-        open.taken_up += u32::from(matches!(arrival, Arrival::Handled | Arrival::Waits));
+        open.taken_up += u32::from(arrival != Arrival::Down);
         is_first
     }
 

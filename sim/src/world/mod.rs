@@ -16,6 +16,7 @@ mod setup;
 mod stage;
 mod tag;
 mod ties;
+mod trial;
 mod triggers;
 mod view;
 mod waiting;
@@ -132,6 +133,8 @@ pub struct World<N: Node> {
     /// How many flappings have begun.
     flaps_made: u64,
     kept_back: Vec<KeptBack<N::Protocol>>,
+    /// The clients' requests that are kept back, each with the item of its hold.
+    held_requests: Vec<(Option<usize>, Pending<N::Protocol>)>,
     connections: Connections,
     /// The behaviour of all disks.
     disk: Disk,
@@ -176,7 +179,7 @@ pub struct World<N: Node> {
     /// A buffer for the handler's effects, which is reused.
     effects: Vec<Effect<N::Protocol>>,
     /// The item that crashes the node inside the next handler, and how many effects are carried out before the crash.
-    crash_inside: Option<(usize, u32)>,
+    crash_inside: Option<(Option<usize>, u32)>,
     /// The state of the node that crashed last, for predicates on the crash.
     fallen: Option<LastCrashed<N>>,
     /// The states of nodes that crashed earlier, for figures. They are kept only while tracing.
@@ -319,9 +322,8 @@ impl<N: Node> World<N> {
             What::Wake { client, asked, attempt } => {
                 return self.wake(client, asked, attempt, cause);
             }
-            What::Ask { operation, node, attempt, is_first, payload } => {
-                self.begin(Some(cause));
-                self.ask_late(operation, node, (attempt, is_first), payload)?;
+            What::Ask { operation, node, attempt, payload, .. } => {
+                return self.arrive_released(cause, (operation, attempt), node, payload);
             }
             What::Item(item) => {
                 self.begin(None);

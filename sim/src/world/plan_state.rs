@@ -60,7 +60,7 @@ pub(super) enum Urgent {
     /// An item whose trigger fired.
     Item(usize),
     /// A crash inside this event.
-    CrashedInside { item: usize, node: NodeId, after: u32, event: u64 },
+    CrashedInside { item: Option<usize>, node: NodeId, after: u32, event: u64 },
     /// A node stopped itself inside this event. If the event was a failed sync, `error` is its error.
     Stopped { node: NodeId, event: u64, error: Option<DiskError> },
     /// A node is told about a connection.

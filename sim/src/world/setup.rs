@@ -164,6 +164,7 @@ impl<N: Node> World<N> {
             flaps: vec![],
             flaps_made: 0,
             kept_back: vec![],
+            held_requests: vec![],
             connections,
             disk: setup.disk,
             clients: (1..=setup.clients.count).map(|id| Client::new(ClientId(id))).collect(),

@@ -297,7 +297,7 @@ impl<N: Node> World<N> {
                     && self.step.event.node().is_some_and(|id| !self.must_spare(Some(item), id))
             };
             match inside.filter(may_crash) {
-                Some(after) => self.crash_inside = Some((item, after)),
+                Some(after) => self.crash_inside = Some((Some(item), after)),
                 None => self.interrupt(Urgent::Item(item)),
             }
         }

@@ -237,9 +237,8 @@ fn event<P: Protocol>(event: &Event<P>, cause: Option<u64>, words: &Words<'_, P>
             let lost = match arrival {
                 Arrival::Handled => "",
                 Arrival::Waits => " (waits)",
-                Arrival::Down | Arrival::CutOff | Arrival::Clogged | Arrival::Damaged => {
-                    " (nobody there)"
-                }
+                Arrival::Clogged => " (kept back)",
+                Arrival::Down | Arrival::CutOff | Arrival::Damaged => " (nobody there)",
             };
             let again = if 1 < *attempt { " again" } else { "" };
             row.title = format!("{operation}{again} {asked}{lost}");

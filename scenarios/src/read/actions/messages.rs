@@ -14,6 +14,7 @@ use super::target::target;
 /// Reads the fields that select messages.
 fn filter(
     fields: &mut Fields<'_>,
+    may_select_requests: bool,
     around: &Surroundings<'_>,
     problems: &mut Problems,
 ) -> MessageFilter {
@@ -21,12 +22,26 @@ fn filter(
         let tree = fields.get(key);
         tree.and_then(|tree| target(tree, around, problems))
     });
-    let kind = fields.get("kind");
-    let kind = kind.and_then(|tree| around.declared(tree, "message", |all| all.messages, problems));
-    let [from_role, to_role] = ["from_role", "to_role"].map(|key| {
-        let tree = fields.get(key);
-        tree.and_then(|tree| around.declared(tree, "role", |all| all.roles, problems))
+    let (kind, from_role) = (fields.get("kind"), fields.get("from_role"));
+    let clients = from_role.filter(|tree| tree.as_text() == Some(MessageFilter::CLIENTS));
+    let of_requests = clients.is_some() && may_select_requests;
+    if let Some(tree) = clients.filter(|_| of_requests && from.is_some()) {
+        problems.push(tree.problem("the clients are no node").help("leave out `from`"));
+    }
+    let kind = kind.and_then(|tree| {
+        if of_requests {
+            around.declared(tree, "operation", |all| all.operations, problems)
+        } else {
+            around.declared(tree, "message", |all| all.messages, problems)
+        }
     });
+    let mut role = |tree| around.declared(tree, "role", |all| all.roles, problems);
+    let from_role = if of_requests {
+        Some(MessageFilter::CLIENTS.into())
+    } else {
+        from_role.and_then(&mut role)
+    };
+    let to_role = fields.get("to_role").and_then(role);
     MessageFilter { from, to, kind, from_role, to_role }
 }
 
@@ -38,7 +53,7 @@ pub(super) fn filtered(
     problems: &mut Problems,
 ) -> Option<MessageFilter> {
     let mut fields = Fields::of(tree, &format!("`{what}`"), problems)?;
-    let filter = filter(&mut fields, around, problems);
+    let filter = filter(&mut fields, true, around, problems);
     fields.finish(problems);
     Some(filter)
 }
@@ -51,7 +66,7 @@ pub(super) fn disturb(
 ) -> Option<Disturbance> {
     const FAULTS: [&str; 6] = ["loss", "burst", "corruption", "duplicate", "delay", "bandwidth"];
     let mut fields = Fields::of(tree, "`disturb`", problems)?;
-    let filter = filter(&mut fields, around, problems);
+    let filter = filter(&mut fields, false, around, problems);
     let written: Vec<_> = FAULTS.into_iter().filter_map(|key| fields.entry(key)).collect();
     fields.finish(problems);
     let [entry] = written.as_slice() else {

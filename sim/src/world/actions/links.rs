@@ -43,6 +43,15 @@ impl Filter {
             && has(&self.to_role, to)
     }
 
+    /// Whether a client's request to a node with this role matches.
+    pub(in crate::world) fn matches_request(&self, to: NodeId, role: &str, kind: Kind) -> bool {
+        self.from_role.as_deref() == Some(MessageFilter::CLIENTS)
+            && self.from.is_none()
+            && self.to.is_none_or(|wanted| wanted == to)
+            && self.kind.as_deref().is_none_or(|wanted| wanted == kind.name)
+            && self.to_role.as_deref().is_none_or(|wanted| wanted == role)
+    }
+
     /// The link that it names, if it names both ends.
     pub(in crate::world) fn pairs(&self) -> Pairs {
         self.from.into_iter().filter_map(|from| self.to.map(|to| (from, to))).collect()

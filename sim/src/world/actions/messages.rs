@@ -53,7 +53,12 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         filter: &MessageFilter,
     ) -> Option<ActionOutcome> {
-        let detail = filter.kind.clone().unwrap_or_else(|| String::from("all messages"));
+        let detail = match (&filter.kind, filter.selects_requests()) {
+            (Some(kind), false) => kind.clone(),
+            (Some(kind), true) => format!("requests of the kind {kind}"),
+            (None, false) => String::from("all messages"),
+            (None, true) => String::from("all requests"),
+        };
         let filter = self.filter(filter)?;
         let (node, pairs) = (filter.from.or(filter.to), filter.pairs());
         self.held.push(Hold { item, filter, was_effective: false });
@@ -82,10 +87,13 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn release(&mut self, item: Option<usize>) -> Result<usize, QueueError> {
         self.held.retain(|hold| item.is_some() && hold.item != item);
         self.note_tampering();
-        let released = Self::take_kept(&mut self.kept_back, |keeper, _| match keeper {
+        let mut released = Self::take_kept(&mut self.kept_back, |keeper, _| match keeper {
             Keeper::Hold(holder) => item.is_none() || holder == item,
             Keeper::Clog => false,
         });
+        let requests =
+            self.held_requests.extract_if(.., |(holder, _)| item.is_none() || *holder == item);
+        released.extend(requests.map(|(_, pending)| pending));
         let count = released.len();
         for pending in released {
             let order = self.order(self.now, &pending.what);

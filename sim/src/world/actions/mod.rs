@@ -9,6 +9,7 @@ pub(super) mod heal;
 pub(super) mod links;
 pub(super) mod messages;
 pub(super) mod nodes;
+pub(super) mod requests;
 pub(super) mod shapes;
 pub(super) mod slow;
 pub(super) mod targets;
@@ -97,10 +98,9 @@ impl<N: Node> World<N> {
         match urgent {
             Urgent::CrashedInside { item, node, after, event } => {
                 let detail = format!("inside event {event}, after {after} effects");
-                let outcome =
-                    ActionOutcome { item: Some(item), detail, ..outcome("crash", Some(node)) };
+                let outcome = ActionOutcome { item, detail, ..outcome("crash", Some(node)) };
                 self.count(Some(Family::Crash), &outcome);
-                self.finish_item(item, Some(node), outcome)
+                self.conclude(item, outcome)
             }
             Urgent::Item(place) => {
                 let items = self.plan.items();

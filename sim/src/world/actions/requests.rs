@@ -1,0 +1,54 @@
+//! Holds of the clients' requests.
+
+use crate::id::{NodeId, OperationId};
+use crate::ledger::Family;
+use crate::node::{Node, Protocol};
+use crate::queue::QueueError;
+use crate::step::Arrival;
+use crate::world::{Pending, What, World};
+
+impl<N: Node> World<N> {
+    /// Keeps back an attempt of an operation if a hold selects it. Returns whether one does.
+    #[cold]
+    pub(in crate::world) fn hold_request(
+        &mut self,
+        operation: OperationId,
+        node: NodeId,
+        attempt: u32,
+        payload: &<N::Protocol as Protocol>::Operation,
+    ) -> bool {
+        let (kind, role) = (N::Protocol::kind(payload), self.node(node).map_or("", Node::role));
+        let mut holds = self.held.iter_mut();
+        let Some(hold) = holds.find(|hold| hold.filter.matches_request(node, role, kind)) else {
+            return false;
+        };
+        if !std::mem::replace(&mut hold.was_effective, true) {
+            self.ledger.tally_mut(Family::Hold).effective += 1;
+        }
+        let payload = payload.clone();
+        let what = What::Ask { operation, node, attempt, is_first: false, payload };
+        self.held_requests.push((hold.item, Pending { cause: self.step.number, what }));
+        true
+    }
+
+    /// Lets a released attempt arrive. Returns whether that was an event. A node that is down loses it.
+    pub(in crate::world) fn arrive_released(
+        &mut self,
+        cause: u64,
+        (operation, attempt): (OperationId, u32),
+        node: NodeId,
+        payload: <N::Protocol as Protocol>::Operation,
+    ) -> Result<bool, QueueError> {
+        // A later attempt can have overtaken it.
+        let open = self.clients[operation.client.index()].open.as_ref();
+        let is_first = open.is_some_and(|open| open.id == operation && open.taken_up == 1);
+        let arrival = self.reachable(node);
+        if arrival == Arrival::Handled {
+            self.begin(Some(cause));
+            self.ask_late(operation, node, (attempt, is_first), payload)?;
+        } else if arrival == Arrival::Waits {
+            self.wait(node, What::Ask { operation, node, attempt, is_first, payload })?;
+        }
+        Ok(arrival == Arrival::Handled)
+    }
+}
