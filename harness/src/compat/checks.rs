@@ -4,6 +4,9 @@ use crate::run::case::{Checks, Lasting};
 
 const ALL_INVARIANTS: &str = "(all invariants)";
 const CONFORMANCE: &str = "(conformance rules)";
+const ORACLES: &str = "(oracles)";
+/// The beginning of an entry for a harmless kind of suspect.
+const HARMLESS: &str = "(harmless) ";
 
 /// The beginning of an entry for a goal that must last. The goal's name follows.
 const fn prefix(lasting: Lasting) -> &'static str {
@@ -19,6 +22,8 @@ struct Selection {
     /// `None` for all.
     invariants: Option<Vec<String>>,
     has_conformance: bool,
+    has_oracles: bool,
+    harmless: Vec<String>,
     lasting: Vec<(Lasting, String)>,
 }
 
@@ -32,6 +37,10 @@ impl Selection {
                 selection.invariants = None;
             } else if entry == CONFORMANCE {
                 selection.has_conformance = true;
+            } else if entry == ORACLES {
+                selection.has_oracles = true;
+            } else if let Some(kind) = entry.strip_prefix(HARMLESS) {
+                selection.harmless.push(kind.into());
             } else if let Some(goal) = Lasting::ALL.into_iter().find_map(of_goal) {
                 selection.lasting.push(goal);
             } else if let Some(names) = &mut selection.invariants {
@@ -44,6 +53,8 @@ impl Selection {
     fn encode(self) -> Option<Vec<String>> {
         let mut entries = self.invariants.unwrap_or_else(|| vec![ALL_INVARIANTS.into()]);
         entries.extend(self.has_conformance.then(|| CONFORMANCE.into()));
+        entries.extend(self.has_oracles.then(|| ORACLES.into()));
+        entries.extend(self.harmless.iter().map(|kind| format!("{HARMLESS}{kind}")));
         entries.extend(self.lasting.iter().map(|(how, goal)| format!("{}{goal}", prefix(*how))));
         (entries != [ALL_INVARIANTS]).then_some(entries)
     }
@@ -68,6 +79,28 @@ impl Checks {
     /// Makes runs check the protocol's [conformance rules](orrery_sim::Conformance) too.
     pub fn add_conformance(&mut self) {
         self.always = Selection { has_conformance: true, ..Selection::decode(self) }.encode();
+    }
+
+    /// Whether runs fail at the verdict of an [oracle](crate::hunt::Oracle), as the episodes of a hunt always do.
+    pub fn has_oracles(&self) -> bool {
+        Selection::decode(self).has_oracles
+    }
+
+    /// Makes runs fail at the verdict of an [oracle](crate::hunt::Oracle).
+    pub fn add_oracles(&mut self) {
+        self.always = Selection { has_oracles: true, ..Selection::decode(self) }.encode();
+    }
+
+    /// The kinds of [suspects](crate::hunt::Suspect), and the oracles, that were declared harmless.
+    pub fn harmless_suspects(&self) -> Vec<String> {
+        Selection::decode(self).harmless
+    }
+
+    /// Declares a kind of [suspect](crate::hunt::Suspect) harmless, or all kinds of the oracle with this name.
+    pub fn add_harmless_suspect(&mut self, kind: &str) {
+        let mut selection = Selection::decode(self);
+        selection.harmless.push(kind.into());
+        self.always = selection.encode();
     }
 
     /// How the goal with this name must last, if it must.

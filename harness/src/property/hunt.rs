@@ -35,7 +35,16 @@ pub(super) fn hunt(
             ControlFlow::Continue(())
         });
     let (coverage, found) = searched.map_err(told)?;
-    let Some(found) = found else { return Ok(coverage) };
+    let Some(found) = found else {
+        for suspect in coverage.suspects() {
+            let example = suspect.example(subject, &worlds).map_err(told)?;
+            let (kind, lines) = (suspect.kind(), suspect.lines(example.as_ref()).join("\n"));
+            tell(&format!(
+                "{name}: suspect {kind}; no harm followed\n{lines}\n  if the protocol intends this, add `.harmless({kind:?})`"
+            ));
+        }
+        return Ok(coverage);
+    };
     let broken = found.failure().map(crate::run::report::Failure::headline).unwrap_or_default();
     tell(&format!(
         "{name}: the hunt fails: {broken}\n  looking for the smallest run that fails this way"

@@ -37,7 +37,7 @@ use orrery_sim::client::Completion;
 use orrery_sim::ledger::Family;
 use orrery_sim::{Bug, Clock, Disk, Duration, Links, Monitor, NodeId, Order, SimTime};
 
-use crate::find::hunt::Coverage;
+use crate::find::hunt::{Coverage, Oracle};
 use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
 use crate::registered::defined;
@@ -387,6 +387,22 @@ impl<N: Testable> PropertyTest<N> {
     /// [`always`](Self::always).
     pub fn monitor(mut self, monitor: impl Monitor<N> + Sync + 'static) -> Self {
         self.claims.monitors.push(Arc::new(monitor));
+        self
+    }
+
+    /// Declares a kind of [suspect](crate::hunt::Suspect) harmless, such as `late-duplicate/Heartbeat`, or all kinds of an oracle.
+    /// A [hunt](Self::hunt) then fails only if harm follows from such a step, and does not list it.
+    ///
+    /// Panics if `kind` does not begin with the name of an [oracle](Oracle).
+    #[track_caller]
+    pub fn harmless(mut self, kind: &str) -> Self {
+        let names: Vec<&str> = Oracle::ALL.iter().map(|oracle| oracle.name()).collect();
+        assert!(
+            Oracle::of_kind(kind).is_some(),
+            "`{kind}` is no kind of suspect: begin it with one of {}",
+            names.join(", ")
+        );
+        self.case.checks.add_harmless_suspect(kind);
         self
     }
 

@@ -7,6 +7,7 @@ mod fault_models;
 mod hunt;
 mod layers;
 mod messages;
+mod oracles;
 mod progress;
 mod properties;
 mod recordings;

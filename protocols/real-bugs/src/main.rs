@@ -96,14 +96,20 @@ fn table(
     limit: Option<Duration>,
 ) -> Result<ExitCode> {
     let mut out = stdout();
-    writeln!(out, "| bug | what goes wrong | time to find | rule | lines of the story | sweep |")?;
-    writeln!(out, "|---|---|---|---|---|---|")?;
+    writeln!(
+        out,
+        "| bug | what goes wrong | time to find | rule | lines of the story | suspects | sweep |"
+    )?;
+    writeln!(out, "|---|---|---|---|---|---|---|")?;
     let (mut stories, mut swept, mut code) = (vec![], 0, ExitCode::SUCCESS);
+    let mut suspected = 0;
     for bug in bugs {
         let cells = match measure(program, bug, options, limit) {
             Ok((hunt, sweep)) => {
-                if let Outcome::Found(find) = &hunt {
-                    stories.push(find.lines);
+                match &hunt {
+                    Outcome::Found(find) => stories.push(find.lines),
+                    Outcome::Nothing(suspects) => suspected += usize::from(!suspects.is_empty()),
+                    Outcome::AlsoWithout(_) => {}
                 }
                 swept += usize::from(sweep.is_some());
                 let missed = if limit.is_some() { "not found" } else { "" };
@@ -112,13 +118,14 @@ fn table(
             Err(error) => {
                 writeln!(stderr(), "error: {}: {error}", bug.name)?;
                 code = ExitCode::FAILURE;
-                "error | | |".into()
+                "error | | | |".into()
             }
         };
         writeln!(out, "| {}: {} | {} | {cells} |", bug.protocol, bug.name, bug.wrong)?;
     }
     let (found, all, time) = (stories.len(), bugs.len(), &options.time);
     writeln!(out, "\nHunts found {found} of {all} bugs, with {time} for each.")?;
+    writeln!(out, "Of the others, {suspected} caused a suspect.")?;
     if let Some(time) = &options.sweep {
         writeln!(out, "Sweeps found {swept}, with {time} for each.")?;
     }
@@ -152,10 +159,10 @@ fn measure(
 
 fn hunt_cells(outcome: &Outcome) -> String {
     let cells = |time: &str, find: &Find| {
-        format!("{time} | {} | {}", find.rule.replace('|', "\\|"), find.lines)
+        format!("{time} | {} | {} |", find.rule.replace('|', "\\|"), find.lines)
     };
     match outcome {
-        Outcome::Nothing => "not found | |".into(),
+        Outcome::Nothing(suspects) => format!("not found | | | {}", suspects.join(", ")),
         Outcome::Found(find) => cells(&seconds(find.time), find),
         Outcome::AlsoWithout(find) => cells("also fails without the bug", find),
     }

@@ -47,7 +47,8 @@ struct Run {
 
 /// How a hunt ended.
 pub(crate) enum Outcome {
-    Nothing,
+    /// No run failed. The hunt listed these kinds of suspect, and does not list them without the bug.
+    Nothing(Vec<String>),
     Found(Find),
     /// The failing run has another cause.
     AlsoWithout(Find),
@@ -109,6 +110,11 @@ impl Trial<'_> {
             token: Option<String>,
             search_ns: u64,
             story: Option<Vec<String>>,
+            suspects: Vec<Suspect>,
+        }
+        #[derive(Deserialize, PartialEq)]
+        struct Suspect {
+            kind: String,
         }
         let seed = seed.map(|seed| seed.to_string());
         let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
@@ -119,7 +125,12 @@ impl Trial<'_> {
         arguments.extend(seed.iter().flat_map(|seed| ["--seed", seed]));
         let hunt: Hunt = self.json(Switch::On, &arguments)?;
         if hunt.found_by.is_null() {
-            return Ok(Outcome::Nothing);
+            let mut suspects = hunt.suspects;
+            if !suspects.is_empty() {
+                let without: Hunt = self.json(Switch::Off, &arguments)?;
+                suspects.retain(|suspect| !without.suspects.contains(suspect));
+            }
+            return Ok(Outcome::Nothing(suspects.into_iter().map(|it| it.kind).collect()));
         }
         let (Some(rule), Some(token), Some(story)) = (hunt.rule, hunt.token, hunt.story) else {
             return Err("the hunt's find lacks its rule, token or story".into());

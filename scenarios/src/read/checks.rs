@@ -4,6 +4,7 @@ use serde_json::Value as Json;
 
 use orrery_harness::case::{Checks, Goal, HistoryCheck, Lasting, Narration};
 use orrery_harness::history::{self, MODELS};
+use orrery_harness::hunt::Oracle;
 use orrery_harness::report::Verdict;
 use orrery_harness::subject::Subject;
 use orrery_harness::sweep::Column;
@@ -50,6 +51,15 @@ pub(super) fn checks(
             problems.push(problem.help(help));
         }
     }
+    if fields.get("oracles").and_then(|tree| boolean(tree, problems)) == Some(true) {
+        checks.add_oracles();
+    }
+    if let Some(kinds) = fields.get("harmless_suspects") {
+        let trees = list(kinds, "`harmless_suspects`", problems).iter();
+        trees
+            .filter_map(|tree| suspect(tree, problems))
+            .for_each(|kind| checks.add_harmless_suspect(kind));
+    }
     if let Some(history) = fields.get("history") {
         history_checks(history, &mut checks, subject, problems);
     }
@@ -78,6 +88,18 @@ pub(super) fn checks(
     }
     fields.finish(problems);
     checks
+}
+
+/// A kind of suspect, or the name of an oracle.
+fn suspect<'a>(tree: &'a Tree, problems: &mut Problems) -> Option<&'a str> {
+    let kind = text(tree, problems)?;
+    if Oracle::of_kind(kind).is_none() {
+        let name = kind.split('/').next().unwrap_or(kind);
+        let known: Vec<&str> = Oracle::ALL.iter().map(|oracle| oracle.name()).collect();
+        let hint = did_you_mean(name, &known, "oracles");
+        problems.push(tree.problem(format!("there is no oracle `{name}`")).help(hint));
+    }
+    Some(kind)
 }
 
 /// A family of faults, by name.

@@ -313,6 +313,12 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
     map(json!({
         "check": table("The properties that are checked.", &[], json!({
             "always": { "description": "The invariants that are checked; `all` by default.", "anyOf": [{ "const": "all" }, names] },
+            "oracles": flag("Whether a run fails when a checkpoint resets a durable field or an epoch falls, as in a hunt."),
+            "harmless_suspects": {
+                "description": "The kinds of suspects that the protocol intends, such as `late-duplicate/Heartbeat`, or whole oracles.",
+                "type": "array",
+                "items": {"type": "string"},
+            },
             "conformance": flag("Whether each call of a handler is checked against the protocol's conformance rules."),
             "history": table("The consistency that the clients' history must have.", &[], json!({
                 "linearizable": { "enum": models, "description": "Linearizable against this model." },

@@ -277,6 +277,9 @@ fn checks(checks: &Checks) -> String {
     let always = checks.invariants().map_or_else(|| quoted("all"), |always| names(&always));
     let mut lines = vec![String::from("\n[check]"), format!("always = {always}")];
     lines.extend(checks.has_conformance().then(|| String::from("conformance = true")));
+    lines.extend(checks.has_oracles().then(|| String::from("oracles = true")));
+    let suspects = Some(checks.harmless_suspects()).filter(|kinds| !kinds.is_empty());
+    lines.extend(suspects.map(|kinds| format!("harmless_suspects = {}", names(&kinds))));
     let mut history = Vec::new();
     history.extend(checks.linearizable.iter().map(|model| ("linearizable", quoted(model))));
     history.extend(checks.at_once.then(|| ("at_once", String::from("true"))));

@@ -101,7 +101,7 @@ impl Player {
             }
             3 if self.dice.percent(60) => {
                 game.play(Choice::Fault(Fault::Stall, node));
-                if game.episode.stalled.contains(&node) {
+                if game.episode.faults.stalled.contains(&node) {
                     return node;
                 }
             }
@@ -119,7 +119,7 @@ impl Player {
     /// Lets the node that was absent act, and delivers some of the letters that were held.
     pub(super) fn end_absence(&mut self, game: &mut Game<'_>, absence: Absence) {
         let node = absence.node;
-        if game.episode.stalled.contains(&node) {
+        if game.episode.faults.stalled.contains(&node) {
             game.play(Choice::Fault(Fault::Mend, node));
             if self.dice.percent(60) {
                 game.play(Choice::Await(Due::Sync(node)));

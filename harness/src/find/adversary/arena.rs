@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::Plan;
+use orrery_sim::plan::{Action, Plan};
 use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
 
 use super::SLACK;
@@ -11,6 +11,7 @@ use super::dice::Dice;
 use super::operations::Operations;
 use crate::run::case::{Case, CaseError, Goal, Swarm};
 use crate::run::definition::Definition;
+use crate::run::oracles::Oracle;
 
 /// With more nodes, a few moves change too little.
 const NODES_AT_MOST: u32 = 16;
@@ -26,6 +27,9 @@ pub(in crate::find) struct Arena {
     /// The faults that both the protocol and the scenario allow.
     families: Vec<Family>,
     pub down_at_most: usize,
+    /// The most disks that an episode loses.
+    pub wipes: u32,
+    pub crashes_inside: bool,
     /// Whether the messages of a link arrive in order.
     pub is_fifo: bool,
     /// Whether links are connections, which lose messages only when they break.
@@ -50,6 +54,10 @@ pub(in crate::find) struct Arena {
     pub rest: Duration,
     pub(super) operations: Operations,
     pub entries: Vec<NodeId>,
+    /// The oracle that judges every step while a script is shrunk.
+    pub oracle: Option<Oracle>,
+    /// The kind of suspect at which an episode ends, because an example of it is sought.
+    pub suspect: Option<String>,
 }
 
 impl Arena {
@@ -104,7 +112,11 @@ impl Arena {
                 .then(|| dice.pick(if runs_programs { &[6, 16] } else { &[2, 4, 8, 16] })),
             definition: Arc::clone(definition),
             case: base,
+            wipes: if families.contains(&Family::Amnesia) { wipes_of(case) } else { 0 },
+            crashes_inside: families.contains(&Family::Crash) && has_crashes_inside(case),
             families,
+            oracle: None,
+            suspect: None,
             down_at_most: model.down_at_most as usize,
             // A reorder window allows the order of sending.
             is_fifo: orders().any(|order| order != Order::Free),
@@ -135,6 +147,15 @@ impl Arena {
     /// Whether a message may never arrive.
     pub(super) fn allows_loss(&self) -> bool {
         !self.has_connections && allows_loss(&self.families)
+    }
+
+    pub(super) fn allows_restarts(&self) -> bool {
+        self.allows(Family::Crash) && self.allows(Family::Restart)
+    }
+
+    /// A paused node handles requests late too. A program gets those of a plan in their order.
+    pub(super) fn allows_late_requests(&self) -> bool {
+        self.allows(Family::Pause) && !(self.runs_programs && self.operations.is_scripted())
     }
 
     pub(super) fn allows_disconnects(&self) -> bool {
@@ -207,10 +228,29 @@ fn allows_loss(families: &[Family]) -> bool {
     families.contains(&Family::Loss) || families.contains(&Family::Partition)
 }
 
+fn actions(case: &Case) -> impl Iterator<Item = &Action<serde_json::Value>> {
+    case.plan.items.iter().chain(&case.interventions).map(|item| &item.action)
+}
+
+fn wipes_of(case: &Case) -> u32 {
+    let planned = actions(case).filter(|action| matches!(action, Action::Wipe(_))).count();
+    planned as u32 + case.swarm.as_ref().map_or(0, |swarm| swarm.count(Family::Amnesia))
+}
+
+/// A swarm can aim its crashes into events.
+fn has_crashes_inside(case: &Case) -> bool {
+    case.swarm.is_some()
+        || actions(case)
+            .any(|action| matches!(action, Action::Crash { after_effects: Some(_), .. }))
+}
+
 /// The families of faults that the swarm, the plan or the links of `case` have.
 fn families_of(case: &Case) -> Vec<Family> {
-    let items = case.plan.items.iter().chain(&case.interventions);
-    let mut families: Vec<Family> = items.filter_map(|item| item.action.family()).collect();
+    let family = |action: &Action<_>| match action {
+        Action::Hold(filter) if filter.selects_requests() => Some(Family::Pause),
+        _ => action.family(),
+    };
+    let mut families: Vec<Family> = actions(case).filter_map(family).collect();
     let link = &case.links.default;
     let of_link = [(Family::Loss, link.loss), (Family::Duplication, link.duplicate)];
     let shares = case.swarm.iter().flat_map(|swarm| swarm.shares.clone()).chain(of_link);

@@ -1,6 +1,7 @@
 //! A campaign: one thread's search in one world. It depends only on its world, its seed and its number of events.
 
 use super::novelty::Novelty;
+use super::suspicion::Suspicion;
 
 /// The progress of a campaign.
 pub(in crate::find) struct Campaign<'a> {
@@ -8,13 +9,25 @@ pub(in crate::find) struct Campaign<'a> {
     pub episodes: u64,
     pub events: u64,
     pub novelty: Novelty,
+    pub suspicion: Suspicion,
     budget: u64,
     is_cancelled: &'a dyn Fn() -> bool,
 }
 
+/// The parts of a campaign that see each event.
+pub(super) struct Observer<'a> {
+    pub novelty: &'a mut Novelty,
+    pub suspicion: &'a mut Suspicion,
+}
+
 impl<'a> Campaign<'a> {
     pub(in crate::find) fn new(budget: u64, is_cancelled: &'a dyn Fn() -> bool) -> Self {
-        Self { episodes: 0, events: 0, novelty: Novelty::new(), budget, is_cancelled }
+        let (novelty, suspicion) = (Novelty::new(), Suspicion::default());
+        Self { episodes: 0, events: 0, novelty, suspicion, budget, is_cancelled }
+    }
+
+    pub(super) const fn observer(&mut self) -> Observer<'_> {
+        Observer { novelty: &mut self.novelty, suspicion: &mut self.suspicion }
     }
 
     pub(in crate::find) fn goes_on(&self) -> bool {

@@ -111,7 +111,7 @@ impl Game<'_> {
     fn is_administered(&self) -> bool {
         let names = self.arena.definition.administrative();
         self.episode.choices.iter().any(|choice| {
-            matches!(choice, Choice::Ask { operation, .. } if names.contains(&AnyProtocol::kind(operation).name))
+            matches!(choice.without_crash(), Choice::Ask { operation, .. } if names.contains(&AnyProtocol::kind(operation).name))
         })
     }
 
@@ -120,7 +120,7 @@ impl Game<'_> {
             self.lose_messages();
         }
         self.act(&Action::Calm);
-        self.episode.stalled.clear();
+        self.episode.faults.stalled.clear();
         for node in self.nodes().filter(|node| !ending.outside.contains(node)) {
             self.strike(Fault::Resume, node);
             self.strike(Fault::Restart, node);

@@ -10,11 +10,14 @@ use orrery_sim::step::{Event, Outcome, Passage};
 use orrery_sim::{ClientId, Effect, Node, NodeId, Protocol, Sequence, SimTime, World};
 
 use super::arena::Arena;
+use super::campaign::Observer;
 use super::ending::Ending;
-use super::faults::Fault;
+use super::faults::{Fault, Faults};
 use super::knowledge::{Heard, Knowledge};
-use super::novelty::{Feature, Novelty, Trail, hash};
+use super::novelty::{Feature, Trail, hash};
+use super::suspicion::Lead;
 use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::oracles::Oracles;
 use crate::run::runner::Runner;
 
 /// The most events that happen while the adversary waits for one.
@@ -41,9 +44,17 @@ pub(super) enum Choice {
         to: Option<NodeId>,
     },
     Fault(Fault, NodeId),
+    /// The node that handles this delivery or request crashes after so many effects.
+    CrashInside(Box<Self>, u32),
     /// Timeouts and crashes draw from another seed.
     Reseed(u64),
     End(Ending),
+}
+
+impl Choice {
+    pub(super) fn without_crash(&self) -> &Self {
+        if let Self::CrashInside(input, _) = self { input } else { self }
+    }
 }
 
 /// Something that happens when time passes.
@@ -87,13 +98,14 @@ pub(super) struct Episode {
     pub kinds: Vec<(&'static str, u32)>,
     /// For each node, the syncs that its disk has not answered.
     syncs: Vec<u32>,
-    pub stalled: Vec<NodeId>,
+    pub faults: Faults,
     /// For each client, whether it has an open operation, and how many it has drawn.
     pub clients: Vec<(bool, u64)>,
     /// The place of the plan's next request, if the requests keep their order.
     pub next_request: usize,
     pub trail: Trail,
     pub knowledge: Knowledge,
+    pub oracles: Oracles,
     /// How the message of the next event is late.
     lateness: u64,
     /// The time by which the goals must be reached, once the moves have ended.
@@ -106,18 +118,21 @@ pub(super) struct Episode {
 pub(super) struct Game<'a> {
     pub arena: &'a Arena,
     pub episode: Episode,
-    pub novelty: Option<&'a mut Novelty>,
+    pub observer: Option<Observer<'a>>,
     /// The rarest feature since this was last taken.
     pub rarest: Option<Feature>,
+    /// The node and the class of a doubtful step in the current decision.
+    pub doubted: Option<(NodeId, u64)>,
+    pub leads: Vec<Lead>,
 }
 
 impl<'a> Game<'a> {
     /// Starts all nodes.
     pub(super) fn start(
         arena: &'a Arena,
-        novelty: Option<&'a mut Novelty>,
+        observer: Option<Observer<'a>>,
     ) -> Result<Self, CaseError> {
-        Self::begin(arena, &arena.case, novelty, false)
+        Self::begin(arena, &arena.case, observer, false)
     }
 
     /// Starts all nodes, in a world that has an event at each moment that `choices` wait for.
@@ -139,7 +154,7 @@ impl<'a> Game<'a> {
     fn begin(
         arena: &'a Arena,
         case: &Case,
-        novelty: Option<&'a mut Novelty>,
+        observer: Option<Observer<'a>>,
         is_recorded: bool,
     ) -> Result<Self, CaseError> {
         let mut runner = Runner::new(&*arena.definition, case, &RunOptions::default())?;
@@ -152,16 +167,17 @@ impl<'a> Game<'a> {
             fresh: vec![],
             kinds: vec![],
             syncs: vec![0; nodes as usize],
-            stalled: vec![],
+            faults: Faults::default(),
             clients: vec![(false, 0); case.clients.count as usize],
             next_request: 0,
             trail: Trail::new(nodes),
             knowledge: Knowledge::new(nodes),
+            oracles: Oracles::new(nodes, case.checks.harmless_suspects()),
             lateness: 0,
             deadline: None,
             plan: is_recorded.then(|| case.plan.items.clone()),
         };
-        let mut game = Self::resume(arena, episode, novelty);
+        let mut game = Self::resume(arena, episode, observer);
         game.act(&Case::start_of_episode());
         for _ in 0..nodes {
             game.step();
@@ -173,9 +189,9 @@ impl<'a> Game<'a> {
     pub(super) fn resume(
         arena: &'a Arena,
         episode: Episode,
-        novelty: Option<&'a mut Novelty>,
+        observer: Option<Observer<'a>>,
     ) -> Self {
-        Self { arena, episode, novelty, rarest: None }
+        Self { arena, episode, observer, rarest: None, doubted: None, leads: vec![] }
     }
 
     pub(super) const fn world(&self) -> &World<AnyNode> {
@@ -202,7 +218,15 @@ impl<'a> Game<'a> {
             return;
         }
         let events = self.world().events();
-        match &choice {
+        self.carry_out(&choice);
+        if events < self.world().events() || matches!(choice, Choice::Until(_)) {
+            self.episode.choices.push(choice);
+        }
+        self.keep_lead();
+    }
+
+    fn carry_out(&mut self, choice: &Choice) {
+        match choice {
             Choice::Deliver { from, to, kind, age, keeps_copy } => {
                 let place = self.like(*from, *to, kind).nth(*age);
                 if let Some(place) =
@@ -225,11 +249,13 @@ impl<'a> Game<'a> {
             Choice::Until(time) => while self.world().now() < *time && self.step() {},
             Choice::Ask { client, operation, to } => self.ask(*client, operation.clone(), *to),
             Choice::Fault(fault, node) => self.strike(*fault, *node),
+            Choice::CrashInside(input, after_effects) => {
+                self.episode.faults.crash_after = Some(*after_effects);
+                self.carry_out(input);
+                self.episode.faults.crash_after = None;
+            }
             Choice::Reseed(seed) => self.act(&Action::Reseed(*seed)),
             Choice::End(ending) => self.end(ending),
-        }
-        if events < self.world().events() || matches!(choice, Choice::Until(_)) {
-            self.episode.choices.push(choice);
         }
     }
 
@@ -238,12 +264,12 @@ impl<'a> Game<'a> {
         letter.is_kept && self.arena.lifetime.is_none_or(|lifetime| age < lifetime)
     }
 
-    /// Delivers the letter at `place`.
-    pub(super) fn play_letter(&mut self, place: usize, keeps_copy: bool) {
+    /// The decision that delivers the letter at `place`.
+    pub(super) fn delivery(&self, place: usize, keeps_copy: bool) -> Choice {
         let Letter { address: MessageAddress { from, to, .. }, kind, .. } =
             self.episode.letters[place];
         let age = self.like(from, to, kind).take_while(|later| place < *later).count();
-        self.play(Choice::Deliver { from, to, kind, age, keeps_copy });
+        Choice::Deliver { from, to, kind, age, keeps_copy }
     }
 
     /// Lets time pass until anything happens. Returns false if nothing will.
@@ -257,6 +283,7 @@ impl<'a> Game<'a> {
         while self.step() {
             if let Some(due) = self.last_due() {
                 self.episode.choices.push(Choice::Await(due));
+                self.keep_lead();
                 return true;
             }
         }
@@ -286,7 +313,7 @@ impl<'a> Game<'a> {
             Due::Sync(node) => {
                 0 < self.episode.syncs[node.index()]
                     && !self.world().is_paused(node)
-                    && !self.episode.stalled.contains(&node)
+                    && !self.episode.faults.stalled.contains(&node)
             }
             Due::Client(client) => self.episode.clients[client.index()].0,
         }
@@ -342,6 +369,9 @@ impl<'a> Game<'a> {
         self.episode.knowledge.hear(address.to, letter.heard);
         let is_stale = !self.episode.fresh.contains(&place) && letter.sent < self.world().now();
         self.episode.lateness = self.lateness(&letter) << 1 | u64::from(is_stale);
+        if self.crash_inside(address.to) {
+            return;
+        }
         // Only the news that a node has stopped itself can come first.
         while self.step() && matches!(self.world().last().event, Event::Deed(_)) {}
     }
@@ -362,6 +392,9 @@ impl<'a> Game<'a> {
         if !self.is_pending(Due::Client(client)) {
             self.episode.clients[client.index()].0 = true;
             self.act(&Action::Request { client, operation, to: to.map(Target::Node) });
+            if to.is_some_and(|to| self.crash_inside(to)) {
+                return;
+            }
             while self.step() && self.last_due() != Some(Due::Client(client)) {}
         }
     }
@@ -398,18 +431,30 @@ impl<'a> Game<'a> {
     }
 
     fn observe(&mut self) {
-        let Episode {
-            runner,
-            letters,
-            fresh,
-            kinds,
-            syncs,
-            clients,
-            trail,
-            lateness,
-            knowledge,
-            ..
-        } = &mut self.episode;
+        self.record_event();
+        if self.episode.plan.is_some() {
+            self.count_input();
+        }
+        self.consult_oracles();
+        let Episode { runner, trail, lateness, .. } = &mut self.episode;
+        let (lateness, id) = (std::mem::take(lateness), runner.world().last().handled_by);
+        let (Some(Observer { novelty, .. }), Some(id)) = (&mut self.observer, id) else { return };
+        let role = trail.role(id);
+        if !runner.has_panicked()
+            && let Some(feature) = novelty.observe(runner.world(), trail, lateness)
+            && self.rarest.is_none_or(|known| novelty.count(feature) <= novelty.count(known))
+        {
+            self.rarest = Some(feature);
+        }
+        if role != trail.role(id) {
+            self.notice_rival(id);
+        }
+    }
+
+    /// Records the messages, syncs and operations of the last event.
+    fn record_event(&mut self) {
+        let Episode { runner, letters, fresh, kinds, syncs, clients, knowledge, .. } =
+            &mut self.episode;
         let world = runner.world();
         let step = world.last();
         match (&step.event, step.event.node()) {
@@ -449,13 +494,6 @@ impl<'a> Game<'a> {
                 (Outcome::Done(Effect::Sync { .. }), Some(id)) => syncs[id.index()] += 1,
                 _ => {}
             }
-        }
-        if let Some(novelty) = &mut self.novelty
-            && !runner.has_panicked()
-            && let Some(feature) = novelty.observe(world, trail, std::mem::take(lateness))
-            && self.rarest.is_none_or(|known| novelty.count(feature) <= novelty.count(known))
-        {
-            self.rarest = Some(feature);
         }
     }
 }

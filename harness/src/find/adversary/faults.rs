@@ -1,15 +1,18 @@
-//! The faults of nodes, disks and connections.
+//! The faults of nodes, disks, connections and requests.
 
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, Cut, DiskFault, Target};
+use orrery_sim::plan::{Action, Cut, DiskFault, Item, MessageFilter, Target, Trigger};
+use orrery_sim::predicate::EventKind;
+use orrery_sim::step::{Arrival, Event};
 use orrery_sim::{Node, NodeId};
 
-use super::episode::{Game, Letter};
+use super::episode::{Choice, Game, Letter};
 
 /// A fault of a node, or its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
     Crash,
+    Wipe,
     Restart,
     Pause,
     Resume,
@@ -17,21 +20,38 @@ pub(super) enum Fault {
     Mend,
     /// Its connection to this node breaks.
     Disconnect(NodeId),
+    /// The clients' requests of this kind do not reach it yet.
+    HoldRequests(&'static str),
+    ReleaseRequests,
+}
+
+/// What an episode remembers of its faults.
+#[derive(Clone, Default)]
+pub(super) struct Faults {
+    pub stalled: Vec<NodeId>,
+    wipes: u32,
+    /// The node whose requests are kept back, and the name of that hold.
+    pub hold: Option<(NodeId, String)>,
+    /// The next delivery or request crashes its node after so many effects.
+    pub crash_after: Option<u32>,
+    /// The deliveries and requests that nodes have handled, if a plan is recorded. A trigger counts them.
+    inputs: Vec<(EventKind, NodeId)>,
 }
 
 impl Game<'_> {
     /// Carries out a fault if the rules allow it.
     pub(super) fn strike(&mut self, fault: Fault, id: NodeId) {
         let (arena, world, node) = (self.arena, self.world(), Target::Node(id));
-        let has_room = |is_away: &dyn Fn(NodeId) -> bool| {
-            self.nodes().filter(|other| *other != id && is_away(*other)).count()
-                < arena.down_at_most
-        };
-        let is_down = |id| world.node(id).is_none_or(Node::is_recovering);
-        let (is_up, is_stalled) = (world.node(id).is_some(), self.episode.stalled.contains(&id));
+        let (is_up, is_stalled) =
+            (world.node(id).is_some(), self.episode.faults.stalled.contains(&id));
         match fault {
-            Fault::Crash if is_up && arena.allows(Family::Crash) && has_room(&is_down) => {
+            Fault::Crash if is_up && arena.allows(Family::Crash) && self.may_be_down(id) => {
                 self.act(&Action::Crash { node, after_effects: None });
+            }
+            Fault::Wipe if self.episode.faults.wipes < arena.wipes && self.may_be_down(id) => {
+                self.episode.faults.wipes += 1;
+                self.episode.faults.stalled.retain(|other| *other != id);
+                self.act(&Action::Wipe(node));
             }
             Fault::Restart if !is_up && arena.allows(Family::Restart) => {
                 self.sever(id, None);
@@ -45,20 +65,110 @@ impl Game<'_> {
                 while 0 < self.world().inbox_len(id) && self.step() {}
             }
             Fault::Stall if !is_stalled && arena.allows(Family::DiskStall) => {
-                self.episode.stalled.push(id);
+                self.episode.faults.stalled.push(id);
                 self.act(&Action::Disk { node, fault: DiskFault::Stall });
             }
             Fault::Mend if is_stalled => {
-                self.episode.stalled.retain(|other| *other != id);
+                self.episode.faults.stalled.retain(|other| *other != id);
                 self.act(&Action::Disk { node, fault: DiskFault::Mend });
             }
             Fault::Disconnect(peer) if peer != id && arena.allows_disconnects() => {
                 self.sever(id, Some(peer));
                 self.act(&Action::Disconnect(Cut::Between(vec![node], vec![Target::Node(peer)])));
             }
+            Fault::HoldRequests(kind) if arena.allows_late_requests() => {
+                self.hold_requests(id, kind);
+            }
+            Fault::ReleaseRequests if let Some((_, name)) = self.episode.faults.hold.take() => {
+                self.act(&Action::Release(Some(name)));
+                let now = self.world().now();
+                while self.world().next_time() == Some(now) && self.step() {}
+            }
             _ => return,
         }
         self.hear_news();
+    }
+
+    /// Ends the faults of a node and of its disk.
+    pub(super) fn repair(&mut self, id: NodeId) {
+        for fault in [Fault::Mend, Fault::Resume, Fault::Restart] {
+            self.play(Choice::Fault(fault, id));
+        }
+    }
+
+    /// Whether enough other nodes are up.
+    fn may_be_down(&self, id: NodeId) -> bool {
+        let is_down = |id| self.world().node(id).is_none_or(Node::is_recovering);
+        let others = self.nodes().filter(|other| *other != id && is_down(*other));
+        id.0 <= self.arena.case.nodes && others.count() < self.arena.down_at_most
+    }
+
+    /// The hold has a name, so that it can end while messages are still kept back.
+    fn hold_requests(&mut self, to: NodeId, kind: &str) {
+        let events = self.world().events();
+        let name = format!("late-{events}");
+        let action = Action::Hold(MessageFilter {
+            from_role: Some(MessageFilter::CLIENTS.into()),
+            to: Some(Target::Node(to)),
+            kind: (!kind.is_empty()).then(|| kind.into()),
+            ..MessageFilter::default()
+        });
+        let item = Item {
+            name: Some(name.clone()),
+            trigger: Trigger::Behind(events),
+            within: None,
+            action,
+        };
+        let items = [self.episode.runner.interventions(), std::slice::from_ref(&item)].concat();
+        if self.episode.faults.hold.is_none() && self.episode.runner.intervene(&items).is_ok() {
+            self.episode.faults.hold = Some((to, name));
+            if let Some(plan) = &mut self.episode.plan {
+                plan.push(item);
+            }
+            self.step();
+        }
+    }
+
+    /// Makes the next event, which brings an input to `id`, if that node shall crash inside it. Returns whether it was made.
+    pub(super) fn crash_inside(&mut self, id: NodeId) -> bool {
+        let after_effects = self.episode.faults.crash_after.take();
+        if after_effects.is_none()
+            || !(self.arena.crashes_inside && self.may_be_down(id))
+            || self.world().is_interrupted()
+        {
+            return false;
+        }
+        self.episode.runner.crash_inside_next(after_effects);
+        let has_stepped = self.step();
+        self.episode.runner.crash_inside_next(None);
+        if !has_stepped || self.world().last().handled_by.is_none() {
+            return true;
+        }
+        let inputs = &self.episode.faults.inputs;
+        if let (Some(plan), Some(last)) = (&mut self.episode.plan, inputs.last()) {
+            let count = inputs.iter().filter(|input| *input == last).count();
+            let when = format!("{} on {id} #{count}", last.0.word());
+            let trigger = Trigger::When(when.parse().expect("this is a predicate"));
+            let action = Action::Crash { node: Target::Node(id), after_effects };
+            plan.push(Item { name: None, trigger, within: None, action });
+        }
+        // The crash is reported in an event of its own.
+        self.step();
+        self.hear_news();
+        true
+    }
+
+    pub(super) fn count_input(&mut self) {
+        let input = match self.world().last().event {
+            Event::Arrive { message, arrival: Arrival::Handled, .. } => {
+                (EventKind::Deliver, message.to)
+            }
+            Event::Ask { node, attempt: 1, arrival: Arrival::Handled, .. } => {
+                (EventKind::Invoke, node)
+            }
+            _ => return,
+        };
+        self.episode.faults.inputs.push(input);
     }
 
     /// Lets nodes learn that their connections have changed.

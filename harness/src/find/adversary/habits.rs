@@ -25,6 +25,11 @@ pub(super) enum Opening {
     Replay,
     Disconnect,
     Crash,
+    /// The node of the next delivery or request crashes inside it.
+    CrashInside,
+    Wipe,
+    /// A request is kept back, or arrives at last.
+    LateRequest,
     Pause,
     Stall,
     /// A fault ends.
@@ -37,7 +42,7 @@ pub(super) enum Opening {
 /// Testing", ISSTA 2012). Shares are in percent.
 #[derive(Clone)]
 pub(super) struct Habits {
-    pub openings: [(Opening, usize); 15],
+    pub openings: [(Opening, usize); 18],
     /// The share of the messages that an exchange skips.
     pub loss: u32,
     /// The same for the first few messages of each kind. They often matter more than the routine ones.
@@ -92,6 +97,9 @@ impl Habits {
             (Opening::Absence, some(10, 3) * game.arena.absences),
             (Opening::Disconnect, some(3, 4) * usize::from(game.arena.allows_disconnects())),
             (Opening::Crash, some(3, 4)),
+            (Opening::CrashInside, some(1, 3) * usize::from(game.arena.crashes_inside)),
+            (Opening::Wipe, some(2, 4) * usize::from(0 < game.arena.wipes)),
+            (Opening::LateRequest, some(1, 3) * usize::from(game.arena.allows_late_requests())),
             (Opening::Pause, some(1, 2)),
             (Opening::Stall, some(1, 3)),
             (Opening::Repair, 8),

@@ -9,6 +9,7 @@ pub(super) mod dice;
 mod ending;
 mod episode;
 mod faults;
+mod follow_up;
 mod habits;
 mod knowledge;
 mod moves;
@@ -18,20 +19,24 @@ mod operations;
 mod rarity;
 mod reach;
 mod script;
+mod suspicion;
 mod transcript;
 mod work;
 
-use crate::run::case::CaseError;
-use crate::run::report::Failure;
+use crate::run::case::{Case, CaseError};
+use crate::run::report::{Failure, Report};
 
 use archive::Archive;
 pub(super) use arena::Arena;
 use campaign::Campaign;
 use dice::Dice;
 use episode::{Choice, Game};
+use follow_up::FollowUp;
 use habits::Habits;
 use moves::Player;
 pub(super) use script::Script;
+use suspicion::Lead;
+pub(super) use suspicion::Sighting;
 pub(super) use transcript::shrunk_as_episode;
 
 /// Goals get this many times their bound, because a hunt leaves more to repair than the scenario does.
@@ -44,15 +49,30 @@ const LONG: u64 = 150;
 /// Plays episodes until the campaign is over or one fails.
 pub(super) fn play(arena: Arena, campaign: &mut Campaign<'_>) -> Result<Option<Script>, CaseError> {
     let failed = failing_episode(&arena, campaign)?;
-    Ok(failed.map(|(choices, failure)| Script { arena, choices, failure }))
+    Ok(failed.map(|(choices, failure)| Script::new(arena, choices, failure)))
 }
 
-/// The decisions and the failure of the first episode that fails.
+/// Repeats a campaign that has seen this kind of suspect after so many events. Returns a short run, and its suspect step.
+pub(super) fn example(
+    mut arena: Arena,
+    kind: &str,
+    events: u64,
+) -> Result<Option<(Case, Report, Failure)>, CaseError> {
+    arena.suspect = Some(kind.into());
+    // An episode without events counts as one, so the budget has room to spare.
+    let script = play(arena, &mut Campaign::new(2 * events, &|| false))?;
+    script.map_or(Ok(None), Script::example)
+}
+
+/// The decisions of a failing episode, and its failure.
+type Failed = (Vec<Choice>, Failure);
+
+/// The first episode that fails.
 fn failing_episode(
     arena: &Arena,
     campaign: &mut Campaign<'_>,
-) -> Result<Option<(Vec<Choice>, Failure)>, CaseError> {
-    let start = Game::start(arena, Some(&mut campaign.novelty))?.episode;
+) -> Result<Option<Failed>, CaseError> {
+    let start = Game::start(arena, Some(campaign.observer()))?.episode;
     // A program returns to a state by repeating its turns, so its states are early ones, and its episodes longer.
     let (depth, length) = if arena.runs_programs { (200, 2) } else { (1_000, 1) };
     let mut archive = Archive::new(depth);
@@ -70,7 +90,7 @@ fn failing_episode(
         };
         let (episode, habits) = kept.unzip();
         let episode = episode.unwrap_or_else(|| start.clone());
-        let mut game = Game::resume(arena, episode, Some(&mut campaign.novelty));
+        let mut game = Game::resume(arena, episode, Some(campaign.observer()));
         let (before, history) = (game.world().events(), game.world().history().len());
         game.play(Choice::Reseed(dice.0.word().into()));
         let habits = Habits::after(habits, &game, &mut dice);
@@ -92,13 +112,49 @@ fn failing_episode(
             game.play(Choice::End(ending));
             end_events += game.world().events() - played;
         }
-        if arena.runs_programs || history < game.world().history().len() {
-            game.episode.runner.check_history();
-        }
-        campaign.events += (game.world().events() - before).max(1);
-        if let Some(failure) = game.episode.runner.failure().cloned() {
-            return Ok(Some((game.episode.choices.into_vec(), failure)));
+        let (leads, events) = (std::mem::take(&mut game.leads), game.world().events() - before);
+        let failed = judge(game, history);
+        campaign.events += events.max(1);
+        let mut follow = |lead| follow_up(arena, lead, campaign, &mut player.dice);
+        if let Some(failed) = failed.or_else(|| leads.iter().find_map(&mut follow)) {
+            return Ok(Some(failed));
         }
     }
     Ok(None)
+}
+
+/// Plays each follow-up on a copy of the lead, until one fails.
+fn follow_up(
+    arena: &Arena,
+    lead: &Lead,
+    campaign: &mut Campaign<'_>,
+    dice: &mut Dice,
+) -> Option<Failed> {
+    let world = lead.episode.runner.world();
+    for how in FollowUp::all(arena, dice) {
+        if !campaign.goes_on() {
+            break;
+        }
+        let mut game = Game::resume(arena, lead.episode.clone(), Some(campaign.observer()));
+        let mut dice = Dice::new(dice.0.bits(), 0);
+        Player::new(&game, Habits::after(None, &game, &mut dice), dice)
+            .follow_up(&mut game, how, lead.node);
+        let events = game.world().events() - world.events();
+        let failed = judge(game, world.history().len());
+        campaign.events += events;
+        campaign.suspicion.charge(lead, events);
+        if failed.is_some() {
+            return failed;
+        }
+    }
+    None
+}
+
+/// Ends an episode. So many entries of its history were checked before.
+fn judge(mut game: Game<'_>, checked: usize) -> Option<Failed> {
+    if game.arena.runs_programs || checked < game.world().history().len() {
+        game.episode.runner.check_history();
+    }
+    let failure = game.episode.runner.failure()?.clone();
+    Some((game.episode.choices.into_vec(), failure))
 }

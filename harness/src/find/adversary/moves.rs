@@ -1,9 +1,9 @@
 //! The moves of the adversary, which are those of somebody who writes a script. Something happens at one node. That node
 //! exchanges a few rounds of messages with a group, and the exchange stops after any of them.
 
-use orrery_sim::erased::AnyData;
+use orrery_sim::erased::{AnyData, AnyProtocol};
 use orrery_sim::step::Event;
-use orrery_sim::{ClientId, Node, NodeId};
+use orrery_sim::{ClientId, Node, NodeId, Protocol};
 
 use super::dice::Dice;
 use super::episode::{Choice, Due, Game};
@@ -25,12 +25,14 @@ pub(super) struct Player {
     pub actor: NodeId,
     /// Whether the last move stopped at an event of the actor.
     has_stopped: bool,
+    /// The number of deliveries and requests before the one inside which a node crashes.
+    crash_in: Option<usize>,
 }
 
 impl Player {
     pub(super) fn new(game: &Game<'_>, habits: Habits, mut dice: Dice) -> Self {
         let actor = NodeId::from_index(dice.below(game.arena.case.nodes as usize));
-        Self { dice, habits, actor, has_stopped: false }
+        Self { dice, habits, actor, has_stopped: false, crash_in: None }
     }
 
     /// Lets all nodes work without faults for a while.
@@ -125,8 +127,15 @@ impl Player {
                 let peer = self.choose_node(game);
                 game.play(Choice::Fault(Fault::Disconnect(peer), actor));
             }
-            Opening::Crash => {
-                game.play(Choice::Fault(Fault::Crash, actor));
+            Opening::CrashInside => {
+                self.crash_in = Some(self.dice.scaled(1, 3) - 1);
+                self.ask(game, None, Some(actor));
+                return 8;
+            }
+            Opening::LateRequest => self.delay_request(game),
+            Opening::Crash | Opening::Wipe => {
+                let fault = if opening == Opening::Wipe { Fault::Wipe } else { Fault::Crash };
+                game.play(Choice::Fault(fault, actor));
                 if self.dice.percent(70) {
                     game.play(Choice::Fault(Fault::Restart, actor));
                 }
@@ -138,16 +147,55 @@ impl Player {
                 let has_fault = |id: &NodeId| {
                     world.node(*id).is_none()
                         || world.is_paused(*id)
-                        || game.episode.stalled.contains(id)
+                        || game.episode.faults.stalled.contains(id)
                 };
                 self.actor = self.dice.any(game.nodes().filter(has_fault)).unwrap_or(actor);
-                for fault in [Fault::Mend, Fault::Resume, Fault::Restart] {
-                    game.play(Choice::Fault(fault, self.actor));
-                }
+                game.repair(self.actor);
             }
             Opening::Work => return self.dice.scaled(6, 5),
         }
         self.dice.pick(&[0, 1, 1, 2, 2, 3, 4, 4, 6, 8, 12])
+    }
+
+    /// Keeps back a request while its client and the others go on, or lets one arrive that was kept back.
+    fn delay_request(&mut self, game: &mut Game<'_>) {
+        if game.episode.faults.hold.is_none() {
+            let (Some(client), entries) = (self.idle_client(game), &game.arena.entries) else {
+                return;
+            };
+            let Some((operation, _)) = game.draw_operation(client, &mut self.dice) else { return };
+            let to =
+                if entries.contains(&self.actor) { self.actor } else { self.dice.pick(entries) };
+            game.play(Choice::Fault(Fault::HoldRequests(AnyProtocol::kind(&operation).name), to));
+            game.play(Choice::Ask { client, operation, to: Some(to) });
+            let work =
+                Work { successes: self.dice.pick(&[1, 3, 9]), ..Work::of(self.dice.scaled(30, 3)) };
+            self.work(game, work);
+        }
+        if let Some((node, _)) = game.episode.faults.hold
+            && self.dice.percent(70)
+        {
+            self.actor = node;
+            game.play(Choice::Fault(Fault::ReleaseRequests, node));
+        }
+    }
+
+    pub(super) fn idle_client(&mut self, game: &Game<'_>) -> Option<ClientId> {
+        let clients = (1..=game.arena.case.clients.count).map(ClientId);
+        self.dice.any(clients.filter(|id| !game.is_pending(Due::Client(*id))))
+    }
+
+    /// Plays a delivery or a request, with a crash inside it if one is due.
+    fn bring(&mut self, game: &mut Game<'_>, input: Choice) {
+        let crashes = self.crash_in == Some(0);
+        self.crash_in = self.crash_in.and_then(|left| left.checked_sub(1));
+        if !crashes {
+            return game.play(input);
+        }
+        game.play(Choice::CrashInside(input.into(), self.dice.scaled(1, 3) as u32));
+        if let Some(node) = game.world().last().event.node().filter(|_| self.dice.percent(60)) {
+            game.play(Choice::Fault(Fault::Restart, node));
+        }
     }
 
     /// Lets a client with an open operation ask again.
@@ -192,9 +240,7 @@ impl Player {
         operation: Option<AnyData>,
         to: Option<NodeId>,
     ) -> bool {
-        let clients = (1..=game.arena.case.clients.count).map(ClientId);
-        let Some(client) = self.dice.any(clients.filter(|id| !game.is_pending(Due::Client(*id))))
-        else {
+        let Some(client) = self.idle_client(game) else {
             return false;
         };
         let given = operation.map(|operation| (operation, None));
@@ -202,7 +248,7 @@ impl Player {
             given.or_else(|| game.draw_operation(client, &mut self.dice))
         {
             let to = entry.or(to.filter(|to| game.arena.entries.contains(to)));
-            game.play(Choice::Ask { client, operation, to });
+            self.bring(game, Choice::Ask { client, operation, to });
             self.actor = game.world().last().event.node().unwrap_or(self.actor);
         }
         true
@@ -213,7 +259,7 @@ impl Player {
         let letter = &game.episode.letters[place];
         if game.world().node(letter.address.to).is_some() {
             let keeps_copy = letter.ordinal < COPIED || self.dice.percent(self.habits.copies);
-            game.play_letter(place, keeps_copy);
+            self.bring(game, game.delivery(place, keeps_copy));
             game.episode.fresh.retain(|fresh| *fresh != place);
         }
     }
@@ -295,10 +341,10 @@ impl Player {
     fn stops(&mut self, game: &Game<'_>) -> bool {
         let step = game.world().last();
         let is_new = game
-            .novelty
+            .observer
             .as_ref()
             .zip(game.rarest)
-            .is_some_and(|(all, rarest)| all.count(rarest) <= 1);
+            .is_some_and(|(observer, rarest)| observer.novelty.count(rarest) <= 1);
         let is_milestone = !step.notes.is_empty() || matches!(step.event, Event::GiveUp { .. });
         let stops = is_new && self.dice.percent(30)
             || is_milestone && self.dice.percent(self.habits.interrupts);

@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_sim::client::Generator;
+use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::erased::AnyData;
 use orrery_sim::plan::{Action, Target};
 use orrery_sim::registration::Workload;
@@ -15,6 +15,14 @@ use crate::run::definition::Definition;
 
 /// How many variants of the plan's administrative requests a campaign has.
 const VARIANTS: usize = 24;
+/// A read or a write is chosen among so many drawn operations.
+const CANDIDATES: usize = 6;
+
+#[derive(Clone, Copy)]
+pub(super) enum Access {
+    Read,
+    Write,
+}
 
 pub(super) struct Operations {
     generator: Option<Generator<AnyData>>,
@@ -79,6 +87,34 @@ impl Operations {
 }
 
 impl Game<'_> {
+    /// Like [`draw_operation`](Self::draw_operation), but prefers a read or a write. A write carries a value, so the shortest
+    /// operation of a workload is taken for its read.
+    pub(super) fn draw_access(
+        &mut self,
+        client: ClientId,
+        access: Access,
+        dice: &mut Dice,
+    ) -> Option<(AnyData, Option<NodeId>)> {
+        let (first, entry) = self.draw_operation(client, dice)?;
+        let (mut drawn, number) = (vec![first], self.episode.clients[client.index()].1);
+        if let Some(generator) = &self.arena.operations.generator {
+            drawn.extend((1..CANDIDATES).filter_map(|_| generator(client, number, &mut dice.0)));
+        }
+        drawn.sort_by_cached_key(|it| serde_json::to_string(it).map_or(0, |text| text.len()));
+        let place = match access {
+            Access::Read => 0,
+            Access::Write => drawn.len() - 1 - dice.below(drawn.len().div_ceil(2)),
+        };
+        Some((drawn.swap_remove(place), entry))
+    }
+
+    /// The number of operations that have succeeded, from this entry of the history on.
+    pub(super) fn successes_since(&self, first_entry: usize) -> usize {
+        let history = self.world().history();
+        let new = history.range(first_entry..history.len());
+        new.filter(|entry| matches!(entry.what, HistoryKind::Ok(_))).count()
+    }
+
     /// The next operation of a client, with the node that it must ask, if any. `None` if there are no more.
     pub(super) fn draw_operation(
         &mut self,

@@ -58,6 +58,12 @@ impl Reach {
         Self { sides: vec![0; nodes as usize], blocked: [None; 2] }
     }
 
+    /// The nodes with the bits of `group` on one side, and the others on the other.
+    pub(super) fn split(nodes: u32, group: u32) -> Self {
+        let sides = (0..nodes).map(|index| (group >> index & 1) as usize).collect();
+        Self { sides, blocked: [None; 2] }
+    }
+
     pub(super) fn has(&self, letter: &Letter) -> bool {
         let side = |id: NodeId| self.sides.get(id.index());
         // The node of the services has no side.

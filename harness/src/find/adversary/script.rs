@@ -10,11 +10,14 @@ use super::episode::{Choice, Due, Game};
 use super::failing_episode;
 use super::transcript::shrunk_in;
 use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::oracles::Oracle;
 use crate::run::report::{Failure, Report, Verdict};
 use crate::run::runner::Runner;
 
 /// Shrinking stops after this many events.
 const SHRINK_EVENTS: u64 = 6_000_000;
+/// The same for the example of a suspect.
+const EXAMPLE_EVENTS: u64 = 200_000;
 /// A script with at most so many decisions is short enough.
 const SHORT: usize = 24;
 /// The most other failing episodes that are tried, and the events of the search for all of them.
@@ -30,8 +33,14 @@ pub(in crate::find) struct Script {
 }
 
 impl Script {
-    /// The ordinary case whose plan has the decisions, and the report of its failing run.
-    pub(in crate::find) fn written(&self) -> Result<(Case, Report), CaseError> {
+    pub(super) fn new(mut arena: Arena, choices: Vec<Choice>, failure: Failure) -> Self {
+        let of_suspect = arena.suspect.as_deref().and_then(Oracle::of_kind);
+        arena.oracle = Oracle::of_failure(&failure).or(of_suspect);
+        Self { arena, choices, failure }
+    }
+
+    /// The ordinary case whose plan has the decisions, and the failure of their episode.
+    fn as_case(&self) -> Result<(Case, Option<Failure>), CaseError> {
         let mut game = Game::timed(&self.arena, &self.choices, true)?;
         play(&mut game, &self.choices);
         let mut case = self.arena.case.clone();
@@ -41,18 +50,41 @@ impl Script {
         if let Some(deadline) = game.episode.deadline.filter(|_| self.failure.is_goal()) {
             case.stop_at = case.stop_at.max(deadline);
         }
-        let run = |case: &Case| {
-            Runner::new(&*self.arena.definition, case, &RunOptions::default()).map(Runner::finish)
-        };
+        if Oracle::of_failure(&self.failure).is_some() {
+            case.checks.add_oracles();
+        }
+        Ok((case, game.episode.runner.failure().cloned()))
+    }
+
+    fn run(&self, case: &Case) -> Result<Report, CaseError> {
+        Runner::new(&*self.arena.definition, case, &RunOptions::default()).map(Runner::finish)
+    }
+
+    /// A short run that ends with the suspect of the arena, its report, and that step.
+    pub(super) fn example(mut self) -> Result<Option<(Case, Report, Failure)>, CaseError> {
+        self.choices = self.reduced(self.choices.clone(), &|| false)?;
+        let (mut case, step) = self.as_case()?;
+        let mut report = self.run(&case)?;
+        // Monitors that judge the end of a run expect a fair one.
+        if report.verdict == Verdict::Fail {
+            case.checks.set_invariants(Some(vec![]));
+            report = self.run(&case)?;
+        }
+        Ok(step.map(|step| (case, report, step)))
+    }
+
+    /// The ordinary case whose plan has the decisions, and the report of its failing run.
+    pub(in crate::find) fn written(&self) -> Result<(Case, Report), CaseError> {
+        let (mut case, _) = self.as_case()?;
         let is_same = |report: &Report| {
             report.verdict == Verdict::Fail
                 && report.violation.as_ref().is_some_and(|failure| self.is_same(failure))
         };
-        let mut report = run(&case)?;
+        let mut report = self.run(&case)?;
         // Monitors that judge the end of a run expect a fair one.
         if !is_same(&report) && self.failure.is_of_history() {
             case.checks.set_invariants(Some(vec![]));
-            report = run(&case)?;
+            report = self.run(&case)?;
         }
         if !is_same(&report) {
             return Err(CaseError(format!(
@@ -158,11 +190,12 @@ struct Shrinker<'a> {
 impl Shrinker<'_> {
     /// Keeps the decisions of `candidate` that have an effect, if it fails in the same way.
     fn attempt(&mut self, candidate: &[Choice]) -> bool {
-        let limit = SHRINK_EVENTS / if self.script.arena.runs_programs { 10 } else { 1 };
+        let arena = &self.script.arena;
+        let events = if arena.suspect.is_some() { EXAMPLE_EVENTS } else { SHRINK_EVENTS };
+        let limit = events / if arena.runs_programs { 10 } else { 1 };
         if limit <= self.events || candidate == self.best || (self.is_due)() {
             return false;
         }
-        let arena = &self.script.arena;
         let mut game = if candidate.iter().any(is_until) {
             let Ok(game) = Game::timed(arena, candidate, false) else { return false };
             game
@@ -241,9 +274,10 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Tries to deliver each message only once, and to end more plainly.
+    /// Tries to crash inside no event, to deliver each message only once, and to end more plainly.
     fn plainer_choices(&mut self) {
-        let changes: [fn(&mut Choice); 4] = [
+        let changes: [fn(&mut Choice); 5] = [
+            |choice| *choice = choice.without_crash().clone(),
             |choice| {
                 if let Choice::Deliver { keeps_copy, .. } = choice {
                     *keeps_copy = false;

@@ -71,7 +71,7 @@ pub(super) fn shrunk_in(
             Input::Arrival(address) => {
                 let letter = game.episode.letters.iter().rposition(|sent| sent.address == address);
                 let Some(letter) = letter else { return Ok(None) };
-                game.play_letter(letter, place < last_arrivals[&address]);
+                game.play(game.delivery(letter, place < last_arrivals[&address]));
             }
             // The timer has fired already if it came before the moment.
             Input::Other(Choice::Await(Due::Timer(node, kind)))
@@ -81,7 +81,7 @@ pub(super) fn shrunk_in(
     }
     game.play(Choice::Until(failed));
     let choices = game.episode.choices.into_vec();
-    let mut script = Script { arena, choices, failure: failure.clone() };
+    let mut script = Script::new(arena, choices, failure.clone());
     if script.written().is_err() {
         return Ok(None);
     }
@@ -125,6 +125,7 @@ fn input(event: &Event<AnyProtocol>, waiting: &mut BTreeSet<MessageAddress>) -> 
         Event::Deed(outcome) if outcome.changed => {
             let fault = match outcome.kind()? {
                 ActionKind::Crash => Fault::Crash,
+                ActionKind::Wipe => Fault::Wipe,
                 ActionKind::Restart => Fault::Restart,
                 ActionKind::Pause => Fault::Pause,
                 ActionKind::Resume => Fault::Resume,

@@ -1,7 +1,6 @@
 //! Undisturbed work: all messages within reach arrive, time passes, and clients ask.
 
 use orrery_sim::NodeId;
-use orrery_sim::client::HistoryKind;
 
 use super::episode::{Choice, Game};
 use super::moves::Player;
@@ -39,10 +38,7 @@ impl Player {
         // Mostly the messages that follow the last answer still arrive.
         let (settles, mut round) = (self.dice.percent(70), vec![]);
         while game.world().events() < start + work.events && !game.has_ended() && !game.is_over() {
-            let history = game.world().history();
-            let new = history.range(first_entry..history.len());
-            let successes = new.filter(|entry| matches!(entry.what, HistoryKind::Ok(_))).count();
-            let is_done = 0 < work.successes && work.successes <= successes;
+            let is_done = 0 < work.successes && work.successes <= game.successes_since(first_entry);
             if is_done && !settles {
                 break;
             }

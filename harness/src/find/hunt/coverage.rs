@@ -1,12 +1,14 @@
 //! What a search has covered.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::predicate::EventKind;
 use orrery_sim::{Digest, Vocabulary};
 
+use super::suspect::Suspect;
+use crate::find::adversary::Sighting;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::novelty::named;
 use crate::run::case::Case;
@@ -20,6 +22,9 @@ pub struct Coverage {
     worlds: BTreeSet<u32>,
     steps: BTreeSet<u32>,
     reached: BTreeSet<String>,
+    /// For each kind of suspect, the sighting that is reached again soonest.
+    #[serde(default)]
+    suspects: BTreeMap<String, Sighting>,
 }
 
 /// The names that a protocol declares and a search has never reached.
@@ -44,6 +49,7 @@ impl Coverage {
             worlds: world.map(|digest| digest.bits() as u32).into_iter().collect(),
             steps: campaign.novelty.steps,
             reached: campaign.novelty.reached,
+            suspects: campaign.suspicion.sightings,
         }
     }
 
@@ -54,6 +60,11 @@ impl Coverage {
         self.worlds.extend(campaign.worlds);
         self.steps.extend(campaign.steps);
         self.reached.extend(campaign.reached);
+        for (kind, sighting) in campaign.suspects {
+            if self.suspects.get(&kind).is_none_or(|known| sighting < *known) {
+                self.suspects.insert(kind, sighting);
+            }
+        }
         self.growth.push((events, self.steps.len()));
     }
 
@@ -86,6 +97,11 @@ impl Coverage {
     pub fn new_steps(&self) -> usize {
         let earlier = self.growth.iter().rfind(|(events, _)| *events <= self.events() / 4 * 3);
         self.steps() - earlier.map_or(0, |(_, steps)| *steps)
+    }
+
+    /// The kinds of suspects that were seen, and not declared harmless.
+    pub fn suspects(&self) -> impl ExactSizeIterator<Item = Suspect<'_>> {
+        self.suspects.iter().map(|(kind, sighting)| Suspect { kind, sighting })
     }
 
     /// The names in `vocabulary` that were never reached.

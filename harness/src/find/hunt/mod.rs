@@ -9,6 +9,7 @@ mod crowd;
 mod found;
 mod noise;
 mod search;
+mod suspect;
 mod swarmed;
 
 use std::ops::ControlFlow;
@@ -17,9 +18,11 @@ use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
 
 pub use crate::find::subject::{Hunt, HuntOptions, Strategy};
+pub use crate::run::oracles::Oracle;
 pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
 pub use search::{Search, Worlds};
+pub use suspect::Suspect;
 
 /// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.
 ///

@@ -217,9 +217,9 @@ impl<'a> Search<'a> {
         let place = number * self.shard.count() + self.shard.number() - 1;
         let seed = Dice::new(self.seed, place).0.word().into();
         let case = Case { seed, ..(self.worlds)(seed)? };
-        let mut dice = Dice::new(seed, 0);
+        let mut dice = Dice::new(seed, u64::from(u32::MAX));
         let find = if !dice.percent(SWARMED)
-            && let Some(arena) = Arena::new(self.definition, &case, &mut dice)?
+            && let Some(arena) = Arena::new(self.definition, &case, &mut Dice::new(seed, 0))?
         {
             adversary::play(arena, &mut campaign)?.map(|script| Find::Script(Box::new(script)))
         } else {

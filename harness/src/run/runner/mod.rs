@@ -23,6 +23,7 @@ use crate::run::at_once::AtOnce;
 use crate::run::case::{Case, CaseError, Goal, Lasting, RunOptions};
 use crate::run::definition::{Definition, Watch};
 use crate::run::host::Hosted;
+use crate::run::oracles::Oracles;
 use crate::run::panics;
 use crate::run::properties::PropertyResult;
 use crate::run::report::{self, Failure, FailureKind, GoalReport, Report, Verdict};
@@ -33,6 +34,8 @@ use setup::{conformance, drawn, monitors, set_up, typed_item};
 
 /// The name of the conformance rules among the invariants of a report.
 const CONFORMANCE: &str = "Conformance Rules";
+/// The same for the oracles.
+const ORACLES: &str = "Checkpoints and Epochs";
 
 /// The progress of a goal.
 #[derive(Clone)]
@@ -78,6 +81,8 @@ pub struct Runner {
     broken: BTreeMap<usize, String>,
     /// The checker of the conformance rules if the case asks for them, and whether they have held.
     conformance: Option<(Box<dyn Conformance>, bool)>,
+    /// The same for the oracles.
+    oracles: Option<(Box<Oracles>, bool)>,
     goals: Vec<GoalState>,
     sometimes: Vec<Sometimes>,
     at_once: AtOnce,
@@ -120,7 +125,11 @@ impl Runner {
         }
         let predicates = case.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
         let conformance = conformance(&*definition, &case)?.map(|rules| (rules, true));
-        world.set_tracing(conformance.is_some() || predicates.into_iter().any(needs_tracing));
+        let oracles = || Oracles::new(world.node_count(), case.checks.harmless_suspects());
+        let oracles = case.checks.has_oracles().then(|| (Box::new(oracles()), true));
+        world.set_tracing(
+            conformance.is_some() || oracles.is_some() || predicates.into_iter().any(needs_tracing),
+        );
         let goals = case.checks.goals.iter().map(|goal| goal_state(&*definition, &case, goal));
         let goals = goals.collect::<Result<_, _>>()?;
         let sometimes = case.checks.sometimes.iter().filter_map(|name| {
@@ -133,6 +142,7 @@ impl Runner {
             monitors: monitors(&*definition, &case)?,
             broken: BTreeMap::new(),
             conformance,
+            oracles,
             hosted: definition.host().map(|host| Hosted::new(host.begin(&case, &mut world))),
             definition,
             case: Arc::new(case),
@@ -329,6 +339,13 @@ impl Runner {
         if self.conformance.is_some() {
             self.judge_conformance();
         }
+        if let Some((oracles, have_held)) = &mut self.oracles
+            && !self.has_ended
+            && let Some(failure) = oracles.verdict(&self.world)
+        {
+            *have_held = false;
+            self.fail(failure);
+        }
         if !self.goals.is_empty() {
             self.look_for_goals();
             if self.goals.iter().any(|goal| goal.lasting.is_some()) {
@@ -360,6 +377,12 @@ impl Runner {
         let (event, time) = (self.world.events(), self.world.now().as_nanos());
         self.failure.get_or_insert_with(|| Failure::of_violation(violation, event, time));
         (*have_held, self.has_ended) = (false, true);
+    }
+
+    /// The checks that the case has asked for beside the invariants, and whether each has held.
+    fn optional_rules(&self) -> impl Iterator<Item = (&'static str, bool)> {
+        let conformance = self.conformance.iter().map(|(_, held)| (CONFORMANCE, *held));
+        conformance.chain(self.oracles.iter().map(|(_, held)| (ORACLES, *held)))
     }
 
     fn look_for_goals(&mut self) {
@@ -453,7 +476,7 @@ impl Runner {
         for (place, name) in self.monitors.names().into_iter().enumerate() {
             invariants.insert(name.to_string(), !self.broken.contains_key(&place));
         }
-        invariants.extend(self.conformance.iter().map(|(_, held)| (CONFORMANCE.into(), *held)));
+        invariants.extend(self.optional_rules().map(|(name, held)| (name.into(), held)));
         let mut probes = report::probes(self.definition.probes(), world.probes());
         probes.extend(self.sometimes.iter().map(|s| (s.name.clone(), u64::from(s.is_seen))));
         let mut report = Report {

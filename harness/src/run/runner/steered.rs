@@ -6,6 +6,7 @@ use orrery_sim::plan::Action;
 
 use super::Runner;
 use crate::run::panics;
+use crate::run::report::Failure;
 
 impl Runner {
     /// Carries out an action as the next event, and checks that event.
@@ -23,6 +24,17 @@ impl Runner {
             }
             Err(panic) => self.panicked(&panic),
         }
+    }
+
+    /// Crashes the node of the next handler after so many of its effects. `None` withdraws that.
+    pub(crate) fn crash_inside_next(&mut self, after_effects: Option<u32>) {
+        self.world.crash_inside_next(after_effects);
+    }
+
+    /// Ends the run with this failure, unless it has one.
+    pub(crate) fn fail(&mut self, failure: Failure) {
+        self.failure.get_or_insert(failure);
+        self.has_ended = true;
     }
 
     /// Starts the goals that wait for the item with this name.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::plan::Trigger;
 
-use super::{CONFORMANCE, GoalState, Runner, reason};
+use super::{GoalState, Runner, reason};
 use crate::run::case::Goal;
 use crate::run::history::{self, Judgement};
 use crate::run::panics;
@@ -140,11 +140,11 @@ impl Runner {
                 (None, None, None) => kind.held(name),
             }
         };
-        let conformance = self.conformance.as_ref().map(|(_, have_held)| match &self.failure {
-            Some(failure) if !have_held => kind.violated(CONFORMANCE, &failure.title()),
-            _ => kind.held(CONFORMANCE),
+        let optional = self.optional_rules().map(|(name, have_held)| match &self.failure {
+            Some(failure) if !have_held => kind.violated(name, &failure.title()),
+            _ => kind.held(name),
         });
-        self.monitors.names().into_iter().enumerate().map(result).chain(conformance).collect()
+        self.monitors.names().into_iter().enumerate().map(result).chain(optional).collect()
     }
 
     fn history_results(

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Found, Search};
+use orrery_harness::hunt::{Coverage, Finding, Found, Search, Suspect};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
@@ -33,6 +33,12 @@ struct Ground {
     plain: Option<(Case, Range<u64>)>,
 }
 
+impl Ground {
+    fn draw(&self, seed: u64) -> Result<Case, CaseError> {
+        self.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()))
+    }
+}
+
 /// What a hunt has come to.
 struct Outcome {
     coverage: Coverage,
@@ -42,6 +48,8 @@ struct Outcome {
     found: Option<(Finding, String, String)>,
     /// What ended its shrinking early.
     stop: Option<Stop>,
+    /// A short run for each suspect, if nothing has failed.
+    examples: Vec<Option<Finding>>,
 }
 
 #[expect(clippy::disallowed_types, reason = "how long it took is told beside it, not in it")]
@@ -52,7 +60,11 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     let searched = started.elapsed();
     let deadline = Deadline::after(TIME_LIMIT);
     let found = found.map(|found| shrink(cli, &ground, arguments, found, &deadline)).transpose()?;
-    let outcome = Outcome { coverage, searched, found, stop: deadline.stop() };
+    let stop = deadline.stop();
+    let example = |it: Suspect<'_>| it.example(&*ground.subject, &|seed| ground.draw(seed));
+    let listed = coverage.suspects().filter(|_| found.is_none() && !arguments.quiet);
+    let examples = listed.map(example).collect::<Result<_, _>>()?;
+    let outcome = Outcome { coverage, searched, found, stop, examples };
     if arguments.json {
         report::json(&ground, arguments, &outcome, started.elapsed(), output)?;
     } else if arguments.quiet {
@@ -128,7 +140,7 @@ fn search(
     // The bar counts thousandths of the limit that is nearer.
     let bar = bar(1_000, "{bar:30} {elapsed}  {msg}", arguments.json || arguments.quiet);
     let mut problem = None;
-    let worlds = |seed| ground.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()));
+    let worlds = |seed| ground.draw(seed);
     let mut search =
         Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
     if let Some((case, seeds)) = &ground.plain {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Strategy, Unreached};
 use orrery_harness::shrink::last_figure;
-use orrery_harness::text::shell_path;
+use orrery_harness::text::{one_line, shell_path};
 use serde::Serialize;
 
 use super::{Ground, Outcome};
@@ -24,6 +24,7 @@ struct Json<'a> {
     states: usize,
     new_states: usize,
     unreached: Unreached,
+    suspects: Vec<SuspectJson<'a>>,
     found_by: Option<&'a str>,
     rule: Option<&'a str>,
     facts: &'a [String],
@@ -35,6 +36,13 @@ struct Json<'a> {
     wall_ns: u128,
 }
 
+#[derive(Serialize)]
+struct SuspectJson<'a> {
+    kind: &'a str,
+    fact: &'a str,
+    story: &'a [String],
+}
+
 pub(super) fn json(
     ground: &Ground,
     arguments: &Hunt,
@@ -42,7 +50,12 @@ pub(super) fn json(
     wall: Duration,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let Outcome { coverage, searched, found, stop } = outcome;
+    let Outcome { coverage, searched, found, stop, examples } = outcome;
+    let suspects = coverage.suspects().enumerate().map(|(place, suspect)| SuspectJson {
+        kind: suspect.kind(),
+        fact: suspect.fact(),
+        story: examples.get(place).and_then(Option::as_ref).map_or(&[], |example| &example.story),
+    });
     let failure = found.as_ref().and_then(|(finding, ..)| finding.report.violation.as_ref());
     output.json(&Json {
         scenario: &arguments.which.what,
@@ -54,6 +67,7 @@ pub(super) fn json(
         states: coverage.steps(),
         new_states: coverage.new_steps(),
         unreached: unreached(ground, coverage),
+        suspects: suspects.collect(),
         found_by: failure.map(|failure| failure.found_by.as_str()),
         rule: failure.map(|failure| failure.rule.as_str()),
         facts: failure.map_or(&[], |failure| &failure.facts),
@@ -74,6 +88,7 @@ pub(super) fn text(
 ) -> Result<(), CliError> {
     let coverage = &outcome.coverage;
     let Some((finding, file, token)) = &outcome.found else {
+        suspects(outcome, output)?;
         return nothing(ground, coverage, output);
     };
     if let Some(failure) = &finding.report.violation {
@@ -97,6 +112,16 @@ pub(super) fn text(
     Ok(())
 }
 
+fn suspects(outcome: &Outcome, output: &mut Output) -> Result<(), CliError> {
+    for (suspect, example) in outcome.coverage.suspects().zip(&outcome.examples) {
+        let word = output.paint(Tone::Doubtful, "suspect");
+        output.line(format!("{word}  {}", one_line(suspect.kind())))?;
+        suspect.lines(example.as_ref()).iter().try_for_each(|line| output.line(line))?;
+        output.line("")?;
+    }
+    Ok(())
+}
+
 fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<(), CliError> {
     let word = output.paint(Tone::Doubtful, "nothing found");
     output.line(format!("{word}  in {}", extent(coverage)))?;
@@ -116,6 +141,15 @@ fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<
     ];
     for (what, names) in lists.iter().filter(|(_, names)| !names.is_empty()) {
         output.line(format!("  {what}: {}", names.join(", ")))?;
+    }
+    if let Some(first) = coverage.suspects().next() {
+        let kinds = counted(coverage.suspects().len() as u64, "kind");
+        output
+            .line(format!("  {kinds} of suspect above: often a mistake, but no harm followed"))?;
+        output.line(format!(
+            "  if the protocol intends one, say so in the scenario: check.harmless_suspects = [{:?}]",
+            first.kind()
+        ))?;
     }
     Ok(())
 }

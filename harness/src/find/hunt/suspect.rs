@@ -1,0 +1,58 @@
+//! A kind of step that an oracle doubts, and from which no harm was seen.
+
+use super::found::Finding;
+use super::search::Worlds;
+use crate::find::adversary::dice::Dice;
+use crate::find::adversary::{self, Arena, Sighting};
+use crate::find::subject::Subject;
+use crate::run::case::{Case, CaseError};
+use crate::view::story::of_failure;
+
+/// A kind of step that is often a mistake. It is no failure: a correct protocol can take such steps too.
+#[derive(Clone, Copy, Debug)]
+pub struct Suspect<'a> {
+    pub(super) kind: &'a str,
+    pub(super) sighting: &'a Sighting,
+}
+
+impl<'a> Suspect<'a> {
+    /// The [oracle](super::Oracle), and the field or the kind of message: `stale-reply/Ack`.
+    pub const fn kind(&self) -> &'a str {
+        self.kind
+    }
+
+    /// One such step, in a sentence.
+    pub fn fact(&self) -> &'a str {
+        &self.sighting.fact
+    }
+
+    /// What is printed about it: the story of its [example](Self::example), or else its fact.
+    pub fn lines(&self, example: Option<&Finding>) -> Vec<String> {
+        example.map_or_else(
+            || vec![format!("  - {}", crate::support::text::one_line(self.fact()))],
+            |example| [&[format!("  {}", example.setting())], &example.story[..]].concat(),
+        )
+    }
+
+    /// A short run that ends with such a step. `subject` and `worlds` are those of the search. `None` if the step does not
+    /// repeat, because they have changed.
+    ///
+    /// # Errors
+    /// If the world cannot be run.
+    pub fn example(
+        &self,
+        subject: &dyn Subject,
+        worlds: &Worlds<'_>,
+    ) -> Result<Option<Finding>, CaseError> {
+        let Sighting { seed, events, .. } = *self.sighting;
+        let world = Case { seed, ..worlds(seed)? };
+        let Some(definition) = subject.definition() else { return Ok(None) };
+        let arena = Arena::new(&*definition, &world, &mut Dice::new(seed, 0))?;
+        let example = arena.map(|arena| adversary::example(arena, self.kind, events));
+        let Some((case, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
+        let mut told = report.clone();
+        told.violation = Some(step);
+        let story = of_failure(subject.open(&case)?, &case, &told);
+        Ok(Some(Finding { is_episode: true, case, report, story }))
+    }
+}

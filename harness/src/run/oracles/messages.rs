@@ -1,0 +1,206 @@
+//! A stale reply or a late duplicate changes nothing. A reply is a message to the sender of the request that is being handled.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::step::{Event, Outcome};
+use orrery_sim::{Effect, Node, NodeId, Value, World};
+
+use super::state::{self, Difference, named, quoted};
+use super::{Alarm, Oracle, Sampler, Weight};
+
+/// A node's restart count and epoch.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Stamp {
+    life: u32,
+    epoch: u64,
+}
+
+/// The stamp of a message's sender. A reply also has that of its request.
+#[derive(Clone, Copy)]
+struct Origin {
+    sender: Stamp,
+    request: Option<Stamp>,
+}
+
+#[derive(Clone, Copy)]
+struct Sent {
+    address: MessageAddress,
+    kind: &'static str,
+    origin: Origin,
+    /// The restart count and the number of timeouts of its receiver, when that first handled it.
+    handled: Option<(u32, u32)>,
+}
+
+#[derive(Clone, Default)]
+struct Memory {
+    stamp: Stamp,
+    timeouts: u32,
+    /// The messages that wait for the node's disk.
+    waiting: VecDeque<Origin>,
+    /// The state after its last event, if that was remembered.
+    state: Option<Arc<Value>>,
+}
+
+/// Why a message is late.
+#[derive(Clone, Copy)]
+enum Lateness {
+    /// It answers a request with this stamp.
+    Reply(Stamp),
+    /// It answers with what its sender knew before a restart.
+    RestartedSender,
+    CopyAfterTimeout,
+    CopyAfterRestart,
+}
+
+#[derive(Clone)]
+pub(super) struct Messages {
+    sent: Vec<Sent>,
+    nodes: Vec<Memory>,
+}
+
+impl Messages {
+    pub(super) fn new(nodes: u32) -> Self {
+        Self { sent: vec![], nodes: vec![Memory::default(); nodes as usize] }
+    }
+
+    pub(super) fn remember_state(&mut self, world: &World<AnyNode>, id: NodeId) {
+        self.nodes[id.index()].state = Some(state::of(world.node(id)).into());
+    }
+
+    pub(super) fn observe(
+        &mut self,
+        world: &World<AnyNode>,
+        samples: &mut Sampler<'_>,
+    ) -> Option<Alarm> {
+        let step = world.last();
+        // The action announces an arrival, so the state before it can still be read.
+        if let Event::Deed(outcome) = &step.event
+            && outcome.word != ActionKind::Drop.word()
+            && let Some(place) = outcome.message.and_then(|address| self.place(address))
+            && let Some(lateness) = self.lateness(world, place)
+            && let Sent { address, kind, .. } = self.sent[place]
+            && samples(lateness.oracle(), address.to, kind)
+        {
+            self.remember_state(world, address.to);
+        }
+        let id = step.handled_by?;
+        let before = self.nodes[id.index()].state.take();
+        let arrived = match &step.event {
+            Event::Arrive { message, .. } => self.place(*message),
+            _ => None,
+        };
+        let alarm =
+            arrived.zip(before).and_then(|(place, before)| self.judge(world, place, &before));
+        self.record(world, id, arrived);
+        alarm
+    }
+
+    fn place(&self, address: MessageAddress) -> Option<usize> {
+        self.sent.iter().rposition(|sent| sent.address == address)
+    }
+
+    fn lateness(&self, world: &World<AnyNode>, place: usize) -> Option<Lateness> {
+        let Sent { address, origin, handled, .. } = self.sent[place];
+        let Memory { stamp, timeouts, .. } = self.nodes[address.to.index()];
+        match (origin.request, handled) {
+            (Some(request), _) if request < stamp => Some(Lateness::Reply(request)),
+            (Some(_), _) if origin.sender.life < world.incarnation(address.from) => {
+                Some(Lateness::RestartedSender)
+            }
+            (_, Some((life, _))) if life < stamp.life => Some(Lateness::CopyAfterRestart),
+            (_, Some((_, then))) if then < timeouts => Some(Lateness::CopyAfterTimeout),
+            _ => None,
+        }
+    }
+
+    /// Compares the receiver of a message with its state `before` it.
+    fn judge(&self, world: &World<AnyNode>, place: usize, before: &Value) -> Option<Alarm> {
+        let Sent { address: MessageAddress { from, to, .. }, kind, origin, .. } = self.sent[place];
+        let (lateness, stamp) = (self.lateness(world, place)?, self.nodes[to.index()].stamp);
+        // Any message may tell of a later epoch.
+        let after = state::of(Some(world.node(to).filter(|node| node.epoch() <= stamp.epoch)?));
+        let differences = state::differences(before, &after);
+        let Difference { path, before, after } =
+            differences.iter().find(|it| !is_time(it.after))?;
+        let writes = world.last().outcomes.iter().any(|outcome| {
+            matches!(outcome, Outcome::Done(Effect::Write(_)) | Outcome::Waits(Effect::Write(_)))
+        });
+        let (is_suspect, why) = match lateness {
+            Lateness::Reply(request) if request.life < stamp.life => {
+                (true, format!("answers a request from before the restart of {to}"))
+            }
+            // A sender that has reached the receiver's epoch can have news.
+            Lateness::Reply(Stamp { epoch, .. }) => (
+                0 < epoch && origin.sender.epoch != stamp.epoch,
+                format!("answers a request of epoch {epoch} in epoch {}", stamp.epoch),
+            ),
+            Lateness::RestartedSender => (false, format!("was sent before the restart of {from}")),
+            Lateness::CopyAfterTimeout => (true, String::from("arrives again after a timeout")),
+            // A restarted node may learn again what it had only in memory.
+            Lateness::CopyAfterRestart => (writes, String::from("arrives again after a restart")),
+        };
+        let [before, after] = [before, after].map(|value| quoted(Some(value)));
+        let how =
+            if before == after { String::new() } else { format!(" from {before} to {after}") };
+        Some(Alarm {
+            oracle: lateness.oracle(),
+            subject: Some(kind.into()),
+            weight: if is_suspect { Weight::Suspect } else { Weight::Hint },
+            node: to,
+            fact: format!("{from} -> {to} {kind} {why}, and changes {}{how}", named(path)),
+        })
+    }
+
+    /// Records the last event of a node, and the messages that it sent. `arrived` is the place of the message that it handled.
+    fn record(&mut self, world: &World<AnyNode>, id: NodeId, arrived: Option<usize>) {
+        let (step, memory) = (world.last(), &mut self.nodes[id.index()]);
+        if let Some(node) = world.node(id) {
+            let life = world.incarnation(id);
+            if life != memory.stamp.life {
+                memory.waiting.clear();
+            }
+            memory.stamp = Stamp { life, epoch: node.epoch() };
+        }
+        memory.timeouts += u32::from(matches!(step.event, Event::Timer { .. }));
+        let sender = memory.stamp;
+        if let Some(place) = arrived {
+            self.sent[place].handled.get_or_insert((sender.life, memory.timeouts));
+        }
+        // A reply to a reply is the next request.
+        let request =
+            arrived.map(|place| self.sent[place]).filter(|it| it.origin.request.is_none());
+        let origin = |to: NodeId| Origin {
+            sender,
+            request: request.filter(|it| it.address.from == to).map(|it| it.origin.sender),
+        };
+        for outcome in &step.outcomes {
+            match outcome {
+                Outcome::Waits(Effect::Send { to, .. }) => memory.waiting.push_back(origin(*to)),
+                Outcome::Sent { message, kind, .. } => self.sent.push(Sent {
+                    address: *message,
+                    kind: kind.name,
+                    origin: memory.waiting.pop_front().unwrap_or_else(|| origin(message.to)),
+                    handled: None,
+                }),
+                _ => {}
+            }
+        }
+    }
+}
+
+impl Lateness {
+    const fn oracle(self) -> Oracle {
+        match self {
+            Self::Reply(_) | Self::RestartedSender => Oracle::StaleReply,
+            Self::CopyAfterTimeout | Self::CopyAfterRestart => Oracle::LateDuplicate,
+        }
+    }
+}
+
+/// Whether a value is the reading of a clock. A node may note when it last heard from another one.
+fn is_time(value: &Value) -> bool {
+    matches!(value, Value::Id("LocalTime" | "WallTime", _))
+}
