@@ -231,7 +231,10 @@ fn the_adversary_delays_requests_only_where_nodes_pause() {
 
 #[test]
 fn the_adversary_wipes_a_disk() {
-    let test = one_leader(Flaw::None).faults(faults::all().and(Amnesia));
+    let test = election(Flaw::None).faults(faults::all().and(Amnesia)).always("votes stay", |w| {
+        let voters = w.up().map(|it| it.voters.len()).max();
+        voters < Some(2) || w.up().all(|it| it.vote.is_some())
+    });
     assert!(fails_by(test, |it| matches!(it, Action::Wipe(_))));
 }
 

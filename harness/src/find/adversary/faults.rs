@@ -89,6 +89,12 @@ impl Game<'_> {
         self.hear_news();
     }
 
+    /// Crashes a node, and starts it again at once.
+    pub(super) fn restart(&mut self, id: NodeId) {
+        self.play(Choice::Fault(Fault::Crash, id));
+        self.play(Choice::Fault(Fault::Restart, id));
+    }
+
     /// Ends the faults of a node and of its disk.
     pub(super) fn repair(&mut self, id: NodeId) {
         for fault in [Fault::Mend, Fault::Resume, Fault::Restart] {

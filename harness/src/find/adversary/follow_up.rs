@@ -5,7 +5,6 @@ use orrery_sim::{Node, NodeId};
 use super::arena::Arena;
 use super::dice::Dice;
 use super::episode::{Choice, Due, Game};
-use super::faults::Fault;
 use super::moves::Player;
 use super::operations::Access;
 use super::reach::Reach;
@@ -20,7 +19,7 @@ const PATIENCE: usize = 120;
 
 #[derive(Clone, Copy)]
 pub(super) enum FollowUp {
-    /// No further fault.
+    /// The messages that are still on their way arrive.
     Plain,
     Restart(NodeId),
     /// The nodes with these bits work alone.
@@ -51,10 +50,12 @@ impl Player {
             self.settle(game, rounds);
         }
         match how {
-            FollowUp::Plain => {}
+            FollowUp::Plain => {
+                self.actor = suspect;
+                self.deliver_burst(game);
+            }
             FollowUp::Restart(node) => {
-                game.play(Choice::Fault(Fault::Crash, node));
-                game.play(Choice::Fault(Fault::Restart, node));
+                game.restart(node);
                 self.actor = node;
                 self.habits.reach.redraw(game, node, &mut self.dice);
                 if self.dice.percent(50) {

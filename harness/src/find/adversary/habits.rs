@@ -61,6 +61,8 @@ pub(super) struct Habits {
     pub replays: u32,
     /// The share of the exchanges after which a client asks the actor, and the exchange continues.
     pub sequels: u32,
+    /// The share of the messages of a later epoch whose receiver restarts right before them.
+    pub restarts: u32,
     /// A kind of message of which old ones keep arriving.
     pub echo: Option<&'static str>,
     pub reach: Reach,
@@ -118,6 +120,7 @@ impl Habits {
             loyalty: dice.pick(&[0, 40, 80]),
             replays: dice.pick(&[0, 15, 50]),
             sequels: dice.pick(&[0, 40, 70]),
+            restarts: dice.pick(&[0, 0, 0, 30]) * u32::from(game.arena.allows_restarts()),
             echo: dice.any(sent).filter(|_| dice.percent(35)),
             reach,
             absences: vec![],

@@ -256,8 +256,15 @@ impl Player {
 
     /// Delivers the letter at `place`, unless its node is down.
     pub(super) fn deliver(&mut self, game: &mut Game<'_>, place: usize) {
-        let letter = &game.episode.letters[place];
-        if game.world().node(letter.address.to).is_some() {
+        let letter = game.episode.letters[place];
+        let to = letter.address.to;
+        if game.world().node(to).is_some() {
+            // The receiver must still keep the promises of its own epoch.
+            if game.episode.trail.epoch(to) < letter.epoch
+                && self.dice.percent(self.habits.restarts)
+            {
+                game.restart(to);
+            }
             let keeps_copy = letter.ordinal < COPIED || self.dice.percent(self.habits.copies);
             self.bring(game, game.delivery(place, keeps_copy));
             game.episode.fresh.retain(|fresh| *fresh != place);

@@ -12,6 +12,7 @@ use crate::find::adversary::Sighting;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::novelty::named;
 use crate::run::case::Case;
+use crate::run::oracles::Oracle;
 
 /// What a search has covered. A later search can [continue](super::Search::after) from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,9 +100,11 @@ impl Coverage {
         self.steps() - earlier.map_or(0, |(_, steps)| *steps)
     }
 
-    /// The kinds of suspects that were seen, and not declared harmless.
+    /// The kinds of suspects that were seen, and not declared harmless. Those of the [more precise](Oracle::ALL) oracles come first.
     pub fn suspects(&self) -> impl ExactSizeIterator<Item = Suspect<'_>> {
-        self.suspects.iter().map(|(kind, sighting)| Suspect { kind, sighting })
+        let mut all: Vec<_> = self.suspects.iter().collect();
+        all.sort_by_key(|(kind, _)| Oracle::of_kind(kind));
+        all.into_iter().map(|(kind, sighting)| Suspect { kind, sighting })
     }
 
     /// The names in `vocabulary` that were never reached.

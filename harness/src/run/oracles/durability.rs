@@ -7,7 +7,7 @@ use orrery_sim::erased::{AnyData, AnyNode};
 use orrery_sim::journal::Change;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::{Event, Outcome};
-use orrery_sim::{Effect, NodeId, Sequence, Value, World};
+use orrery_sim::{Effect, Node, NodeId, Sequence, Value, World};
 
 use super::state::{self, field, named, quoted};
 use super::{Alarm, Oracle, Sampler, Weight};
@@ -18,6 +18,11 @@ use crate::run::panics;
 struct Memory {
     /// The journal from which it has started. `None` while it is down.
     started_from: Option<Arc<Sequence<AnyData>>>,
+    epoch: u64,
+    /// Its journal when it entered that epoch. `None` if it has no epoch, or if earlier writes were not yet durable.
+    before_epoch: Option<Arc<Sequence<AnyData>>>,
+    /// Whether it had writes that were not durable, after its last event.
+    is_dirty: bool,
     /// The number of syncs that its disk has not answered.
     open_syncs: u32,
     /// Its state after a start from an empty journal.
@@ -47,7 +52,7 @@ impl Durability {
         if wiped(world).is_some() {
             *memory = Memory::default();
         }
-        if world.node(id).is_none() {
+        let Some(node) = world.node(id) else {
             // A crash inside an event interrupts the handler's writes.
             let was_idle = std::mem::take(&mut memory.open_syncs) == 0 && step.handled_by.is_none();
             if memory.started_from.take().is_some() && was_idle && samples(Oracle::Restart, id, "")
@@ -55,8 +60,14 @@ impl Durability {
                 memory.crashed = Some(state::of(world.last_state(id)).into());
             }
             return vec![];
+        };
+        let journal = world.journal(id);
+        let records = || Arc::new(journal.as_written().clone());
+        memory.started_from.get_or_insert_with(records);
+        if std::mem::replace(&mut memory.epoch, node.epoch()) != memory.epoch {
+            memory.before_epoch = (memory.epoch != 0 && !memory.is_dirty).then(records);
         }
-        memory.started_from.get_or_insert_with(|| world.journal(id).as_written().clone().into());
+        memory.is_dirty = journal.durable() < journal.written();
         if matches!(step.event, Event::Synced { is_waiting: false, .. }) {
             memory.open_syncs = memory.open_syncs.saturating_sub(1);
         }
@@ -96,7 +107,8 @@ impl Memory {
                 alarms.push(Alarm {
                     oracle: Oracle::Restart,
                     subject: Some(path[0].into()),
-                    weight: Weight::Suspect,
+                    // Often only some elements of a collection are durable.
+                    weight: if is_collection(initial) { Weight::Hint } else { Weight::Suspect },
                     node: id,
                     fact: format!(
                         "{id} loses {name} = {had}, a field that an earlier restart kept"
@@ -119,13 +131,18 @@ impl Memory {
             if field(&old, &path) != Some(value) || left == Some(value) {
                 continue;
             }
-            // A checkpoint may collect garbage, and a field that only the start sets may describe the old journal.
-            let is_collection = matches!(initial, Value::List(_) | Value::Map(_));
-            let was_set_later = || {
-                let records = self.started_from.iter().flat_map(|records| records.iter().cloned());
-                field(&restored(world, id, records.collect()), &path) != Some(value)
+            // A checkpoint may drop elements that are no longer needed, values of earlier epochs, and what the node has only
+            // computed at its start.
+            let is_newer_than = |journal: &Option<Arc<Sequence<AnyData>>>| {
+                journal.as_ref().is_some_and(|records| {
+                    let earlier = restored(world, id, records.iter().cloned().collect());
+                    field(&earlier, &path) != Some(value)
+                })
             };
-            let is_reset = left == Some(initial) && !is_collection && was_set_later();
+            let is_reset = left == Some(initial)
+                && !is_collection(initial)
+                && is_newer_than(&self.before_epoch)
+                && is_newer_than(&self.started_from);
             alarms.push(Alarm {
                 oracle: Oracle::Checkpoint,
                 subject: Some(path[0].into()),
@@ -141,6 +158,10 @@ impl Memory {
         }
         alarms
     }
+}
+
+const fn is_collection(value: &Value) -> bool {
+    matches!(value, Value::List(_) | Value::Map(_))
 }
 
 /// The node that has lost its disk in the last event.

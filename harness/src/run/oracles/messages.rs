@@ -6,7 +6,7 @@ use std::sync::Arc;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{Event, Outcome};
-use orrery_sim::{Effect, Node, NodeId, Value, World};
+use orrery_sim::{Effect, LocalTime, Node, NodeId, Value, World};
 
 use super::state::{self, Difference, named, quoted};
 use super::{Alarm, Oracle, Sampler, Weight};
@@ -37,6 +37,7 @@ struct Sent {
 #[derive(Clone, Default)]
 struct Memory {
     stamp: Stamp,
+    role: &'static str,
     timeouts: u32,
     /// The messages that wait for the node's disk.
     waiting: VecDeque<Origin>,
@@ -121,13 +122,10 @@ impl Messages {
         let Sent { address: MessageAddress { from, to, .. }, kind, origin, .. } = self.sent[place];
         let (lateness, stamp) = (self.lateness(world, place)?, self.nodes[to.index()].stamp);
         // Any message may tell of a later epoch.
-        let after = state::of(Some(world.node(to).filter(|node| node.epoch() <= stamp.epoch)?));
-        let differences = state::differences(before, &after);
+        let node = world.node(to).filter(|node| node.epoch() <= stamp.epoch)?;
+        let (after, now) = (state::of(Some(node)), world.clock(to));
         let Difference { path, before, after } =
-            differences.iter().find(|it| !is_time(it.after))?;
-        let writes = world.last().outcomes.iter().any(|outcome| {
-            matches!(outcome, Outcome::Done(Effect::Write(_)) | Outcome::Waits(Effect::Write(_)))
-        });
+            state::difference(Some(before), Some(&after), &|value| is_time(value, now))?;
         let (is_suspect, why) = match lateness {
             Lateness::Reply(request) if request.life < stamp.life => {
                 (true, format!("answers a request from before the restart of {to}"))
@@ -138,11 +136,15 @@ impl Messages {
                 format!("answers a request of epoch {epoch} in epoch {}", stamp.epoch),
             ),
             Lateness::RestartedSender => (false, format!("was sent before the restart of {from}")),
-            Lateness::CopyAfterTimeout => (true, String::from("arrives again after a timeout")),
-            // A restarted node may learn again what it had only in memory.
-            Lateness::CopyAfterRestart => (writes, String::from("arrives again after a restart")),
+            // A node that has given up on its peer may return to it.
+            Lateness::CopyAfterTimeout => (
+                node.role() == self.nodes[to.index()].role,
+                String::from("arrives again after a timeout"),
+            ),
+            // A restarted node may learn again what it has lost.
+            Lateness::CopyAfterRestart => (false, String::from("arrives again after a restart")),
         };
-        let [before, after] = [before, after].map(|value| quoted(Some(value)));
+        let [before, after] = [before, after].map(quoted);
         let how =
             if before == after { String::new() } else { format!(" from {before} to {after}") };
         Some(Alarm {
@@ -150,7 +152,7 @@ impl Messages {
             subject: Some(kind.into()),
             weight: if is_suspect { Weight::Suspect } else { Weight::Hint },
             node: to,
-            fact: format!("{from} -> {to} {kind} {why}, and changes {}{how}", named(path)),
+            fact: format!("{from} -> {to} {kind} {why}, and changes {}{how}", named(&path)),
         })
     }
 
@@ -162,7 +164,7 @@ impl Messages {
             if life != memory.stamp.life {
                 memory.waiting.clear();
             }
-            memory.stamp = Stamp { life, epoch: node.epoch() };
+            (memory.stamp, memory.role) = (Stamp { life, epoch: node.epoch() }, node.role());
         }
         memory.timeouts += u32::from(matches!(step.event, Event::Timer { .. }));
         let sender = memory.stamp;
@@ -201,6 +203,14 @@ impl Lateness {
 }
 
 /// Whether a value is the reading of a clock. A node may note when it last heard from another one.
-fn is_time(value: &Value) -> bool {
-    matches!(value, Value::Id("LocalTime" | "WallTime", _))
+fn is_time(value: &Value, now: LocalTime) -> bool {
+    match value {
+        Value::Id(name, _) => ["LocalTime", "WallTime"].contains(name),
+        // Programs have seconds as floats, which become text, or nanoseconds.
+        Value::Text(text) => text.split_once('.').is_some_and(|(whole, fraction)| {
+            whole.parse::<u64>().is_ok() && fraction.bytes().all(|it| it.is_ascii_digit())
+        }),
+        Value::Int(nanos) => 0 < *nanos && *nanos == i128::from(now.as_nanos()),
+        _ => false,
+    }
 }

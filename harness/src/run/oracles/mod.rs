@@ -31,7 +31,7 @@ pub enum Oracle {
 }
 
 impl Oracle {
-    /// All oracles.
+    /// All oracles. The later ones doubt correct protocols more often.
     pub const ALL: &[Self] =
         &[Self::Checkpoint, Self::Restart, Self::Epoch, Self::StaleReply, Self::LateDuplicate];
 

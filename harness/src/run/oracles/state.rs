@@ -1,5 +1,8 @@
 //! Compares the states of nodes field by field.
 
+use std::borrow::Borrow;
+use std::mem::discriminant;
+
 use orrery_sim::Value;
 use orrery_sim::erased::AnyNode;
 
@@ -48,36 +51,53 @@ pub(super) fn field<'a>(state: &'a Value, path: &[&str]) -> Option<&'a Value> {
 
 /// A field with its values before and after an event.
 pub(super) struct Difference<'a> {
-    pub path: Path<'a>,
-    pub before: &'a Value,
-    pub after: &'a Value,
+    pub path: Vec<String>,
+    pub before: Option<&'a Value>,
+    pub after: Option<&'a Value>,
 }
 
-/// The innermost fields that both states have, and in which they differ.
-pub(super) fn differences<'a>(before: &'a Value, after: &'a Value) -> Vec<Difference<'a>> {
-    if before == after {
-        return vec![];
+/// The first innermost field or entry in which two states differ. A field does not count if its new value `is_ignored`.
+pub(super) fn difference<'a>(
+    before: Option<&'a Value>,
+    after: Option<&'a Value>,
+    is_ignored: &dyn Fn(&Value) -> bool,
+) -> Option<Difference<'a>> {
+    if before == after || after.is_some_and(is_ignored) {
+        return None;
     }
-    let (old, new) = (children(before), children(after));
-    let has_same_fields = old.iter().map(|(name, _)| name).eq(new.iter().map(|(name, _)| name));
-    let mut all = vec![];
-    for ((name, old), (_, new)) in old.into_iter().zip(new).filter(|_| has_same_fields) {
-        let mut inner = differences(old, new);
-        for difference in &mut inner {
-            difference.path.insert(0, name);
+    let entries = |value: &'a Value| -> Vec<(String, &'a Value)> {
+        match value {
+            Value::Map(all) => all.iter().map(|(key, value)| (key.to_string(), value)).collect(),
+            _ => children(value).into_iter().map(|(name, value)| (name.into(), value)).collect(),
         }
-        all.append(&mut inner);
+    };
+    let is_alike = |(old, new): &(&Value, &Value)| {
+        discriminant(*old) == discriminant(*new) && old.kind() == new.kind()
+    };
+    let both = before.zip(after).filter(is_alike);
+    let (old, new) = both.map(|(old, new)| (entries(old), entries(new))).unwrap_or_default();
+    if old.is_empty() && new.is_empty() {
+        return Some(Difference { path: vec![], before, after });
     }
-    if all.is_empty() { vec![Difference { path: vec![], before, after }] } else { all }
+    let find = |all: &[(String, &'a Value)], key: &str| {
+        all.iter().find(|(name, _)| name == key).map(|(_, value)| *value)
+    };
+    let removed = old.iter().filter(|(key, _)| find(&new, key).is_none());
+    new.iter().chain(removed).find_map(|(key, _)| {
+        let mut inner = difference(find(&old, key), find(&new, key), is_ignored)?;
+        inner.path.insert(0, key.clone());
+        Some(inner)
+    })
 }
 
 /// A field as a fact names it.
-pub(super) fn named(path: &[&str]) -> String {
+pub(super) fn named(path: &[impl Borrow<str>]) -> String {
     if path.is_empty() { String::from("the state") } else { format!("`{}`", path.join(".")) }
 }
 
 /// A value as a fact quotes it.
 pub(super) fn quoted(value: Option<&Value>) -> String {
+    let value = value.filter(|value| **value != Value::Null);
     let mut text = value.map_or_else(|| String::from("nothing"), Value::to_string);
     if let Some((end, _)) = text.char_indices().nth(QUOTED) {
         text.replace_range(end.., " ..");
