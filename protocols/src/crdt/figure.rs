@@ -118,9 +118,12 @@ impl Facts for Update {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::State { state, .. } => content(state),
-            Self::Ack { through, .. } => {
-                or(through.map(|delta| format!("up to delta {delta}")), "no delta")
+            Self::State { state, through: 0, .. } => content(state),
+            Self::State { state, sender, through, .. } => {
+                format!("{}, up to delta {through} of {}", content(state), name(*sender))
+            }
+            Self::Ack { through, of, .. } => {
+                or(through.map(|delta| format!("up to delta {delta} of {}", name(*of))), "no delta")
             }
             Self::Ops { ops } => match ops.as_slice() {
                 [] => String::from("none"),

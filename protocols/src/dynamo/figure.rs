@@ -51,9 +51,11 @@ impl Facts for Message {
     fn facts(&self) -> String {
         match self {
             Self::Read { id, key, owner } => format!("{key}, owner {owner}, for {id}"),
-            Self::ReadReply { id, siblings, .. } => format!("{}, for {id}", versions(siblings)),
-            Self::Write { key, siblings, owner, .. } => {
-                format!("{key}={}, owner {owner}", versions(siblings))
+            Self::ReadReply { id, siblings, owner } => {
+                format!("{}, owner {owner}, for {id}", versions(siblings))
+            }
+            Self::Write { id, key, siblings, owner } => {
+                format!("{key}={}, owner {owner}, for {id}", versions(siblings))
             }
             Self::WriteReply { id, owner } => format!("owner {owner}, for {id}"),
             Self::Repair { key, siblings }

@@ -63,12 +63,16 @@ fn boxed(command: &Command) -> String {
 fn words(command: &Command) -> String {
     match command {
         Command::Store(command) => command.words(),
-        Command::Reconfigure { members, .. } => format!("Reconfigure to {}", few(members)),
+        Command::Reconfigure { id, members } => format!("Reconfigure to {} of {id}", few(members)),
     }
 }
 
 fn batch(first: Number, commands: &[Command]) -> String {
-    format!("slot {}: {}", positions(first.0, commands.len()), few(commands.iter().map(boxed)))
+    format!(
+        "slot {}: {}",
+        positions(first.0, commands.len()),
+        or(joined(commands.iter().map(words), ", "), "none")
+    )
 }
 
 fn number(ballot: Ballot) -> String {
@@ -89,18 +93,28 @@ impl Facts for Message {
                 format!("no to {}, promised {}", number(*ballot), number(*promised))
             }
             Self::P1b { ballot, accepted, snapshot, .. } => {
-                let pvalues = accepted
-                    .iter()
-                    .map(|(slot, pvalue)| format!("{slot} at {}", number(pvalue.ballot)));
+                let pvalues = accepted.iter().map(|(slot, pvalue)| {
+                    format!("{slot} at {}: {}", number(pvalue.ballot), words(&pvalue.command))
+                });
                 let pvalues = or(joined(pvalues, ", "), "nothing");
                 format!(
                     "{}, {}accepted {pvalues}",
                     number(*ballot),
-                    when(snapshot.is_some(), "snapshot, ")
+                    or(
+                        snapshot
+                            .as_ref()
+                            .map(|it| format!("snapshot below slot {}, ", it.slot_out.0)),
+                        ""
+                    )
                 )
             }
-            Self::P2a { ballot, first, commands, .. } => {
-                format!("{}, {}", number(*ballot), batch(*first, commands))
+            Self::P2a { ballot, first, commands, slot_out } => {
+                format!(
+                    "{}, {}, chosen below {}",
+                    number(*ballot),
+                    batch(*first, commands),
+                    slot_out.0
+                )
             }
             Self::P2b { ballot, first, count, .. } => format!(
                 "{}, accepted slot {}",

@@ -43,7 +43,7 @@ fn alive(alive: &Alive) -> String {
 }
 
 fn update(Update { epoch, prev, prev_epoch, entries, committed }: &Update) -> String {
-    let entries = joined(entries.iter().map(|entry| entry.request.operation.boxed()), " ");
+    let entries = joined(entries.iter().map(|entry| entry.request.words()), ", ");
     format!(
         "{epoch}, [{}] after {} of {prev_epoch}, commit {}",
         or(entries, ""),

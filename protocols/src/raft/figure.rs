@@ -7,7 +7,7 @@ use crate::figure::{Facts, few, joined, or, stage, when, yes_no};
 use super::administration::Request;
 use super::message::{AppendEntries, AppendEntriesResponse, Outcome};
 use super::{
-    Configuration, Entry, Index, Message, Note, Payload, Record, Role, Server, Term, Timer,
+    Configuration, Entry, Index, Message, Note, Payload, Record, Role, Round, Server, Term, Timer,
 };
 
 pub(super) fn sketch(server: &Server) -> Sketch {
@@ -62,17 +62,41 @@ fn candidacy(term: Term, last_index: Index, last_term: Term) -> String {
     }
 }
 
-fn append_entries(request: &AppendEntries) -> String {
-    let AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, .. } = request;
-    let terms = joined(entries.iter().map(|entry| entry.term), " ").unwrap_or_default();
-    let previous = entry_at(*prev_log_index, *prev_log_term);
-    format!("{term}, [{terms}] after {previous}, commit {}", leader_commit.0)
+/// An entry in a message: its term, and the operation or configuration in it.
+fn carried(Entry { term, payload }: &Entry) -> String {
+    match payload {
+        Payload::Command(command) => {
+            format!("{term}{}", or(command.operation().map(|id| format!(":{id}")), ""))
+        }
+        Payload::Configuration(configuration) => format!("{term}:({})", members(configuration)),
+    }
 }
 
-fn append_response(AppendEntriesResponse { term, outcome, .. }: &AppendEntriesResponse) -> String {
+/// Only reads and leases begin rounds.
+fn of_round(round: Round) -> String {
+    if round.0 == 0 { String::new() } else { format!(", {round}") }
+}
+
+fn append_entries(request: &AppendEntries) -> String {
+    let AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit, .. } = request;
+    let terms = joined(entries.iter().map(carried), " ").unwrap_or_default();
+    let previous = entry_at(*prev_log_index, *prev_log_term);
+    format!(
+        "{term}, [{terms}] after {previous}, commit {}{}",
+        leader_commit.0,
+        of_round(request.round)
+    )
+}
+
+fn append_response(
+    AppendEntriesResponse { term, outcome, round }: &AppendEntriesResponse,
+) -> String {
+    let round = of_round(*round);
     match outcome {
-        Outcome::Matched(index) => format!("yes, {term}, has {}", index.0),
-        Outcome::Refused { retry_from, .. } => format!("no, {term}, retry from {}", retry_from.0),
+        Outcome::Matched(index) => format!("yes, {term}, has {}{round}", index.0),
+        Outcome::Refused { retry_from, .. } => {
+            format!("no, {term}, retry from {}{round}", retry_from.0)
+        }
     }
 }
 

@@ -42,7 +42,7 @@ impl Facts for Message {
                 "{}, op {}: {}, commit {}",
                 message.view_number,
                 message.op_number.0,
-                message.command.boxed(),
+                message.command.words(),
                 message.commit_number.0
             ),
             Self::PrepareOk { view_number, op_number } => {
