@@ -30,5 +30,7 @@ pub(crate) fn of(runner: &mut Runner, length: Duration, needs_roles: bool) -> Ve
         (_, true) => Some("no node ever reported an `epoch` above 0: set that field to the term"),
         _ => None,
     };
+    // A node that runs alone, such as a view service, has no role among others.
+    let needs_roles = needs_roles && 1 < runner.world().node_count();
     timer_slip.into_iter().chain(role_slip.filter(|_| needs_roles).map(String::from)).collect()
 }
