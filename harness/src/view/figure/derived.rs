@@ -5,7 +5,7 @@ use orrery_sim::figure::{Cell, Sketch, Slot, Stage, Tone};
 
 /// How deep the structs lie whose fields are still shown.
 const DEPTH: usize = 2;
-/// The most strips of a sketch. Further sequences become columns.
+/// The most strips of a sketch. Further sequences become columns, unless they hold objects, as a log does.
 const STRIPS: usize = 2;
 /// The most items of a list or map in a cell.
 const ITEMS: usize = 8;
@@ -25,11 +25,30 @@ fn fields(state: &Value) -> Sketch {
         Value::Null => Sketch::new(),
         Value::Variant(_, inner) => fields(inner),
         // The state of a program is a JSON object.
-        Value::Map(pairs) => pairs.iter().fold(Sketch::new(), |sketch, (name, value)| {
-            field(sketch, &name.to_string(), value, 1)
-        }),
+        Value::Map(pairs) => pairs
+            .iter()
+            .fold(Sketch::new(), |sketch, (name, value)| member(sketch, &name.to_string(), value)),
         _ => field(Sketch::new(), "state", state, 0),
     }
+}
+
+/// A field of a program's state. An object that wraps a list is shown like a struct.
+fn member(sketch: Sketch, name: &str, value: &Value) -> Sketch {
+    match value {
+        Value::Map(pairs) if wraps_list(pairs) => pairs
+            .iter()
+            .fold(sketch, |sketch, (key, value)| member(sketch, &format!("{name}.{key}"), value)),
+        _ => field(sketch, name, value, 1),
+    }
+}
+
+/// JSON does not tell structs from maps, but the values of a map are all alike.
+fn wraps_list(pairs: &[(Value, Value)]) -> bool {
+    let has_list = |(_, value): &(Value, Value)| match value {
+        Value::Map(inner) => wraps_list(inner),
+        _ => matches!(value, Value::List(_)),
+    };
+    pairs.len() <= ITEMS && pairs.iter().any(has_list) && !pairs.iter().all(has_list)
 }
 
 fn field(sketch: Sketch, name: &str, value: &Value, depth: usize) -> Sketch {
@@ -45,6 +64,9 @@ fn field(sketch: Sketch, name: &str, value: &Value, depth: usize) -> Sketch {
         // An empty list does not say whether it will be a strip or a column.
         Value::List(items) if items.is_empty() => sketch,
         Value::List(items) if sketch.strips.len() < STRIPS && !items.iter().all(is_node) => {
+            strip(sketch, name, items)
+        }
+        Value::List(items) if matches!(items.last(), Some(Value::Map(_))) => {
             strip(sketch, name, items)
         }
         Value::Null => sketch.column(name, Tone::Faint.on('-')),

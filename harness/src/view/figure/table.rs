@@ -41,9 +41,12 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>) -> Grid {
         .first()
         .map_or(0, |wide| GAP + table.wide(*wide, RESERVED.min(layout.width / 2)).width());
     let mut band = table.names();
-    for column in table.columns() {
+    let mut left_out = vec![];
+    for (heading, column) in table.columns() {
         if band.width() + GAP + column.width() + reserved <= layout.width {
             band.put_beside(GAP, column);
+        } else {
+            left_out.push(heading);
         }
     }
     let mut grid = Grid::default();
@@ -56,7 +59,7 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>) -> Grid {
         band.put_beside(GAP, table.wide(*wide, share));
     }
     grid.put_below(1, band);
-    grid.put_below(0, table.legend(figure.nodes.len()));
+    grid.put_below(0, table.legend(figure.nodes.len(), &left_out));
     grid
 }
 
@@ -91,7 +94,7 @@ impl Table<'_> {
     }
 
     /// The role, the declared columns, and one column for each label of edges.
-    fn columns(&self) -> Vec<Grid> {
+    fn columns(&self) -> Vec<(&str, Grid)> {
         let mut columns = vec![];
         if self.rows.iter().any(|node| !node.status.text.is_empty()) {
             columns.push(self.column("role", |node| Some(node.status.clone())));
@@ -113,7 +116,11 @@ impl Table<'_> {
         columns
     }
 
-    fn column(&self, heading: &str, cell: impl Fn(&NodeFigure) -> Option<Cell>) -> Grid {
+    fn column<'h>(
+        &self,
+        heading: &'h str,
+        cell: impl Fn(&NodeFigure) -> Option<Cell>,
+    ) -> (&'h str, Grid) {
         let width = CELL.min(self.layout.width / 2);
         let mut grid = Grid::default();
         grid.put(0, Span::heading(0, clipped(heading, width)));
@@ -122,7 +129,7 @@ impl Table<'_> {
             let text = |node: &NodeFigure| cell(node).map(|cell| cell.text);
             grid.put(y, self.placed(Span::of(0, &content, width), node, heading, text));
         }
-        grid
+        (heading, grid)
     }
 
     /// Assigns a span to its node and part. It is marked if its `content` differs in the other figure.
@@ -242,11 +249,18 @@ impl Table<'_> {
         stages.into_iter().map(|stage| (stage, border(stage).2)).collect()
     }
 
-    /// Says how many nodes have no room, and explains the borders of boxes.
-    fn legend(&self, nodes: usize) -> Grid {
+    /// Says how many nodes and which columns have no room, and explains the borders of boxes.
+    fn legend(&self, nodes: usize, left_out: &[&str]) -> Grid {
         let mut grid = Grid::default();
         if self.rows.len() < nodes {
             grid.put(0, Span::new(0, Tone::Faint, format!("{} of {nodes} nodes", self.rows.len())));
+        }
+        if !left_out.is_empty() {
+            let (x, text) =
+                (grid.width() + 2 * GAP, format!("no room for {}", left_out.join(", ")));
+            if x < self.layout.width {
+                grid.put(0, Span::new(x, Tone::Faint, clipped(&text, self.layout.width - x)));
+            }
         }
         for (stage, words) in &self.stages() {
             let x = grid.width() + 2 * GAP;
