@@ -14,6 +14,7 @@ use crate::run::case::Case;
 use crate::run::history::Record;
 use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
+use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure};
 use crate::view::marks::Mark;
 use crate::view::motif::Motif;
@@ -120,6 +121,12 @@ pub trait Session {
     /// If such a run cannot be repeated, or if the case cannot be run.
     fn reopen(&self, _case: &Case) -> Result<Box<dyn Session>, SessionError> {
         Err(SessionError(String::from("this run is read-only, so no other run can branch from it")))
+    }
+
+    /// The same run before its first event, tracing; `None` if it cannot be repeated.
+    #[doc(hidden)]
+    fn rerun(&self) -> Option<Runner> {
+        None
     }
 
     /// The history of the clients in the whole run, as files have it.

@@ -142,3 +142,56 @@ fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
     folder.run(&hunt("wrong.py", 200_000), 1, &story);
     folder.run("orrery run found.toml -q", 1, &["fail"]);
 }
+
+#[test]
+fn a_story_shows_the_config_epochs_entries_and_ids_of_a_program() {
+    let folder = Folder::python("story");
+    folder.write(
+        "usurper.py",
+        r#"from typing import Any
+from orrery import Message, Node, run
+
+class Usurper(Node):
+    def on_start(self, journal: list[Any]) -> None:
+        if self.id == "n1":
+            self.set_timer("wake", 0.1)
+
+    def on_timer(self, name: str) -> None:
+        self.epoch += 1
+        if self.epoch < 3:
+            return self.set_timer("wake", 0.1)
+        self.role = "leader"
+        entries = [{"term": 3, "op": {"add": [number]}} for number in range(8)]
+        self.send("n2", {"type": "append", "entries": entries, **dict.fromkeys("abcdefg", 0), "msg_id": 9})
+
+    def on_message(self, message: Message) -> None:
+        self.role, self.epoch = "leader", 3
+
+    def show(self) -> Any:
+        disk = {"vote": 1, "log": {"base": 0, "entries": [{"add": 55}]}}
+        return {"next": [1], "match": [0], "disk": disk, "wide": "x" * 30, "wider": "x" * 40}
+
+run(Usurper)
+"#,
+    );
+    folder.write(
+        "usurper.toml",
+        r#"format = 1
+title = "Two leaders"
+protocol = "process"
+command = "python3 usurper.py"
+nodes = 2
+stop_at = "1s"
+parameters = { config = { batch = { most = 8 } }, verify = false }
+"#,
+    );
+    let story = [
+        "The run has 2 nodes, with config.batch.most = 8.",
+        "n1 timer wake: epoch 2\n",
+        "g=0 msg_id=9 entries=[(term=3 op=(add=[0])) ",
+        " ..2 more]: is now leader in epoch 3",
+        "(55)",
+        "no room for wider",
+    ];
+    folder.run("orrery hunt usurper.toml --events 500 --jobs 1 --out found.toml", 1, &story);
+}

@@ -10,6 +10,7 @@ mod properties;
 mod protocol_figures;
 mod runs;
 mod screens;
+mod stories;
 mod support;
 mod travel;
 mod wording;

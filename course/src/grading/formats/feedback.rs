@@ -50,9 +50,13 @@ fn of_outcome(mark: &Mark<'_>, outcome: &Outcome, all: &[Outcome]) -> String {
     if let Some(failure) = &outcome.failure {
         lines.push(failure.sentence.clone());
         lines.extend(failure.facts.iter().map(|fact| format!("  {fact}")));
+        // The first line can be the setting.
+        let (first, rest) = failure.story.split_at(failure.story.len().min(1));
         let skipped = failure.story.len().saturating_sub(STORY);
-        lines.extend((0 < skipped).then(|| format!("  ({skipped} earlier lines are left out)")));
-        lines.extend(failure.story[skipped..].iter().map(|line| format!("  {line}")));
+        let gap = (0 < skipped).then(|| format!("({skipped} earlier lines are left out)"));
+        lines.extend(
+            first.iter().chain(&gap).chain(&rest[skipped..]).map(|line| format!("  {line}")),
+        );
     }
     lines.extend(outcome.next.clone());
     if let Some(failure) = cause(mark, outcome, all).and_then(|cause| cause.failure.as_ref()) {

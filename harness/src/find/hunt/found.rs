@@ -5,7 +5,7 @@ use crate::find::shrink::{self, ShrinkOptions};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 use crate::run::report::{Failure, Report};
-use crate::view::story::{ONLY_THESE, of_failure};
+use crate::view::story::{changed_parameters, of_failure, setting};
 
 /// A failure that a search has found.
 pub struct Found(pub(super) Find);
@@ -28,14 +28,13 @@ pub struct Finding {
     pub story: Vec<String>,
     /// Whether the adversary made the run. Then only the messages in the story arrive.
     pub is_episode: bool,
+    parameters: Vec<String>,
 }
 
 impl Finding {
-    /// The sentence before the story.
+    /// The sentences before the story: the number of nodes, and the parameters that differ from the defaults.
     pub fn setting(&self) -> String {
-        let nodes = self.case.nodes;
-        let rest = if self.is_episode { format!(" {ONLY_THESE}") } else { String::new() };
-        format!("The run has {nodes} node{}.{rest}", if nodes == 1 { "" } else { "s" })
+        setting(self.case.nodes, &self.parameters, self.is_episode)
     }
 }
 
@@ -84,7 +83,8 @@ impl Found {
                 (shrunk.case, shrunk.report)
             }
         };
-        let story = of_failure(subject.open(&case)?, &case, &report);
-        Ok(Finding { is_episode: case.is_episode(), case, report, story })
+        let story = of_failure(subject.open(&case)?, &case, &report, None);
+        let parameters = changed_parameters(subject.definition().as_deref(), &case);
+        Ok(Finding { is_episode: case.is_episode(), case, report, story, parameters })
     }
 }

@@ -21,7 +21,7 @@ use serde::Serialize;
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, Lasting, RunOptions};
 use crate::run::report::{FailureKind, Report, Verdict};
-use crate::view::story::{ONLY_THESE, of_failure};
+use crate::view::story::{changed_parameters, of_failure, setting};
 
 use explicit::Extent;
 use search::{Control, Search};
@@ -185,7 +185,8 @@ pub fn shrink_until(
 }
 
 /// The events that led to the failure of the run of `case`, one in a line: faults, operations with their answers, and
-/// the messages and syncs that caused the failure. `report` is the report of this run.
+/// the messages and syncs that caused the failure. `report` is the report of this run. If parameters differ from the
+/// defaults, the first line names them.
 ///
 /// # Errors
 /// If the case cannot be run.
@@ -194,8 +195,11 @@ pub fn story(
     case: &Case,
     report: &Report,
 ) -> Result<Vec<String>, CaseError> {
-    let setting = case.is_episode().then(|| format!("  {ONLY_THESE}"));
-    Ok(setting.into_iter().chain(of_failure(subject.open(case)?, case, report)).collect())
+    let session = subject.open(case)?;
+    let parameters = changed_parameters(subject.definition().as_deref(), case);
+    let setting = (case.is_episode() || !parameters.is_empty())
+        .then(|| format!("  {}", setting(session.header().nodes, &parameters, case.is_episode())));
+    Ok(setting.into_iter().chain(of_failure(session, case, report, None)).collect())
 }
 
 /// The figure at the end of the run of `case`, as a paragraph below its story. It is empty if the nodes have no state.

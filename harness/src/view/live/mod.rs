@@ -280,6 +280,10 @@ impl Session for LiveSession {
         }
     }
 
+    fn rerun(&self) -> Option<Runner> {
+        Some(self.nearest(&self.kept.borrow(), 0).ok()?.runner)
+    }
+
     fn report(&self) -> &Report {
         &self.report
     }

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use orrery_sim::plan::ActionKind;
 
-use super::{Arrivals, Story, arrival, has_answer, line, stamped};
+use super::{Arrivals, Lines, Story, arrival, has_answer, stamped};
 use crate::view::session::{Row, RowKind};
 
 /// The most lines about the time after the moves.
 const END_LINES: usize = 8;
 
-pub(super) fn lines(story: &Story) -> Vec<String> {
+pub(super) fn lines(story: &Story) -> Lines {
     let Story { session, cone, cited, is_goal, .. } = story;
     let last = story.last;
     let rows: Vec<Row> =
@@ -27,12 +27,15 @@ pub(super) fn lines(story: &Story) -> Vec<String> {
     };
     let senders: BTreeSet<u64> =
         moves.iter().filter_map(|row| Some(origin(arrival(row)?.1))).collect();
-    let is_told_timer = |row: &Row| {
-        row.kind == RowKind::Timer && (senders.contains(&row.number) || !row.notes.is_empty())
+    let has_effect = |row: &Row| {
+        senders.contains(&row.number)
+            || !row.notes.is_empty()
+            || story.details.checkpoints.contains_key(&row.number)
+            || row.kind != RowKind::Synced && story.details.effective.contains(&row.number)
     };
-    let matters =
-        |row: &Row| row.number == last || cited.contains(&row.number) || is_milestone(row);
-    let mut lines = vec![];
+    let is_essential =
+        |event: u64| event == last || cited.contains(&event) || story.is_disturbed(event);
+    let mut lines = Lines::new();
     let (mut arrivals, mut arrived) = (Arrivals::default(), BTreeSet::new());
     for row in moves {
         if let Some((message, sent)) = arrival(row) {
@@ -40,17 +43,21 @@ pub(super) fn lines(story: &Story) -> Vec<String> {
             let remark = if !arrived.insert(message) {
                 String::from(" [again]")
             } else if arrivals.is_overtaken(row) || is_overdue(sent, row, moves) {
-                story.lateness(row)
+                story.lateness(Some(sent.number))
             } else {
                 String::new()
             };
-            lines.push(line(row) + &remark);
-        } else if is_refusal(row) && row.number != last && !cited.contains(&row.number) {
+            lines.insert(row.number, story.line(row) + &remark);
+        } else if is_refusal(row) && !is_essential(row.number) && !story.has_new_epoch(row) {
             // It only changes the numbers of later operations, and the draws of its node.
         } else if action(row) == Some(ActionKind::Deliver) {
             // The next row tells the arrival.
-        } else if matters(row) || is_decision(row) || is_told_timer(row) {
-            lines.push(line(row));
+        } else if is_essential(row.number)
+            || is_milestone(story, row)
+            || is_decision(row)
+            || row.kind != RowKind::Start && has_effect(row)
+        {
+            lines.insert(row.number, story.line(row));
         }
     }
     // The last steps towards a violation. A missed goal has none.
@@ -65,21 +72,25 @@ pub(super) fn lines(story: &Story) -> Vec<String> {
     causes.extend(inputs.take(END_LINES / 2).map(|row| row.number));
     let is_needed = |row: &Row| {
         cited.contains(&row.number)
+            || story.is_disturbed(row.number)
             || causes.contains(&row.number) && (row.number == last || arrival(row).is_some())
     };
-    lines.extend(fair_end(end, is_needed));
+    lines.extend(fair_end(story, end, is_needed));
     lines
 }
 
 /// The lines about the time after the moves: the events that are needed, and the first milestones.
-fn fair_end(rows: &[Row], is_needed: impl Fn(&Row) -> bool) -> Vec<String> {
-    let Some(first) = rows.first() else { return vec![] };
+fn fair_end(story: &Story, rows: &[Row], is_needed: impl Fn(&Row) -> bool) -> Lines {
+    let Some(first) = rows.first() else { return Lines::new() };
     let fate = if action(first) == Some(ActionKind::Cut) { "are lost" } else { "arrive" };
     let text = format!("faults end: all other messages {fate}, and the network works");
-    let routine = rows.iter().filter(|row| is_milestone(row) || is_decision(row)).take(END_LINES);
+    let routine =
+        rows.iter().filter(|row| is_milestone(story, row) || is_decision(row)).take(END_LINES);
     let routine: BTreeSet<u64> = routine.map(|row| row.number).collect();
     let shown = rows.iter().filter(|row| is_needed(row) || routine.contains(&row.number));
-    std::iter::once(stamped(first, &text)).chain(shown.map(line)).collect()
+    let mut lines: Lines = shown.map(|row| (row.number, story.line(row))).collect();
+    lines.insert(first.number, stamped(first, &text));
+    lines
 }
 
 fn action(row: &Row) -> Option<ActionKind> {
@@ -92,14 +103,16 @@ fn action(row: &Row) -> Option<ActionKind> {
 /// Whether a timer fired or a node crashed or restarted while a message was on its way.
 fn is_overdue(sent: &Row, arrived: &Row, rows: &[Row]) -> bool {
     let between = &rows[sent.number as usize..arrived.number as usize];
-    let is_fault = |row| matches!(action(row), Some(ActionKind::Crash | ActionKind::Restart));
+    let is_fault = |row| {
+        matches!(action(row), Some(ActionKind::Crash | ActionKind::Wipe | ActionKind::Restart))
+    };
     between.iter().any(|row| row.kind == RowKind::Timer || is_fault(row))
 }
 
 /// Whether the event is a fault of a node, or the invocation of an operation.
 fn is_decision(row: &Row) -> bool {
-    use ActionKind::{Crash, Disk, Pause, Restart, Resume};
-    matches!(action(row), Some(Crash | Restart | Pause | Resume | Disk))
+    use ActionKind::{Crash, Disk, Pause, Restart, Resume, Wipe};
+    matches!(action(row), Some(Crash | Wipe | Restart | Pause | Resume | Disk))
         || matches!(row.kind, RowKind::Ask { attempt: 1, .. } | RowKind::GiveUp { .. })
 }
 
@@ -110,8 +123,8 @@ fn is_refusal(row: &Row) -> bool {
         && row.has_failed_operation()
 }
 
-/// Whether the event gave a client a result, or gave its node a new role.
-fn is_milestone(row: &Row) -> bool {
+/// Whether the event gave a client a result, or gave its node a new role or epoch.
+fn is_milestone(story: &Story, row: &Row) -> bool {
     let has_result = has_answer(row) && !matches!(row.kind, RowKind::Ask { attempt: 2.., .. });
-    row.kind != RowKind::Start && (row.new_role.is_some() || has_result)
+    row.kind != RowKind::Start && (row.new_role.is_some() || has_result || story.has_new_epoch(row))
 }

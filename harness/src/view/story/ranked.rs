@@ -6,7 +6,7 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::predicate::EventKind;
 use orrery_sim::step::Arrival;
 
-use super::{Arrivals, Story, has_answer, line};
+use super::{Arrivals, Lines, Story, arrival, has_answer};
 use crate::view::marks::{Mark, MarkKind};
 use crate::view::session::{Row, RowKind};
 
@@ -32,13 +32,13 @@ enum Rank {
     Answer,
     /// A direct cause of the failure.
     Cause,
-    /// A note or a new role of a node that can have contributed to the failure.
+    /// A note, a new role or a new epoch of a node that can have contributed to the failure.
     Milestone,
     /// Any other message that can have contributed. A story has all of these or none.
     Message,
 }
 
-pub(super) fn lines(story: &Story) -> Vec<String> {
+pub(super) fn lines(story: &Story) -> Lines {
     let Story { session, last, cone, cited, .. } = story;
     // A timer that only set the next one caused nothing.
     let is_timer = |event: u64| {
@@ -52,7 +52,11 @@ pub(super) fn lines(story: &Story) -> Vec<String> {
     for (number, mark) in (1..=*last).zip(session.marks().iter()) {
         let is_cause = chain.contains(&number);
         // Rows are costly, so events that cannot matter have none.
-        let may_matter = is_input(mark) || cone.events.contains(&number) || cited.contains(&number);
+        let is_disturbed = story.is_disturbed(number);
+        let may_matter = is_input(mark)
+            || is_disturbed
+            || cone.events.contains(&number)
+            || cited.contains(&number);
         let row = may_matter.then(|| session.row(number)).flatten();
         let Some(row) = row else { continue };
         let mut rank = rank(&row, mark, is_cause, number == *last);
@@ -62,13 +66,14 @@ pub(super) fn lines(story: &Story) -> Vec<String> {
                 rank = rank.map(|rank| rank.min(Rank::Late));
             }
         }
-        if has_loss(&row) && cone.events.contains(&number) {
-            rank = Some(rank.map_or(Rank::Late, |rank| rank.min(Rank::Late)));
-        }
-        if cited.contains(&number) {
-            rank = Some(Rank::Cited);
-        }
-        if let Some(rank) = rank {
+        let reasons = [
+            rank,
+            cited.contains(&number).then_some(Rank::Cited),
+            (has_loss(&row) && cone.events.contains(&number)).then_some(Rank::Late),
+            is_disturbed.then_some(Rank::Input),
+            story.has_new_epoch(&row).then_some(Rank::Milestone),
+        ];
+        if let Some(rank) = reasons.into_iter().flatten().min() {
             ranks.entry(rank).or_default().push(number);
         }
     }
@@ -86,8 +91,8 @@ pub(super) fn lines(story: &Story) -> Vec<String> {
     let shown: BTreeSet<u64> = ranked.take(LINES).collect();
     let told = |number| {
         let row = session.row(number)?;
-        let remark = if late.contains(&number) { story.lateness(&row) } else { String::new() };
-        Some(line(&row) + &remark + &losses(&row))
+        let sent = arrival(&row).filter(|_| late.contains(&number)).map(|(_, sent)| sent);
+        Some((number, story.line(&row) + &story.lateness(sent) + &losses(&row)))
     };
     shown.into_iter().filter_map(told).collect()
 }

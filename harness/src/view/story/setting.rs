@@ -1,0 +1,42 @@
+//! What the reader must know before a story.
+
+use serde_json::Value as Json;
+
+use super::clipped;
+use crate::run::case::Case;
+use crate::run::definition::Definition;
+use crate::support::text::one_line;
+
+/// The sentences before a story.
+pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> String {
+    let plural = if nodes == 1 { "" } else { "s" };
+    let with = if parameters.is_empty() { "" } else { ", with " };
+    let rest =
+        if is_episode { " Only these messages arrive; the others are lost or late." } else { "" };
+    format!("The run has {nodes} node{plural}{with}{}.{rest}", parameters.join(", "))
+}
+
+/// The parameters of `case` that differ from the defaults, each as `name = value`. Programs see only their `config`.
+pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Case) -> Vec<String> {
+    let Some(definition) = definition else { return vec![] };
+    let Ok(given) = definition.with(&case.parameters) else { return vec![] };
+    let values = given.parameters().unwrap_or_default();
+    if given.host().is_some() {
+        return differences("config", &values["config"], &Json::Null);
+    }
+    differences("", &values, &definition.parameters().unwrap_or_default())
+}
+
+fn differences(path: &str, value: &Json, default: &Json) -> Vec<String> {
+    let dot = if path.is_empty() { "" } else { "." };
+    match value {
+        _ if value == default => vec![],
+        Json::Object(fields) if !fields.is_empty() => fields
+            .iter()
+            .flat_map(|(key, value)| {
+                differences(&format!("{path}{dot}{key}"), value, &default[key])
+            })
+            .collect(),
+        _ => vec![one_line(&clipped(format!("{path} = {value}")))],
+    }
+}

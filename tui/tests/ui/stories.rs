@@ -1,0 +1,102 @@
+//! A story shows the cause of a failure.
+
+use orrery_harness::{RunOptions, shrink};
+use orrery_scenarios::{Scenario, registry};
+
+const PUT: &str = r#"{ at = "400ms", request = { client = "c1", to = "n1", operation = { Put = { key = "x", value = "1" } } } }"#;
+/// With this item, only the plan delivers messages.
+const EPISODE: &str = "{ behind = 0, hold = {} }";
+const RESTART: &str = r#"{ at = "600ms", restart = "n1" }"#;
+
+/// The story of a run of Raft.
+fn story(nodes: u32, plan: &[&str]) -> String {
+    let text = format!(
+        r#"format = 1
+title = "A story"
+protocol = "raft"
+nodes = {nodes}
+stop_at = "700ms"
+link = {{ latency = "1ms" }}
+disk = {{ sync = "1ms" }}
+clients = {{ count = 1, timeout = "100ms" }}
+parameters = {{ snapshot_after = 2, pre_vote = false }}
+plan = [{}]"#,
+        plan.join(", ")
+    );
+    let registry = registry();
+    let case =
+        Scenario::from_text("x.toml", &text).and_then(|it| it.case(&registry, None, &[], &[]));
+    let case = case.unwrap_or_else(|errors| panic!("{}", errors.plain()));
+    let subject = registry.get(&case.protocol).unwrap();
+    let report = subject.run(&case, &RunOptions::default()).unwrap();
+    shrink::story(&**subject, &case, &report).unwrap().join("\n")
+}
+
+/// The first line with all of these parts.
+#[track_caller]
+fn line<'a>(story: &'a str, parts: &[&str]) -> &'a str {
+    let found = story.lines().find(|line| parts.iter().all(|part| line.contains(part)));
+    found.unwrap_or_else(|| panic!("no line has {parts:?}:\n{story}"))
+}
+
+/// The stories of one server, in an episode and in an ordinary run.
+fn both(plan: &[&str]) -> [String; 2] {
+    [story(1, &[&[EPISODE], plan].concat()), story(1, plan)]
+}
+
+#[test]
+fn a_restart_names_its_checkpoint_and_the_setting_only_the_changed_parameter() {
+    for story in both(&[PUT, r#"{ at = "500ms", crash = "n1" }"#, RESTART]) {
+        assert!(story.starts_with("  The run has 1 node, with snapshot_after = 2."), "{story}");
+        let written = line(&story, &["checkpoint [", "Snapshot up to 2 of t1", "Vote t1"]);
+        let event = written.split_whitespace().nth(1).unwrap();
+        line(&story, &[&format!("restart n1 from the checkpoint of {event}:")]);
+    }
+}
+
+#[test]
+fn a_wipe_takes_the_checkpoint_and_the_epoch() {
+    for story in both(&[PUT, r#"{ at = "500ms", wipe = "n1" }"#, RESTART]) {
+        line(&story, &["wipe n1", "records lost"]);
+        line(&story, &["restart n1: ", "epoch 0, down from 1"]);
+    }
+}
+
+#[test]
+fn a_crash_inside_an_event_says_what_was_lost() {
+    let crash = r#"{ when = "timer on n1", crash = { node = "n1", after_effects = 0 } }"#;
+    let story = story(2, &[EPISODE, crash]);
+    line(&story, &["n1 timer", "[lost in the crash: write Vote t1", "send n2 RequestVote t1"]);
+}
+
+#[test]
+fn a_crash_names_the_unsynced_writes_that_it_destroys() {
+    let stall = r#"{ at = "0s", disk = { node = "n1", fault = "stall" } }"#;
+    let is_told = (1..=8).map(|seed| {
+        let reseed = format!(r#"{{ at = "0s", reseed = {seed} }}"#);
+        let story =
+            story(2, &[EPISODE, &reseed, stall, r#"{ at = "300ms", crash = "n1" }"#, RESTART]);
+        let is_told = story.contains("crash n1 [lost in the crash: write Vote t1");
+        assert_eq!(is_told, story.contains("epoch 0, down from"), "{story}");
+        is_told
+    });
+    assert!((1..8).contains(&is_told.filter(|is_told| *is_told).count()));
+}
+
+#[test]
+fn a_request_that_was_kept_back_arrives_late() {
+    let hold = r#"{ name = "slow", at = "0s", hold = { from_role = "clients", to = "n1", kind = "Put" } }"#;
+    for story in both(&[hold, PUT, r#"{ at = "550ms", release = "slow" }"#]) {
+        line(&story, &["0.550000s", "c1.1 Put x=1", "[late: sent at 0.400000s]"]);
+        line(&story, &["0.500000s", "c1.1 again Put x=1 (kept back)"]);
+        line(&story, &["0.550000s", "c1.1 again Put x=1", "[late: sent at 0.500000s]"]);
+    }
+}
+
+#[test]
+fn a_snapshot_is_shown_where_it_is_taken_and_where_it_arrives() {
+    let story =
+        story(3, &[r#"{ at = "0s", crash = "n3" }"#, PUT, r#"{ at = "500ms", restart = "n3" }"#]);
+    line(&story, &["AppendEntriesResponse", "checkpoint [", "Snapshot up to 2"]);
+    line(&story, &["-> n3 InstallSnapshot", "up to 2"]);
+}
