@@ -25,24 +25,14 @@ fn fields(state: &Value) -> Sketch {
         Value::Null => Sketch::new(),
         Value::Variant(_, inner) => fields(inner),
         // The state of a program is a JSON object.
-        Value::Map(pairs) => pairs
-            .iter()
-            .fold(Sketch::new(), |sketch, (name, value)| member(sketch, &name.to_string(), value)),
+        Value::Map(pairs) => pairs.iter().fold(Sketch::new(), |sketch, (name, value)| {
+            field(sketch, &name.to_string(), value, 1)
+        }),
         _ => field(Sketch::new(), "state", state, 0),
     }
 }
 
-/// A field of a program's state. An object that wraps a list is shown like a struct.
-fn member(sketch: Sketch, name: &str, value: &Value) -> Sketch {
-    match value {
-        Value::Map(pairs) if wraps_list(pairs) => pairs
-            .iter()
-            .fold(sketch, |sketch, (key, value)| member(sketch, &format!("{name}.{key}"), value)),
-        _ => field(sketch, name, value, 1),
-    }
-}
-
-/// JSON does not tell structs from maps, but the values of a map are all alike.
+/// Whether an object is a struct around a list. JSON does not tell structs from maps, but the values of a map are alike.
 fn wraps_list(pairs: &[(Value, Value)]) -> bool {
     let has_list = |(_, value): &(Value, Value)| match value {
         Value::Map(inner) => wraps_list(inner),
@@ -59,6 +49,11 @@ fn field(sketch: Sketch, name: &str, value: &Value, depth: usize) -> Sketch {
             fields.iter().fold(sketch, |sketch, (key, value)| {
                 let name = if depth == 0 { String::from(*key) } else { format!("{name}.{key}") };
                 field(sketch, &name, value, depth + 1)
+            })
+        }
+        Value::Map(pairs) if wraps_list(pairs) => {
+            pairs.iter().fold(sketch, |sketch, (key, value)| {
+                field(sketch, &format!("{name}.{key}"), value, depth + 1)
             })
         }
         // An empty list does not say whether it will be a strip or a column.

@@ -28,7 +28,7 @@ pub(super) struct Details {
     pub losses: BTreeMap<u64, Vec<String>>,
     /// The event in which a late request was kept back.
     pub late_requests: BTreeMap<u64, u64>,
-    /// The events that wrote to a journal, or gave a client an output.
+    /// The events that wrote to a journal, or ended an operation.
     pub effective: BTreeSet<u64>,
     nodes: BTreeMap<NodeId, NodeDetails>,
     kept_requests: BTreeMap<(OperationId, u32), u64>,
@@ -91,7 +91,10 @@ impl Details {
                     node.unsynced.push_back((step.number, write.clone()));
                     self.effective.insert(step.number);
                 }
-                Outcome::Completed { ending: Ending::Ok(_), .. } => {
+                Outcome::Completed {
+                    ending: Ending::Ok(_) | Ending::Fail | Ending::Unknown,
+                    ..
+                } => {
                     self.effective.insert(step.number);
                 }
                 Outcome::LostInCrash(effect) | Outcome::Waits(effect) if has_crashed_inside => {
@@ -120,7 +123,7 @@ impl Details {
         let (step, node) = (world.last(), self.nodes.entry(id).or_default());
         let Some(new) = world.last_state(id).map(Node::epoch) else { return };
         let old = std::mem::replace(&mut node.epoch, new);
-        // The forms of Paxos keep the owner of a ballot in the low 16 bits.
+        // Paxos and Fast Paxos keep the owner of a ballot in the low 16 bits.
         let name = |epoch: u64| match (epoch >> 16, epoch & 0xFFFF) {
             (round @ 1.., owner @ 1..) if !is_program && owner <= world.node_count().into() => {
                 format!("{round}.n{owner}")

@@ -59,7 +59,7 @@ pub(super) fn lines(story: &Story) -> Lines {
             || cited.contains(&number);
         let row = may_matter.then(|| session.row(number)).flatten();
         let Some(row) = row else { continue };
-        let mut rank = rank(&row, mark, is_cause, number == *last);
+        let mut rank = rank(story, &row, mark, is_cause);
         if arrivals.is_overtaken(&row) {
             late.insert(number);
             if has_effect(&row) {
@@ -125,18 +125,21 @@ fn is_implied(word: &str) -> bool {
 }
 
 /// `None` if the event is no part of the story.
-fn rank(row: &Row, mark: &Mark, is_cause: bool, is_last: bool) -> Option<Rank> {
+fn rank(story: &Story, row: &Row, mark: &Mark, is_cause: bool) -> Option<Rank> {
     let has_effect = has_effect(row);
     match row.kind {
-        _ if is_last || row.violation.is_some() => Some(Rank::Failure),
+        _ if row.number == story.last || row.violation.is_some() => Some(Rank::Failure),
         RowKind::Panic => Some(Rank::Failure),
         RowKind::Fault { word, .. } if is_implied(word) => None,
         RowKind::Fault { .. } | RowKind::GiveUp { .. } | RowKind::Ask { attempt: 1, .. } => {
             Some(Rank::Input)
         }
+        // Retries that are only redirected would crowd out the cause.
+        RowKind::Ask { .. } if !has_effect && !story.details.effective.contains(&row.number) => {
+            None
+        }
         _ if has_answer(row) => Some(Rank::Answer),
         RowKind::Timer if !has_effect => None,
-        RowKind::Ask { .. } if !has_effect && row.effects.is_empty() => None,
         _ if is_cause => Some(Rank::Cause),
         _ if !row.notes.is_empty() || mark.has_begun_to_lead() => Some(Rank::Milestone),
         RowKind::Arrive { fate: Arrival::Handled, .. } => Some(Rank::Message),
