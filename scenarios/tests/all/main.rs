@@ -37,3 +37,7 @@ pub use orrery_sim as sim;
 fn tests_all() -> bool {
     std::env::var_os("ORRERY_ALL").is_some()
 }
+
+/// With the system's allocator, these tests spend a sixth of their time there.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
