@@ -16,6 +16,5 @@ pub(crate) mod sample;
 pub mod service;
 pub mod statistics;
 mod stuck;
-pub(crate) mod suspects;
 pub mod swarm;
 pub(crate) mod words;

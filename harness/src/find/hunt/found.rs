@@ -28,7 +28,7 @@ pub struct Finding {
     pub story: Vec<String>,
     /// Whether the adversary made the run. Then only the messages in the story arrive.
     pub is_episode: bool,
-    parameters: Vec<String>,
+    pub(super) parameters: Vec<String>,
 }
 
 impl Finding {

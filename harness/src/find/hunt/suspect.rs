@@ -6,7 +6,8 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Sighting};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
-use crate::view::story::of_failure;
+use crate::run::report::Report;
+use crate::view::story::{changed_parameters, of_failure};
 
 /// A kind of step that is often a mistake. It is no failure: a correct protocol can take such steps too.
 #[derive(Clone, Copy, Debug)]
@@ -50,9 +51,10 @@ impl<'a> Suspect<'a> {
         let arena = Arena::new(&*definition, &world, &mut Dice::new(seed, 0))?;
         let example = arena.map(|arena| adversary::example(arena, self.kind, events));
         let Some((case, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
-        let mut told = report.clone();
-        told.violation = Some(step);
-        let story = of_failure(subject.open(&case)?, &case, &told);
-        Ok(Some(Finding { is_episode: true, case, report, story }))
+        let mark = step.facts.first().map(|fact| (step.event, fact.clone()));
+        let told = Report { violation: Some(step), ..report.clone() };
+        let story = of_failure(subject.open(&case)?, &case, &told, mark);
+        let parameters = changed_parameters(Some(&*definition), &case);
+        Ok(Some(Finding { is_episode: true, case, report, story, parameters }))
     }
 }

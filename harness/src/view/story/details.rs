@@ -15,6 +15,9 @@ use crate::run::words::Words;
 /// A message transfers state if its kind has one of these words, or if its receiver writes a checkpoint.
 const TRANSFERS: [&str; 3] = ["snapshot", "checkpoint", "transfer"];
 
+/// So large an epoch mostly encodes a ballot, which a note of the same event names better.
+const ENCODED: u64 = 1_000;
+
 /// Facts about events, by their numbers.
 #[derive(Default)]
 pub(super) struct Details {
@@ -55,7 +58,7 @@ impl Details {
             let world = runner.world();
             if let Some(id) = world.last().event.node() {
                 details.add_effects(world, id);
-                details.add_epoch(world, id, runner.definition().host().is_some());
+                details.add_epoch(world, id);
                 details.add_event(world, id);
             }
         }
@@ -119,21 +122,15 @@ impl Details {
         }
     }
 
-    fn add_epoch(&mut self, world: &World<AnyNode>, id: NodeId, is_program: bool) {
+    fn add_epoch(&mut self, world: &World<AnyNode>, id: NodeId) {
         let (step, node) = (world.last(), self.nodes.entry(id).or_default());
         let Some(new) = world.last_state(id).map(Node::epoch) else { return };
         let old = std::mem::replace(&mut node.epoch, new);
-        // Paxos and Fast Paxos keep the owner of a ballot in the low 16 bits.
-        let name = |epoch: u64| match (epoch >> 16, epoch & 0xFFFF) {
-            (round @ 1.., owner @ 1..) if !is_program && owner <= world.node_count().into() => {
-                format!("{round}.n{owner}")
-            }
-            _ => epoch.to_string(),
-        };
+        let is_noted = ENCODED <= new && !step.notes.is_empty();
         // A proposer that is done has no epoch, so 0 is news only after a restart.
-        if old != new && (0 < new || matches!(step.event, Event::Deed(_))) {
-            let fall = if new < old { format!(", down from {}", name(old)) } else { String::new() };
-            self.epochs.insert(step.number, format!("epoch {}{fall}", name(new)));
+        if old != new && !is_noted && (0 < new || matches!(step.event, Event::Deed(_))) {
+            let fall = if new < old { format!(", down from {old}") } else { String::new() };
+            self.epochs.insert(step.number, format!("epoch {new}{fall}"));
         }
     }
 

@@ -5,6 +5,7 @@ mod episode;
 mod highlights;
 mod ranked;
 mod setting;
+mod suspect;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +31,7 @@ const ORIGIN_LINES: usize = 6;
 const LABEL: usize = 64;
 
 /// The events that led to the failure in `report`. `session` is the run of `case`. The event of `suspect` is marked with
-/// its text.
+/// its text. Without it, the first suspect step is marked.
 pub(crate) fn of_failure(
     mut session: Box<dyn Session>,
     case: &Case,
@@ -43,7 +44,8 @@ pub(crate) fn of_failure(
     let last = if failed == 0 { session.events() } else { failed };
     let cone = why::cone(&*session, last);
     let cited = why::grounds(&*session, last).into_keys().collect();
-    let (suspected, why) = suspect.unzip();
+    let step = if suspect.is_some() { "suspect step" } else { "first suspect step" };
+    let (suspected, why) = suspect.or_else(|| suspect::first(session.rerun()?, last)).unzip();
     let end = last.max(suspected.unwrap_or(0));
     let details = session.rerun().map(|run| Details::of(run, end)).unwrap_or_default();
     let is_goal = failure.is_some_and(Failure::is_goal);
@@ -60,7 +62,7 @@ pub(crate) fn of_failure(
     let mark = |event: u64| {
         let text = why.as_ref().filter(|_| suspected == Some(event))?;
         let indent = " ".repeat(stamped(&*story.session.row(event)?, "").len());
-        Some(format!("{indent}^ first suspect step: {}", one_line(text)))
+        Some(format!("{indent}^ {step}: {}", one_line(text)))
     };
     lines.into_iter().flat_map(|(event, line)| [Some(line), mark(event)]).flatten().collect()
 }
