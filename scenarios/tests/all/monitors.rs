@@ -23,6 +23,8 @@ fn compare<N: Testable>(definition: &Arc<dyn Definition<N>>, case: &Case) -> Opt
     let known = definition::erased(Arc::clone(definition));
     let mut runner = Runner::new(&*known, case, &RunOptions::default()).expect("it can be run");
     let mut always = erased::panel(configured.monitors(runner.case().nodes), None);
+    let checked = runner.monitors().names();
+    always.retain(&|name| checked.contains(&name));
     let mut notes = vec![];
     while runner.step() {
         let world = runner.world();

@@ -1,5 +1,6 @@
 //! Makes one run and checks it with monitors, goals and the clients' history.
 
+mod assertions;
 mod lasting;
 mod setup;
 mod steered;
@@ -77,6 +78,8 @@ pub struct Runner {
     case: Arc<Case>,
     world: World<AnyNode>,
     monitors: Box<dyn Panel>,
+    /// The results of the assertions that do not apply to this run.
+    set_aside: Vec<PropertyResult>,
     /// The index of each monitor that found a violation, with its facts.
     broken: BTreeMap<usize, String>,
     /// The checker of the conformance rules if the case asks for them, and whether they have held.
@@ -136,10 +139,11 @@ impl Runner {
             let watch = definition.watch(name)?;
             Some(Sometimes { name: name.clone(), watch, is_seen: false })
         });
-        Ok(Self {
+        let mut runner = Self {
             goals,
             sometimes: sometimes.collect(),
             monitors: monitors(&*definition, &case)?,
+            set_aside: vec![],
             broken: BTreeMap::new(),
             conformance,
             oracles,
@@ -155,7 +159,9 @@ impl Runner {
             properties: vec![],
             has_ended: false,
             has_panicked: false,
-        })
+        };
+        runner.review_assertions();
+        Ok(runner)
     }
 
     /// The protocol, with the parameters of the case.
@@ -313,6 +319,9 @@ impl Runner {
     /// Runs all checks on the last event.
     #[inline]
     fn judge(&mut self) {
+        if matches!(self.world.last().event, Event::Deed(_)) {
+            self.review_assertions();
+        }
         let step = self.world.last();
         if !step.notes.is_empty()
             && let Some(node) = step.handled_by
