@@ -11,6 +11,8 @@ use serde::Serialize;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
+use crate::kit::assertions::{After, Check, JOURNAL, assertions, ensure, or_none};
+
 use super::message::Vote;
 use super::process::{FastPaxos, Note, Operation, Output, Process, Record};
 use super::round::{Round, Sizes};
@@ -23,6 +25,7 @@ pub fn all(nodes: u32, sizes: Sizes) -> Vec<Box<dyn Monitor<Process>>> {
         Box::new(Integrity { ghost: Ghost::new(nodes, sizes), read: 0 }),
         Box::new(Agreement { ghost: Ghost::new(nodes, sizes), learned: None }),
         Box::new(Validity { ghost: Ghost::new(nodes, sizes), asked: BTreeSet::new(), read: 0 }),
+        assertions(JOURNAL, journal),
     ]
 }
 
@@ -363,4 +366,35 @@ fn learned(step: &Step<FastPaxos>) -> impl Iterator<Item = (NodeId, &Vote)> {
         | Note::Voted { .. }
         | Note::Collided { .. } => None,
     })
+}
+
+/// What must be true of one process's journal.
+fn journal(after: &After<'_, Process>) -> Check {
+    if !after.is_all_durable() {
+        return Ok(());
+    }
+    let Process { acceptor, coordinator, .. } = after.node;
+    let vote = after.disk(after.id).find_map(|record| match record {
+        Record::Voted { vote } => Some(vote),
+        _ => None,
+    });
+    ensure!(
+        "a restart restores the vote",
+        acceptor.vote.as_ref() == vote,
+        "has the vote {}, and by its journal {}",
+        or_none(acceptor.vote.as_ref()),
+        or_none(vote)
+    );
+    let begun = after.disk(after.id).find_map(|record| match record {
+        Record::Begun { round } => Some(*round),
+        _ => None,
+    });
+    ensure!(
+        "a restart restores the last round that was begun",
+        coordinator.crnd == begun,
+        "has begun {}, and by its journal {}",
+        or_none(coordinator.crnd),
+        or_none(begun)
+    );
+    Ok(())
 }

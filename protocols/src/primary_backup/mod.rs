@@ -37,7 +37,7 @@
 //! | `server.rs` | a server's state and disk, how it enters an epoch, the time that things take |
 //! | `client.rs` | where clients send what |
 //! | `log.rs`, `message.rs` | the log; every message and what its fields mean |
-//! | `invariants.rs`, `bugs.rs` | what must hold after every event; each rule's mistake |
+//! | `invariants`, `bugs.rs` | what must hold after every event; each rule's mistake |
 //!
 //! # Kept, ours, left out
 //!

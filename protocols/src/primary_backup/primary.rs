@@ -21,13 +21,13 @@ pub(super) struct Primary {
     /// Whether all its backups have had the same log in this epoch, so that it may answer.
     is_serving: bool,
     /// The end of its log when the epoch began.
-    start: Index,
+    pub(super) start: Index,
     /// The servers whose acknowledgements it waits for: its backups, and the servers that it has vouched for.
-    needed: BTreeSet<NodeId>,
+    pub(super) needed: BTreeSet<NodeId>,
     /// The progress of these servers, and of those that it brings up to date.
-    followers: BTreeMap<NodeId, Progress>,
+    pub(super) followers: BTreeMap<NodeId, Progress>,
     /// Its own log is on its own disk up to here.
-    own: Index,
+    pub(super) own: Index,
     /// The entries that are being synced.
     unsynced: VecDeque<(Position, Index)>,
     /// Which client waits for which update.
@@ -38,9 +38,9 @@ pub(super) struct Primary {
 
 /// The progress of another server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-struct Progress {
+pub(super) struct Progress {
     /// Its log is the primary's up to here; unknown before its first acknowledgement in this epoch.
-    matched: Option<Index>,
+    pub(super) matched: Option<Index>,
     /// The entry to send next.
     next: Index,
     /// The time since which its acknowledgement has been outstanding.

@@ -6,6 +6,7 @@
 //! | [`CommittedSurvives`] | a committed request is in the log of every later primary, at its place | §4.2 |
 //! | [`RecoveredForgetNothing`] | who recovers has all that was committed when it asked | §4.3 |
 //! | [`SameOrder`], [`ExactlyOnce`], [`StateEqualsReplay`] | agreement on each op-number, in order; clients' requests take effect once; the state is that of the log | [`crate::replicated`] |
+//! | Peer Assertions | a backup has a prefix of its primary's log, and all that it is counted for | §4.1 |
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -14,6 +15,7 @@ use serde::Serialize;
 
 use orrery_sim::{Monitor, NodeId, Sequence, SimTime, Step, Violation, WorldRef};
 
+use crate::kit::assertions::{After, Check, PEER, assertions, ensure};
 use crate::kv::{Command, Store};
 use crate::replicated::{self, ExactlyOnce, Milestone, SameOrder, StateEqualsReplay};
 
@@ -54,6 +56,7 @@ pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {
         Box::new(SameOrder::new(nodes, "Liskov & Cowling 2012, §4")),
         Box::new(ExactlyOnce::new()),
         Box::new(StateEqualsReplay::new()),
+        assertions(PEER, peers),
     ]
 }
 
@@ -232,4 +235,38 @@ impl Monitor<Replica> for RecoveredForgetNothing {
         }
         Ok(())
     }
+}
+
+/// What must be true of a replica and the primary of its view, while both have the status normal.
+fn peers(after: &After<'_, Replica>) -> Check {
+    let (own, view) = (after.node, after.node.view_number);
+    let primary = after.world.node(view.primary(own.replicas));
+    let Some(primary) = primary.filter(|it| it.is_normal_in(view) && own.is_normal_in(view)) else {
+        return Ok(());
+    };
+    ensure!(
+        "a replica would report its current view as its last normal one",
+        own.last_normal == view,
+        "works in {view}, and would report {}",
+        own.last_normal
+    );
+    let last = own.op_number();
+    ensure!(
+        "a backup's log is a prefix of its primary's",
+        own.at(last) == primary.at(last),
+        "has a request at {last} in {view} that {} does not have there",
+        primary.id
+    );
+    for (id, prepared) in &own.prepared {
+        let Some(backup) = after.world.node(*id).filter(|it| it.is_normal_in(view)) else {
+            continue;
+        };
+        ensure!(
+            "a backup has the requests for which it is counted",
+            *prepared <= backup.op_number(),
+            "counts {id} up to {prepared}, whose log ends at {}",
+            backup.op_number()
+        );
+    }
+    Ok(())
 }

@@ -10,14 +10,18 @@
 //! | [`QueriesAtTail`] | one tail at a time answers queries, and knows all that was replied | §2 |
 //! | [`CleanVersions`] | CRAQ: a query is answered with a version that the tail has processed | CRAQ, §2.3 |
 //! | [`SameOrder`], [`ExactlyOnce`] | updates that the tail has processed are the same everywhere, and take effect once | [`crate::replicated`] |
+//! | State, Journal and Peer Assertions | what must be true of one node | `assertions.rs` |
 
 mod answers;
+mod assertions;
 mod ghost;
 mod histories;
 
 use std::sync::LazyLock;
 
 use orrery_sim::Monitor;
+
+use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions};
 
 use super::{Note, Station};
 use crate::kv::Store;
@@ -71,5 +75,8 @@ pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {
         Box::new(CleanVersions::default()),
         Box::new(SameOrder::new(nodes, "van Renesse & Schneider 2004, §2")),
         Box::new(ExactlyOnce::new()),
+        assertions(STATE, assertions::state),
+        assertions(JOURNAL, assertions::journal),
+        assertions(PEER, assertions::peers),
     ]
 }

@@ -8,8 +8,10 @@
 //! | [`UniqueBallots`] | each ballot is adopted once at most, and by its own leader | PMMC, §2.2 |
 //! | [`SameOrder`] | no two processes perform different commands in one slot, and each performs them without a gap | PMMC, §2.1, invariants R1 to R4 |
 //! | [`ExactlyOnce`], [`StateEqualsReplay`] | what all replicated logs have in common | |
+//! | State, Journal and Peer Assertions | what must be true of one node | `assertions.rs` |
 
 mod agreement;
+mod assertions;
 mod ballots;
 mod disk;
 mod validity;
@@ -17,8 +19,9 @@ mod validity;
 pub use agreement::Agreement;
 pub use ballots::{PromisesIncrease, UniqueBallots};
 
-use orrery_sim::{JournalRef, Monitor, NodeSummary};
+use orrery_sim::{JournalRef, Monitor, NodeSummary, PerNode};
 
+use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions, with_memory};
 use crate::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
 
 use super::registration::Parameters;
@@ -33,6 +36,9 @@ pub fn all(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>>
         Box::new(SameOrder::new(nodes, "PMMC, §2.1, invariants R1 to R4")),
         Box::new(ExactlyOnce::new()),
         Box::new(StateEqualsReplay::new()),
+        assertions(STATE, assertions::state),
+        assertions(JOURNAL, assertions::journal),
+        with_memory(PEER, PerNode::new(nodes, vec![]), assertions::peers),
     ]
 }
 
@@ -43,8 +49,9 @@ pub fn summarize(process: &Server, journal: JournalRef<'_, Record>) -> Option<No
         return None; // Damage comes and goes without a trace in these numbers.
     }
     let (round, leader) = acceptor.ballot_num.map_or((0, 0), |at| (at.round, at.leader.0));
+    let lease_end = acceptor.lease.map_or(0, |lease| lease.until.as_nanos().cast_unsigned());
     Some([
-        u64::from(acceptor.can_vote),
+        u64::from(acceptor.can_vote) | lease_end << 1,
         round,
         u64::from(leader),
         journal.durable().0,
@@ -62,7 +69,7 @@ pub fn glance(process: &Server, journal: JournalRef<'_, Record>) -> Option<NodeS
 mod sign {
     use orrery_sim::Changes;
 
-    /// Whether it can vote, and its ballot.
+    /// Whether it can vote, the end of its lease, and its ballot.
     pub(super) const ACCEPTOR: Changes =
         Changes::number(0).and(Changes::number(1)).and(Changes::number(2));
     /// What is on its disk.

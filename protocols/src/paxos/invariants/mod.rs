@@ -13,8 +13,10 @@
 //! | [`P2c`] | a proposal has the value that a majority of acceptors leaves it | §2.2, P2c |
 //! | [`PromisesKept`] | a promise is never forgotten nor broken | §2.2, P1a; §2.5 |
 //! | [`UniqueBallots`] | no two proposals have one number | §2.2, §2.5 |
+//! | Journal Assertions | a restart restores what a process has in memory | §2.5 |
 
 mod agreement;
+mod assertions;
 mod ghost;
 mod promises;
 mod proposals;
@@ -24,6 +26,8 @@ pub use promises::PromisesKept;
 pub use proposals::{P2b, P2c, UniqueBallots};
 
 use orrery_sim::Monitor;
+
+use crate::kit::assertions::{JOURNAL, assertions};
 
 use super::process::Process;
 
@@ -37,5 +41,6 @@ pub fn all(nodes: u32, acceptors: usize) -> Vec<Box<dyn Monitor<Process>>> {
         Box::new(P2b::new(nodes, acceptors)),
         Box::new(Agreement::new(nodes, acceptors)),
         Box::new(Validity::new(nodes, acceptors)),
+        assertions(JOURNAL, assertions::journal),
     ]
 }

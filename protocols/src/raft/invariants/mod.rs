@@ -14,7 +14,9 @@
 //! | [`LogMatching`] | the same index and term: the same log up to there | figure 3, §5.3 |
 //! | [`LeaderCompleteness`] | a committed entry is in the log of every later leader | figure 3, §5.4 |
 //! | [`StateMachineSafety`] | no two servers apply different entries at one index | figure 3, §5.4.3 |
+//! | State, Journal and Peer Assertions | what must be true of one node | `assertions.rs` |
 
+mod assertions;
 mod commitment;
 mod configurations;
 mod elections;
@@ -27,6 +29,7 @@ pub use logs::{LeaderAppendOnly, LogMatching, log_matching};
 
 use orrery_sim::{JournalRef, Monitor, NodeSummary};
 
+use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions};
 use crate::replicated::{ExactlyOnce, StateEqualsReplay};
 
 use super::{Record, Server};
@@ -43,6 +46,9 @@ pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
         Box::new(ConfigurationSafety::default()),
         Box::new(ExactlyOnce::new()),
         Box::new(StateEqualsReplay::new()),
+        assertions(STATE, assertions::state),
+        assertions(JOURNAL, assertions::journal),
+        assertions(PEER, assertions::peers),
     ]
 }
 

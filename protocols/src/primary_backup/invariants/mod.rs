@@ -6,8 +6,11 @@
 //! | [`OnePrimaryPerEpoch`] | epochs grow, and each has one primary at most | `mod.rs` |
 //! | [`AcknowledgedByAll`] | what is committed is on the disks of the primary and all its backups | BMST, section 8.3 |
 //! | [`CommittedEntriesStay`] | it is in the log of every later primary, and no server of that epoch or a later one deletes it | KIP-101 |
+//! | State, Journal and Peer Assertions | what must be true of one node | `assertions.rs` |
 //!
 //! In addition, the rules of all replicated logs apply: the same order, exactly once, and state equals replay.
+
+mod assertions;
 
 use std::collections::BTreeMap;
 
@@ -15,6 +18,7 @@ use serde::Serialize;
 
 use orrery_sim::{Monitor, NodeId, Sequence, SimTime, Step, Violation, WorldRef};
 
+use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions};
 use crate::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
 
 use super::log::Index;
@@ -31,6 +35,9 @@ pub(super) fn all(nodes: u32) -> Vec<Box<dyn Monitor<Party>>> {
         Box::new(SameOrder::new(nodes, "the state machine approach (Schneider 1990)")),
         Box::new(ExactlyOnce::new()),
         Box::new(StateEqualsReplay::new()),
+        assertions(STATE, assertions::state),
+        assertions(JOURNAL, assertions::journal),
+        assertions(PEER, assertions::peers),
     ]
 }
 
