@@ -250,22 +250,21 @@ fn peers(after: &After<'_, Replica>) -> Check {
         "works in {view}, and would report {}",
         own.last_normal
     );
-    let last = own.op_number();
-    ensure!(
-        "a backup's log is a prefix of its primary's",
-        own.at(last) == primary.at(last),
-        "has a request at {last} in {view} that {} does not have there",
-        primary.id
-    );
-    for (id, prepared) in &own.prepared {
-        let Some(backup) = after.world.node(*id).filter(|it| it.is_normal_in(view)) else {
-            continue;
-        };
+    let is_concerned =
+        |it: &Replica| (own.id == primary.id || own.id == it.id) && it.id != primary.id;
+    for (id, backup) in after.world.up().filter(|(_, it)| is_concerned(it) && it.is_normal_in(view))
+    {
+        let (last, counted) =
+            (backup.op_number(), primary.prepared.get(&id).copied().unwrap_or_default());
+        ensure!(
+            "a backup's log is a prefix of its primary's",
+            backup.at(last) == primary.at(last),
+            "works in {view}, where {id} has a request at {last} that the primary lacks"
+        );
         ensure!(
             "a backup has the requests for which it is counted",
-            *prepared <= backup.op_number(),
-            "counts {id} up to {prepared}, whose log ends at {}",
-            backup.op_number()
+            counted <= last,
+            "works in {view}, where the primary counts {id} up to {counted}, whose log ends at {last}"
         );
     }
     Ok(())

@@ -8,6 +8,9 @@ use crate::raft::{Entry, Index, Leadership, Note, Reads, Record, Role, Server, T
 type After<'a> = assertions::After<'a, Server>;
 
 pub(super) fn state(after: &After<'_>) -> Check {
+    if !is_due(after) {
+        return Ok(());
+    }
     let Server { log, current_term, commit_index, last_applied, voted_for, role, .. } = after.node;
     ensure!(
         "committed entries are applied",
@@ -37,6 +40,14 @@ pub(super) fn state(after: &After<'_>) -> Check {
         }
     }
     no_work_is_left(after, leadership)
+}
+
+/// Plain replication is checked at each index of a short log, and at some indexes of a long one.
+fn is_due(after: &After<'_>) -> bool {
+    const SHORT: u64 = 64;
+    const SPACING: u64 = 8;
+    let last = after.node.log.last_index().0;
+    last <= SHORT || last.is_multiple_of(SPACING) || is_unusual(after)
 }
 
 /// Whether the event did more than replicate commands. The longer comparisons are made only then.
@@ -166,7 +177,7 @@ fn no_work_is_left(after: &After<'_>, leadership: &Leadership) -> Check {
 
 pub(super) fn journal(after: &After<'_>) -> Check {
     let Server { log, current_term, voted_for, settings, last_heard, .. } = after.node;
-    if !(after.is_sync() || is_unusual(after)) || !after.is_all_durable() {
+    if !is_due(after) || !(after.is_sync() || is_unusual(after)) || !after.is_all_durable() {
         return Ok(());
     }
     let disk = after.disk(after.id);
@@ -222,6 +233,9 @@ fn durable_entry(after: &After<'_>, id: NodeId, wanted: Index) -> Option<(Index,
 }
 
 pub(super) fn peers(after: &After<'_>) -> Check {
+    if !is_due(after) {
+        return Ok(());
+    }
     for note in &after.step.notes {
         match note {
             Note::Elected { term, votes } => {

@@ -166,3 +166,22 @@ fn invariants_that_are_skipped_say_why_and_give_no_pass() {
         |it| matches!(it.result(), (Verdict::Unknown, None, Some(reason)) if reason.contains(&it.detail)),
     );
 }
+
+#[test]
+fn assertions_let_a_run_that_teaches_a_harm_go_on() {
+    for (text, reason) in
+        [("raft/unsynced-leader R6", "planted bug"), ("raft/lying-disk", "lying-sync")]
+    {
+        let mut case = run::case(text).unwrap();
+        case.checks.always = None;
+        let mut runner = run::start(&case).unwrap();
+        while runner.step() {}
+        let report = runner.conclude();
+        assert_eq!(
+            (report.verdict, report.invariants.get("Peer Assertions")),
+            (Verdict::Fail, None)
+        );
+        let result = runner.properties().iter().find(|it| it.name == "Peer Assertions").unwrap();
+        assert!(result.reason.as_ref().unwrap().contains(reason), "{result:?}");
+    }
+}
