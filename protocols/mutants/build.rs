@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 const MUTATED: &[&str] = &["raft", "paxos", "multi_paxos", "commit", "swim"];
 /// The modules that they use.
 const USED: &[&str] = &[
+    "assertion",
     "bank",
     "compat",
     "conformance",

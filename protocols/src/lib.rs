@@ -39,6 +39,8 @@
 #![forbid(unsafe_code)]
 
 pub mod abd;
+#[doc(hidden)]
+pub mod assertion;
 pub mod bank;
 pub mod broadcast;
 pub mod byzantine;

@@ -158,12 +158,7 @@ impl Bank {
 
     /// Locks all accounts of a transaction, or none if another transaction holds a conflicting lock.
     pub fn lock(&mut self, tx: TxId, postings: &[Posting]) -> bool {
-        let is_free = postings.iter().all(|posting| match self.locks.get(&posting.account) {
-            None => true,
-            Some(Lock::Shared(by)) => posting.amount == 0 || by.iter().all(|holder| *holder == tx),
-            Some(Lock::Exclusive(by)) => *by == tx,
-        });
-        if !is_free {
+        if !self.is_free(tx, postings) {
             return false;
         }
         for posting in postings {
@@ -178,6 +173,31 @@ impl Bank {
             }
         }
         true
+    }
+
+    /// Whether no other transaction holds a conflicting lock.
+    pub(crate) fn is_free(&self, tx: TxId, postings: &[Posting]) -> bool {
+        postings.iter().all(|posting| match self.locks.get(&posting.account) {
+            None => true,
+            Some(Lock::Shared(by)) => posting.amount == 0 || by.iter().all(|holder| *holder == tx),
+            Some(Lock::Exclusive(by)) => *by == tx,
+        })
+    }
+
+    /// Whether a transaction has the lock that a posting needs.
+    pub(crate) fn holds(&self, tx: TxId, posting: &Posting) -> bool {
+        self.locks.get(&posting.account).is_some_and(|lock| match lock {
+            Lock::Shared(by) => posting.amount == 0 && by.contains(&tx),
+            Lock::Exclusive(by) => *by == tx,
+        })
+    }
+
+    /// A transaction that holds a lock and meets a condition.
+    pub(crate) fn find_holder(&self, is_wanted: impl Fn(&TxId) -> bool) -> Option<TxId> {
+        self.locks.values().find_map(|lock| match lock {
+            Lock::Shared(by) => by.iter().copied().find(&is_wanted),
+            Lock::Exclusive(by) => Some(*by).filter(&is_wanted),
+        })
     }
 
     /// Releases all locks of a transaction.

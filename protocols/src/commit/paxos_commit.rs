@@ -106,7 +106,7 @@ impl Tally {
 pub(super) struct Recovery {
     pub(super) ballot: Ballot,
     peers: Vec<NodeId>,
-    promises: BTreeMap<NodeId, BTreeMap<NodeId, (Ballot, bool)>>,
+    pub(super) promises: BTreeMap<NodeId, BTreeMap<NodeId, (Ballot, bool)>>,
     has_proposed: bool,
 }
 

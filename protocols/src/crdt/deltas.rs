@@ -21,11 +21,11 @@ use super::state::State;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Deltas {
     /// The deltas that were joined to its state, its own and others', by their number from 1. Old ones are dropped.
-    kept: BTreeMap<u64, (State, Versions)>,
+    pub(super) kept: BTreeMap<u64, (State, Versions)>,
     /// The number of deltas so far.
     count: u64,
     /// For each other node, the last delta that it has acknowledged, and the replica that did so.
-    acks: BTreeMap<NodeId, (ReplicaId, u64)>,
+    pub(super) acks: BTreeMap<NodeId, (ReplicaId, u64)>,
     /// For each other node that has restarted, the highest restart count that it has sent with a state.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     restarts: BTreeMap<NodeId, u32>,
@@ -38,7 +38,7 @@ impl Deltas {
     }
 
     /// The highest restart count that a node has sent with a state.
-    fn restarts_of(&self, node: NodeId) -> u32 {
+    pub(super) fn restarts_of(&self, node: NodeId) -> u32 {
         self.restarts.get(&node).copied().unwrap_or(0)
     }
 }

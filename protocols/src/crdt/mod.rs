@@ -32,6 +32,7 @@
 //!
 #![doc = include_str!("details.md")]
 
+mod assertions;
 mod bugs;
 mod deltas;
 mod dot;

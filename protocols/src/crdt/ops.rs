@@ -20,7 +20,7 @@ use super::replica::Replica;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Ops {
     /// All delivered operations, for replicas that request them.
-    delivered: BTreeMap<Dot, Op>,
+    pub(super) delivered: BTreeMap<Dot, Op>,
     /// Operations that arrived before others on which they may depend.
     pub(super) waiting: BTreeMap<Dot, Op>,
     /// A counter's number.

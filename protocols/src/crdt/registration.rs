@@ -101,11 +101,13 @@ impl Registration for Crdt {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {
-        vec![
+        let mut all: Vec<Box<dyn Monitor<Replica>>> = vec![
             Box::new(Meaning::new(parameters.kind, nodes)),
             Box::new(StatesOnlyGrow::new(nodes)),
             Box::new(Convergence::new(parameters.period, nodes)),
-        ]
+        ];
+        all.extend(super::assertions::of(parameters.exchange));
+        all
     }
 
     fn statistics(_world: WorldRef<'_, Replica>, notes: &[NoteEntry<Crdt>]) -> Vec<Option<i64>> {

@@ -9,6 +9,15 @@
 //! | [`Versions`]: Deleted Stays Deleted | an owner that dropped a value never takes it up again | §4.7 |
 //! | [`StrictQuorumsMeet`] | with R + W > N and strict quorums, a read finds every write that was acknowledged before it, or what overwrites it | §4.5 |
 //! | [`ReplicasConverge`] | once the network is calm and nobody writes, all owners of a key have the same within [`convergence_bound`] | §4.7 |
+//!
+//! `assertions.rs` has those that fail at the first wrong step. They are not checked with a planted bug, or after a disk
+//! has lost synced records.
+//!
+//! | monitor | property |
+//! |---|---|
+//! | Journal Assertions | keys, hints, tombstones and the count of writes are those of the journal |
+//! | Peer Assertions | acknowledged writes, hints that were handed over and confirmed tombstones are on disk |
+//! | Lifetime Assertions | a tombstone outlives the last copy of its value by `grace`; no hint is used after `hint_life` |
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -32,6 +41,7 @@ pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
     if !settings.sloppy && settings.n < settings.r + settings.w && 1 < settings.w {
         monitors.push(Box::new(StrictQuorumsMeet::default()));
     }
+    monitors.extend(super::assertions::all());
     monitors
 }
 

@@ -58,6 +58,7 @@
 //! Without faults, and with a coordinator that owns the key, `Get` and `Add` take 2 message delays and 2(N − 1) messages.
 //! `Put` and `Delete` take twice as much. `scenarios/tests/all/scripts/dynamo/costs.toml` tests these as equalities.
 
+mod assertions;
 pub mod bugs;
 mod coordinator;
 mod entropy;

@@ -1,4 +1,4 @@
-//! AC1 to AC3 of BHG, §7.3. They read the logs on disk, so they also cover sites that are down.
+//! AC1 to AC3 of BHG, §7.3, and the rule for logging. They read the logs on disk, so they also cover sites that are down.
 //!
 //! AC4 (commit if all vote Yes and nothing fails) and AC5 (all decide after the repairs) are goals of the scenarios.
 
@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 
 use orrery_sim::{Monitor, NodeId, WorldRef};
 
+use crate::assertion::{Turn, assertion};
 use crate::kit::{Facts, Invariant};
 
-use super::rules::{COORDINATOR, Decision, Record, Site};
+use super::rules::{COORDINATOR, Decision, Record, Site, State, Vote};
 
 pub(super) fn all() -> Vec<Box<dyn Monitor<Site>>> {
     vec![
@@ -17,6 +18,7 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Site>>> {
             irrevocable(seen, world)
         }),
         Invariant::always("AC3 Unanimity", "BHG, §7.3", |(), _, world| unanimity(world)),
+        assertion("Journal Assertions", "a site logs before it sends", |(), turn| logged(turn)),
     ]
 }
 
@@ -62,4 +64,25 @@ fn unanimity(world: WorldRef<'_, Site>) -> Facts {
         (id != COORDINATOR && !has_record).then(|| (id, "has no yes record on disk".into()))
     });
     objection.map_or_else(Vec::new, |objection| vec![commit, objection])
+}
+
+/// A Yes or a decision that arrives is on its sender's disk, and a restarted site is bound by its last record.
+fn logged(turn: &Turn<'_, Site>) -> Option<String> {
+    let site = turn.node?;
+    if let Some(from) = turn.sender_of("Vote") {
+        let is_yes = site.votes.get(&from) == Some(&Vote::Yes);
+        return (is_yes && turn.disk(from).all(|record| *record != Record::Yes))
+            .then(|| format!("counts a Yes that is not on the disk of {from}"));
+    }
+    if let Some(from) = turn.sender_of("Decision") {
+        return (!matches!(turn.disk(from).next(), Some(Record::Decided(_))))
+            .then(|| format!("receives a decision that is not on the disk of {from}"));
+    }
+    let state = turn.state_to_compare()?.state;
+    let logged = match turn.disk(turn.id).next()? {
+        Record::Start2pc => State::Collecting,
+        Record::Yes => State::Uncertain,
+        Record::Decided(decision) => State::Decided(*decision),
+    };
+    (state != logged).then(|| format!("is {state:?}, but its log says {logged:?}"))
 }

@@ -21,14 +21,29 @@
 //! | [`EverybodyDecides`] as Decided without Faults | nothing fails | BHG, §7.3, AC5 |
 //! | [`EverybodyDecides`] as Decided after Repair | every failure is repaired | BHG, §7.3, AC5 |
 //! | [`EverybodyDecides`] as Non-Blocking | enough others are up, whoever is down | Skeen 1981; Gray & Lamport 2006, §4 |
+//!
+//! These fail at the first wrong step. They are not checked with a planted bug, or after a disk has lost synced records.
+//!
+//! | monitor | property | file |
+//! |---|---|---|
+//! | Locking Assertions | work holds exactly its locks, and takes none after a release | `locks.rs` |
+//! | Journal Assertions | balances, votes, outcomes and promises are those of the journal | `journal.rs` |
+//! | Peer Assertions | what a node counts or acts on is on the sender's disk | `replies.rs` |
+//! | Heuristic Assertions | with `heuristic`, the reports of damage are the true ones | `damage.rs` |
 
+mod damage;
 mod deadlines;
 mod decisions;
 mod disks;
+mod journal;
+mod locks;
 mod money;
 mod progress;
+mod replies;
 
 use orrery_sim::Monitor;
+
+use crate::assertion::assertion;
 
 use super::{Settings, Site};
 
@@ -54,6 +69,27 @@ pub fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Site>>> {
     ];
     if settings.protocol.is_non_blocking() {
         monitors.push(Box::new(EverybodyDecides::new(Promise::NonBlocking, settings)));
+    }
+    monitors.extend([
+        assertion(
+            "Locking Assertions",
+            "work holds its locks, and takes none after a release",
+            locks::Locking::check,
+        ),
+        assertion(
+            "Journal Assertions",
+            "a node's state is what its journal implies",
+            journal::check,
+        ),
+        assertion("Peer Assertions", "what a peer has said is on its disk", replies::check),
+    ]);
+    // In the other variants, no single disk has the true outcome.
+    if settings.heuristic.is_some() && settings.protocol.is_presuming() {
+        monitors.push(assertion(
+            "Heuristic Assertions",
+            "the reports of damage are the true ones",
+            damage::check,
+        ));
     }
     monitors
 }

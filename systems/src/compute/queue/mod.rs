@@ -7,7 +7,10 @@
 //! the store whether its job was applied, works, and writes the result. The read raises the job's fence to the worker's
 //! token, so no earlier holder of the job can write afterwards.
 
+mod assertions;
 mod nodes;
+
+use orrery_protocols::assertion::assertion;
 
 use super::COORDINATOR as QUEUE;
 use crate::prelude::*;
@@ -101,6 +104,7 @@ impl Registration for WorkQueue {
         vec![
             Invariant::always("Effect Once", "Kleppmann 2017, chapter 8", effect_once),
             Invariant::always("No Job Lost", "at-least-once delivery", no_job_lost),
+            assertion("Peer Assertions", "what a peer has said is on its disk", assertions::check),
         ]
     }
 

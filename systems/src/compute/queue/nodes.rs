@@ -287,7 +287,7 @@ impl Queue {
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Row {
     /// The highest token that has read the row.
-    fence: u32,
+    pub(super) fence: u32,
     /// The tokens of the writes that took effect. A correct store has at most one.
     pub(super) applied: Vec<u32>,
 }
@@ -357,7 +357,7 @@ impl Store {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display)]
 #[strum(serialize_all = "lowercase")]
-enum Phase {
+pub(super) enum Phase {
     Idle,
     Reading,
     Working,
@@ -369,8 +369,8 @@ pub struct Worker {
     #[serde(skip)]
     parameters: Arc<Parameters>,
     /// Its job and its token. The worker does not know whether the lease has expired.
-    lease: Option<(usize, u32)>,
-    phase: Phase,
+    pub(super) lease: Option<(usize, u32)>,
+    pub(super) phase: Phase,
     #[serde(skip)]
     backoff: Backoff,
 }

@@ -175,7 +175,7 @@ impl Server {
         }
     }
 
-    fn hint(&self, replica: NodeId, key: &str) -> Option<&Version> {
+    pub(super) fn hint(&self, replica: NodeId, key: &str) -> Option<&Version> {
         self.hints.get(&replica)?.get(key)
     }
 }

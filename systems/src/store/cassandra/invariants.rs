@@ -1,5 +1,6 @@
 //! The invariants. None of them relies on correct clocks.
 
+use orrery_protocols::assertion::assertion;
 use orrery_protocols::figure::or;
 use orrery_protocols::kit::{require, require_elapsed};
 use orrery_sim::plan::ActionKind::{Calm, Heal, Moment, Release, Request, Restart, Resume};
@@ -31,6 +32,11 @@ pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
             "no read followed a write with strict quorums and R + W > N",
         ));
     }
+    all.push(assertion(
+        "Journal Assertions",
+        "every copy that a node counts on is on disk",
+        super::assertions::check,
+    ));
     all
 }
 

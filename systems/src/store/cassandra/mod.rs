@@ -8,6 +8,7 @@
 //! **System model:** crash-recovery, asynchronous, fair-loss links. Wall clocks may be wrong, which loses writes.
 #![doc = include_str!("details.md")]
 
+mod assertions;
 mod coordinator;
 mod invariants;
 mod server;

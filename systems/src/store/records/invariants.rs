@@ -1,10 +1,12 @@
 //! The invariants of the record store.
 
+use orrery_protocols::assertion::assertion;
 use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
+use super::assertions::Copies;
 use super::wire::{Note, Record};
 use super::{Parameters, Records, Server};
 
@@ -23,6 +25,11 @@ pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
             "no disk was lost",
         ),
         Invariant::always("Reads Return What Was Written", "integrity", read_as_written),
+        assertion(
+            "Journal Assertions",
+            "every copy that a node counts on is on disk",
+            Copies::check,
+        ),
     ];
     all.retain(|it| parameters.residency || it.name() != "Records Stay in Their Region");
     all
@@ -101,7 +108,7 @@ fn read_as_written(written: &mut Written, step: &Step<Records>, _: World<'_>) ->
     read.iter().map(|(key, it)| (id, format!("reads `{it}`, which nobody put in {key}"))).collect()
 }
 
-fn is_wipe(step: &Step<Records>) -> bool {
+pub(super) fn is_wipe(step: &Step<Records>) -> bool {
     matches!(&step.event, Event::Deed(outcome) if outcome.kind() == Some(ActionKind::Wipe))
 }
 

@@ -9,6 +9,7 @@
 //! their records are copied again.
 #![doc = include_str!("details.md")]
 
+mod assertions;
 mod invariants;
 mod read;
 mod repair;

@@ -28,7 +28,7 @@ pub(super) struct Peer {
     /// The copies that it has acknowledged since.
     pub(super) stored: Inventory,
     /// The peer's time in that heartbeat.
-    sent: Stamp,
+    pub(super) sent: Stamp,
     /// This node's time that the heartbeat echoes.
     echo: Stamp,
     /// This node's last heartbeat at which the peer counted as dead.
