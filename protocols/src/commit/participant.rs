@@ -368,7 +368,10 @@ impl Participant {
                 if did != outcome {
                     ctx.note(Note::HeuristicDamage { tx, operation, did, should: outcome });
                 }
-                ctx.write(Record::Concluded { tx, operation: Some(operation), outcome: did });
+                // Peers that ask from now on must get the true outcome. The accounts stay as they are.
+                let outcome = if ctx.settings.cooperative { outcome } else { did };
+                self.finished.entry(tx).and_modify(|finished| finished.outcome = outcome);
+                ctx.write(Record::Concluded { tx, operation: Some(operation), outcome });
                 ctx.force();
             }
             (None, _) if outcome == Outcome::Abort => {

@@ -73,6 +73,10 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(can_wait_without_end),
         what: "a node that has had no answer for long asks less often, and miners give up an attack that does not end",
     },
+    Change {
+        scope: Scope::Scenarios(has_heuristic_and_cooperation),
+        what: "a participant whose heuristic decision was wrong tells its peers the true outcome",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
@@ -130,6 +134,11 @@ fn has_workload_of_maelstrom(document: &Tree) -> bool {
 fn can_wait_without_end(document: &Tree) -> bool {
     let protocols = ["all-reduce", "at-least-once", "federated-averaging", "ledger", "work-queue"];
     compare::protocol_of(document).0.is_some_and(|protocol| protocols.contains(&protocol))
+}
+
+fn has_heuristic_and_cooperation(document: &Tree) -> bool {
+    let parameters = document.as_table().and_then(|top| top.get("parameters")?.value.as_table());
+    parameters.is_some_and(|it| it.get("heuristic").is_some() && it.get("cooperative").is_some())
 }
 
 fn affecting(changes: &[Change], document: &Tree) -> Vec<Change> {

@@ -130,7 +130,8 @@ pub(super) fn outcome(turn: &Turn<'_>) -> Check {
     )?;
     implies(
         old.guesses.contains_key(&tx),
-        !new.guesses.contains_key(&tx) && is_damaged == (outcome != Some(told)),
+        !new.guesses.contains_key(&tx)
+            && is_damaged == old.finished.get(&tx).is_some_and(|it| it.outcome != told),
         "a heuristic decision is compared with the first report of the outcome",
     )?;
     let passed_on = turn.receivers(is_outcome);
