@@ -56,7 +56,10 @@ impl<'a, N: Node> Turn<'a, N> {
             _ => self.is_restart(),
         };
         let journal = is_due.then(|| self.world.journal(self.id))?;
-        self.node.filter(|_| journal.written() == journal.durable())
+        // Records that follow a sync reach the journal only when the disk has answered it.
+        let is_durable =
+            journal.written() == journal.durable() && !self.world.waits_for_disk(self.id);
+        self.node.filter(|_| is_durable)
     }
 }
 

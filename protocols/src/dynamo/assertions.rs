@@ -144,7 +144,7 @@ struct Lifetimes {
     undeleted: BTreeMap<(NodeId, String), (NodeId, LocalTime)>,
     /// For each event in which a node answered a read, the versions that it had only in expired hints.
     expired: BTreeMap<u64, BTreeSet<Name>>,
-    /// What each read that asks stand-ins had found after the last event of its coordinator.
+    /// What each read that asks stand-ins has found so far.
     found: BTreeMap<(NodeId, OperationId), BTreeSet<Name>>,
 }
 
@@ -190,6 +190,13 @@ impl Lifetimes {
         if turn.sender_of("Read").is_some() && hinted(true).next().is_some() {
             let only = hinted(true).filter(|name| hinted(false).all(|it| it != *name));
             self.expired.insert(turn.step.number, only.collect());
+        }
+        let asks = matches!(
+            turn.step.event,
+            Event::Ask { .. } | Event::Timer { timer: Timer::Quorum(_), .. }
+        );
+        if !asks && turn.sender_of("ReadReply").is_none() {
+            return None;
         }
         let fact = self.expired_read(turn);
         self.found.retain(|(id, _), _| *id != turn.id);
