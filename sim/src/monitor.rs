@@ -70,6 +70,12 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
     fn why_not_checked(&self, _world: WorldRef<'_, N>) -> Option<String> {
         None
     }
+
+    /// Whether it fails at a bug's first wrong step, before any harm. A run that is meant to show harm, by a planted bug or by a
+    /// fault outside the fault model, checks such an invariant only if its scenario names it.
+    fn is_assertion(&self) -> bool {
+        false
+    }
 }
 
 /// What every monitor needs besides its check: it is copied with the world, and its memory is part of the explorer's
@@ -203,6 +209,10 @@ impl Changes {
 pub trait Panel<N: Node = AnyNode>: Send {
     /// Their names, in order.
     fn names(&self) -> Vec<&'static str>;
+    /// The names of those that are [assertions](Monitor::is_assertion).
+    fn assertions(&self) -> Vec<&'static str> {
+        vec![]
+    }
     /// Keeps only the monitors whose names are wanted.
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool);
     /// The violations that the monitors find after `step`, each with the index of its monitor, in order.
@@ -285,6 +295,16 @@ impl<N: Node> Monitors<N> {
 impl<N: Node> Panel<N> for Monitors<N> {
     fn names(&self) -> Vec<&'static str> {
         self.0.iter().map(|watcher| watcher.monitor.name()).collect()
+    }
+
+    fn assertions(&self) -> Vec<&'static str> {
+        let mut names = Vec::new();
+        for Watcher { monitor, .. } in &self.0 {
+            if monitor.is_assertion() {
+                names.push(monitor.name());
+            }
+        }
+        names
     }
 
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool) {

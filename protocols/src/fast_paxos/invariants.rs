@@ -11,7 +11,7 @@ use serde::Serialize;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::kit::assertions::{After, Check, JOURNAL, assertions, ensure, or_none};
+use crate::assertion::requirements::{After, Check, JOURNAL, assertions, ensure, or_none};
 
 use super::message::Vote;
 use super::process::{FastPaxos, Note, Operation, Output, Process, Record};

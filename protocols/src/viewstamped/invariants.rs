@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use orrery_sim::{Monitor, NodeId, Sequence, SimTime, Step, Violation, WorldRef};
 
-use crate::kit::assertions::{After, Check, PEER, assertions, ensure};
+use crate::assertion::requirements::{After, Check, PEER, assertions, ensure};
 use crate::kv::{Command, Store};
 use crate::replicated::{self, ExactlyOnce, Milestone, SameOrder, StateEqualsReplay};
 

@@ -35,6 +35,10 @@ impl<N: Node> Panel for TypedPanel<N> {
         self.monitors.names()
     }
 
+    fn assertions(&self) -> Vec<&'static str> {
+        self.monitors.assertions()
+    }
+
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool) {
         self.monitors.retain(is_wanted);
     }

@@ -78,8 +78,8 @@ pub struct Runner {
     case: Arc<Case>,
     world: World<AnyNode>,
     monitors: Box<dyn Panel>,
-    /// The results of the assertions that do not apply to this run.
-    set_aside: Vec<PropertyResult>,
+    /// The result of the assertions, if they do not apply to this run.
+    set_aside: Option<PropertyResult>,
     /// The index of each monitor that found a violation, with its facts.
     broken: BTreeMap<usize, String>,
     /// The checker of the conformance rules if the case asks for them, and whether they have held.
@@ -143,7 +143,7 @@ impl Runner {
             goals,
             sometimes: sometimes.collect(),
             monitors: monitors(&*definition, &case)?,
-            set_aside: vec![],
+            set_aside: None,
             broken: BTreeMap::new(),
             conformance,
             oracles,
@@ -319,7 +319,7 @@ impl Runner {
     /// Runs all checks on the last event.
     #[inline]
     fn judge(&mut self) {
-        if matches!(self.world.last().event, Event::Deed(_)) {
+        if matches!(&self.world.last().event, Event::Deed(action) if action.message.is_none()) {
             self.review_assertions();
         }
         let step = self.world.last();

@@ -38,7 +38,7 @@ impl Runner {
             self.judge_goals(&goals);
         }
         self.properties = self.invariant_results(early_end);
-        self.properties.extend_from_slice(&self.set_aside);
+        self.properties.extend(self.set_aside.clone());
         self.properties.extend(self.history_results(&judgements, early_end));
         for (state, goal) in self.goals.iter().zip(&self.case.checks.goals) {
             self.properties.push(self.goal_result(state, goal, early_end));
@@ -251,7 +251,7 @@ impl Runner {
             !is_invariant(result)
                 || report.invariants.contains_key(&result.name)
                 || self.is_named(&result.name)
-                || self.set_aside.contains(result)
+                || self.set_aside.as_ref() == Some(result)
         });
         for result in results.iter().filter(|result| is_invariant(result)) {
             match result.status {

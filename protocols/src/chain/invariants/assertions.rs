@@ -2,12 +2,12 @@
 
 use orrery_sim::NodeId;
 
+use crate::assertion::requirements::{self, Check, ensure, or_none};
 use crate::chain::{Epoch, MASTER, Member, Note, Place, Record, Server, Station};
-use crate::kit::assertions::{self, Check, ensure, or_none};
 
 use super::ghost::server;
 
-type After<'a> = assertions::After<'a, Station>;
+type After<'a> = requirements::After<'a, Station>;
 
 pub(super) fn state(after: &After<'_>) -> Check {
     let Some(server) = after.node.server() else { return Ok(()) };

@@ -21,7 +21,7 @@ use std::sync::LazyLock;
 
 use orrery_sim::Monitor;
 
-use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions};
+use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
 
 use super::{Note, Station};
 use crate::kv::Store;

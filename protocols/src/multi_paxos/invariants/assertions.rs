@@ -2,12 +2,12 @@
 
 use orrery_sim::{NodeId, PerNode};
 
-use crate::kit::assertions::{self, Check, RECENT, ensure, or_none};
+use crate::assertion::requirements::{self, Check, RECENT, ensure, or_none};
 use crate::multi_paxos::numbers::{Ballot, Slot};
 use crate::multi_paxos::role::Leadership;
 use crate::multi_paxos::server::{Lease, Note, Record, Server};
 
-type After<'a> = assertions::After<'a, Server>;
+type After<'a> = requirements::After<'a, Server>;
 
 pub(super) fn state(after: &After<'_>) -> Check {
     let Server { acceptor, replica, .. } = after.node;

@@ -21,7 +21,7 @@ pub use ballots::{PromisesIncrease, UniqueBallots};
 
 use orrery_sim::{JournalRef, Monitor, NodeSummary, PerNode};
 
-use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions, with_memory};
+use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions, with_memory};
 use crate::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
 
 use super::registration::Parameters;

@@ -1,6 +1,6 @@
 //! What must be true of one process's journal.
 
-use crate::kit::assertions::{After, Check, ensure, or_none};
+use crate::assertion::requirements::{After, Check, ensure, or_none};
 use crate::paxos::process::{Process, Record};
 
 pub(super) fn journal(after: &After<'_, Process>) -> Check {

@@ -27,7 +27,7 @@ pub use proposals::{P2b, P2c, UniqueBallots};
 
 use orrery_sim::Monitor;
 
-use crate::kit::assertions::{JOURNAL, assertions};
+use crate::assertion::requirements::{JOURNAL, assertions};
 
 use super::process::Process;
 

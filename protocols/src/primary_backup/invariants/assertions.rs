@@ -2,10 +2,10 @@
 
 use orrery_sim::NodeId;
 
-use crate::kit::assertions::{self, Check, ensure, or_none};
+use crate::assertion::requirements::{self, Check, ensure, or_none};
 use crate::primary_backup::{Epoch, Index, Log, Note, Party, Record, Server, VIEW_SERVICE};
 
-type After<'a> = assertions::After<'a, Party>;
+type After<'a> = requirements::After<'a, Party>;
 
 pub(super) fn state(after: &After<'_>) -> Check {
     let Some(server) = after.node.server() else { return Ok(()) };

@@ -18,7 +18,7 @@ use serde::Serialize;
 
 use orrery_sim::{Monitor, NodeId, Sequence, SimTime, Step, Violation, WorldRef};
 
-use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions};
+use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
 use crate::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
 
 use super::log::Index;

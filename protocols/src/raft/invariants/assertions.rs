@@ -2,10 +2,10 @@
 
 use orrery_sim::NodeId;
 
-use crate::kit::assertions::{self, Check, RECENT, ensure, or_none};
+use crate::assertion::requirements::{self, Check, RECENT, ensure, or_none};
 use crate::raft::{Entry, Index, Leadership, Note, Reads, Record, Role, Server, Term};
 
-type After<'a> = assertions::After<'a, Server>;
+type After<'a> = requirements::After<'a, Server>;
 
 pub(super) fn state(after: &After<'_>) -> Check {
     if !is_due(after) {
@@ -52,7 +52,7 @@ fn is_due(after: &After<'_>) -> bool {
 
 /// Whether the event did more than replicate commands. The longer comparisons are made only then.
 fn is_unusual(after: &After<'_>) -> bool {
-    let After { node, step, .. } = after;
+    let (node, step) = (after.node, after.step);
     let is_usual = |note: &Note| match note {
         // A snapshot has just been taken if the log begins there.
         Note::Committed { index, .. } => node.log.base_index() < *index,

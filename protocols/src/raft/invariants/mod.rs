@@ -29,7 +29,7 @@ pub use logs::{LeaderAppendOnly, LogMatching, log_matching};
 
 use orrery_sim::{JournalRef, Monitor, NodeSummary};
 
-use crate::kit::assertions::{JOURNAL, PEER, STATE, assertions};
+use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
 use crate::replicated::{ExactlyOnce, StateEqualsReplay};
 
 use super::{Record, Server};

@@ -181,7 +181,7 @@ fn assertions_let_a_run_that_teaches_a_harm_go_on() {
             (report.verdict, report.invariants.get("Peer Assertions")),
             (Verdict::Fail, None)
         );
-        let result = runner.properties().iter().find(|it| it.name == "Peer Assertions").unwrap();
+        let result = runner.properties().iter().find(|it| it.name == "Assertions").unwrap();
         assert!(result.reason.as_ref().unwrap().contains(reason), "{result:?}");
     }
 }

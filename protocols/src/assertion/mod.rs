@@ -1,7 +1,6 @@
 //! Assertions: invariants of one node's state, which fail at the first wrong step and before a client is harmed.
-//!
-//! The harness knows them by the last word of their names. It sets them aside in a run with a planted bug or with a
-//! fault outside the model, so that such a run shows its harm.
+
+pub(crate) mod requirements;
 
 use serde::Serialize;
 
@@ -40,7 +39,11 @@ impl<'a, N: Node> Turn<'a, N> {
     }
 
     /// The durable records of any node, newest first.
-    pub fn disk(&self, id: NodeId) -> impl DoubleEndedIterator<Item = &'a Record<N>> + use<'a, N> {
+    pub fn disk(
+        &self,
+        id: NodeId,
+    ) -> impl DoubleEndedIterator<Item = &'a Record<N>> + ExactSizeIterator + Clone + use<'a, N>
+    {
         self.world.journal(id).records().rev()
     }
 
@@ -55,11 +58,14 @@ impl<'a, N: Node> Turn<'a, N> {
             }
             _ => self.is_restart(),
         };
-        let journal = is_due.then(|| self.world.journal(self.id))?;
+        self.node.filter(|_| is_due && self.is_all_durable())
+    }
+
+    /// Whether all that the node has written is durable, so that its disk must agree with its memory.
+    pub fn is_all_durable(&self) -> bool {
+        let journal = self.world.journal(self.id);
         // Records that follow a sync reach the journal only when the disk has answered it.
-        let is_durable =
-            journal.written() == journal.durable() && !self.world.waits_for_disk(self.id);
-        self.node.filter(|_| is_durable)
+        journal.written() == journal.durable() && !self.world.waits_for_disk(self.id)
     }
 }
 
@@ -72,21 +78,30 @@ pub fn assertion<N: Node + Clone, M: Clone + Default + Serialize + Send + 'stati
     requirement: &'static str,
     check: Check<N, M>,
 ) -> Box<dyn Monitor<N>> {
-    Box::new(Assertion { name, requirement, check, memory: M::default() })
+    let check = move |memory: &mut M, turn: &Turn<'_, N>| {
+        check(memory, turn).map_or(Ok(()), |fact| Err((requirement, fact)))
+    };
+    Box::new(Assertion { name, check, memory: M::default() })
 }
 
 #[derive(Clone, Serialize)]
-struct Assertion<N: Node, M> {
+struct Assertion<M, F> {
     #[serde(skip)]
     name: &'static str,
     #[serde(skip)]
-    requirement: &'static str,
-    #[serde(skip)]
-    check: Check<N, M>,
+    check: F,
     memory: M,
 }
 
-impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Assertion<N, M> {
+impl<N: Node, M, F> Monitor<N> for Assertion<M, F>
+where
+    M: Clone + Serialize + Send + 'static,
+    F: Fn(&mut M, &Turn<'_, N>) -> requirements::Check + Clone + Send + 'static,
+{
+    fn is_assertion(&self) -> bool {
+        true
+    }
+
     fn name(&self) -> &'static str {
         self.name
     }
@@ -98,11 +113,13 @@ impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Asse
         };
         let Some(id) = step.handled_by.or(wiped) else { return Ok(()) };
         let node = world.node(id);
-        let Some(fact) = (self.check)(&mut self.memory, &Turn { id, node, step, world }) else {
-            return Ok(());
-        };
-        let facts = vec![format!("{id} {fact}")];
-        Err(Violation { rule: self.name, source: self.requirement, facts, nodes: vec![id] })
+        let result = (self.check)(&mut self.memory, &Turn { id, node, step, world });
+        result.map_err(|(requirement, fact)| Violation {
+            rule: self.name,
+            source: requirement,
+            facts: vec![format!("{id} {fact}, at {}", step.time)],
+            nodes: vec![id],
+        })
     }
 }
 
