@@ -13,6 +13,7 @@ use orrery_sim::{ClientId, NodeId, Sequence};
 use super::confirm::Runs;
 use super::draws::Draws;
 use super::ends::Ends;
+use super::judge::Judge;
 use super::results::{Evidence, Explored};
 use super::retrace::{PathOf, act};
 use super::{ExploreError, Faults, Nodes, Possible, goals};
@@ -326,29 +327,33 @@ fn nodes(
             Some(Possible { name: goal.name.clone(), when: goals::predicate(goal).ok()?.clone() })
         });
         judge.goals = followed.take(goals::MOST).collect();
-        if let Some(model) = case.checks.linearizable.clone() {
-            let definition = runner.shared_definition();
-            let check = move |history: &_| history::of_run(&*definition, &model, history);
-            judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
-        }
-        if let Some(kept) = case.checks.history.clone() {
-            let (name, administrative) = (kept.asked().into(), definition.administrative());
-            let check = move |history: &_| history::kept(&kept, history, administrative);
-            judge.models.push((name, Box::new(check)));
-        }
-        if let Some(workload) = definition.host().and_then(Host::workload) {
-            let check = move |history: &Sequence<_>| {
-                Ok(definition
-                    .host()
-                    .map_or(Judgement::Holds, |host| host.judge_prefix(history.into())))
-            };
-            judge.models.push((workload.into(), Box::new(check)));
-        }
+        check_histories(judge, case, runner);
     }
     if options.has_symmetry {
         nodes = nodes.alike().map_err(|reason| CaseError(reason.to_string()))?;
     }
     Ok(nodes)
+}
+
+/// Lets `judge` check the clients' history as a run of `case` does.
+pub(super) fn check_histories(judge: &mut Judge<AnyNode>, case: &Case, runner: &Runner) {
+    let definition = runner.shared_definition();
+    if let Some(model) = case.checks.linearizable.clone() {
+        let definition = runner.shared_definition();
+        let check = move |history: &_| history::of_run(&*definition, &model, history);
+        judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
+    }
+    if let Some(kept) = case.checks.history.clone() {
+        let (name, administrative) = (kept.asked().into(), definition.administrative());
+        let check = move |history: &_| history::kept(&kept, history, administrative);
+        judge.models.push((name, Box::new(check)));
+    }
+    if let Some(workload) = definition.host().and_then(Host::workload) {
+        let check = move |history: &Sequence<_>| {
+            Ok(definition.host().map_or(Judgement::Holds, |host| host.judge_prefix(history.into())))
+        };
+        judge.models.push((workload.into(), Box::new(check)));
+    }
 }
 
 /// The operations that clients invoke from here on, in turn.

@@ -15,6 +15,7 @@ mod case;
 mod confirm;
 mod draws;
 mod ends;
+pub(crate) mod focus;
 mod goals;
 mod judge;
 mod memory;
@@ -160,6 +161,8 @@ pub struct Nodes<N: Node + Clone> {
     /// Whether the search looks for endless paths that miss a goal.
     seeks_cycles: bool,
     draws: Draws,
+    /// How often a handler was called.
+    calls: Cell<u64>,
     has_read_clock: Cell<bool>,
     /// The first node that read a clock although clocks are not available.
     trouble: RefCell<Option<ExploreError>>,
@@ -206,6 +209,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             judge: None,
             seeks_cycles: false,
             draws: Draws::new(u32::MAX),
+            calls: Cell::new(0),
             has_read_clock: Cell::new(false),
             drawn_outcomes: Cell::new(0),
             trouble: RefCell::new(None),

@@ -78,12 +78,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
         for (number, placed) in state.sites.iter().enumerate() {
             self.at_node(state, NodeId(number as u32 + 1), &placed.site, actions);
         }
-        for number in (0..self.tasks.len()).filter(|number| self.may_ask(state, *number)) {
-            let up = |node: &&NodeId| state.site(**node).node().is_some();
-            for node in self.tasks[number].nodes.iter().filter(up) {
-                self.branch(state, Action::new(*node, Event::Ask(number)), actions);
-            }
-        }
+        self.of_clients(state, actions);
     }
 
     fn step(&self, state: &mut NodesState<N>, action: &Action<N::Protocol>) {
@@ -170,8 +165,22 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         if self.in_order.contains(&(from, to)) { Wire::InOrder } else { self.wire }
     }
 
+    /// The operations that clients can invoke.
+    pub(super) fn of_clients(&self, state: &NodesState<N>, actions: &mut Vec<Action<N::Protocol>>) {
+        for number in (0..self.tasks.len()).filter(|number| self.may_ask(state, *number)) {
+            let up = |node: &&NodeId| state.site(**node).node().is_some();
+            for node in self.tasks[number].nodes.iter().filter(up) {
+                self.branch(state, Action::new(*node, Event::Ask(number)), actions);
+            }
+        }
+    }
+
     /// The actions on messages in transit.
-    fn on_the_wire(&self, state: &NodesState<N>, actions: &mut Vec<Action<N::Protocol>>) {
+    pub(super) fn on_the_wire(
+        &self,
+        state: &NodesState<N>,
+        actions: &mut Vec<Action<N::Protocol>>,
+    ) {
         for (place, letter) in state.wire.iter().enumerate() {
             let before = place.checked_sub(1).map(|before| &state.wire[before]);
             let is_next = before.is_none_or(|before| match self.wire_of(letter.from, letter.to) {
@@ -196,7 +205,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     }
 
     /// The actions that are possible at a node alone.
-    fn at_node(
+    pub(super) fn at_node(
         &self,
         state: &NodesState<N>,
         id: NodeId,
@@ -344,7 +353,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     }
 
     /// Adds `action` once for every possible combination of its handler's draws.
-    fn branch(
+    pub(super) fn branch(
         &self,
         state: &NodesState<N>,
         action: Action<N::Protocol>,

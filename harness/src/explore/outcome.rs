@@ -68,6 +68,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         choices: &Choices,
     ) -> Option<Outcome<N>> {
         let (node, input) = (action.node, self.input(action)?);
+        self.calls.set(self.calls.get() + 1);
         let mut site = before.site.clone();
         let outside = panics::catch(|| site.take(input, &self.surroundings, choices));
         self.has_read_clock.set(self.has_read_clock.get() || choices.has_read_clock());

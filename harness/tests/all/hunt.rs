@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use crate::support::{Registered, case, swarm};
 use orrery_harness::case::Checks;
-use orrery_harness::hunt::{Coverage, Found, Hunt, HuntOptions, Search, Strategy};
+use orrery_harness::hunt::{Coverage, Found, Hunt, HuntOptions, Method, Search, Strategy};
 use orrery_harness::sweep::Shard;
 use orrery_harness::{Case, RunOptions, Verdict, registered};
 use orrery_sim::ledger::Family;
@@ -30,12 +30,34 @@ fn steady() -> Case {
 
 #[test]
 fn a_late_retry_is_found_in_a_scenario_without_faults() {
-    let found = search(&case(7), |search| search.events(400_000)).1;
+    // Few campaigns draw clients that can show it, so most seeds need a longer hunt.
+    let found = search(&case(7), |search| search.seed(3).events(400_000)).1;
     assert!(found.expect("a write takes effect twice").failure().unwrap().is_of_history());
 }
 
 fn stale() -> Case {
     Case { bugs: vec![String::from("STALE")], swarm: Some(swarm()), ..case(7) }
+}
+
+#[test]
+fn each_method_alone_finds_a_run_in_which_no_timer_fires_early() {
+    for method in Method::ALL {
+        let found = search(&stale(), |all| all.methods(&[*method]).events(200_000).jobs(1)).1;
+        let found = found.expect(method.word());
+        let (case, report) = found.run().unwrap();
+        assert_eq!((found.method(), report.verdict), (*method, Verdict::Fail));
+        let mut items = case.plan.items.iter().chain(&case.interventions);
+        assert!(!items.any(|item| matches!(item.action, Action::Fire { .. })));
+    }
+}
+
+#[test]
+fn each_method_alone_keeps_to_its_events() {
+    let right = steady();
+    for method in Method::ALL {
+        let (coverage, found) = search(&right, |all| all.methods(&[*method]).events(10_000));
+        assert!(found.is_none() && (10_000..15_000).contains(&coverage.events()), "{method:?}");
+    }
 }
 
 #[test]

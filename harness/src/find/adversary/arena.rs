@@ -18,6 +18,7 @@ const NODES_AT_MOST: u32 = 16;
 const EVENTS_AT_MOST: u64 = 200_000;
 
 /// A world without faults of its own, and the rules of its episodes.
+#[derive(Clone)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub(in crate::find) struct Arena {
     pub definition: Arc<dyn Definition>,
@@ -128,12 +129,12 @@ impl Arena {
         Self { horizon: case.stop_at, end_share: None, ..self }
     }
 
-    pub(super) fn allows(&self, family: Family) -> bool {
+    pub(in crate::find) fn allows(&self, family: Family) -> bool {
         self.families.contains(&family)
     }
 
     /// Whether a message may never arrive.
-    pub(super) fn allows_loss(&self) -> bool {
+    pub(in crate::find) fn allows_loss(&self) -> bool {
         !self.has_connections && allows_loss(&self.families)
     }
 

@@ -8,7 +8,8 @@ pub(in crate::find) struct Campaign<'a> {
     pub episodes: u64,
     pub events: u64,
     pub novelty: Novelty,
-    budget: u64,
+    /// The number of events at which the current method stops.
+    pub budget: u64,
     is_cancelled: &'a dyn Fn() -> bool,
 }
 

@@ -16,6 +16,7 @@ use crate::run::definition::Definition;
 /// How many variants of the plan's administrative requests a campaign has.
 const VARIANTS: usize = 24;
 
+#[derive(Clone)]
 pub(super) struct Operations {
     generator: Option<Generator<AnyData>>,
     /// Changes of membership and the like.

@@ -8,7 +8,7 @@ use crate::run::report::{Failure, Report};
 use crate::view::story::{ONLY_THESE, of_failure};
 
 /// A failure that a search has found.
-pub struct Found(pub(super) Find);
+pub struct Found(pub(super) Find, pub(super) super::Method);
 
 /// A failure before it is shrunk.
 pub(super) enum Find {

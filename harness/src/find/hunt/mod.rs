@@ -1,13 +1,13 @@
 //! Searches for a failing run in schedules that a sweep hardly ever draws.
 //!
-//! A [`Search`] is a row of campaigns, each in a world of its own. In most of them an adversary plays short episodes: it
-//! decides when each message arrives, which node crashes, and what clients ask. The others make whole runs with aimed
-//! faults. So do all campaigns of a protocol that needs bounded delays. `method.md` describes the moves.
+//! A [`Search`] is a row of campaigns, each in a world of its own. A campaign gives each [`Method`] a fixed share of its events.
+//! `method.md` describes them.
 
 mod coverage;
 mod crowd;
 mod found;
 mod noise;
+mod portfolio;
 mod search;
 mod swarmed;
 
@@ -19,6 +19,7 @@ use crate::run::definition::Definition;
 pub use crate::find::subject::{Hunt, HuntOptions, Strategy};
 pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
+pub use portfolio::Method;
 pub use search::{Search, Worlds};
 
 /// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.

@@ -9,10 +9,9 @@ use std::time::Duration;
 
 use super::coverage::Coverage;
 use super::found::{Find, Found};
-use super::swarmed;
+use super::portfolio::{self, Method};
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
-use crate::find::adversary::{self, Arena};
 use crate::find::sweep::Shard;
 use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
@@ -24,8 +23,6 @@ const SHORTEST: u64 = 50_000;
 const SHORTEST_OF_PROGRAMS: u64 = 8_000;
 /// The longest campaign has 2^`DOUBLINGS` times as many.
 const DOUBLINGS: u32 = 5;
-/// The share of the campaigns that make whole runs although the adversary could play, in percent.
-const SWARMED: u32 = 12;
 /// How often the watcher is called while no campaign ends.
 const TICK: Duration = Duration::from_millis(100);
 
@@ -40,12 +37,13 @@ pub struct Search<'a> {
     events: u64,
     jobs: usize,
     shard: Shard,
+    methods: Vec<Method>,
     coverage: Coverage,
     /// A case whose ordinary runs are tried too, and further seeds for it.
     plain: Option<(&'a Case, Range<u64>)>,
 }
 
-type Outcome = Result<(Coverage, Option<Find>), CaseError>;
+type Outcome = Result<(Coverage, Option<Found>), CaseError>;
 
 impl<'a> Search<'a> {
     /// A search without end, with seed 1, on all cores.
@@ -58,6 +56,7 @@ impl<'a> Search<'a> {
             events: u64::MAX,
             jobs: 0,
             shard: Shard::WHOLE,
+            methods: Method::ALL.to_vec(),
             coverage,
             plain: None,
         }
@@ -85,6 +84,12 @@ impl<'a> Search<'a> {
     #[must_use]
     pub fn shard(self, shard: Shard) -> Self {
         Self { shard, ..self }
+    }
+
+    /// Uses only these methods. A world in which none of them works gets whole runs.
+    #[must_use]
+    pub fn methods(self, methods: &[Method]) -> Self {
+        Self { methods: methods.to_vec(), ..self }
     }
 
     /// Continues after what the same search has covered.
@@ -125,7 +130,7 @@ impl<'a> Search<'a> {
         let mut campaign = Campaign::new(0, &|| false);
         (campaign.episodes, campaign.events) = (1, report.events);
         coverage.add(Coverage::of(&case, campaign));
-        Ok((coverage, Some(Found(Find::Run(Box::new((case, report)))))))
+        Ok((coverage, Some(Found(Find::Run(Box::new((case, report))), Method::Runs))))
     }
 
     fn run_campaigns(
@@ -170,8 +175,8 @@ impl<'a> Search<'a> {
                 while let Some(outcome) = waiting.remove(&coverage.campaigns()) {
                     let (covered, find) = outcome?;
                     coverage.add(covered);
-                    if let Some(find) = find {
-                        return Ok((coverage, Some(Found(find))));
+                    if find.is_some() {
+                        return Ok((coverage, find));
                     }
                 }
                 if !is_stopped.load(Relaxed) && watch(&coverage).is_break() {
@@ -180,7 +185,7 @@ impl<'a> Search<'a> {
             }
             // A stopped search may have left out a campaign before one that failed.
             let find = waiting.into_values().flatten().find_map(|(_, find)| find);
-            Ok((coverage, find.map(Found)))
+            Ok((coverage, find))
         })
     }
 
@@ -194,7 +199,7 @@ impl<'a> Search<'a> {
             let (covered, find) = self.campaign(number, Campaign::new(budget, &|| false))?;
             coverage.add(covered);
             if find.is_some() || watch(&coverage).is_break() {
-                return Ok((coverage, find.map(Found)));
+                return Ok((coverage, find));
             }
         }
         Ok((coverage, None))
@@ -217,14 +222,7 @@ impl<'a> Search<'a> {
         let place = number * self.shard.count() + self.shard.number() - 1;
         let seed = Dice::new(self.seed, place).0.word().into();
         let case = Case { seed, ..(self.worlds)(seed)? };
-        let mut dice = Dice::new(seed, 0);
-        let find = if !dice.percent(SWARMED)
-            && let Some(arena) = Arena::new(self.definition, &case, &mut dice)?
-        {
-            adversary::play(arena, &mut campaign)?.map(|script| Find::Script(Box::new(script)))
-        } else {
-            swarmed::run(self.definition, &case, &mut campaign)?
-        };
+        let find = portfolio::search(self.definition, &case, &self.methods, &mut campaign)?;
         Ok((Coverage::of(&case, campaign), find))
     }
 }

@@ -1,13 +1,15 @@
-//! Whole runs of a scenario with the next seeds, as in a sweep. They have what episodes lack: drifting clocks, failing
-//! disks, crashes inside events, and long histories. If the scenario has a swarm, they get more faults and clients.
+//! Whole runs of a scenario with other seeds, as in a sweep. They have what episodes lack: drifting clocks, failing
+//! disks, and long histories. Most of them get more faults and clients.
 
-use orrery_sim::Duration;
+use orrery_sim::registration::FaultModel;
+use orrery_sim::{Duration, SimTime};
 
 use super::found::Find;
 use super::{crowd, noise};
-use crate::find::adversary::SLACK;
 use crate::find::adversary::campaign::Campaign;
+use crate::find::adversary::dice::Dice;
 use crate::find::adversary::novelty::Trail;
+use crate::find::adversary::{Arena, SLACK};
 use crate::run::case::{Case, CaseError, Goal, RunOptions, Swarm};
 use crate::run::definition::Definition;
 use crate::run::report::{Failure, Report, Verdict};
@@ -18,38 +20,57 @@ const AIMED_PER_OUTAGE: u64 = 12;
 /// The largest number of aimed faults in a run.
 const AIMED_MOST: u64 = 600;
 
-/// Makes runs until the campaign is over or one fails.
+/// What a run adds to the faults of its scenario.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Style {
+    /// The network is bad all the time.
+    Harsh,
+    /// Nothing. Frequent faults hide a bug that needs a long outage, or a node that runs undisturbed.
+    Plain,
+    /// Many short faults strike at moments of the protocol.
+    Aimed,
+}
+
+/// The styles of consecutive runs.
+const STYLES: [Style; 6] =
+    [Style::Harsh, Style::Aimed, Style::Harsh, Style::Plain, Style::Harsh, Style::Aimed];
+
+/// Makes runs until the campaign is over or one fails. `arena` has the adversary's rules, if it can play in this world.
 pub(super) fn run(
     definition: &dyn Definition,
     case: &Case,
+    arena: Option<&Arena>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Find>, CaseError> {
     let model = definition.with(&case.parameters).map_err(CaseError)?.fault_model(case.nodes);
-    let mut aimed = case.clone();
-    if let Some(swarm) = case.swarm.as_ref().filter(|swarm| swarm.aimed() == 0) {
-        aimed.set_aimed(aimed_for(swarm));
-    }
-    while campaign.goes_on() {
-        let seed = case.seed.wrapping_add(campaign.episodes);
-        campaign.episodes += 1;
-        let mut seeded = Case { seed, ..aimed.clone() };
-        noise::add(&mut seeded, seed, &model);
-        noise::delay(&mut seeded, seed, &model);
-        // One run in six has no noise and keeps its clients, so that its goals count.
-        if !seed.is_multiple_of(6) {
-            crowd::gather(&mut seeded);
+    let start = |case: &Case| Runner::new(definition, case, &RunOptions::default());
+    for style in STYLES.into_iter().cycle() {
+        if !campaign.goes_on() {
+            break;
         }
-        let mut runner = Runner::new(definition, &seeded, &RunOptions::default())?;
-        // Tracing is slow, so only the first run is observed in detail.
-        if campaign.episodes == 1 {
-            runner.trace();
-            let mut trail = Trail::new(runner.world().node_count());
-            while runner.step() && !runner.has_panicked() {
-                campaign.novelty.observe(runner.world(), &mut trail, 0);
+        let seed = Dice::new(case.seed, campaign.episodes + 1).0.word().into();
+        campaign.episodes += 1;
+        let seeded = styled(Case { seed, ..case.clone() }, style, arena, &model);
+        let mut runner = start(&seeded)?;
+        // Only a scenario with a swarm leaves time to recover from any faults.
+        let is_unfair = style == Style::Harsh && arena.is_some() && case.swarm.is_none();
+        // Where the adversary can play, the checks are right for a run that stops anywhere.
+        let stop = arena.map(|arena| if is_unfair { arena.horizon } else { SimTime::MAX });
+        advance(&mut runner, stop, campaign);
+        if is_unfair || !runner.has_ended() {
+            runner.check_history();
+            let Some(early) = runner.failure().filter(|it| !it.is_goal()) else { continue };
+            let report = start(&seeded)?.finish();
+            if report
+                .violation
+                .as_ref()
+                .is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()))
+            {
+                return Ok(Some(Find::Run(Box::new((seeded, report)))));
             }
+            continue;
         }
         let report = runner.finish();
-        campaign.events += report.events.max(1);
         campaign.novelty.note_report(&report);
         let has_same_faults =
             seeded.swarm == case.swarm && seeded.interventions == case.interventions;
@@ -64,12 +85,50 @@ pub(super) fn run(
             return Ok(Some(Find::Run(Box::new((seeded, report)))));
         }
         let patient = with_slack(seeded.clone());
-        let report = Runner::new(definition, &patient, &RunOptions::default())?.finish();
+        let report = start(&patient)?.finish();
         if is_finding(&report, case, is_fair) {
             return Ok(Some(Find::Run(Box::new((patient, report)))));
         }
     }
     Ok(None)
+}
+
+/// Adds the faults and clients of a style. Without an arena, a harsh run is an aimed one.
+fn styled(mut case: Case, style: Style, arena: Option<&Arena>, model: &FaultModel) -> Case {
+    let seed = case.seed;
+    match (style, arena) {
+        (Style::Plain, _) => return case,
+        (Style::Harsh, Some(arena)) => noise::harsh(&mut case, arena),
+        _ => {
+            if let Some(swarm) = case.swarm.as_ref().filter(|swarm| swarm.aimed() == 0) {
+                case.set_aimed(aimed_for(swarm));
+            }
+            noise::add(&mut case, seed, model);
+            noise::delay(&mut case, seed, model);
+        }
+    }
+    // One run in six keeps its clients, so that its goals count.
+    if !seed.is_multiple_of(6) {
+        crowd::gather(&mut case);
+    }
+    case
+}
+
+/// Makes the events of a run. With `stop`, it stops early at that time, or when the campaign is over.
+fn advance(runner: &mut Runner, stop: Option<SimTime>, campaign: &mut Campaign<'_>) {
+    // Tracing is slow, so a run is observed in detail only if it begins the campaign.
+    let mut trail = (campaign.episodes == 1).then(|| Trail::new(runner.world().node_count()));
+    if trail.is_some() {
+        runner.trace();
+    }
+    campaign.events += 1;
+    while stop.is_none_or(|stop| runner.world().now() < stop && campaign.goes_on()) && runner.step()
+    {
+        campaign.events += 1;
+        if let Some(trail) = trail.as_mut().filter(|_| !runner.has_panicked()) {
+            campaign.novelty.observe(runner.world(), trail, 0);
+        }
+    }
 }
 
 /// The case with more time for the goals that follow its faults.

@@ -2,7 +2,9 @@
 
 use std::path::PathBuf;
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
+use orrery_harness::hunt::Method;
 use orrery_scenarios::Override;
 
 use super::{Seeds, ShardChoice, Shorthands, Which, count};
@@ -50,6 +52,9 @@ pub(in crate::cli) struct Hunt {
     /// Give each world one of these values, such as nodes=3,4,5 (repeatable)
     #[arg(long, value_name = "KEY=A,B,..")]
     pub vary: Vec<Override>,
+    /// Search only with these methods; a world in which none of them works gets whole runs [default: all]
+    #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
+    pub method: Vec<Method>,
     /// The number of threads [default: one per core]
     #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(0..=4_096))]
     pub jobs: usize,
@@ -77,6 +82,12 @@ pub(in crate::cli) struct Hunt {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
+}
+
+fn method() -> impl TypedValueParser<Value = Method> {
+    let all = || Method::ALL.iter().copied();
+    PossibleValuesParser::new(all().map(Method::word))
+        .try_map(move |word| all().find(|method| method.word() == word).ok_or("no such method"))
 }
 
 /// What is explored, and the bounds.

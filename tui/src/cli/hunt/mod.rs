@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Found, Search};
+use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
@@ -40,6 +40,8 @@ struct Outcome {
     searched: Duration,
     /// The failure, the name of its file, and its token.
     found: Option<(Finding, String, String)>,
+    /// The method that found it.
+    method: Option<Method>,
     /// What ended its shrinking early.
     stop: Option<Stop>,
 }
@@ -50,9 +52,10 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     let started = std::time::Instant::now();
     let (coverage, found) = search(cli, &ground, arguments, &|| started.elapsed())?;
     let searched = started.elapsed();
+    let method = found.as_ref().map(Found::method);
     let deadline = Deadline::after(TIME_LIMIT);
     let found = found.map(|found| shrink(cli, &ground, arguments, found, &deadline)).transpose()?;
-    let outcome = Outcome { coverage, searched, found, stop: deadline.stop() };
+    let outcome = Outcome { coverage, searched, found, method, stop: deadline.stop() };
     if arguments.json {
         report::json(&ground, arguments, &outcome, started.elapsed(), output)?;
     } else if arguments.quiet {
@@ -131,6 +134,9 @@ fn search(
     let worlds = |seed| ground.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()));
     let mut search =
         Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
+    if !arguments.method.is_empty() {
+        search = search.methods(&arguments.method);
+    }
     if let Some((case, seeds)) = &ground.plain {
         search = search.with_runs(case, seeds.clone());
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Strategy, Unreached};
+use orrery_harness::hunt::{Coverage, Method, Strategy, Unreached};
 use orrery_harness::shrink::last_figure;
 use orrery_harness::text::shell_path;
 use serde::Serialize;
@@ -24,6 +24,7 @@ struct Json<'a> {
     states: usize,
     new_states: usize,
     unreached: Unreached,
+    method: Option<Method>,
     found_by: Option<&'a str>,
     rule: Option<&'a str>,
     facts: &'a [String],
@@ -42,7 +43,7 @@ pub(super) fn json(
     wall: Duration,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let Outcome { coverage, searched, found, stop } = outcome;
+    let Outcome { coverage, searched, found, method, stop } = outcome;
     let failure = found.as_ref().and_then(|(finding, ..)| finding.report.violation.as_ref());
     output.json(&Json {
         scenario: &arguments.which.what,
@@ -54,6 +55,7 @@ pub(super) fn json(
         states: coverage.steps(),
         new_states: coverage.new_steps(),
         unreached: unreached(ground, coverage),
+        method: *method,
         found_by: failure.map(|failure| failure.found_by.as_str()),
         rule: failure.map(|failure| failure.rule.as_str()),
         facts: failure.map_or(&[], |failure| &failure.facts),

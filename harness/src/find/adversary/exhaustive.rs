@@ -1,0 +1,176 @@
+//! Small exhaustive searches from calm states. The explorer ignores time, so a violation counts only if an episode with the
+//! same steps fails too. No timer fires early there, and the rules of the arena hold.
+
+use orrery_sim::erased::{AnyData, AnyMessage, AnyProtocol};
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::Action;
+use orrery_sim::predicate::LEADER;
+use orrery_sim::{ClientId, Node, NodeId, Protocol};
+
+use super::arena::Arena;
+use super::campaign::Campaign;
+use super::dice::Dice;
+use super::episode::{Choice, Due, Game};
+use super::faults::Fault;
+use super::script::Script;
+use crate::explore::focus::{Bounds, search};
+use crate::explore::{Event, Faults};
+use crate::run::case::CaseError;
+
+/// A search may cost one of these numbers of events. This bounds its memory too.
+const EVENTS: [u64; 4] = [2_000, 4_000, 4_000, 16_000];
+/// How often a path is played. Each time has other timeouts, and other writes survive a crash.
+const ATTEMPTS: u64 = 4;
+
+impl Arena {
+    /// Whether the explorer knows its links, and can keep thousands of copies of its nodes.
+    pub(in crate::find) fn can_be_explored(&self) -> Result<bool, CaseError> {
+        if self.runs_programs || self.has_connections {
+            return Ok(false);
+        }
+        let game = Game::start(self, None)?;
+        Ok(!game.nodes().filter_map(|id| game.world().node(id)).any(Node::copies_by_replay))
+    }
+}
+
+/// Searches with drawn bounds until the campaign is over or an episode confirms a violation.
+pub(in crate::find) fn explore(
+    arena: Arena,
+    campaign: &mut Campaign<'_>,
+) -> Result<Option<Script>, CaseError> {
+    let start = Game::start(&arena, None)?.episode;
+    while campaign.goes_on() {
+        campaign.episodes += 1;
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
+        let mut game = Game::resume(&arena, start.clone(), Some(&mut campaign.novelty));
+        game.play_calmly(&mut dice);
+        let events = (campaign.budget - campaign.events).min(dice.pick(&EVENTS));
+        let bounds = game.draw_bounds(events, &mut dice);
+        let calm = game.episode;
+        let mut released = calm.runner.clone();
+        released.act(&Action::Calm);
+        campaign.events += released.world().events().max(1);
+        let mut path = Some(vec![]);
+        if !released.has_ended() {
+            let searched = search(&released, &bounds, &|| campaign.goes_on());
+            campaign.events += searched.events;
+            path = searched.path;
+        }
+        let Some(path) = path else { continue };
+        for attempt in 0..ATTEMPTS {
+            let mut game = Game::resume(&arena, calm.clone(), None);
+            game.play(Choice::Reseed(attempt));
+            for (node, event) in &path {
+                game.play_explored(*node, event, &bounds);
+            }
+            game.episode.runner.check_history();
+            campaign.events += game.world().events() - calm.runner.world().events();
+            if let Some(failure) = game.episode.runner.failure().cloned() {
+                let choices = game.episode.choices.into_vec();
+                return Ok(Some(Script { arena, choices, failure }));
+            }
+        }
+    }
+    Ok(None)
+}
+
+impl Game<'_> {
+    /// Plays without faults for a drawn number of steps, often none. One client works, and messages arrive at once.
+    fn play_calmly(&mut self, dice: &mut Dice) {
+        let client = ClientId(1);
+        let steps = if dice.percent(25) { 0 } else { dice.scaled(8, 4) };
+        self.play(Choice::Reseed(dice.0.word().into()));
+        // The second half only finishes what is under way.
+        for step in 0..2 * steps {
+            let is_idle =
+                0 < self.arena.case.clients.count && !self.is_pending(Due::Client(client));
+            if let Some(place) = self.episode.letters.iter().position(|it| self.can_arrive(it)) {
+                self.play_letter(place, false);
+            } else if let Some(sync) = self.pending_sync() {
+                self.play(Choice::Await(sync));
+            } else if steps <= step {
+                break;
+            } else if is_idle
+                && dice.percent(30)
+                && let Some((operation, to)) = self.draw_operation(client, dice)
+            {
+                self.play(Choice::Ask { client, operation, to });
+            } else {
+                self.play_next();
+            }
+        }
+    }
+
+    fn draw_bounds(&mut self, events: u64, dice: &mut Dice) -> Bounds {
+        let arena = self.arena;
+        let mut focus: Vec<NodeId> = self.nodes().collect();
+        dice.shuffle(&mut focus);
+        focus.truncate(dice.pick(&[1, 1, 1, 2]));
+        let (mut faults, mut timers) = (Faults::default(), 0);
+        for _ in 0..dice.pick(&[1, 2, 2, 2, 3]) {
+            match dice.below(3) {
+                0 if arena.allows(Family::Restart) && 0 < arena.down_at_most => faults.crashes += 1,
+                // On other links, a message that waits for ever is as good as lost.
+                1 if arena.is_fifo && arena.allows_loss() => faults.drops += 1,
+                1 if !arena.is_fifo && arena.allows(Family::Duplication) => faults.duplicates += 1,
+                _ => timers += 1,
+            }
+        }
+        let operations = self.draw_requests(dice);
+        Bounds { focus, has_slow_disks: dice.percent(25), faults, timers, operations, events }
+    }
+
+    /// One or two requests, often at a leader. They differ in kind if possible, because it takes a read to see a wrong write.
+    fn draw_requests(&mut self, dice: &mut Dice) -> Vec<(ClientId, AnyData, NodeId)> {
+        let Arena { case, entries, operations, .. } = self.arena;
+        let (mut requests, mut last_kind) = (vec![], None);
+        let kind = |operation: &AnyData| Some(AnyProtocol::kind(operation).name);
+        for client in (1..=case.clients.count).rev().take(dice.pick(&[1, 2, 2, 2])).map(ClientId) {
+            let change = dice.any(&operations.administrative).filter(|_| dice.percent(30));
+            let drawn = (0..4).filter_map(|_| Some(self.draw_operation(client, dice)?.0));
+            let operation =
+                change.cloned().or_else(|| drawn.min_by_key(|it| kind(it) == last_kind));
+            let leads =
+                |id: &&NodeId| self.world().node(**id).is_some_and(|it| it.role() == LEADER);
+            let leader = entries.iter().find(leads).filter(|_| dice.percent(70));
+            if let Some((operation, to)) = operation.zip(leader.or_else(|| dice.any(entries))) {
+                last_kind = kind(&operation);
+                requests.push((client, operation, *to));
+            }
+        }
+        requests
+    }
+
+    /// Takes a step of the explorer, if it is possible. Time passes until a timer or a sync is due.
+    fn play_explored(&mut self, node: NodeId, event: &Event<AnyProtocol>, bounds: &Bounds) {
+        match event {
+            Event::Deliver { from, message } | Event::Duplicate { from, message } => {
+                if let Some(place) = self.letter_like((*from, node), message) {
+                    self.play_letter(place, matches!(event, Event::Duplicate { .. }));
+                }
+            }
+            // The next arrival on its link loses it.
+            Event::Drop { .. } => {}
+            Event::Timer(timer) => {
+                self.play(Choice::Await(Due::Timer(node, AnyProtocol::kind(timer).name)));
+            }
+            Event::Synced => self.play(Choice::Await(Due::Sync(node))),
+            Event::Ask(place) => {
+                let (client, operation, _) = bounds.operations[*place].clone();
+                self.play(Choice::Ask { client, operation, to: Some(node) });
+            }
+            Event::Crash => self.play(Choice::Fault(Fault::Crash, node)),
+            Event::Start { .. } => self.play(Choice::Fault(Fault::Restart, node)),
+        }
+    }
+
+    /// The place of a letter with this message. One with a time in it differs, so otherwise the oldest of its kind.
+    fn letter_like(&self, link: (NodeId, NodeId), message: &AnyMessage) -> Option<usize> {
+        let kind = AnyProtocol::kind(message).name;
+        let alike = self.world().kept_back().filter(|(address, kept)| {
+            (address.from, address.to) == link && AnyProtocol::kind(*kept).name == kind
+        });
+        let (address, _) = alike.min_by_key(|(_, kept)| *kept != message)?;
+        self.episode.letters.iter().rposition(|letter| letter.address == address)
+    }
+}

@@ -1,0 +1,91 @@
+//! Divides the events of a campaign among the methods of searching. No method is best on all bugs.
+
+use serde::Serialize;
+
+use super::found::{Find, Found};
+use super::swarmed;
+use crate::find::adversary::campaign::Campaign;
+use crate::find::adversary::dice::Dice;
+use crate::find::adversary::{self, Arena};
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+
+/// A way of searching for a failing run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Method {
+    /// An adversary plays short episodes.
+    Episodes,
+    /// Whole runs, as in a sweep and with more faults.
+    Runs,
+    /// All orders of a few events at one or two nodes.
+    Exhaustive,
+}
+
+impl Method {
+    /// All methods, in the order in which a campaign uses them.
+    pub const ALL: &[Self] = &[Self::Episodes, Self::Runs, Self::Exhaustive];
+
+    /// Its name on the command line and in JSON.
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Episodes => "episodes",
+            Self::Runs => "runs",
+            Self::Exhaustive => "exhaustive",
+        }
+    }
+
+    /// Its share of the events, in sixteenths. `method.md` has the measurements.
+    const fn share(self) -> u64 {
+        match self {
+            Self::Episodes => 10,
+            Self::Runs => 5,
+            Self::Exhaustive => 1,
+        }
+    }
+}
+
+impl Found {
+    /// The method that found it.
+    pub const fn method(&self) -> Method {
+        self.1
+    }
+}
+
+/// Searches with those of the `chosen` methods that work in the world of `case`, or else with whole runs.
+pub(super) fn search(
+    definition: &dyn Definition,
+    case: &Case,
+    chosen: &[Method],
+    campaign: &mut Campaign<'_>,
+) -> Result<Option<Found>, CaseError> {
+    let arena = Arena::new(definition, case, &mut Dice::new(case.seed, 0))?;
+    let methods = possible(chosen, arena.as_ref())?;
+    let (budget, shares) = (campaign.budget, methods.iter().map(|it| it.share()).sum::<u64>());
+    let mut given = 0;
+    for method in methods {
+        given += method.share();
+        campaign.budget = (budget * given).div_ceil(shares);
+        let of_script = |script| Find::Script(Box::new(script));
+        let find = match (method, arena.clone()) {
+            (Method::Episodes, Some(arena)) => adversary::play(arena, campaign)?.map(of_script),
+            (Method::Exhaustive, Some(arena)) => {
+                adversary::explore(arena, campaign)?.map(of_script)
+            }
+            (_, arena) => swarmed::run(definition, case, arena.as_ref(), campaign)?,
+        };
+        if let Some(find) = find {
+            return Ok(Some(Found(find, method)));
+        }
+    }
+    Ok(None)
+}
+
+fn possible(chosen: &[Method], arena: Option<&Arena>) -> Result<Vec<Method>, CaseError> {
+    let Some(arena) = arena else { return Ok(vec![Method::Runs]) };
+    let can_explore = arena.can_be_explored()?;
+    let mut methods = Method::ALL.to_vec();
+    methods.retain(|it| chosen.contains(it) && (can_explore || *it != Method::Exhaustive));
+    Ok(if methods.is_empty() { vec![Method::Runs] } else { methods })
+}
