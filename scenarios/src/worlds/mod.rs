@@ -1,5 +1,9 @@
 //! The worlds of a hunt: scenarios, and the values that are drawn in them.
 
+mod changes;
+
+use std::collections::BTreeMap;
+
 use serde::Deserialize;
 
 use orrery_harness::case::Swarm;
@@ -7,6 +11,7 @@ use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_sim::plan::Action;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
+use self::changes::Changes;
 use crate::catalogue::Catalogue;
 use crate::compare::COMPARE;
 use crate::error::ScenarioErrors;
@@ -14,9 +19,11 @@ use crate::overrides::Override;
 use crate::scenario::Scenario;
 
 /// What may vary in the protocols that come with Orrery.
-const DECLARED: &str = include_str!("../worlds.toml");
+const DECLARED: &str = include_str!("../../worlds.toml");
 /// After so many combinations that the protocol refuses, a world is the scenario as it is written.
 const ATTEMPTS: usize = 40;
+/// One in so many worlds of a protocol has a [change](changes).
+const CHANGED: u64 = 5;
 /// Scenarios without a swarm are worlds only up to this size.
 const NODES_AT_MOST: u32 = 16;
 
@@ -31,9 +38,15 @@ struct File {
 struct Declared {
     protocols: Vec<String>,
     #[serde(default)]
-    vary: std::collections::BTreeMap<String, Vec<serde_json::Value>>,
+    vary: BTreeMap<String, Vec<serde_json::Value>>,
     #[serde(default)]
     together: Vec<serde_json::Map<String, serde_json::Value>>,
+    /// Values for a [change](changes), in place of those that follow from the parameter's type.
+    #[serde(default)]
+    seldom: BTreeMap<String, Vec<serde_json::Value>>,
+    /// The parameters that keep the values of their scenario, by the reason.
+    #[serde(default)]
+    fixed: BTreeMap<String, Vec<String>>,
     #[serde(default)]
     removals_need: Vec<String>,
 }
@@ -50,6 +63,7 @@ pub struct Worlds {
     administered: Vec<usize>,
     /// What two worlds in three take.
     declared: Vec<Alternatives>,
+    changes: Changes,
     /// Switches among the parameters. If there are some, a world with administrative requests has goals only with one of them.
     removals_need: Vec<String>,
     /// What all worlds take.
@@ -71,6 +85,7 @@ impl Worlds {
             scenarios: vec![(scenario, vec![])],
             administered: vec![],
             declared: vec![],
+            changes: Changes::default(),
             removals_need: vec![],
             varied: vec![],
             overrides: overrides.to_vec(),
@@ -90,8 +105,18 @@ impl Worlds {
         overrides: &[Override],
         bugs: &[String],
     ) -> Result<Option<Self>, ScenarioErrors> {
+        Self::among(protocol, &catalogue.list().collect::<Vec<_>>(), registry, overrides, bugs)
+    }
+
+    fn among(
+        protocol: &str,
+        all: &[Scenario],
+        registry: &Registry,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<Option<Self>, ScenarioErrors> {
         let mut entries: Vec<_> =
-            catalogue.list().flat_map(|scenario| passing(&scenario, protocol, registry)).collect();
+            all.iter().flat_map(|scenario| passing(scenario, protocol, registry)).collect();
         let has_swarm = entries.iter().any(|(_, _, case)| case.swarm.is_some());
         entries.retain(
             |(_, _, case)| {
@@ -113,7 +138,9 @@ impl Worlds {
         let plain = Self::of_scenario(first.clone(), registry, overrides, bugs);
         let removals_need = of_protocol(protocol).flat_map(|world| world.removals_need).collect();
         let declared = declared(protocol);
-        Ok(Some(Self { scenarios, administered, declared, removals_need, ..plain }))
+        let schema = registry.get(protocol).map(|subject| subject.parameters_schema());
+        let changes = Changes::new(protocol, &schema.unwrap_or_default(), &declared);
+        Ok(Some(Self { scenarios, administered, declared, changes, removals_need, ..plain }))
     }
 
     /// Gives `key` one of `values` in each world.
@@ -153,12 +180,16 @@ impl Worlds {
         // Links between single nodes give these nodes their parts in the scenario.
         let keeps_links =
             |case: &Case| plain.links.overrides.is_empty() || plain.nodes <= case.nodes;
+        let changes = if draw.below(CHANGED) == 0 { self.changes.of(&plain) } else { vec![] };
         for _ in 0..ATTEMPTS {
             let mut drawn = entry.clone();
             for alternatives in &self.declared {
                 if 0 < draw.below(3) {
                     drawn.extend_from_slice(&pick(alternatives, draw)[..]);
                 }
+            }
+            if !changes.is_empty() {
+                drawn.push(pick(&pick(&changes, draw)[..], draw).clone());
             }
             drawn.extend(
                 self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned(),
@@ -168,7 +199,7 @@ impl Worlds {
                 .ok()
                 .filter(|case| keeps_links(case) && self.can_start(case))
             {
-                if self.can_be_disrupted(&case) {
+                if !changes.is_empty() || self.can_be_disrupted(&case) {
                     case.checks.goals.clear();
                 }
                 return Ok(with_general_goals(case, &plain));
@@ -251,11 +282,11 @@ fn of_protocol(protocol: &str) -> impl Iterator<Item = Declared> {
     file().worlds.into_iter().filter(is_about)
 }
 
+fn set(key: &str, value: &serde_json::Value) -> Override {
+    Override { key: key.into(), value: crate::write::json(value) }
+}
+
 fn declared(protocol: &str) -> Vec<Alternatives> {
-    let set = |key: &str, value: &serde_json::Value| Override {
-        key: key.into(),
-        value: crate::write::json(value),
-    };
     let mut all: Vec<Alternatives> = vec![];
     for world in of_protocol(protocol) {
         let vary = world.vary.iter();
@@ -279,21 +310,51 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn some_scenario_takes_each_declared_value() {
-        let (catalogue, registry) = (Catalogue::builtin(), crate::registry());
-        let protocols: BTreeSet<String> =
-            file().worlds.into_iter().flat_map(|world| world.protocols).collect();
-        for protocol in protocols {
-            let worlds = Worlds::of_protocol(&protocol, &catalogue, &registry, &[], &[]);
-            let worlds = worlds.unwrap().expect(&protocol);
-            for set in worlds.declared.iter().flatten() {
-                let takes = |(scenario, entry): &(Scenario, Vec<Override>)| {
-                    worlds.case(scenario, &[&entry[..], set].concat()).is_ok()
-                };
-                assert!(worlds.scenarios.iter().any(takes), "{protocol}: {set:?}");
+    /// The scenarios as they are, and a world for each declared value and for a change of each key.
+    fn samples(worlds: &Worlds, problems: &mut Vec<String>) -> Vec<Case> {
+        let with = |set: &[Override]| {
+            let mut scenarios = worlds.scenarios.iter();
+            scenarios.find_map(|(it, entry)| worlds.case(it, &[&entry[..], set].concat()).ok())
+        };
+        let plain = worlds.scenarios.iter().map(|(it, entry)| worlds.case(it, entry).unwrap());
+        let mut cases: Vec<Case> = plain.collect();
+        for values in worlds.changes.of(&cases[0]) {
+            cases.extend(values.chunks(1).find_map(with));
+        }
+        for set in worlds.declared.iter().flatten() {
+            match with(set) {
+                Some(case) => cases.push(case),
+                None => problems.push(format!("{}: no scenario takes {set:?}", cases[0].protocol)),
             }
         }
+        cases
+    }
+
+    #[test]
+    fn worlds_have_five_nodes_and_vary_each_parameter_unless_a_reason_is_given() {
+        let (catalogue, registry) = (Catalogue::builtin(), crate::registry());
+        let mut problems = vec![];
+        let mut named = file().worlds.into_iter().flat_map(|world| world.protocols);
+        assert_eq!(named.find(|name| registry.get(name).is_none()), None);
+        let scenarios: Vec<Scenario> = catalogue.list().collect();
+        for subject in registry.all().filter(|subject| !subject.runs_programs()) {
+            let (name, schema) = (subject.name(), subject.parameters_schema());
+            let worlds = Worlds::among(name, &scenarios, &registry, &[], &[]).unwrap().expect(name);
+            let cases = samples(&worlds, &mut problems);
+            let mut fixed: BTreeSet<String> =
+                of_protocol(name).flat_map(|world| world.fixed.into_values().flatten()).collect();
+            if !fixed.remove("nodes") && cases.iter().all(|case| case.nodes != 5) {
+                problems.push(format!("{name}: no world has five nodes"));
+            }
+            for key in schema["properties"].as_object().unwrap().keys() {
+                let is_same = |case: &Case| case.parameters[key] == cases[0].parameters[key];
+                if !fixed.remove(key) && cases.iter().all(is_same) {
+                    problems.push(format!("{name}: `{key}` never varies"));
+                }
+            }
+            problems.extend(fixed.iter().map(|key| format!("{name}: `{key}` is no parameter")));
+        }
+        assert!(problems.is_empty(), "update scenarios/worlds.toml:\n{}", problems.join("\n"));
     }
 
     #[test]
