@@ -35,6 +35,8 @@ pub(crate) struct Bug {
     pub(crate) wrong: String,
     #[serde(default)]
     pub(crate) scripts: Vec<String>,
+    /// The goal that its scripts miss, if it only prevents progress. A test of the scenarios shows that hunts have such a goal.
+    pub(crate) goal: Option<String>,
     /// The assignment in whose reference solution a student's mistake is made.
     pub(crate) assignment: Option<String>,
     edits: Vec<Edit>,

@@ -86,13 +86,23 @@ impl Trial<'_> {
         if self.bug.assignment.is_some() { ASSIGNMENT.to_vec() } else { vec![other] }
     }
 
-    /// Checks that the edits restore the bug: each script fails with the switch on, and passes with it off.
+    /// Checks that the edits restore the bug: each script fails with the switch on, by a check that hunts have, and passes with
+    /// it off.
     pub(crate) fn check_scripts(&self, root: &Path) -> Result<()> {
         for script in &self.bug.scripts {
             let path = root.join(SCRIPTS).join(script);
             let path = path.to_string_lossy();
-            if self.run(Switch::On, &["run", &path])?.verdict != Verdict::Fail {
+            let run = self.run(Switch::On, &["run", &path])?;
+            if run.verdict != Verdict::Fail {
                 return Err(format!("{script} does not fail with the bug").into());
+            }
+            let mut missed = run.goals.iter().filter(|goal| goal["reached_at_event"].is_null());
+            let without_goals = ["run", &path, "--set", "check.goals=[]"];
+            if !missed.any(|goal| goal["name"].as_str() == self.bug.goal.as_deref())
+                && self.run(Switch::On, &without_goals)?.verdict != Verdict::Fail
+            {
+                let advice = "add an invariant, or name a `goal` that hunts have in bugs.toml";
+                return Err(format!("{script} fails only by goals of its own: {advice}").into());
             }
             if self.run(Switch::Off, &["run", &path])?.verdict != Verdict::Pass {
                 return Err(format!("{script} does not pass without the bug").into());

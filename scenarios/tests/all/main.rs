@@ -17,6 +17,7 @@ mod lessons;
 mod monitors;
 mod protocols;
 mod rare;
+mod real_bugs;
 mod recordings;
 mod reference;
 mod registry;
