@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Coverage, Finding, Search};
+use orrery_harness::hunt::{Coverage, Finding, Method, Search};
 use orrery_harness::prelude::*;
 use orrery_harness::{RunOptions, Verdict};
 use orrery_sim::plan::Action;
@@ -145,7 +145,7 @@ fn one_leader(flaw: Flaw) -> PropertyTest<Server> {
 fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Option<Finding>) {
     let (subject, case) = test.built();
     let (definition, worlds) = (subject.definition().unwrap(), |_| Ok(case.clone()));
-    let search = Search::new(&*definition, &worlds).events(40_000);
+    let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]).events(40_000);
     let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let stories = coverage.suspects().filter(|_| found.is_none()).map(|suspect| {
         let example = suspect.example(&*subject, &worlds).unwrap().expect("the step repeats");

@@ -24,6 +24,7 @@ pub(super) enum Access {
     Write,
 }
 
+#[derive(Clone)]
 pub(super) struct Operations {
     generator: Option<Generator<AnyData>>,
     /// Changes of membership and the like.

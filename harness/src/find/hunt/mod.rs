@@ -1,13 +1,13 @@
 //! Searches for a failing run in schedules that a sweep hardly ever draws.
 //!
-//! A [`Search`] is a row of campaigns, each in a world of its own. In most of them an adversary plays short episodes: it
-//! decides when each message arrives, which node crashes, and what clients ask. The others make whole runs with aimed
-//! faults. So do all campaigns of a protocol that needs bounded delays. `method.md` describes the moves.
+//! A [`Search`] is a row of campaigns, each in a world of its own. A campaign gives each [`Method`] a fixed share of its events.
+//! `method.md` describes them.
 
 mod coverage;
 mod crowd;
 mod found;
 mod noise;
+mod portfolio;
 mod search;
 mod suspect;
 mod swarmed;
@@ -21,6 +21,7 @@ pub use crate::find::subject::{Hunt, HuntOptions, Strategy};
 pub use crate::run::oracles::Oracle;
 pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
+pub use portfolio::Method;
 pub use search::{Search, Worlds};
 pub use suspect::Suspect;
 

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Found, Search, Suspect};
+use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search, Suspect};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
@@ -23,6 +23,8 @@ use progress::Progress;
 
 /// The events of a hunt without `--time` and `--events`.
 const EVENTS: u64 = 10_000_000;
+/// So many kinds of suspect are shown with a run, and the others in one line each.
+const EXAMPLES: usize = 5;
 
 /// What is searched.
 struct Ground {
@@ -46,9 +48,11 @@ struct Outcome {
     searched: Duration,
     /// The failure, the name of its file, and its token.
     found: Option<(Finding, String, String)>,
+    /// The method that found it.
+    method: Option<Method>,
     /// What ended its shrinking early.
     stop: Option<Stop>,
-    /// A short run for each suspect, if nothing has failed.
+    /// Short runs for the first suspects, if nothing has failed.
     examples: Vec<Option<Finding>>,
 }
 
@@ -58,13 +62,14 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     let started = std::time::Instant::now();
     let (coverage, found) = search(cli, &ground, arguments, &|| started.elapsed())?;
     let searched = started.elapsed();
+    let method = found.as_ref().map(Found::method);
     let deadline = Deadline::after(TIME_LIMIT);
     let found = found.map(|found| shrink(cli, &ground, arguments, found, &deadline)).transpose()?;
     let stop = deadline.stop();
     let example = |it: Suspect<'_>| it.example(&*ground.subject, &|seed| ground.draw(seed));
     let listed = coverage.suspects().filter(|_| found.is_none() && !arguments.quiet);
-    let examples = listed.map(example).collect::<Result<_, _>>()?;
-    let outcome = Outcome { coverage, searched, found, stop, examples };
+    let examples = listed.take(EXAMPLES).map(example).collect::<Result<_, _>>()?;
+    let outcome = Outcome { coverage, searched, found, method, stop, examples };
     if arguments.json {
         report::json(&ground, arguments, &outcome, started.elapsed(), output)?;
     } else if arguments.quiet {
@@ -143,6 +148,9 @@ fn search(
     let worlds = |seed| ground.draw(seed);
     let mut search =
         Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
+    if !arguments.method.is_empty() {
+        search = search.methods(&arguments.method);
+    }
     if let Some((case, seeds)) = &ground.plain {
         search = search.with_runs(case, seeds.clone());
     }

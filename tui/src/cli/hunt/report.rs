@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Strategy, Unreached};
+use orrery_harness::hunt::{Coverage, Method, Strategy, Unreached};
 use orrery_harness::shrink::last_figure;
 use orrery_harness::text::{one_line, shell_path};
 use serde::Serialize;
@@ -25,6 +25,7 @@ struct Json<'a> {
     new_states: usize,
     unreached: Unreached,
     suspects: Vec<SuspectJson<'a>>,
+    method: Option<Method>,
     found_by: Option<&'a str>,
     rule: Option<&'a str>,
     facts: &'a [String],
@@ -50,7 +51,7 @@ pub(super) fn json(
     wall: Duration,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let Outcome { coverage, searched, found, stop, examples } = outcome;
+    let Outcome { coverage, searched, found, method, stop, examples } = outcome;
     let suspects = coverage.suspects().enumerate().map(|(place, suspect)| SuspectJson {
         kind: suspect.kind(),
         fact: suspect.fact(),
@@ -68,6 +69,7 @@ pub(super) fn json(
         new_states: coverage.new_steps(),
         unreached: unreached(ground, coverage),
         suspects: suspects.collect(),
+        method: *method,
         found_by: failure.map(|failure| failure.found_by.as_str()),
         rule: failure.map(|failure| failure.rule.as_str()),
         facts: failure.map_or(&[], |failure| &failure.facts),
@@ -113,10 +115,11 @@ pub(super) fn text(
 }
 
 fn suspects(outcome: &Outcome, output: &mut Output) -> Result<(), CliError> {
-    for (suspect, example) in outcome.coverage.suspects().zip(&outcome.examples) {
+    for (place, suspect) in outcome.coverage.suspects().enumerate() {
+        let example = outcome.examples.get(place).and_then(Option::as_ref);
         let word = output.paint(Tone::Doubtful, "suspect");
         output.line(format!("{word}  {}", one_line(suspect.kind())))?;
-        suspect.lines(example.as_ref()).iter().try_for_each(|line| output.line(line))?;
+        suspect.lines(example).iter().try_for_each(|line| output.line(line))?;
         output.line("")?;
     }
     Ok(())
