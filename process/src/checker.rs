@@ -15,7 +15,7 @@ use orrery_sim::{Node, NodeId, SimTime, World, WorldRef};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::body::Body;
+use crate::body::{Body, Raw};
 use crate::breach::{Breach, shortened};
 use crate::member::{Lines, Member};
 use crate::parameters::Parameters;
@@ -29,6 +29,7 @@ pub(crate) struct Checker {
     scenario: Json,
     event_budget: u64,
     sees_messages: bool,
+    sees_journals: bool,
     is_at_limit: AtomicBool,
 }
 
@@ -59,6 +60,7 @@ impl Checker {
             scenario,
             event_budget: case.event_budget,
             sees_messages,
+            sees_journals: parameters.checker_sees_journals == Some(true),
             is_at_limit: false.into(),
         }
     }
@@ -101,6 +103,9 @@ impl Checker {
                 );
             }
             _ => {}
+        }
+        if let Some(id) = disk_of(world).filter(|_| self.sees_journals) {
+            add("journal", Some(id), of_journal(WorldRef::from(world).known(), id));
         }
         let history = WorldRef::from(world).known::<Member>().history();
         let mut new = history
@@ -180,6 +185,30 @@ impl Checker {
         self.program.release(process);
         Ok(answer)
     }
+}
+
+/// The node whose durable records the last event may have changed. A crash can keep records that were not synced.
+fn disk_of(world: &World<AnyNode>) -> Option<NodeId> {
+    match &world.last().event {
+        Event::Synced { node, .. } => Some(*node),
+        Event::Deed(outcome) if outcome.changed => {
+            outcome.node.filter(|id| world.node(*id).is_none())
+        }
+        _ => None,
+    }
+}
+
+/// The durable records of a node as a fact: how many of the earlier ones remain, and those that follow.
+fn of_journal(world: WorldRef<'_, Member>, id: NodeId) -> Json {
+    let journal = world.journal(id);
+    let marks = world.node(id).and_then(Member::process).map(|node| node.marks);
+    let appended =
+        marks.filter(|marks| marks.checkpoint <= marks.previous_sync).map_or(usize::MAX, |marks| {
+            journal.durable().0.saturating_sub(marks.previous_sync.0) as usize
+        });
+    let kept = journal.as_written().count().saturating_sub(appended);
+    let records: Vec<Json> = journal.as_written().skip(kept).map(Raw::parse).collect();
+    json!({"body": {"type": "durable", "kept": kept, "records": records}})
 }
 
 /// An entry of the history as a fact: its kind, its node and the rest.

@@ -20,9 +20,13 @@ use crate::member::Lines;
 
 type History<'a> = HistoryRef<'a, Lines>;
 
-/// Generates requests of the types in the mix: those of `test`, or else requests with a key and a value.
+/// The values that a request may have, by its type and their key.
+pub(crate) type RequestValues = BTreeMap<String, BTreeMap<String, Vec<Json>>>;
+
+/// Generates requests of the types in the mix: those of `test` or `values`, or else requests with a key and a value.
 pub(crate) fn generator(
     test: Option<Test>,
+    values: RequestValues,
     workload: &Workload,
 ) -> Result<Generator<Body>, String> {
     let Workload { keys, mix } = workload.clone();
@@ -32,10 +36,17 @@ pub(crate) fn generator(
         let (name, known) = (workload.name(), workload.operations().join(", "));
         return Err(format!("the workload {name} has no operation `{kind}`: it has {known}"));
     }
+    if test.is_some() && !values.is_empty() {
+        return Err(String::from("a workload makes its own requests: leave `request_values` out"));
+    }
+    if let Some((key, _)) = values.values().flatten().find(|(_, list)| list.is_empty()) {
+        return Err(format!("`{key}` in `request_values` is empty: write at least one value"));
+    }
     Ok(Arc::new(move |client, number, draw| {
         let kind = choose(&mix, draw)?;
         Some(Body::of(match &test {
             Some(test) => test.generate(kind, client.0, number, &mut |bound| draw.below(bound)),
+            None if values.contains_key(kind) => drawn(kind, &values[kind], draw),
             None => keyed(kind, draw.below(keys.into()), client, number),
         }))
     }))
@@ -51,6 +62,12 @@ fn choose<'m>(mix: &'m BTreeMap<String, u32>, draw: &mut Draw<'_>) -> Option<&'m
         }
     }
     None
+}
+
+fn drawn(kind: &str, values: &BTreeMap<String, Vec<Json>>, draw: &mut Draw<'_>) -> Json {
+    let mut pick = |list: &[Json]| list[draw.below(list.len() as u64) as usize].clone();
+    let fields = values.iter().map(|(key, list)| (key.as_str(), pick(list)));
+    fields.chain([("type", kind.into())]).collect()
 }
 
 /// A request without a workload. No two have the same value.

@@ -140,7 +140,8 @@ impl Definition<Member> for Processes {
     }
 
     fn generator(&self, workload: &Workload) -> Result<Generator<Body>, String> {
-        clients::generator(self.test().cloned(), workload)
+        let values = self.parameters.request_values.clone().unwrap_or_default();
+        clients::generator(self.test().cloned(), values, workload)
     }
 
     fn completion(&self) -> Option<Completion<Lines>> {

@@ -107,7 +107,9 @@ impl ProcessNode {
             }
             "cancel_timer" => ctx.cancel_timer(Timer::Named(line.read::<Named>()?.name)),
             "append" => _ = ctx.append(line.read::<Append>()?.record),
-            "checkpoint" => _ = ctx.checkpoint(line.read::<Checkpoint>()?.records),
+            "checkpoint" => {
+                self.marks.checkpoint = ctx.checkpoint(line.read::<Checkpoint>()?.records);
+            }
             "sync" => ctx.sync(),
             "note" => {
                 let mut fields = line.body.without(&["name"]);

@@ -48,14 +48,14 @@ impl Processes {
     fn run_of(&self, case: &Case) -> Result<Run, String> {
         let parameters = &self.parameters;
         let test = parameters.test(case.nodes, case.clients.count)?;
-        let config = Json::Object(parameters.config.clone().unwrap_or_default());
+        let configs = NodeId::all(case.nodes).map(|id| parameters.config_of(id)).collect();
         let mut names = Names {
             nodes: case.nodes,
             clients: case.clients.count,
             has_services: parameters.services.unwrap_or(test.is_some()),
             is_from_zero: parameters.turns == Some(true) || parameters.as_maelstrom == Some(true),
         };
-        let program = self.program(&names, &config)?;
+        let program = self.program(&names, &parameters.config_of(NodeId(1)))?;
         names.is_from_zero |= program.is_real_time()
             || program.embedded.as_ref().is_some_and(|module| !module.knows_turns());
         names.is_from_zero = parameters.is_from_zero()?.unwrap_or(names.is_from_zero);
@@ -67,7 +67,7 @@ impl Processes {
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
         });
-        Ok(Run { program, names, test, checker, config, conversations, lag: OnceLock::new() })
+        Ok(Run { program, names, test, checker, configs, conversations, lag: OnceLock::new() })
     }
 
     fn limited(&self, command: Command) -> Command {

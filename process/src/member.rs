@@ -44,8 +44,8 @@ pub(crate) struct Run {
     /// The workload, if there is one.
     pub test: Option<Test>,
     pub checker: Option<Checker>,
-    /// The `config` of `init`.
-    pub config: Json,
+    /// The `config` of `init`, for each node that runs the program.
+    pub configs: Vec<Json>,
     /// One for each node that runs the program.
     pub conversations: Vec<Mutex<Conversation>>,
     /// After a run in real time: the longest that an event was overdue.
@@ -214,9 +214,10 @@ impl Node for Member {
         }
     }
 
-    fn on_synced(&mut self, _: orrery_sim::Position, _: &mut Ctx<'_>) {
+    fn on_synced(&mut self, through: orrery_sim::Position, _: &mut Ctx<'_>) {
         if let Self::Process(node) = self {
             node.begin_event();
+            node.marks.previous_sync = std::mem::replace(&mut node.marks.sync, through);
         }
     }
 

@@ -45,6 +45,14 @@ pub(crate) struct Request {
     pub is_retry: bool,
 }
 
+/// Positions in a node's journal, by which a checker is told only the records that are new.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Marks {
+    pub checkpoint: orrery_sim::Position,
+    pub sync: orrery_sim::Position,
+    pub previous_sync: orrery_sim::Position,
+}
+
 #[derive(Clone)]
 pub(crate) struct ProcessNode {
     pub run: Arc<Run>,
@@ -62,6 +70,7 @@ pub(crate) struct ProcessNode {
     /// The request in the last line of input, if that was one.
     pub current: Option<OperationId>,
     pub breach: Option<Breach>,
+    pub marks: Marks,
     /// The last line of input.
     pub input: String,
     /// Standard error in the last event.
@@ -91,6 +100,7 @@ impl ProcessNode {
             requests: BTreeMap::new(),
             current: None,
             breach: None,
+            marks: Marks::default(),
             input: String::new(),
             printed: String::new(),
             outbox: vec![],
@@ -101,7 +111,7 @@ impl ProcessNode {
         let offer = (!run.program.is_real_time()).then(|| Offer {
             journal: start.journal.records().map(|record| &*record.0).collect(),
             restarts: start.incarnation,
-            config: &run.config,
+            config: &run.configs[start.id.index()],
         });
         node.deliver(SETUP, &wire::init(&node.name, &run.names.all(), offer), ctx);
         node.continue_start(ctx);

@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
+use crate::clients::RequestValues;
 use crate::phases::{Distribution, Nemesis};
 use crate::program::Command;
 
@@ -42,6 +43,9 @@ pub(crate) struct Parameters {
     pub folder: Option<String>,
     /// Any table. Nodes in turns get it with `init`.
     pub config: Option<Map<String, Json>>,
+    /// Tables for n1, n2 and so on, whose keys replace those of `config`. A list that is too short is repeated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub node_configs: Option<Vec<Map<String, Json>>>,
     /// Whether a program for Maelstrom in Python, Node.js or Go is made to take turns.
     pub turns: Option<bool>,
     /// Whether the program is not offered turns, and runs as under Maelstrom.
@@ -74,6 +78,12 @@ pub(crate) struct Parameters {
     pub checker_config: Option<Map<String, Json>>,
     /// Whether the checker is told each message that arrives.
     pub checker_sees_messages: Option<bool>,
+    /// Whether the checker is told the records that become durable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checker_sees_journals: Option<bool>,
+    /// For types in the clients' `mix`: the keys of such a request, each with the values that it is drawn from.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub request_values: Option<RequestValues>,
     /// Whether each client always asks the same node first; true if there is a workload.
     pub bound_clients: Option<bool>,
     /// The event after which `crash_node` crashes, for one second.
@@ -134,6 +144,12 @@ fn seconds(number: Option<Millionths>) -> Duration {
 }
 
 impl Parameters {
+    /// The `config` that a node gets with `init`.
+    pub(crate) fn config_of(&self, node: NodeId) -> Json {
+        let own = self.node_configs.iter().flatten().cycle().nth(node.index());
+        self.config.iter().chain(own).flat_map(Map::clone).collect()
+    }
+
     /// Reads and checks the parameters. The command may still be missing.
     pub(crate) fn read(json: &Json) -> Result<Self, String> {
         let parameters = Self::deserialize(json).map_err(|error| error.to_string())?;

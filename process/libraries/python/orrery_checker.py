@@ -15,7 +15,7 @@ class Fact:
     def __init__(self, raw: dict[str, Any]) -> None:
         self.event: int = raw["event"]
         self.time: float = raw["time"] / 1e9
-        self.kind: str = raw["kind"]  # note, role, fault, message, invoke, ok, fail or unknown
+        self.kind: str = raw["kind"]  # note, role, fault, message, journal, invoke, ok, fail or unknown
         self.node: str = raw["node"] or ""
         self.operation: str = raw.get("operation", "")
         self.body: dict[str, Any] = raw["body"]
@@ -37,6 +37,7 @@ _VERBS = {
     "role": "became",
     "fault": "fault:",
     "message": "received",
+    "journal": "made",
     "invoke": "was asked {}",
     "ok": "answered {} with",
     "fail": "refused {} with",
