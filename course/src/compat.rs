@@ -65,7 +65,7 @@ impl Assignment {
 const SLIP: &str = "a usual slip: ";
 
 impl From<Evaluation> for Results {
-    fn from(Evaluation { assignment, requirements }: Evaluation) -> Self {
+    fn from(Evaluation { assignment, requirements, .. }: Evaluation) -> Self {
         let released = |Judged { mut outcome, slips, .. }| {
             if let Some(failure) = &mut outcome.failure {
                 failure.facts.extend(slips.iter().map(|slip| format!("{SLIP}{slip}")));

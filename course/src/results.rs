@@ -11,6 +11,19 @@ use crate::Requirement;
 pub(crate) struct Evaluation {
     pub assignment: String,
     pub requirements: Vec<Judged>,
+    pub remarks: Vec<Remark>,
+}
+
+/// A kind of suspect step that a hunt has seen without any harm. It costs no point.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Remark {
+    /// The first requirement whose hunt has seen it.
+    pub requirement: String,
+    /// The oracle, and the field or the type of message: `stale-reply/accepted`.
+    pub kind: String,
+    /// One such step, in a sentence.
+    pub fact: String,
 }
 
 impl Evaluation {

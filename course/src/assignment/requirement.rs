@@ -118,13 +118,28 @@ pub(crate) struct Hunt {
     /// Overrides that follow those of the requirement.
     #[serde(default, deserialize_with = "overrides")]
     pub set: Vec<Override>,
+    /// The worlds that share the budget evenly. Without any, there is one.
+    #[serde(default)]
+    pub vary: Vec<Variant>,
     /// The budget for the public seeds.
     pub events: u64,
 }
 
+/// The overrides that make one world of a hunt.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct Variant(#[serde(deserialize_with = "overrides")] pub Vec<Override>);
+
 impl Hunt {
     pub(crate) const KEY: &str = "hunt";
     pub(crate) const MOST_EVENTS: u64 = 100_000_000;
+
+    /// The overrides of each world. There is at least one.
+    pub(crate) fn worlds(&self) -> Vec<Vec<Override>> {
+        let plain = [Variant::default()];
+        let variants = if self.vary.is_empty() { &plain[..] } else { &self.vary };
+        variants.iter().map(|variant| [&self.set[..], &variant.0].concat()).collect()
+    }
 }
 
 /// The conditions that a submitted run must meet. The keys are those of a lesson's task, and

@@ -3,42 +3,59 @@
 
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Found, Search};
+use orrery_harness::hunt::{Found, Oracle, Search};
 use orrery_harness::{Case, Report};
 
 use super::bench::{Bench, Recipe};
 use super::{explain, trials};
 use crate::assignment::Spec;
-use crate::{Counts, Error, Failure, Mishap, Requirement};
+use crate::{Counts, Error, Failure, Mishap, Remark, Requirement};
 
 /// Searches with the seed of the requirement's `first` run. More seeds than the public ones raise the budget in
-/// proportion.
+/// proportion. New kinds of suspects join the `remarks`.
 pub(super) fn search(
     bench: &Bench<'_>,
     spec: &Spec,
     first: &Recipe<'_>,
     counts: &mut Counts,
+    remarks: &mut Vec<Remark>,
 ) -> Result<Option<Failure>, Error> {
     let Spec { requirement, hunt: Some(hunt) } = spec else { return Ok(None) };
     let named = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
-    let mut world = bench.case(&Recipe {
-        scenario: named.as_ref().unwrap_or(first.scenario),
-        seed: first.seed,
-        overrides: [&first.overrides[..], &hunt.set].concat(),
-    })?;
-    world.parameters[explain::VERIFY] = false.into();
-    let definition = bench.subject(&world).definition().ok_or_else(|| {
-        Error::Other(format!("`{}` cannot hunt in `{}`", requirement.name, world.protocol))
-    })?;
-    let worlds = |_| Ok(world.clone());
-    let (coverage, found) = Search::new(&*definition, &worlds)
-        .seed(first.seed)
-        .events(hunt.events.saturating_mul(counts.seeds).div_ceil(requirement.seeds.max(1)))
-        .jobs(bench.options.jobs.max(1))
-        .run(&mut |_| ControlFlow::Continue(()))?;
-    counts.states += coverage.events();
-    let failure = found.map(|found| explained(bench, requirement, found));
-    Ok(failure.map(|failure| Failure { seed: Some(first.seed), ..failure }))
+    let (scenario, worlds) = (named.as_ref().unwrap_or(first.scenario), hunt.worlds());
+    let shares = requirement.seeds.max(1).saturating_mul(worlds.len() as u64);
+    let events = hunt.events.saturating_mul(counts.seeds).div_ceil(shares);
+    for (place, set) in (0_u64..).zip(worlds) {
+        let overrides = [&first.overrides[..], &set].concat();
+        let mut world = bench.case(&Recipe { scenario, seed: first.seed, overrides })?;
+        world.parameters[explain::VERIFY] = false.into();
+        if !bench.assignment.needs_roles() {
+            // The student may use `epoch` for anything.
+            world.checks.add_harmless_suspect(Oracle::Epoch.name());
+        }
+        let definition = bench.subject(&world).definition().ok_or_else(|| {
+            Error::Other(format!("`{}` cannot hunt in `{}`", requirement.name, world.protocol))
+        })?;
+        let (coverage, found) = Search::new(&*definition, &|_| Ok(world.clone()))
+            .seed(first.seed.wrapping_add(place))
+            .events(events)
+            .jobs(bench.options.jobs.max(1))
+            .run(&mut |_| ControlFlow::Continue(()))?;
+        counts.states += coverage.events();
+        if let Some(found) = found {
+            return Ok(Some(Failure {
+                seed: Some(first.seed),
+                ..explained(bench, requirement, found)
+            }));
+        }
+        for suspect in coverage.suspects() {
+            if remarks.iter().all(|known| known.kind != suspect.kind()) {
+                let (kind, fact) = (suspect.kind().into(), suspect.fact().into());
+                remarks.push(Remark { requirement: requirement.name.clone(), kind, fact });
+            }
+        }
+    }
+    Ok(None)
 }
 
 fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Failure {

@@ -22,7 +22,8 @@ use crate::assignment::{Answer, Spec};
 use crate::files::Scratch;
 use crate::results::{Evaluation, Judged};
 use crate::{
-    Assignment, Built, Counts, Error, Failure, Mishap, Outcome, Requirement, Results, Verdict,
+    Assignment, Built, Counts, Error, Failure, Mishap, Outcome, Remark, Requirement, Results,
+    Verdict,
 };
 
 use bench::Bench;
@@ -83,6 +84,21 @@ pub fn evaluate(
     evaluate_until(registry, assignment, built, options, None).map(Results::from)
 }
 
+/// Like [`evaluate()`], and also returns a remark for each kind of suspect step that its hunts have seen.
+///
+/// # Errors
+/// Returns the same errors as [`evaluate()`].
+pub fn evaluate_with_remarks(
+    registry: &Registry,
+    assignment: &Assignment,
+    built: &Built,
+    options: &Options<'_>,
+) -> Result<(Results, Vec<Remark>), Error> {
+    let mut evaluation = evaluate_until(registry, assignment, built, options, None)?;
+    let remarks = std::mem::take(&mut evaluation.remarks);
+    Ok((evaluation.into(), remarks))
+}
+
 /// Like [`evaluate()`]. The requirements that are not decided before the `end` earn nothing.
 pub(crate) fn evaluate_until(
     registry: &Registry,
@@ -107,7 +123,7 @@ pub(crate) fn evaluate_until(
     let mut bench = bench.with_new_processes();
     let is_selected =
         |spec: &Spec| options.only.is_empty() || options.only.contains(&spec.requirement.name);
-    let mut requirements: Vec<Judged> = Vec::new();
+    let (mut requirements, mut remarks) = (Vec::<Judged>::new(), Vec::new());
     for spec in assignment.specs().filter(is_selected) {
         let requirement = &spec.requirement;
         let outcomes = requirements.iter().map(|judged| &judged.outcome);
@@ -122,7 +138,7 @@ pub(crate) fn evaluate_until(
         (options.progress)(requirement);
         let is_in_time = || end.is_none_or(|end| Instant::now() < end);
         let judged = is_in_time().then(|| match assignment.answer {
-            Answer::Node => node::judge(&bench, &spec),
+            Answer::Node => node::judge(&bench, &spec, &mut remarks),
             Answer::Run => task::judge(&bench, requirement).map(Judged::from),
             Answer::Checker => detection::judge(&bench, requirement).map(Judged::from),
         });
@@ -134,7 +150,7 @@ pub(crate) fn evaluate_until(
         }
         requirements.push(judged);
     }
-    Ok(Evaluation { assignment: assignment.name.clone(), requirements })
+    Ok(Evaluation { assignment: assignment.name.clone(), requirements, remarks })
 }
 
 fn out_of_time(requirement: &Requirement) -> Judged {

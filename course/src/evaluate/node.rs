@@ -5,9 +5,13 @@ use super::trials::{self, Trial};
 use super::{budget, explain, exploration, hunt, share};
 use crate::assignment::{Kind, Spec};
 use crate::results::Judged;
-use crate::{Counts, Error, Failure, Mishap, Outcome, Requirement};
+use crate::{Counts, Error, Failure, Mishap, Outcome, Remark, Requirement};
 
-pub(super) fn judge(bench: &Bench<'_>, spec: &Spec) -> Result<Judged, Error> {
+pub(super) fn judge(
+    bench: &Bench<'_>,
+    spec: &Spec,
+    remarks: &mut Vec<Remark>,
+) -> Result<Judged, Error> {
     let requirement = &spec.requirement;
     let scenarios = bench.scenarios(requirement)?;
     let recipes = bench.recipes(requirement, &scenarios, &bench.built.command)?;
@@ -45,7 +49,7 @@ pub(super) fn judge(bench: &Bench<'_>, spec: &Spec) -> Result<Judged, Error> {
     if let Some(failure) = exploration::search(bench, requirement, &recipes[0], &mut counts)? {
         return Ok(nothing(counts, failure));
     }
-    if let Some(failure) = hunt::search(bench, spec, &recipes[0], &mut counts)? {
+    if let Some(failure) = hunt::search(bench, spec, &recipes[0], &mut counts, remarks)? {
         return Ok(nothing(counts, failure));
     }
     Ok(match requirement.kind {

@@ -2,7 +2,8 @@
 
 use std::io;
 
-use orrery_course::{Outcome, Verdict};
+use orrery_course::{Outcome, Remark, Verdict};
+use orrery_harness::text::one_line;
 
 use crate::cli::environment;
 use crate::cli::output::{Output, Tone};
@@ -28,6 +29,18 @@ pub(super) fn failure(outcome: &Outcome, output: &mut Output) -> io::Result<()> 
         output.line(format!("\n{}", failure.story.join("\n")))?;
     }
     output.line("")
+}
+
+/// The suspect steps that hunts have seen.
+pub(super) fn remarks(remarks: &[Remark], output: &mut Output) -> io::Result<()> {
+    if remarks.is_empty() {
+        return Ok(());
+    }
+    let word = output.paint(Tone::Doubtful, "remark");
+    for Remark { requirement, fact, .. } in remarks {
+        output.line(format!("{word}  {requirement}: {}", one_line(fact)))?;
+    }
+    output.line("  Such a step is often a mistake. No harm followed, so it costs no point.\n")
 }
 
 /// The commands that help with a failure.

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use crossterm::cursor::MoveTo;
 use crossterm::terminal::{Clear, ClearType};
-use orrery_course::{Marker, Options, Results, Submission, Verdict, WorkingFolder, evaluate};
+use orrery_course::{
+    Marker, Options, Remark, Results, Submission, Verdict, WorkingFolder, evaluate_with_remarks,
+};
 use orrery_harness::text::shell_path;
 use serde::Serialize;
 
@@ -23,6 +25,7 @@ struct Json<'a> {
     possible: u32,
     #[serde(flatten)]
     results: &'a Results,
+    remarks: &'a [Remark],
 }
 
 pub(super) fn test(
@@ -83,15 +86,15 @@ fn once(
 ) -> Result<Exit, CliError> {
     for path in folder.restore_tests()? {
         Output::aside(&format!(
-            "note: {path} was changed. The test uses the original, which tokens need too: delete the file to get it back"
+            "note: {path} was changed, or is from another release. The test uses the original, which tokens need too: delete the file to get it back"
         ));
     }
     if std::fs::canonicalize(".").ok() != folder.path.canonicalize().ok() {
         Output::aside(&format!("note: tokens work after `cd {}`", shell_path(&folder.path)));
     }
     let (built, only) = (folder.build()?, arguments.requirement.as_slice());
-    let results = with_progress(arguments.seeds, |usual| {
-        evaluate(
+    let (results, remarks) = with_progress(arguments.seeds, |usual| {
+        evaluate_with_remarks(
             &cli.registry,
             &folder.assignment,
             &built,
@@ -104,8 +107,10 @@ fn once(
             points: results.points(),
             possible: results.possible(),
             results: &results,
+            remarks: &remarks,
         })?;
     } else {
+        report::remarks(&remarks, output)?;
         tell(&results, arguments, output)?;
     }
     Ok(match results.first_failing().map(|outcome| outcome.verdict) {

@@ -102,6 +102,49 @@ fn a_hunt_spends_its_budget_in_proportion_to_the_seeds() {
 }
 
 #[test]
+fn a_hunt_searches_each_world_with_its_own_requests() {
+    let vary = "3000, vary = [[], ['parameters.request_values.take.size=[1, 2]']]";
+    let keys = HUNT.replace("3000", vary);
+    let desk = tickets(&keys, "self.sync()", "self.sync(); assert request.body.get('size') != 2");
+    let outcome = desk.failing("increasing");
+    assert!(1_500 <= outcome["counts"]["states"].as_u64().unwrap());
+    desk.replays(&outcome["failure"]["saved"]["token"], "AssertionError");
+}
+
+#[test]
+fn a_suspect_is_a_remark_and_costs_no_point() {
+    let forgets = "self.flag = bool(journal) and self.restarts < 3; self.last = ";
+    let desk = tickets(HUNT, "self.last = ", forgets);
+    desk.says("test increasing", 0, "remark  increasing: n1 loses");
+}
+
+#[test]
+fn a_checker_can_follow_the_durable_records() {
+    const RULE: &str = "@rule('Records')
+def records(run: Run) -> None:
+    journal: list[int] = []
+    for fact in run.facts:
+        if fact.kind == 'journal':
+            journal[fact['kept']:] = fact['records']
+        elif fact.kind == 'ok':
+            last = fact['ticket']
+            assert journal == list(range(max(1, last - last % 4), last + 1))
+serve()";
+    let desk = Desk::with_template();
+    desk.edit("mine/tests/check.py", "serve()", RULE);
+    desk.edit("mine/tests/crashes.toml", "nodes", "parameters.checker_sees_journals = true\nnodes");
+    desk.edit("mine/assignment.toml", "tests/calm.toml", "tests/crashes.toml");
+    let desk = desk.start("./mine");
+    desk.write("node.py", &desk.read("../mine/solutions/reference.py"));
+    desk.edit(
+        "node.py",
+        "self.sync()",
+        "self.last % 4 or self.checkpoint([self.last]); self.sync()",
+    );
+    desk.says("test increasing", 0, "4/4");
+}
+
+#[test]
 fn a_hunt_does_not_shrink_a_node_that_hangs() {
     let keys = format!("{HUNT}\nset = ['turn_limit=500ms']");
     let desk = tickets(
