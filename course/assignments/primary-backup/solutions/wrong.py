@@ -176,6 +176,11 @@ class AcceptsOlderViews(Server):
         super().on_view(view)
 
 
+class TakesOldConfirmations(Server):
+    def is_current(self, message: Message) -> bool:
+        return super().is_current(message) or (message.type, self.node.role) == ("confirmed", "primary")
+
+
 MISTAKES: dict[str, type[ViewService] | type[Server]] = {
     "picks-dead-spares": PicksDeadSpares,
     "keeps-dead-backup": KeepsDeadBackup,
@@ -201,6 +206,7 @@ MISTAKES: dict[str, type[ViewService] | type[Server]] = {
     "executes-in-order-of-arrival": ExecutesInOrderOfArrival,
     "keeps-its-name": KeepsItsName,
     "accepts-older-views": AcceptsOlderViews,
+    "takes-old-confirmations": TakesOldConfirmations,
 }
 
 if __name__ == "__main__":

@@ -199,6 +199,103 @@ class CheckpointOmitsVote(Adder):
         super().checkpoint([{"term": self.epoch, "voted_for": None}, *records[1:]])
 
 
+class AcceptsBelowSnapshot(Adder):
+    def merge(self, previous: int, entries: list[Body]) -> None:
+        if previous >= self.log.base:
+            super().merge(previous, entries)
+
+    def commit(self, index: int) -> None:
+        super().commit(min(index, self.log.last))
+
+
+class RestoresLate(Adder):
+    def restore(self, index: int, state: Any) -> None:
+        if self.leader is None:
+            super().restore(index, state)
+        else:
+            self.set_timer("restore", 0.002)
+
+    def on_timer(self, name: str) -> None:
+        if name == "restore":
+            super().restore(self.snapshot["index"], self.snapshot["state"])
+        else:
+            super().on_timer(name)
+
+
+class ComparesOnlySnapshots(Adder):
+    def on_install_snapshot(self, message: Message) -> None:
+        if message["snapshot"]["index"] > self.log.base:
+            self.commit_index = self.log.base
+        super().on_install_snapshot(message)
+
+
+class SnapshotDropsLog(Adder):
+    def install(self, snapshot: Body) -> None:
+        super().install(snapshot)
+        self.log.entries = []
+
+
+class SnapshotHasCurrentTerm(Adder):
+    def on_install_snapshot(self, message: Message) -> None:
+        message["snapshot"]["term"] = message["term"]
+        super().on_install_snapshot(message)
+
+
+class SendsOldSnapshot(Adder):
+    outgoing: Body = {}
+
+    def tell(self, peer: str, kind: str, **fields: Any) -> None:
+        if kind == "install_snapshot":
+            fields["snapshot"] = self.outgoing = self.outgoing or self.snapshot
+        super().tell(peer, kind, **fields)
+
+
+class NeverSavesVotes(Adder):
+    def grant_vote(self, candidate: str) -> None:
+        self.voted_for = candidate
+        self.reset_election_timer()
+        self.tell(candidate, "vote")
+
+
+class SavesVoteOnlyWithTerm(NeverSavesVotes):
+    def on_message(self, message: Message) -> None:
+        self.has_new_term = message["term"] > self.epoch
+        super().on_message(message)
+
+    def grant_vote(self, candidate: str) -> None:
+        if self.has_new_term:
+            self.write_vote(self.epoch, candidate)
+        super().grant_vote(candidate)
+
+
+class LateReplyLowersTerm(Adder):
+    def on_stale_message(self, message: Message) -> None:
+        super().on_stale_message(message)
+        if message.type == "newer_term":
+            self.enter_term(message["term"])
+
+
+class ChecksTermOfOneFollower(Adder):
+    def advance_commit_index(self) -> None:
+        highest = max(self.match_index.values())
+        if highest > self.commit_index and self.log.term(highest) == self.epoch:
+            self.commit(self.index_on_majority())
+
+
+class KeepsMatchIndex(Adder):
+    def lead(self) -> None:
+        before = self.match_index
+        super().lead()
+        self.match_index.update({peer: min(index, self.log.last) for peer, index in before.items()})
+
+
+class NextIndexSticks(Adder):
+    """The leader backs up to its snapshot, but never into it."""
+
+    def on_rejected(self, peer: str, next_index: int) -> None:
+        super().on_rejected(peer, max(next_index, self.log.base + 1))
+
+
 MISTAKES: dict[str, type[Node]] = {
     "fixed-timeout": FixedTimeout,
     "one-heartbeat": OneHeartbeat,
@@ -230,6 +327,18 @@ MISTAKES: dict[str, type[Node]] = {
     "counts-old-replies": CountsOldReplies,
     "leader-skips-sync": LeaderSkipsSync,
     "checkpoint-omits-vote": CheckpointOmitsVote,
+    "accepts-below-snapshot": AcceptsBelowSnapshot,
+    "restores-late": RestoresLate,
+    "compares-only-snapshots": ComparesOnlySnapshots,
+    "snapshot-drops-log": SnapshotDropsLog,
+    "snapshot-has-current-term": SnapshotHasCurrentTerm,
+    "sends-old-snapshot": SendsOldSnapshot,
+    "never-saves-votes": NeverSavesVotes,
+    "saves-vote-only-with-term": SavesVoteOnlyWithTerm,
+    "late-reply-lowers-term": LateReplyLowersTerm,
+    "checks-term-of-one-follower": ChecksTermOfOneFollower,
+    "keeps-match-index": KeepsMatchIndex,
+    "next-index-sticks": NextIndexSticks,
 }
 
 if __name__ == "__main__":

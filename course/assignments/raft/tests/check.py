@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import re
+from itertools import accumulate
+from typing import Any
+
 from orrery_checker import Fact, Run, Unknown, Violation, rule, serve
 
 ELECTION_TIME = 2.0
 COMMIT_TIME = 1.0
 JOURNAL_BYTES = 3000
+WORD = re.compile(r"[A-Z]?[a-z_]{,20}|n\d")
 
 
 def number(fact: Fact, key: str) -> int:
@@ -90,11 +95,43 @@ def durable_term(run: Run) -> None:
     """A crash may lose a term that no other node has seen. The voters have seen the term of a leader."""
     require_cluster(run)
     led: dict[str, Fact] = {}
-    for fact in run.select("role"):
+    latest: dict[str, Fact] = {}
+    for fact in run.facts:
+        if fact.kind == "fault" and fact.type == "crash":
+            latest.pop(fact.node, None)
+        if fact.kind != "role":
+            continue
+        if fact["epoch"] < latest.get(fact.node, fact)["epoch"]:
+            raise Violation("the term of a node falls without a restart", latest[fact.node], fact)
+        latest[fact.node] = fact
         if fact.node in led and fact["epoch"] < led[fact.node]["epoch"]:
             raise Violation("a node is back in a term before one that it has led", led[fact.node], fact)
         if fact.type == "leader":
             led[fact.node] = fact
+
+
+@rule("Durable Vote", "Raft, figure 2")
+def durable_vote(run: Run) -> None:
+    """A voter writes after it has heard from the candidate. The rule needs the facts of messages and journals."""
+    require_cluster(run)
+    writes = run.select("journal")
+    if not any(repr(peer) in str(fact["records"]) for fact in writes for peer in run.nodes if peer != fact.node):
+        return  # Nodes need not store their votes if they abstain in the term of each restart.
+    terms = dict.fromkeys(run.nodes, 0)
+    asked: dict[str, set[tuple[str, int]]] = {node: set() for node in run.nodes}
+    stored: dict[tuple[str, int], set[str]] = {}
+    for fact in run.facts:
+        if fact.kind == "message":
+            asked[fact.node].add((fact["src"], terms[fact["src"]]))
+        elif fact.kind == "journal" and fact["records"]:
+            while asked[fact.node]:
+                stored.setdefault(asked[fact.node].pop(), set()).add(fact.node)
+        elif fact.kind == "role":
+            terms[fact.node] = fact["epoch"]
+            voters = {fact.node, *stored.get((fact.node, fact["epoch"]), ())}
+            if fact.type == "leader" and 2 * len(voters) <= len(run.nodes):
+                others = ", ".join(node for node in run.nodes if node not in voters)
+                raise Violation(f"a node wins without durable votes: {others} synced nothing since it asked", fact)
 
 
 @rule("State Machine Safety", "Raft, figure 3")
@@ -139,9 +176,11 @@ def check_proposals(run: Run, log: dict[int, Fact]) -> None:
     for value, proposal in proposals.items():
         if reply := proposal.reply:
             entry = log.get(number(reply, "index"))
-            if entry is None or entry.event > reply.event:
+            # A crash inside a handler can fall between its reply and its note.
+            is_early = entry is None or entry.event > reply.event
+            if is_early and all(crash.event != reply.event + 1 for crash in run.select("fault", "crash")):
                 raise Violation("a proposal is confirmed before any node has applied it", proposal.request, reply)
-            if entry["value"] != value:
+            if entry and entry["value"] != value:
                 raise Violation("a reply names the index of another value", proposal.request, entry, reply)
 
 
@@ -153,6 +192,112 @@ def check_snapshots(run: Run, log: dict[int, Fact]) -> None:
         expected = sum(entry["value"] or 0 for entry in covered)
         if note["sum"] != expected:
             raise Violation(f"a snapshot has the wrong sum: the values up to its index add up to {expected}", note)
+
+
+def numbers_in(part: Any) -> set[int] | None:
+    """Returns the numbers in a part of a record, or None if it has more than whole numbers and words."""
+    if isinstance(part, str):
+        return {int(part)} if part.isdecimal() and len(part) < 20 else set() if WORD.fullmatch(part) else None
+    if not isinstance(part, (list, dict)):
+        return None if isinstance(part, float) else {part or 0}
+    if len(part) > 3 and all(isinstance(item, int) and item < 256 for item in part):
+        return None  # These may be bytes.
+    numbers: set[int] = set()
+    if isinstance(part, dict):
+        part = [*(key.lower() for key in part), *part.values()]
+    for item in part:
+        if (inner := numbers_in(item)) is None:
+            return None
+        numbers |= inner
+    return numbers
+
+
+class Disks:
+    """Tells which journals certainly lack an entry. Their format is the student's, so any doubt counts as a copy.
+
+    A record lacks an entry if it is older than the proposal. It also lacks an entry whose value some record has had as
+    a plain number, if all its own numbers have another meaning: terms, indexes, other values and earlier sums.
+    """
+
+    def __init__(self, run: Run, log: dict[int, Fact]) -> None:
+        self.proposed = {request["value"]: request.event for request in run.select("invoke", "propose")}
+        notes = [log[index] for index in sorted(log)]
+        # For each sum, the note that first reaches it.
+        self.sums = dict(reversed(list(zip(accumulate(note["value"] or 0 for note in notes), notes))))
+        # Terms and indexes stay below this.
+        self.small = len(self.proposed) + len(log) + len(run.select("role")) + 1
+        self.records: dict[str, list[tuple[int, set[int] | None]]] = {node: [] for node in run.nodes}
+        self.written: set[int] = set()  # The values that some record has had as plain numbers.
+        self.is_plain = True  # Whether each large number so far was a proposed value or a sum.
+
+    def update(self, fact: Fact) -> None:
+        new = [(fact.event, numbers_in(record)) for record in fact["records"]]
+        self.records[fact.node][fact["kept"] :] = new
+        for large in {own for _, numbers in new for own in numbers or () if abs(own) > self.small}:
+            if self.sums.get(large, fact).event >= fact.event:
+                self.is_plain &= self.proposed.get(large, fact.event) < fact.event
+                self.written.add(large)
+
+    def may_hold(self, numbers: set[int] | None, entry: Fact) -> bool:
+        value = entry["value"]
+        if numbers is None or value in numbers or value not in self.written or not self.is_plain:
+            return True
+        has_snapshot = any(self.sums[own]["index"] >= entry["index"] for own in numbers if own in self.sums)
+        has_difference = any(value - own in numbers for own in numbers)
+        return has_snapshot or has_difference
+
+    def without(self, entry: Fact) -> list[str]:
+        """Returns the nodes that lack the entry of an `applied` note."""
+        since = self.proposed[entry["value"]]
+        return [
+            node
+            for node, records in self.records.items()
+            if not any(event > since and self.may_hold(numbers, entry) for event, numbers in reversed(records))
+        ]
+
+    def is_on_minority(self, entry: Fact) -> bool:
+        return 2 * len(self.without(entry)) > len(self.records)
+
+
+@rule("Durable Entries", "Raft, sections 5.3 and 5.4.2")
+def durable_entries(run: Run) -> None:
+    """A majority without an entry could restart and replace it. The rule follows State Machine Safety."""
+    log = committed(run)
+    disks = Disks(run, log)
+    pending = [note for _, note in sorted(log.items()) if note["value"] is not None]
+    applied: list[Fact] = []
+    # For each leader: its election, the entries that existed then, and those of them that were not committed.
+    leaders: dict[str, tuple[Fact, list[Fact], list[Fact]]] = {}
+    for fact in run.facts:
+        if fact.kind == "journal":
+            disks.update(fact)
+            # A checkpoint loses the latest entry first.
+            if fact["kept"] == 0 and applied:
+                check_copies(disks, applied[-1], fact)
+        elif fact.kind == "role":
+            leaders.pop(fact.node, None)
+            if fact.type == "leader":
+                old = [entry for entry in pending if disks.is_plain and entry["value"] in disks.written]
+                leaders[fact.node] = (fact, old, list(filter(disks.is_on_minority, old)))
+        elif pending and fact is pending[0]:
+            applied.append(pending.pop(0))
+            check_copies(disks, fact)
+            if fact.node in leaders:
+                check_own_term(disks, fact, *leaders[fact.node])
+
+
+def check_copies(disks: Disks, entry: Fact, *checkpoint: Fact) -> None:
+    if disks.is_on_minority(entry):
+        lacking = f"the disks of {', '.join(disks.without(entry))} lack it"
+        raise Violation(f"an applied value is not durable on a majority: {lacking}", entry, *checkpoint)
+
+
+def check_own_term(disks: Disks, entry: Fact, election: Fact, old: list[Fact], uncommitted: list[Fact]) -> None:
+    """A majority with an entry of the leader's term has all older entries. An entry that all nodes store is safe."""
+    if entry in uncommitted and disks.without(entry) and disks.is_on_minority(old[-1]):
+        sentence = "a leader commits an entry of an earlier term before a majority has one of its own term"
+        lacking = f"{', '.join(disks.without(old[-1]))} still lack index {old[-1]['index']}"
+        raise Violation(f"{sentence}: {lacking}", election, entry)
 
 
 @rule("Progress", "the handout")

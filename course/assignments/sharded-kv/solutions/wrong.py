@@ -181,6 +181,14 @@ class KeepsOldShards(Member):
         self.kept = tuple(state[4])
 
 
+class LeaderReadsLocally(Member):
+    def propose(self, command: Any) -> None:
+        if command and command["type"] == "get" and self.log.term(self.commit_index) == self.epoch:
+            self.serve(command)
+        else:
+            super().propose(command)
+
+
 MISTAKES: dict[str, type[Controller] | type[Member]] = {
     "deals-anew": DealsAnew,
     "shares-by-name": SharesByName,
@@ -209,6 +217,7 @@ MISTAKES: dict[str, type[Controller] | type[Member]] = {
     "snapshot-omits-leaving-shards": SnapshotOmitsLeavingShards,
     "stops-during-moves": StopsDuringMoves,
     "keeps-old-shards": KeepsOldShards,
+    "leader-reads-locally": LeaderReadsLocally,
 }
 
 if __name__ == "__main__":
