@@ -7,7 +7,11 @@ use crate::find::adversary::{self, Arena, Sighting};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 use crate::run::report::Report;
+use crate::support::text::one_line;
 use crate::view::story::{changed_parameters, of_failure};
+
+/// The most lines that are printed of an example.
+const LINES: usize = 12;
 
 /// A kind of step that is often a mistake. It is no failure: a correct protocol can take such steps too.
 #[derive(Clone, Copy, Debug)]
@@ -27,12 +31,14 @@ impl<'a> Suspect<'a> {
         &self.sighting.fact
     }
 
-    /// What is printed about it: the story of its [example](Self::example), or else its fact.
+    /// What is printed about it: the end of the story of its [example](Self::example), or else its fact.
     pub fn lines(&self, example: Option<&Finding>) -> Vec<String> {
-        example.map_or_else(
-            || vec![format!("  - {}", crate::support::text::one_line(self.fact()))],
-            |example| [&[format!("  {}", example.setting())], &example.story[..]].concat(),
-        )
+        let Some(example) = example else { return vec![format!("  - {}", one_line(self.fact()))] };
+        let (earlier, last) = example.story.split_at(example.story.len().saturating_sub(LINES));
+        let mut lines = vec![format!("  {}", example.setting())];
+        lines.extend((!earlier.is_empty()).then(|| format!("  .. {} more", earlier.len())));
+        lines.extend_from_slice(last);
+        lines
     }
 
     /// A short run that ends with such a step. `subject` and `worlds` are those of the search. `None` if the step does not

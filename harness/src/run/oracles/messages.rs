@@ -130,9 +130,9 @@ impl Messages {
             Lateness::Reply(request) if request.life < stamp.life => {
                 (true, format!("answers a request from before the restart of {to}"))
             }
-            // A sender that has reached the receiver's epoch can have news.
+            // A sender can have news if it has reached the receiver's epoch, or has no epochs.
             Lateness::Reply(Stamp { epoch, .. }) => (
-                0 < epoch && origin.sender.epoch != stamp.epoch,
+                0 < epoch && ![0, stamp.epoch].contains(&origin.sender.epoch),
                 format!("answers a request of epoch {epoch} in epoch {}", stamp.epoch),
             ),
             Lateness::RestartedSender => (false, format!("was sent before the restart of {from}")),

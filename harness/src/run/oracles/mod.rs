@@ -101,7 +101,9 @@ impl Alarm {
         Failure {
             facts: vec![
                 self.fact.clone(),
-                format!("if the protocol intends this, declare `{kind}` harmless"),
+                format!(
+                    "if the protocol intends this, the test's author can declare `{kind}` harmless"
+                ),
             ],
             event: world.events(),
             time_ns: world.now().as_nanos(),

@@ -29,9 +29,9 @@ pub(super) fn lines(story: &Story) -> Lines {
         moves.iter().filter_map(|row| Some(origin(arrival(row)?.1))).collect();
     let has_effect = |row: &Row| {
         senders.contains(&row.number)
-            || !row.notes.is_empty()
             || story.details.checkpoints.contains_key(&row.number)
-            || row.kind != RowKind::Synced && story.details.effective.contains(&row.number)
+            || row.kind != RowKind::Synced
+                && (!row.notes.is_empty() || story.details.effective.contains(&row.number))
     };
     let is_essential =
         |event: u64| event == last || cited.contains(&event) || story.is_disturbed(event);
@@ -50,7 +50,7 @@ pub(super) fn lines(story: &Story) -> Lines {
             lines.insert(row.number, story.line(row) + &remark);
         } else if is_refusal(row) && !is_essential(row.number) && !story.has_new_epoch(row) {
             // It only changes the numbers of later operations, and the draws of its node.
-        } else if action(row) == Some(ActionKind::Deliver) {
+        } else if matches!(action(row), Some(ActionKind::Deliver | ActionKind::Duplicate)) {
             // The next row tells the arrival.
         } else if is_essential(row.number)
             || is_milestone(story, row)

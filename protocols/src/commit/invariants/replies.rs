@@ -98,7 +98,10 @@ fn votes(tx: TxId, turn: &Turn<'_, Site>) -> Option<String> {
 /// A participant that has reported an abort cannot vote anew after a crash.
 fn reported_abort(tx: TxId, turn: &Turn<'_, Site>) -> Option<String> {
     let from = turn.sender_of("DecisionReply").or_else(|| turn.sender_of("StateReport"))?;
-    (from != tx.coordinator && last_record(from, tx, turn).is_none())
+    // The report ends one transaction. Its locks can then let another one begin and abort in the same event.
+    let first = turn.step.notes.iter().find(|note| matches!(note, Note::Decided { .. }));
+    let is_reported = matches!(first, Some(Note::Decided { tx: it, .. }) if *it == tx);
+    (is_reported && from != tx.coordinator && last_record(from, tx, turn).is_none())
         .then(|| format!("aborts {tx} on a report of {from}, whose disk has no record of it"))
 }
 
