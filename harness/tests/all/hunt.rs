@@ -42,7 +42,7 @@ fn stale() -> Case {
 fn each_method_alone_finds_a_run_in_which_no_timer_fires_early() {
     for method in Method::ALL {
         let found = search(&stale(), |all| all.methods(&[*method]).events(200_000).jobs(1)).1;
-        let found = found.expect(method.word());
+        let found = found.unwrap_or_else(|| panic!("{method:?} finds nothing"));
         let (case, report) = found.run().unwrap();
         assert_eq!((found.method(), report.verdict), (*method, Verdict::Fail));
         let mut items = case.plan.items.iter().chain(&case.interventions);
