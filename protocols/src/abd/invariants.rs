@@ -11,8 +11,10 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::borrowed::Records;
 use orrery_sim::{Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
+use crate::assertion::{differs, journal_assertions};
 use crate::quorum::majority;
 
 use super::{Abd, Note, Process, Record, Tag};
@@ -24,7 +26,25 @@ pub(super) fn all(nodes: u32, replicas: u32) -> Vec<Box<dyn Monitor<Process>>> {
         Box::new(OneValuePerTag::default()),
         Box::new(MajorityHolds { replicas }),
         Box::new(OrderOfTags::default()),
+        journal_assertions(journal),
     ]
+}
+
+/// A process has the stored copy with the highest tag, and issues no number that its journal has seen.
+fn journal(process: &Process, records: Records<'_, Record>) -> Option<String> {
+    let (mut tags, mut issued) = (BTreeMap::<_, Tag>::new(), 0);
+    for record in records {
+        match record {
+            Record::Stored { key, copy } => {
+                let tag = tags.entry(key).or_default();
+                *tag = copy.tag.max(*tag);
+            }
+            Record::Issued { number } => issued = issued.max(*number),
+        }
+    }
+    let copies = process.copies.iter().map(|(key, copy)| (key, copy.tag));
+    differs("the tag of", copies.filter(|(_, tag)| *tag != Tag::default()), tags)
+        .or_else(|| differs("the last", [("number", process.issued)], [("number", issued)]))
 }
 
 /// Tags Increase: a replica's copy of a register is never replaced by an older one. Across a crash, this applies to its

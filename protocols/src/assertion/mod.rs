@@ -4,6 +4,7 @@ pub(crate) mod requirements;
 
 use serde::Serialize;
 
+use orrery_sim::borrowed::Records;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, Node, NodeId, Protocol, Step, Violation, WorldRef};
@@ -82,6 +83,18 @@ pub fn assertion<N: Node + Clone, M: Clone + Default + Serialize + Send + 'stati
         check(memory, turn).map_or(Ok(()), |fact| Err((requirement, fact)))
     };
     Box::new(Assertion { name, check, memory: M::default() })
+}
+
+/// Journal Assertions: `check` compares a node with its durable records, oldest first, whenever they must agree.
+pub fn journal_assertions<N: Node + Clone>(
+    check: fn(&N, Records<'_, Record<N>>) -> Option<String>,
+) -> Box<dyn Monitor<N>> {
+    let check = move |(): &mut (), turn: &Turn<'_, N>| {
+        let records = turn.world.journal(turn.id).records();
+        let fact = turn.state_to_compare().and_then(|node| check(node, records));
+        fact.map_or(Ok(()), |fact| Err(("a restart restores what a node has in memory", fact)))
+    };
+    Box::new(Assertion { name: "Journal Assertions", check, memory: () })
 }
 
 #[derive(Clone, Serialize)]

@@ -12,14 +12,16 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
+use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, LocalTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
+use crate::assertion::{differs, journal_assertions};
 use crate::undisturbed::Undisturbed;
 
 use super::estimate::Estimate;
 use super::message::Stamp;
-use super::process::{Detector, Kind, Note, Peer, Process, Settings, Timer};
+use super::process::{Detector, Kind, Note, Peer, Process, Record, Settings, Timer};
 
 /// The monitor rounds to nanoseconds at other places than the processes. Smaller differences are ignored.
 const NOTHING: Duration = Duration::from_micros(1);
@@ -29,7 +31,13 @@ type Finding = (&'static str, String);
 
 /// All monitors, for a run of `nodes` processes.
 pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
-    vec![Box::new(DueSuspicion::new(settings, nodes))]
+    vec![Box::new(DueSuspicion::new(settings, nodes)), journal_assertions(journal)]
+}
+
+/// A process runs in the highest life that its journal has, so a restart begins a higher one.
+fn journal(process: &Process, records: Records<'_, Record>) -> Option<String> {
+    let highest = records.map(|Record(life)| ("life", *life)).max();
+    differs("its", [("life", process.stamp.life)], highest)
 }
 
 /// What an observer should know about another process.

@@ -4,12 +4,15 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, Step, Violation, WorldRef};
 
+use crate::assertion::differs;
 use crate::bank::{Posting, TxId};
 
-use super::{Note, Progress, Saga, Settings, Site, StepId};
+use super::component::Way;
+use super::{Note, Progress, Record, Saga, Settings, Site, StepId};
 
 /// The node that the event has restarted. A crash between a record and its note hides the note, so the monitors read
 /// what the node has recovered.
@@ -147,5 +150,33 @@ impl Monitor<Site> for AllOrCompensated {
             });
         }
         Ok(())
+    }
+}
+
+/// The component works on the sagas that have begun and not ended, each in its recorded direction. A bank knows what became
+/// of each step.
+pub(super) fn journal(site: &Site, records: Records<'_, Record>) -> Option<String> {
+    let (mut ways, mut steps) = (BTreeMap::new(), BTreeMap::new());
+    for record in records {
+        match record {
+            Record::Begun { saga, .. } => drop(ways.insert(saga, "forward")),
+            Record::TurnedBack { saga, .. } => drop(ways.insert(saga, "back")),
+            Record::Ended { saga } => drop(ways.remove(saga)),
+            Record::Step { step, progress, .. } => drop(steps.insert(step, progress)),
+        }
+    }
+    match site {
+        Site::Component(component) => {
+            let word = |way| if matches!(way, Way::Back(_)) { "back" } else { "forward" };
+            let open = component.open.iter().map(|(saga, open)| (saga, word(open.way)));
+            differs("the direction of", open, ways)
+        }
+        Site::Bank(bank) => {
+            let named = |(step, it): (&StepId, &Progress)| {
+                (format!("step {} of {}", step.number, step.saga), *it)
+            };
+            let known = bank.steps.iter().map(|(step, (progress, _))| (step, progress));
+            differs("the progress of", known.map(named), steps.into_iter().map(named))
+        }
     }
 }

@@ -9,10 +9,11 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
 
+use crate::assertion::journal_assertions;
 use crate::bank::{self, Operation};
 use crate::kit::check_positive;
 
-use super::invariants::{AllOrCompensated, BalancesAreSteps};
+use super::invariants::{AllOrCompensated, BalancesAreSteps, journal};
 use super::{COMPONENT, Message, Note, Saga, Settings, Site, Timer, bugs};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -99,7 +100,11 @@ impl Registration for Saga {
         // Their names are asked for before the number of nodes is known.
         let settings = parameters.settings(nodes).or_else(|_| parameters.settings(2));
         let Ok(settings) = settings else { return vec![] };
-        vec![Box::new(BalancesAreSteps::new(&settings)), Box::new(AllOrCompensated::default())]
+        vec![
+            Box::new(BalancesAreSteps::new(&settings)),
+            Box::new(AllOrCompensated::default()),
+            journal_assertions(journal),
+        ]
     }
 
     fn statistics(_world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {

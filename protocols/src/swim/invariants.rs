@@ -11,12 +11,15 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, LocalTime, Monitor, NodeId, Step, Violation, WorldRef};
 
+use crate::assertion::{differs, journal_assertions};
+
 use super::lifeguard::suspicion_timeout;
 use super::liveness;
-use super::member::{Member, Note, Settings, Swim};
+use super::member::{Member, Note, Record, Settings, Swim};
 use super::message::{Incarnation, Opinion, Status};
 
 /// All of them, for a run of `nodes` members.
@@ -28,7 +31,14 @@ pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
         Box::new(NoHastyConfirmation::new(settings, nodes)),
     ];
     monitors.extend(liveness::all(settings, nodes));
+    monitors.push(journal_assertions(journal));
     monitors
+}
+
+/// A member has the highest incarnation of its journal, so a restart begins a higher one.
+fn journal(member: &Member, records: Records<'_, Record>) -> Option<String> {
+    let highest = records.map(|Record(incarnation)| *incarnation).max().unwrap_or_default();
+    differs("its", [("incarnation", member.incarnation)], [("incarnation", highest)])
 }
 
 /// The opinion about another member in a note.

@@ -139,7 +139,10 @@ impl Registration for Voting {
     }
 
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Host>>> {
-        vec![Invariant::always("Quorum of Hosts", "Anderson 2004", quorum_of_hosts)]
+        vec![
+            Invariant::always("Quorum of Hosts", "Anderson 2004", quorum_of_hosts),
+            journal_assertions(journal),
+        ]
     }
 
     fn is_measured(_: &Note) -> bool {
@@ -314,4 +317,14 @@ impl Host {
         ctx.note(Note::Accepted { unit, value, voters });
         self.open_units(ctx);
     }
+}
+
+/// Each unit waits, is open or has a decision in the journal, and only one of these.
+fn journal(host: &Host, decisions: Records<'_, Decision>) -> Option<String> {
+    let units = if host.is_server { host.parameters.units } else { 0 };
+    let mut places = vec![0; units as usize];
+    let decided = decisions.map(|Decision(unit, _)| unit);
+    decided.chain(&host.waiting).chain(host.open.keys()).for_each(|it| places[*it as usize] += 1);
+    let (unit, count) = places.into_iter().enumerate().find(|(_, count)| *count != 1)?;
+    Some(format!("has unit {unit} in {count} places among the waiting, open and decided ones"))
 }

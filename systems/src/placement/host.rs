@@ -29,7 +29,7 @@ pub struct Batch {
     pub(super) epoch: u32,
     pub(super) from: NodeId,
     to: NodeId,
-    keys: Vec<u32>,
+    pub(super) keys: Vec<u32>,
 }
 
 /// The controller records each epoch that it begins, with the `salt` that selects the hash function.

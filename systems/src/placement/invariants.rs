@@ -1,5 +1,8 @@
 //! The invariants of placement.
 
+use std::collections::BTreeMap;
+
+use orrery_protocols::assertion::{Turn, assertion};
 use orrery_protocols::kit::{Facts, Invariant, require, require_idle};
 use orrery_sim::{Monitor, Step, WorldRef};
 
@@ -27,7 +30,25 @@ pub(super) fn of(scheme: Scheme) -> Vec<Box<dyn Monitor<Host>>> {
     if scheme == Scheme::Bounded {
         all.push(Invariant::always("Bounded Load", "Mirrokni et al. 2018", bounded_load));
     }
+    all.push(assertion("Journal Assertions", "a restart restores the keys", journal));
     all
+}
+
+/// A host has a key if its last record about that key has stored it, and lacks it if that record has dropped it.
+fn journal((): &mut (), turn: &Turn<'_, Host>) -> Option<String> {
+    let (host, mut is_stored) = (turn.state_to_compare()?, BTreeMap::new());
+    for record in turn.disk(turn.id).rev() {
+        if let Record::Stored(batch) | Record::Dropped(batch) = record {
+            is_stored
+                .extend(batch.keys.iter().map(|key| (key, matches!(record, Record::Stored(_)))));
+        }
+    }
+    // The controller begins with all keys.
+    let implied = |key: &u32| is_stored.get(key).copied().unwrap_or(turn.id == CONTROLLER);
+    let mut keys = host.keys.iter().chain(is_stored.keys().copied());
+    let key = keys.find(|key| host.keys.contains(key) != implied(key))?;
+    let has = if host.keys.contains(key) { "has" } else { "lacks" };
+    Some(format!("{has} key {key}, but its journal implies the opposite"))
 }
 
 /// When an epoch ends, no server has more keys than its capacity.

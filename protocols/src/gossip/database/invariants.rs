@@ -4,14 +4,16 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
+use crate::assertion::differs;
 use crate::undisturbed::{require_elapsed, require_repaired};
 
 use super::entry::{Item, Timestamp};
 use super::message::Note;
-use super::registration::Database;
+use super::registration::{Database, Record};
 use super::site::Site;
 
 /// No Creation: every entry of a site was written by a client, at the time in its timestamp.
@@ -250,4 +252,12 @@ fn values(world: WorldRef<'_, Site>, id: NodeId) -> BTreeMap<&str, &str> {
         Item::Death { .. } => None,
     });
     values.collect()
+}
+
+/// A site has the last stored entry of each key, unless that is a death certificate that it has discarded.
+pub(super) fn journal(site: &Site, records: Records<'_, Record>) -> Option<String> {
+    let mut stored: BTreeMap<_, _> =
+        records.map(|Record::Stored { key, entry }| (key, entry)).collect();
+    stored.retain(|key, entry| !entry.is_death() || site.entries.contains_key(*key));
+    differs("the entry of", &site.entries, stored)
 }

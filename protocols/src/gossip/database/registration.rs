@@ -8,12 +8,13 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
 
+use crate::assertion::journal_assertions;
 use crate::kit::check_positive;
 use crate::kv::{self, Operation, Output};
 
 use super::bugs::BUGS;
 use super::entry::Entry;
-use super::invariants::{Convergence, NewerWins, Updates};
+use super::invariants::{Convergence, NewerWins, Updates, journal};
 use super::message::{Means, Message, Note, Timer};
 use super::parameters::{Distribution, Parameters};
 use super::site::Site;
@@ -102,6 +103,7 @@ impl Registration for Database {
             Box::new(Updates::default()),
             Box::new(NewerWins::new(nodes)),
             Box::new(Convergence::new(parameters.anti_entropy, nodes).across(steps)),
+            journal_assertions(journal),
         ]
     }
 

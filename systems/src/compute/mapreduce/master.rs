@@ -54,6 +54,14 @@ impl Master {
         master
     }
 
+    /// An assertion: the reduce tasks that are done are those with an output file, and each has only one.
+    pub(super) fn compare(&self, files: Records<'_, File>) -> Option<String> {
+        let mut counts = BTreeMap::new();
+        files.for_each(|File(reduce, _)| *counts.entry(*reduce).or_insert(0) += 1);
+        let done = (0..).zip(&self.reduces).filter(|(_, entry)| entry.is_done);
+        differs("the number of files of reduce task", done.map(|(reduce, _)| (reduce, 1)), counts)
+    }
+
     pub(super) fn receive(&mut self, worker: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         match message {
             Message::Done { task, output } => self.complete(worker, task, output, ctx),

@@ -239,12 +239,18 @@ impl Registration for MapReduce {
 
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Machine>>> {
         let source = "Dean and Ghemawat 2004, 3.3";
-        vec![Invariant::when_applicable(
-            "Sequential Output",
-            source,
-            sequential_output,
-            "no output was committed",
-        )]
+        vec![
+            Invariant::when_applicable(
+                "Sequential Output",
+                source,
+                sequential_output,
+                "no output was committed",
+            ),
+            journal_assertions(|machine, files| match machine {
+                Machine::Master(master) => master.compare(files),
+                Machine::Worker(_) => None,
+            }),
+        ]
     }
 
     /// The master runs the tasks of lost workers again, so one worker is enough.

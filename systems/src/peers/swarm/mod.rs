@@ -12,6 +12,7 @@ mod torrent;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use orrery_protocols::assertion::assertion;
 use orrery_protocols::kit::{Invariant, only_delays, require};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
@@ -174,6 +175,7 @@ impl Registration for Swarm {
                 |(), world| require(world.config(NodeId(1)).0.choking, "`choking` is off"),
             ));
         }
+        all.push(assertion("Journal Assertions", "a restart restores each piece", peer::journal));
         all
     }
 

@@ -1,7 +1,10 @@
 //! A node of a swarm. It stores and uploads pieces. `torrent.rs` says which, or else the uploader chooses them.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 
+use orrery_protocols::assertion::{Turn, differs};
 use orrery_protocols::figure::few;
 use orrery_protocols::kit::Facts;
 use orrery_sim::figure::{Combine, Slot, Stage, Tone};
@@ -261,4 +264,12 @@ pub(super) fn genuine_pieces((): &mut (), step: &Step<Swarm>, world: WorldRef<'_
     };
     let wrong = peer.pieces().filter(|piece| peer.data[*piece as usize] != Some((*piece).into()));
     wrong.map(|piece| (id, format!("has a piece {piece} that differs from the original"))).collect()
+}
+
+/// A peer has the pieces of its journal. The first peer has the whole file without one.
+pub(super) fn journal((): &mut (), turn: &Turn<'_, Peer>) -> Option<String> {
+    let peer = turn.state_to_compare().filter(|_| turn.id != NodeId(1))?;
+    let stored: BTreeMap<u32, u64> = turn.disk(turn.id).copied().collect();
+    let pieces = (0..).zip(&peer.data).filter_map(|(piece, data)| Some((piece, (*data)?)));
+    differs("piece", pieces, stored)
 }

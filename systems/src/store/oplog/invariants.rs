@@ -1,9 +1,10 @@
-//! The invariant of consensus, for every group of a run.
+//! The invariants of consensus, for every group of a run.
 
+use orrery_protocols::assertion::{differs, journal_assertions};
 use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::{Monitor, Node, Sequence, Step, WorldRef};
 
-use super::{Entry, Group, Host};
+use super::{Entry, Group, Host, Record};
 
 /// A node that is a member of a group.
 pub(in crate::store) trait Replica: Node<Protocol: Host> + Clone {
@@ -41,4 +42,22 @@ fn check<N: Replica>(
     let lacks = |at: &usize| group.is_primary() && group.at(at + 1).term != committed[*at].0.term;
     let fact = |index| format!("leads term {} without the committed entry {index}", group.term);
     owed.filter(lacks).map(|at| (id, fact(at + 1))).into_iter().collect()
+}
+
+/// A member has the last recorded term and vote, and the entries that no rollback has removed.
+pub(in crate::store) fn journal<N: Replica>() -> Box<dyn Monitor<N>> {
+    journal_assertions(|node: &N, records| {
+        let (mut ballot, mut terms) = ((0, None), vec![]);
+        for record in records {
+            match record {
+                Record::Term { term, vote } => ballot = (*term, *vote),
+                Record::Entry(entry) => terms.push(entry.term),
+                Record::Rollback { keep } => terms.truncate(*keep),
+            }
+        }
+        let group = node.group();
+        let log = group.log.iter().map(|entry| entry.term);
+        differs("its", [("term and vote", (group.term, group.vote))], [("term and vote", ballot)])
+            .or_else(|| differs("the term of entry", (1..).zip(log), (1..).zip(terms)))
+    })
 }

@@ -140,7 +140,7 @@ impl Registration for ReplicaSet {
     }
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Member>>> {
-        vec![invariants::committed_entries_survive()]
+        vec![invariants::committed_entries_survive(), invariants::journal()]
     }
 
     fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {

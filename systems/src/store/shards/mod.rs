@@ -165,7 +165,7 @@ impl Registration for Shards {
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Server>>> {
         let shards =
             Invariant::always("One History per Shard", "Spanner, section 2.2", one_history);
-        vec![invariants::committed_entries_survive(), shards]
+        vec![invariants::committed_entries_survive(), shards, invariants::journal()]
     }
 
     fn statistics(_: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
