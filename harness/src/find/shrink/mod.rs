@@ -258,14 +258,17 @@ fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> 
         Extent { operations: true, moments: false, effective: false },
         Extent { operations: false, moments: false, effective: false },
     ];
-    // A goal that recurs needs clients that keep asking.
-    let checks = &witness.case.checks;
-    let recurs = checks.lasting(&search.wanted.rule) == Some(Lasting::Recurs);
-    for extent in EXTENTS.into_iter().filter(|extent| !(recurs && extent.operations)) {
+    // A goal that recurs needs clients that keep asking. So does any missed goal without a control: stalled clients have made
+    // few requests, and these would not reach it in a run without faults either.
+    let Case { checks, clients, .. } = &witness.case;
+    let keeps_workload = checks.lasting(&search.wanted.rule) == Some(Lasting::Recurs)
+        || search.is_cautious() && clients.workload.is_some();
+    for planned in EXTENTS {
+        let extent = Extent { operations: planned.operations && !keeps_workload, ..planned };
         let mut case = explicit::explicit(witness, extent, search.heal.as_ref());
         search.judge_only_what_failed(&mut case);
         if search.attempt(case) {
-            return Ok(extent.operations && extent.moments);
+            return Ok(planned.operations && planned.moments);
         }
     }
     Err(CaseError(format!(

@@ -92,7 +92,7 @@ impl<'a> Search<'a> {
 
     /// Whether the search must not remove operations or healing. A run in which the goal cannot be reached also misses
     /// it, and only a control run would detect this.
-    const fn is_cautious(&self) -> bool {
+    pub(super) const fn is_cautious(&self) -> bool {
         self.is_goal && self.control.is_none()
     }
 
