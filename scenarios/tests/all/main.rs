@@ -10,6 +10,7 @@ mod damage;
 mod explore;
 mod format;
 mod golden;
+mod hunts;
 mod invariants;
 mod known_answers;
 mod lasting;

@@ -1,5 +1,6 @@
 //! The rare states from which later episodes continue, after Ecoffet et al., "First return, then explore", Nature 2021.
 
+use super::arena::Arena;
 use super::dice::Dice;
 use super::episode::{Episode, Game};
 use super::habits::Habits;
@@ -29,7 +30,9 @@ pub(super) struct Archive {
 }
 
 impl Archive {
-    pub(super) fn new(depth: u64) -> Self {
+    pub(super) fn new(arena: &Arena) -> Self {
+        // A program returns to a state by repeating its turns, so its states are early ones.
+        let depth = if arena.runs_programs { 200 } else { 1_000 };
         Self { states: vec![], rarity: Rarity::new(), depth }
     }
 

@@ -43,8 +43,6 @@ pub(in crate::find) struct Arena {
     /// Whether the goals ask for nothing of a certain node, so that they can be reached while some are down.
     pub has_general_goals: bool,
     pub has_lasting_goal: bool,
-    /// The weight of absences among the moves.
-    pub absences: usize,
     /// Fair ends get one in so many events. There are none if clients know only one node.
     pub end_share: Option<u64>,
     /// The time at which the moves end at the latest.
@@ -126,7 +124,6 @@ impl Arena {
             lifetime,
             heals_core,
             has_lasting_goal,
-            absences: dice.pick(&[0, 1, 4, 4]),
             horizon: if case.is_episode() { beyond(case.stop_at) } else { horizon },
             goal_time,
             rest: case.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),

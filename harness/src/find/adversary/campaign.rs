@@ -18,7 +18,7 @@ pub(in crate::find) struct Campaign<'a> {
 /// The parts of a campaign that see each event.
 pub(super) struct Observer<'a> {
     pub novelty: &'a mut Novelty,
-    pub suspicion: &'a mut Suspicion,
+    pub suspicion: Option<&'a mut Suspicion>,
 }
 
 impl<'a> Campaign<'a> {
@@ -28,7 +28,12 @@ impl<'a> Campaign<'a> {
     }
 
     pub(super) const fn observer(&mut self) -> Observer<'_> {
-        Observer { novelty: &mut self.novelty, suspicion: &mut self.suspicion }
+        Observer { novelty: &mut self.novelty, suspicion: Some(&mut self.suspicion) }
+    }
+
+    /// An observer that records no suspects. Only the first method of a campaign can repeat one.
+    pub(super) const fn observer_of_steps(&mut self) -> Observer<'_> {
+        Observer { novelty: &mut self.novelty, suspicion: None }
     }
 
     pub(in crate::find) fn goes_on(&self) -> bool {

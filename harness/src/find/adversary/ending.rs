@@ -1,6 +1,8 @@
 //! The fair end of an episode. Faults end, the network works by itself, and clients invoke operations until the goals are
 //! reached. This turns hidden damage into a verdict.
 
+use std::collections::BTreeMap;
+
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::ledger::Family;
@@ -31,6 +33,9 @@ pub(super) struct Ending {
     pub operations: u64,
     /// The seed of the operations.
     seed: u64,
+    /// How many operations each client had drawn, and the place of the plan's next request. A replay draws nothing before its
+    /// end, and would repeat their values there.
+    drawn: (Vec<u64>, usize),
 }
 
 impl Game<'_> {
@@ -44,6 +49,7 @@ impl Game<'_> {
             rests: !is_brief && (arena.case.checks.goals.is_empty() || dice.percent(40)),
             is_brief,
             seed: dice.0.bits(),
+            drawn: (self.episode.drawn.clone(), self.episode.next_request),
         }
     }
 
@@ -109,29 +115,45 @@ impl Game<'_> {
 
     /// Whether an administrator has asked for anything, such as other members.
     fn is_administered(&self) -> bool {
+        self.requests().any(|(_, is_administrative)| is_administrative)
+    }
+
+    /// The number of administrators that wait for an answer.
+    fn waiting_administrators(&self) -> usize {
+        let mut latest: BTreeMap<ClientId, bool> = BTreeMap::new();
+        latest.extend(self.requests());
+        latest.iter().filter(|(id, is_one)| **is_one && self.is_pending(Due::Client(**id))).count()
+    }
+
+    /// The client of each request so far, and whether the request is administrative.
+    fn requests(&self) -> impl Iterator<Item = (ClientId, bool)> {
         let names = self.arena.definition.administrative();
-        self.episode.choices.iter().any(|choice| {
-            matches!(choice.without_crash(), Choice::Ask { operation, .. } if names.contains(&AnyProtocol::kind(operation).name))
+        self.episode.choices.iter().filter_map(|choice| {
+            let Choice::Ask { client, operation, .. } = choice.without_crash() else { return None };
+            Some((*client, names.contains(&AnyProtocol::kind(operation).name)))
         })
     }
 
     pub(super) fn end(&mut self, ending: &Ending) {
+        (self.episode.drawn, self.episode.next_request) = ending.drawn.clone();
+        // Changes of members take turns, and each may wait for a node that is down. A goal has time for only one such wait.
+        let outside = if 1 < self.waiting_administrators() { &[] } else { &ending.outside[..] };
         if self.arena.allows_loss() {
             self.lose_messages();
         }
         self.act(&Action::Calm);
         self.episode.faults.stalled.clear();
-        for node in self.nodes().filter(|node| !ending.outside.contains(node)) {
+        for node in self.nodes().filter(|node| !outside.contains(node)) {
             self.strike(Fault::Resume, node);
             self.strike(Fault::Restart, node);
         }
-        for node in &ending.outside {
+        for node in outside {
             if self.world().node(*node).is_some() {
                 self.act(&Action::Crash { node: Target::Node(*node), after_effects: None });
             }
         }
         // Shrinking can change the members.
-        for node in ending.outside.iter().rev() {
+        for node in outside.iter().rev() {
             if self.has_core() == Some(false) {
                 self.strike(Fault::Restart, *node);
             }

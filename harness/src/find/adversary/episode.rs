@@ -83,6 +83,8 @@ pub(super) struct Letter {
     /// The restart counts of its sender and its receiver at that time.
     lives: (u32, u32),
     heard: Heard,
+    /// The `kind_hash` of the request, if it is a response. A response to a response is the next request.
+    pub answers: Option<u64>,
 }
 
 /// A run in progress. Copies continue independently.
@@ -98,9 +100,13 @@ pub(super) struct Episode {
     pub kinds: Vec<(&'static str, u32)>,
     /// For each node, the syncs that its disk has not answered.
     syncs: Vec<u32>,
+    /// For each node, the place of the request that was its last input.
+    answering: Vec<Option<usize>>,
     pub faults: Faults,
-    /// For each client, whether it has an open operation, and how many it has drawn.
-    pub clients: Vec<(bool, u64)>,
+    /// For each client, whether it has an open operation.
+    is_waiting: Vec<bool>,
+    /// For each client, how many operations it has drawn.
+    pub drawn: Vec<u64>,
     /// The place of the plan's next request, if the requests keep their order.
     pub next_request: usize,
     pub trail: Trail,
@@ -167,8 +173,10 @@ impl<'a> Game<'a> {
             fresh: vec![],
             kinds: vec![],
             syncs: vec![0; nodes as usize],
+            answering: vec![None; nodes as usize],
             faults: Faults::default(),
-            clients: vec![(false, 0); case.clients.count as usize],
+            is_waiting: vec![false; case.clients.count as usize],
+            drawn: vec![0; case.clients.count as usize],
             next_request: 0,
             trail: Trail::new(nodes),
             knowledge: Knowledge::new(nodes),
@@ -315,7 +323,7 @@ impl<'a> Game<'a> {
                     && !self.world().is_paused(node)
                     && !self.episode.faults.stalled.contains(&node)
             }
-            Due::Client(client) => self.episode.clients[client.index()].0,
+            Due::Client(client) => self.episode.is_waiting[client.index()],
         }
     }
 
@@ -367,6 +375,7 @@ impl<'a> Game<'a> {
         self.episode.letters[place] = Letter { is_kept: keeps_copy, has_arrived: true, ..letter };
         self.act(&if keeps_copy { Action::Duplicate(address) } else { Action::Deliver(address) });
         self.episode.knowledge.hear(address.to, letter.heard);
+        self.episode.answering[address.to.index()] = letter.answers.is_none().then_some(place);
         let is_stale = !self.episode.fresh.contains(&place) && letter.sent < self.world().now();
         self.episode.lateness = self.lateness(&letter) << 1 | u64::from(is_stale);
         if self.crash_inside(address.to) {
@@ -390,7 +399,7 @@ impl<'a> Game<'a> {
 
     fn ask(&mut self, client: ClientId, operation: AnyData, to: Option<NodeId>) {
         if !self.is_pending(Due::Client(client)) {
-            self.episode.clients[client.index()].0 = true;
+            self.episode.is_waiting[client.index()] = true;
             self.act(&Action::Request { client, operation, to: to.map(Target::Node) });
             if to.is_some_and(|to| self.crash_inside(to)) {
                 return;
@@ -453,8 +462,9 @@ impl<'a> Game<'a> {
 
     /// Records the messages, syncs and operations of the last event.
     fn record_event(&mut self) {
-        let Episode { runner, letters, fresh, kinds, syncs, clients, knowledge, .. } =
-            &mut self.episode;
+        let Episode {
+            runner, letters, fresh, kinds, syncs, answering, is_waiting, knowledge, ..
+        } = &mut self.episode;
         let world = runner.world();
         let step = world.last();
         match (&step.event, step.event.node()) {
@@ -462,11 +472,12 @@ impl<'a> Game<'a> {
                 syncs[id.index()] = syncs[id.index()].saturating_sub(1);
             }
             (Event::Deed(_), Some(id)) if world.node(id).is_none() => syncs[id.index()] = 0,
+            (Event::Timer { .. } | Event::Ask { .. }, Some(id)) => answering[id.index()] = None,
             _ => {}
         }
         knowledge.observe(world);
         for operation in &step.ended {
-            clients[operation.client.index()].0 = false;
+            is_waiting[operation.client.index()] = false;
         }
         for outcome in &step.outcomes {
             match (outcome, step.event.node()) {
@@ -478,6 +489,8 @@ impl<'a> Game<'a> {
                     });
                     kinds[index].1 += 1;
                     fresh.push(letters.len());
+                    let request = answering[message.from.index()].map(|place| letters[place]);
+                    let request = request.filter(|request| request.address.from == message.to);
                     letters.push(Letter {
                         address: *message,
                         kind: kind.name,
@@ -489,6 +502,7 @@ impl<'a> Game<'a> {
                         heard: knowledge.of(message.from),
                         epoch: world.node(message.from).map_or(0, Node::epoch),
                         lives: (world.incarnation(message.from), world.incarnation(message.to)),
+                        answers: request.map(|request| request.kind_hash),
                     });
                 }
                 (Outcome::Done(Effect::Sync { .. }), Some(id)) => syncs[id.index()] += 1,

@@ -1,6 +1,5 @@
 //! What an adversary tends to do.
 
-use super::absence::Absence;
 use super::dice::Dice;
 use super::episode::Game;
 use super::reach::Reach;
@@ -13,16 +12,8 @@ pub(super) enum Opening {
     Administer,
     /// Old messages arrive.
     Old,
-    /// Many old messages arrive in order, as after a congestion.
-    Burst,
-    /// Old messages of one kind arrive at several nodes.
-    Echo,
-    /// Something is cut off while the other nodes move on.
-    Absence,
     /// A client asks again.
     Retry,
-    /// Old messages of all kinds arrive at one node.
-    Replay,
     Disconnect,
     Crash,
     /// The node of the next delivery or request crashes inside it.
@@ -42,32 +33,22 @@ pub(super) enum Opening {
 /// Testing", ISSTA 2012). Shares are in percent.
 #[derive(Clone)]
 pub(super) struct Habits {
-    pub openings: [(Opening, usize); 18],
+    pub openings: [(Opening, usize); 14],
     /// The share of the messages that an exchange skips.
     pub loss: u32,
-    /// The same for the first few messages of each kind. They often matter more than the routine ones.
-    pub rare_loss: u32,
     /// The share of the rounds after which old messages arrive.
     pub late: u32,
-    /// The share of the rounds after which the group changes.
-    pub switch: u32,
     /// The share of the delivered messages that can arrive again.
     pub copies: u32,
     /// The share of the notes and new roles at which a move stops.
     pub interrupts: u32,
     /// The share of the moves that keep the group of the one before.
     pub loyalty: u32,
-    /// The share of the timers, operations and restarts that old messages follow at once.
-    pub replays: u32,
     /// The share of the exchanges after which a client asks the actor, and the exchange continues.
     pub sequels: u32,
     /// The share of the messages of a later epoch whose receiver restarts right before them.
     pub restarts: u32,
-    /// A kind of message of which old ones keep arriving.
-    pub echo: Option<&'static str>,
     pub reach: Reach,
-    /// The absences that have not ended.
-    pub absences: Vec<Absence>,
 }
 
 impl Habits {
@@ -76,9 +57,7 @@ impl Habits {
     pub(super) fn after(before: Option<Self>, game: &Game<'_>, dice: &mut Dice) -> Self {
         match before {
             Some(before) if dice.percent(30) => before,
-            Some(Self { reach, absences, .. }) => {
-                Self { absences, ..Self::draw(game, reach, dice) }
-            }
+            Some(Self { reach, .. }) => Self::draw(game, reach, dice),
             None => Self::draw(game, Reach::everything(game.arena.case.nodes), dice),
         }
     }
@@ -92,11 +71,7 @@ impl Habits {
             (Opening::Ask, some(10, 3)),
             (Opening::Administer, some(5, 3) * usize::from(is_administered)),
             (Opening::Old, some(4, 4)),
-            (Opening::Burst, some(1, 3)),
-            (Opening::Echo, some(2, 4)),
-            (Opening::Replay, some(4, 3)),
             (Opening::Retry, some(2, 3)),
-            (Opening::Absence, some(10, 3) * game.arena.absences),
             (Opening::Disconnect, some(3, 4) * usize::from(game.arena.allows_disconnects())),
             (Opening::Crash, some(3, 4)),
             (Opening::CrashInside, some(1, 3) * usize::from(game.arena.crashes_inside)),
@@ -108,22 +83,16 @@ impl Habits {
             (Opening::Work, some(4, 3)),
         ];
         openings[0].1 = dice.scaled(20, 2);
-        let sent = game.episode.kinds.iter().map(|(kind, _)| *kind);
         Self {
             openings,
             loss: dice.pick(&[0, 0, 3, 15]),
-            rare_loss: dice.pick(&[0, 10, 30]),
             late: dice.pick(&[0, 0, 5, 30]),
-            switch: dice.pick(&[0, 5, 20, 40]),
             copies: dice.pick(&[0, 30, 100]),
             interrupts: dice.pick(&[0, 5, 25]),
             loyalty: dice.pick(&[0, 40, 80]),
-            replays: dice.pick(&[0, 15, 50]),
             sequels: dice.pick(&[0, 40, 70]),
             restarts: dice.pick(&[0, 0, 0, 30]) * u32::from(game.arena.allows_restarts()),
-            echo: dice.any(sent).filter(|_| dice.percent(35)),
             reach,
-            absences: vec![],
         }
     }
 }

@@ -87,6 +87,11 @@ impl Knowledge {
         flags.into_iter().fold(0, |all, flag| all << 1 | u64::from(flag))
     }
 
+    /// Whether a node has heard of each success.
+    pub(super) fn is_aware(&self, id: NodeId) -> bool {
+        self.all.succeeded & !self.of(id).succeeded == 0
+    }
+
     /// Whether an operation has succeeded without the node having heard of it.
     pub(super) fn is_stale(&self, id: NodeId) -> bool {
         self.all.succeeded & !self.of(id).begun != 0

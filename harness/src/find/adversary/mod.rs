@@ -1,7 +1,6 @@
 //! An adversary plays short episodes in one world. Later episodes continue from the rare states of earlier ones.
 //! A hunt searches with episodes, and the shrinker repeats a large run as one.
 
-mod absence;
 mod archive;
 mod arena;
 pub(super) mod campaign;
@@ -19,6 +18,7 @@ mod old;
 mod operations;
 mod rarity;
 mod reach;
+mod rounds;
 mod script;
 mod suspicion;
 mod transcript;
@@ -36,6 +36,7 @@ pub(super) use exhaustive::explore;
 use follow_up::FollowUp;
 use habits::Habits;
 use moves::Player;
+pub(super) use rounds::play_rounds;
 pub(super) use script::Script;
 use suspicion::Lead;
 pub(super) use suspicion::Sighting;
@@ -75,9 +76,9 @@ fn failing_episode(
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Failed>, CaseError> {
     let start = Game::start(arena, Some(campaign.observer()))?.episode;
-    // A program returns to a state by repeating its turns, so its states are early ones, and its episodes longer.
-    let (depth, length) = if arena.runs_programs { (200, 2) } else { (1_000, 1) };
-    let mut archive = Archive::new(depth);
+    // A program returns to a state by repeating its turns, so its episodes are longer.
+    let length = if arena.runs_programs { 2 } else { 1 };
+    let mut archive = Archive::new(arena);
     let mut end_events = 0;
     while campaign.goes_on() {
         campaign.episodes += 1;
@@ -104,7 +105,7 @@ fn failing_episode(
             player.play(&mut game);
             archive.consider(&game, &player.habits, &mut player.dice);
             let is_long = before + LONG * length as u64 <= game.world().events();
-            if is_long && player.habits.absences.is_empty() && player.dice.percent(50) {
+            if is_long && player.dice.percent(50) {
                 break;
             }
         }

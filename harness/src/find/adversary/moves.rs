@@ -13,8 +13,6 @@ use super::work::Work;
 
 /// The most letters that wait for the current exchange. Earlier ones become old.
 const FRESH_AT_MOST: usize = 48;
-/// So many messages of each kind count as rare.
-const FIRST_FEW: u32 = 4;
 /// So many messages of each kind can always arrive again.
 const COPIED: u32 = 12;
 
@@ -49,26 +47,8 @@ impl Player {
             self.actor = self.choose_node(game);
         }
         game.rarest = None;
-        let absences = &mut self.habits.absences;
-        if !absences.is_empty() && self.dice.percent(70) {
-            let absence = absences.remove(self.dice.below(absences.len()));
-            return self.end_absence(game, absence);
-        }
         let opening = self.dice.weighted(&self.habits.openings);
         let rounds = self.open(game, opening);
-        if opening == Opening::Absence {
-            return;
-        }
-        let is_news = matches!(
-            opening,
-            Opening::Timer | Opening::Ask | Opening::Retry | Opening::Crash | Opening::Repair
-        );
-        if is_news && self.dice.percent(self.habits.replays) {
-            self.replay(game);
-        }
-        if self.habits.echo.is_some() && self.dice.percent(40) {
-            self.echo(game, self.habits.echo);
-        }
         if !self.dice.percent(self.habits.loyalty) {
             self.habits.reach.redraw(game, self.actor, &mut self.dice);
         }
@@ -101,7 +81,7 @@ impl Player {
     }
 
     /// Begins a move. Returns the number of rounds that follow.
-    pub(super) fn open(&mut self, game: &mut Game<'_>, opening: Opening) -> usize {
+    fn open(&mut self, game: &mut Game<'_>, opening: Opening) -> usize {
         let actor = self.actor;
         match opening {
             Opening::Timer => self.await_timer(game),
@@ -115,14 +95,7 @@ impl Player {
                 self.ask(game, operation, Some(to));
             }
             Opening::Old => self.deliver_old(game),
-            Opening::Burst => self.deliver_burst(game),
-            Opening::Echo => self.echo(game, None),
-            Opening::Replay => self.replay(game),
             Opening::Retry => self.await_retry(game),
-            Opening::Absence => {
-                self.begin_absence(game);
-                return 0;
-            }
             Opening::Disconnect => {
                 let peer = self.choose_node(game);
                 game.play(Choice::Fault(Fault::Disconnect(peer), actor));
@@ -222,12 +195,7 @@ impl Player {
     }
 
     /// Lets an idle client invoke `operation`, or one of its workload. If all are busy, one may ask again.
-    pub(super) fn ask(
-        &mut self,
-        game: &mut Game<'_>,
-        operation: Option<AnyData>,
-        to: Option<NodeId>,
-    ) {
+    fn ask(&mut self, game: &mut Game<'_>, operation: Option<AnyData>, to: Option<NodeId>) {
         if !self.invoke(game, operation, to) && to.is_some() && self.dice.percent(50) {
             self.await_retry(game);
         }
@@ -287,12 +255,7 @@ impl Player {
                 }
             }
             for place in &round {
-                let is_rare = game.episode.letters[*place].ordinal < FIRST_FEW;
-                if self.dice.percent(if is_rare {
-                    self.habits.loss.max(self.habits.rare_loss)
-                } else {
-                    self.habits.loss
-                }) {
+                if self.dice.percent(self.habits.loss) {
                     continue;
                 }
                 self.deliver(game, *place);
@@ -305,12 +268,6 @@ impl Player {
             let rarity = if waits { 8 } else { 1 };
             if self.dice.percent(self.habits.late / rarity) {
                 self.deliver_old(game);
-            }
-            if self.habits.echo.is_some() && self.dice.percent(20 / rarity) {
-                self.echo(game, self.habits.echo);
-            }
-            if self.dice.percent(self.habits.switch / rarity) {
-                self.habits.reach.redraw(game, self.actor, &mut self.dice);
             }
         }
         if self.dice.percent(50) {

@@ -38,29 +38,6 @@ impl Player {
         self.follow(game, first_answer);
     }
 
-    /// Delivers old messages of one kind on several links. Most old messages do no harm, so many can be tried at once.
-    pub(super) fn echo(&mut self, game: &mut Game<'_>, kind: Option<&'static str>) {
-        let mut old = old_letters(game, 8 * RECENT, None, false);
-        old.retain(|place| !game.episode.fresh.contains(place));
-        let Some(kind) = kind.or_else(|| self.dice.any(kinds(game, &old))) else { return };
-        old.retain(|place| game.episode.letters[*place].kind == kind);
-        // The latest messages are like fresh ones, and the first ones are the most stale.
-        match self.dice.below(3) {
-            0 => old.reverse(),
-            1 => self.dice.shuffle(&mut old),
-            _ => {}
-        }
-        let (first_answer, mut links) = (game.episode.letters.len(), vec![]);
-        for place in old {
-            let address = game.episode.letters[place].address;
-            if links.len() < 6 && !links.contains(&(address.from, address.to)) {
-                links.push((address.from, address.to));
-                self.deliver(game, place);
-            }
-        }
-        self.follow(game, first_answer);
-    }
-
     /// Delivers one old message of each kind and sender to the actor, in the order in which they were sent.
     pub(super) fn replay(&mut self, game: &mut Game<'_>) {
         let mut old = old_letters(game, 8 * RECENT, Some(self.actor), false);
@@ -93,7 +70,7 @@ impl Player {
     }
 
     /// Now and then delivers the answers to old messages, whatever the group is.
-    pub(super) fn follow(&mut self, game: &mut Game<'_>, mut first_answer: usize) {
+    fn follow(&mut self, game: &mut Game<'_>, mut first_answer: usize) {
         for _ in 0..self.dice.pick(&[0, 1, 1, 2]) {
             self.await_syncs(game);
             let answers = first_answer..game.episode.letters.len().min(first_answer + BURST);

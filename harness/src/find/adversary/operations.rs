@@ -97,7 +97,7 @@ impl Game<'_> {
         dice: &mut Dice,
     ) -> Option<(AnyData, Option<NodeId>)> {
         let (first, entry) = self.draw_operation(client, dice)?;
-        let (mut drawn, number) = (vec![first], self.episode.clients[client.index()].1);
+        let (mut drawn, number) = (vec![first], self.episode.drawn[client.index()]);
         if let Some(generator) = &self.arena.operations.generator {
             drawn.extend((1..CANDIDATES).filter_map(|_| generator(client, number, &mut dice.0)));
         }
@@ -123,7 +123,7 @@ impl Game<'_> {
         dice: &mut Dice,
     ) -> Option<(AnyData, Option<NodeId>)> {
         let Operations { generator, scripted, .. } = &self.arena.operations;
-        let number = &mut self.episode.clients[client.index()].1;
+        let number = &mut self.episode.drawn[client.index()];
         *number += 1;
         if let Some(generator) = generator {
             return Some((generator(client, *number, &mut dice.0)?, None));

@@ -81,30 +81,6 @@ impl Reach {
         self.sides.iter().any(|side| *side != self.sides[0])
     }
 
-    /// Gives `node` a side of its own.
-    pub(super) fn isolate(&mut self, node: NodeId) {
-        self.sides[node.index()] = self.sides.iter().max().map_or(0, |last| last + 1);
-    }
-
-    /// Cuts off `node`, alone or with another one, or its messages of one direction, or those like `letter`.
-    pub(super) fn cut_off(&mut self, node: NodeId, letter: Option<Letter>, dice: &mut Dice) {
-        let other = dice.below(self.sides.len());
-        let (this, peer) = (Some(node), Some(NodeId::from_index(other)));
-        let (from, to, kind) = match (dice.below(10), letter) {
-            (0 | 1, Some(letter)) => (Some(letter.address.from), Some(letter.address.to), None),
-            (2, Some(letter)) => (None, Some(letter.address.to), Some(letter.kind)),
-            (3, _) => dice.pick(&[(this, None, None), (None, this, None), (this, peer, None)]),
-            (way, _) => {
-                self.isolate(node);
-                if way < 7 && 3 < self.sides.len() {
-                    self.sides[other] = self.sides[node.index()];
-                }
-                return;
-            }
-        };
-        self.blocked[0] = Some(Filter { from, to, kind });
-    }
-
     /// Draws another group for `actor`.
     pub(super) fn redraw(&mut self, game: &Game<'_>, actor: NodeId, dice: &mut Dice) {
         let nodes = self.sides.len();

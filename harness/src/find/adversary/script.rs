@@ -62,7 +62,10 @@ impl Script {
 
     /// A short run that ends with the suspect of the arena, its report, and that step.
     pub(super) fn example(mut self) -> Result<Option<(Case, Report, Failure)>, CaseError> {
-        self.choices = self.reduced(self.choices.clone(), &|| false)?;
+        let others = self.other_episodes(EXAMPLE_EVENTS / 2, &|| false);
+        let others = others.collect::<Result<Vec<_>, _>>()?;
+        let shortest = others.into_iter().chain([self.choices.clone()]).min_by_key(Vec::len);
+        self.choices = self.reduced(shortest.unwrap_or_default(), &|| false)?;
         let (mut case, step) = self.as_case()?;
         let mut report = self.run(&case)?;
         // Monitors that judge the end of a run expect a fair one.
@@ -97,7 +100,7 @@ impl Script {
     }
 
     fn is_same(&self, other: &Failure) -> bool {
-        (&other.found_by, &other.rule) == (&self.failure.found_by, &self.failure.rule)
+        is_same(&self.failure, other)
     }
 
     /// The smallest case and its report. In a fair end the network decides, so such a run is shrunk once more, with a decision
@@ -120,21 +123,11 @@ impl Script {
     /// that break the same rule.
     pub(super) fn shrink(&mut self, is_due: &dyn Fn() -> bool) -> Result<(), CaseError> {
         self.choices = self.reduced(self.choices.clone(), is_due)?;
-        // Absences make long episodes.
-        self.arena.absences = 0;
-        let mut left = if self.arena.runs_programs { OTHERS_EVENTS / 30 } else { OTHERS_EVENTS };
-        for round in 1..=OTHERS {
-            if self.choices.len() <= SHORT {
-                break;
-            }
-            let mut campaign = Campaign::new(left, is_due);
-            // The number of an episode is the address of its draws.
-            campaign.episodes = round << 32;
-            let Some((choices, failure)) = failing_episode(&self.arena, &mut campaign)? else {
-                break;
-            };
-            left = left.saturating_sub(campaign.events);
-            if self.is_same(&failure) && choices.len() < DETOUR * self.choices.len() {
+        let mut others = self.other_episodes(OTHERS_EVENTS, is_due);
+        while SHORT < self.choices.len()
+            && let Some(choices) = others.next().transpose()?
+        {
+            if choices.len() < DETOUR * self.choices.len() {
                 let choices = self.reduced(choices, is_due)?;
                 if choices.len() < self.choices.len() {
                     self.choices = choices;
@@ -142,6 +135,27 @@ impl Script {
             }
         }
         Ok(())
+    }
+
+    /// The decisions of other episodes that fail in the same way. The search for all of them has so many events.
+    fn other_episodes<'a>(
+        &self,
+        events: u64,
+        is_due: &'a dyn Fn() -> bool,
+    ) -> impl Iterator<Item = Result<Vec<Choice>, CaseError>> + use<'a> {
+        let (arena, failure) = (self.arena.clone(), self.failure.clone());
+        let mut left = if arena.runs_programs { events / 30 } else { events };
+        let failed = (1..=OTHERS).map_while(move |round| {
+            let mut campaign = Campaign::new(left, is_due);
+            // The number of an episode is the address of its draws.
+            campaign.episodes = round << 32;
+            let failed = failing_episode(&arena, &mut campaign).transpose();
+            left = left.saturating_sub(campaign.events);
+            failed
+        });
+        failed.filter_map(move |failed| {
+            failed.map(|(choices, other)| is_same(&failure, &other).then_some(choices)).transpose()
+        })
     }
 
     /// Removes decisions until each of the rest is needed.
@@ -166,6 +180,10 @@ impl Script {
         }
         Ok(shrinker.best)
     }
+}
+
+fn is_same(one: &Failure, other: &Failure) -> bool {
+    (&one.found_by, &one.rule) == (&other.found_by, &other.rule)
 }
 
 const fn is_until(choice: &Choice) -> bool {

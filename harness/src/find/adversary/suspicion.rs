@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Node, NodeId};
 
+use super::campaign::Observer;
 use super::episode::{Episode, Game};
 use super::novelty::{hash, mix};
 use crate::run::oracles::{Alarm, Oracle, Weight};
@@ -85,15 +86,15 @@ impl Game<'_> {
         if runner.has_ended() {
             return;
         }
-        let mut suspicion = self.observer.as_mut().map(|observer| &mut *observer.suspicion);
+        let mut suspicion = self.observer.as_mut().and_then(|it| it.suspicion.as_deref_mut());
         if let Some(suspicion) = &mut suspicion {
             suspicion.events += 1;
         }
         let class =
             |oracle, id, subject: &str| mix(mix(trail.role(id), oracle as u64), hash(subject));
-        let mut samples = |oracle: Oracle, id, kind| match &mut suspicion {
-            Some(suspicion) => suspicion.samples(class(oracle, id, kind)),
-            None => self.arena.oracle == Some(oracle),
+        let mut samples = |oracle: Oracle, id, kind| {
+            self.arena.oracle == Some(oracle)
+                || suspicion.as_mut().is_some_and(|it| it.samples(class(oracle, id, kind)))
         };
         let Some(alarm) = oracles.observe(runner.world(), &mut samples) else { return };
         let (kind, is_suspect) = (alarm.kind(), alarm.weight == Weight::Suspect);
@@ -130,7 +131,8 @@ impl Game<'_> {
         if let Some((node, class)) = self.doubted.take()
             && self.episode.deadline.is_none()
             && self.leads.iter().all(|lead| lead.class != class)
-            && self.observer.as_mut().is_some_and(|observer| observer.suspicion.follows(class))
+            && let Some(Observer { suspicion: Some(suspicion), .. }) = &mut self.observer
+            && suspicion.follows(class)
         {
             self.leads.push(Lead { episode: self.episode.clone(), node, class });
         }

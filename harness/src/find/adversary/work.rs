@@ -7,8 +7,6 @@ use super::moves::Player;
 
 /// Clients invoke at most one operation in so many events, unless all are idle.
 const ASK_EVERY: u64 = 40;
-/// A kind of message is rare if at most one letter in so many has it.
-const RARE_SHARE: usize = 12;
 
 /// How long the nodes work.
 #[derive(Clone, Copy)]
@@ -19,19 +17,17 @@ pub(super) struct Work {
     pub successes: usize,
     /// Clients do not ask this node or those on its side.
     pub absent: Option<NodeId>,
-    /// The share of the remarkable letters at which the work ends, in percent.
-    pub interrupts: u32,
 }
 
 impl Work {
     pub(super) const fn of(events: usize) -> Self {
-        Self { events: events as u64, successes: 0, absent: None, interrupts: 0 }
+        Self { events: events as u64, successes: 0, absent: None }
     }
 }
 
 impl Player {
-    /// Lets the nodes work. Returns the place of the letter at which the work was interrupted, if it was.
-    pub(super) fn work(&mut self, game: &mut Game<'_>, work: Work) -> Option<usize> {
+    /// Lets the nodes work.
+    pub(super) fn work(&mut self, game: &mut Game<'_>, work: Work) {
         let (start, first_entry) = (game.world().events(), game.world().history().len());
         let (mut next_ask, administers) = (start, self.dice.pick(&[0, 30, 60]));
         let mut was_refused = false;
@@ -42,7 +38,7 @@ impl Player {
             if is_done && !settles {
                 break;
             }
-            let (before, first_letter) = (game.world().events(), game.episode.letters.len());
+            let before = game.world().events();
             if round.is_empty() {
                 round = self.take_round(game);
                 round.reverse();
@@ -70,16 +66,7 @@ impl Player {
                     break;
                 }
             }
-            let sent = first_letter..game.episode.letters.len();
-            let remarkable =
-                sent.filter(|place| 0 < work.interrupts && is_remarkable(game, *place));
-            if let Some(place) =
-                self.dice.any(remarkable).filter(|_| self.dice.percent(work.interrupts))
-            {
-                return Some(place);
-            }
         }
-        None
     }
 
     /// Asks a node that is not with `absent`. `administers` is the share of administrative requests, in percent.
@@ -94,10 +81,4 @@ impl Player {
         let operation = operation.filter(|_| self.dice.percent(administers)).cloned();
         self.invoke(game, operation, to);
     }
-}
-
-/// Whether a letter of the last event has a rare kind, or comes with a milestone.
-fn is_remarkable(game: &Game<'_>, place: usize) -> bool {
-    !game.world().last().notes.is_empty()
-        || game.episode.letters[place].ordinal as usize * RARE_SHARE <= place
 }

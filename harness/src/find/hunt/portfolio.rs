@@ -1,6 +1,6 @@
 //! Divides the events of a campaign among the methods of searching. No method is best on all bugs.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::found::{Find, Found};
 use super::swarmed;
@@ -11,12 +11,14 @@ use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
 
 /// A way of searching for a failing run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Method {
     /// An adversary plays short episodes.
     Episodes,
+    /// One node after the other sends a round of requests, which often reaches no majority.
+    Rounds,
     /// Whole runs, as in a sweep and with more faults.
     Runs,
     /// All orders of a few events at one or two nodes.
@@ -25,12 +27,13 @@ pub enum Method {
 
 impl Method {
     /// All methods, in the order in which a campaign uses them.
-    pub const ALL: &[Self] = &[Self::Episodes, Self::Runs, Self::Exhaustive];
+    pub const ALL: &[Self] = &[Self::Episodes, Self::Rounds, Self::Runs, Self::Exhaustive];
 
     /// Its name on the command line and in JSON.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Episodes => "episodes",
+            Self::Rounds => "rounds",
             Self::Runs => "runs",
             Self::Exhaustive => "exhaustive",
         }
@@ -39,7 +42,8 @@ impl Method {
     /// Its share of the events, in sixteenths. `method.md` has the measurements.
     const fn share(self) -> u64 {
         match self {
-            Self::Episodes => 10,
+            Self::Episodes => 8,
+            Self::Rounds => 2,
             Self::Runs => 5,
             Self::Exhaustive => 1,
         }
@@ -70,6 +74,9 @@ pub(super) fn search(
         let of_script = |script| Find::Script(Box::new(script));
         let find = match (method, arena.clone()) {
             (Method::Episodes, Some(arena)) => adversary::play(arena, campaign)?.map(of_script),
+            (Method::Rounds, Some(arena)) => {
+                adversary::play_rounds(arena, campaign)?.map(of_script)
+            }
             (Method::Exhaustive, Some(arena)) => {
                 adversary::explore(arena, campaign)?.map(of_script)
             }
