@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use orrery_harness::Verdict;
+use orrery_harness::hunt::Method;
 use orrery_harness::sim::{Millionths, Predicate};
 use orrery_scenarios::Override;
 use serde::de::Error as _;
@@ -121,6 +122,9 @@ pub(crate) struct Hunt {
     /// The worlds that share the budget evenly. Without any, there is one.
     #[serde(default)]
     pub vary: Vec<Variant>,
+    /// The methods that share the budget. Without any, all do.
+    #[serde(default)]
+    pub methods: Vec<Method>,
     /// The budget for the public seeds.
     pub events: u64,
 }

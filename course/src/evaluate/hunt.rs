@@ -3,7 +3,7 @@
 
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Found, Oracle, Search};
+use orrery_harness::hunt::{Found, Method, Oracle, Search};
 use orrery_harness::{Case, Report};
 
 use super::bench::{Bench, Recipe};
@@ -39,6 +39,7 @@ pub(super) fn search(
         let (coverage, found) = Search::new(&*definition, &|_| Ok(world.clone()))
             .seed(first.seed.wrapping_add(place))
             .events(events)
+            .methods(if hunt.methods.is_empty() { Method::ALL } else { &hunt.methods })
             .jobs(bench.options.jobs.max(1))
             .run(&mut |_| ControlFlow::Continue(()))?;
         counts.states += coverage.events();

@@ -82,6 +82,11 @@ class DrawsFromAMillion(Reference):
         return str(self.random.randrange(10**6))
 
 
+class JoinsTheDigits(Reference):
+    def current_id(self) -> str:
+        return f"{self.id}{self.restarts}{self.count}"
+
+
 MISTAKES: dict[str, type[Node]] = {
     "echoes-the-whole-body": EchoesTheWholeBody,
     "echoes-as-text": EchoesAsText,
@@ -95,6 +100,7 @@ MISTAKES: dict[str, type[Node]] = {
     "replies-before-sync": RepliesBeforeSync,
     "gives-up-after-a-restart": GivesUpAfterARestart,
     "draws-from-a-million": DrawsFromAMillion,
+    "joins-the-digits": JoinsTheDigits,
 }
 
 if __name__ == "__main__":

@@ -120,6 +120,27 @@ class CountsOldPromises(Paxos):
         super().on_answer(acceptor, answer)
 
 
+class CountsOldAcceptances(CountsOldPromises):
+    def begin(self, question: Body) -> None:
+        """The proposer's own acceptor gets `accept` as a message, like the others."""
+        if question["type"] == "prepare":
+            super().begin(question)
+        else:
+            self.question, self.answers = question, {}
+            self.send(self.id, question)
+            self.ask_peers(question)
+
+    def on_answer(self, acceptor: str, answer: Body) -> None:
+        if self.question and answer["type"] == "accept_ok":
+            answer = {**answer, "ballot": self.question["ballot"]}
+        Paxos.on_answer(self, acceptor, answer)
+
+
+class AdoptsTheLargestValue(Paxos):
+    def adopt(self, accepted: list[Body]) -> Any:
+        return max(proposal["value"] for proposal in accepted)
+
+
 MISTAKES: dict[str, type[Paxos]] = {
     "replies-with-own-value": RepliesWithOwnValue,
     "replies-with-the-round": RepliesWithTheRound,
@@ -140,6 +161,8 @@ MISTAKES: dict[str, type[Paxos]] = {
     "tells-no-learners": TellsNoLearners,
     "takes-zero-for-nothing": TakesZeroForNothing,
     "counts-old-promises": CountsOldPromises,
+    "counts-old-acceptances": CountsOldAcceptances,
+    "adopts-the-largest-value": AdoptsTheLargestValue,
 }
 
 if __name__ == "__main__":
