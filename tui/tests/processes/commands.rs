@@ -139,7 +139,7 @@ fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
         r#"s/answer\["ballot"\] != question\["ballot"\]/(& and answer["type"] != "prepare_ok")/"#;
     folder.run(&format!("sed '{any_ballot}' reference.py > wrong.py"), 0, &[]);
     let story = ["Agreement", "Only these messages arrive", "prepare_ok"];
-    folder.run(&hunt("wrong.py", 200_000), 1, &story);
+    folder.run(&(hunt("wrong.py", 40_000) + " --method rounds"), 1, &story);
     folder.run("orrery run found.toml -q", 1, &["fail"]);
 }
 
