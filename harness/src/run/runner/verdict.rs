@@ -226,9 +226,14 @@ impl Runner {
     }
 
     /// A run does not pass if it has skipped an invariant that its scenario names, or all of its properties.
+    /// Assertions do not count here: they also hold in a run in which nothing has happened.
     fn doubt_skipped_checks(&mut self) {
         let is_skipped = |result: &&PropertyResult| result.status == PropertyStatus::NotChecked;
-        let are_all_skipped = self.properties.iter().all(|result| is_skipped(&result))
+        let assertions = self.monitors.assertions();
+        let are_all_skipped = self
+            .properties
+            .iter()
+            .all(|result| is_skipped(&result) || assertions.contains(&result.name.as_str()))
             && !self.definition.is_property_test();
         let mut skipped = self.properties.iter().filter(is_skipped);
         if let Some(PropertyResult { name, reason: Some(reason), .. }) =
