@@ -106,12 +106,15 @@ impl Registration for AllReduce {
     }
 
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Worker>>> {
-        vec![Invariant::when_applicable(
-            "Exact Sum",
-            "Patarasuk and Yuan 2009",
-            exact_sum,
-            "no worker has finished",
-        )]
+        vec![
+            Invariant::when_applicable(
+                "Exact Sum",
+                "Patarasuk and Yuan 2009",
+                exact_sum,
+                "no worker has finished",
+            ),
+            journal_assertions(durable_steps),
+        ]
     }
 
     fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
@@ -146,6 +149,11 @@ fn exact_sum(
     let fact =
         |at: usize| (*id, format!("has {} at place {at}; the sum is {}", values[at], sum[at]));
     Some(wrong.map(fact).into_iter().collect())
+}
+
+/// Each step that a worker acknowledges has one record.
+fn durable_steps(worker: &Worker, records: Records<'_, Vec<u64>>) -> Option<String> {
+    differs("the number of", [("steps", worker.received)], [("steps", records.count())])
 }
 
 #[derive(Clone, Debug, Serialize)]

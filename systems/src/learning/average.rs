@@ -258,6 +258,7 @@ impl Registration for FederatedAveraging {
         vec![
             Invariant::always("Raw Data Stays Local", "McMahan et al. 2017", stays_local),
             Invariant::always("Exact Average", "McMahan et al. 2017, algorithm 1", exact_average),
+            journal_assertions(Learner::durable_round),
         ]
     }
 

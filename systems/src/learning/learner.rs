@@ -125,6 +125,16 @@ impl Learner {
         [&self.done.model, &self.done.central].map(|model| self.config.benchmark.of(model))
     }
 
+    /// A round begins from the model on the disk. The last round's result is not stored.
+    pub(super) fn durable_round(&self, mut records: Records<'_, Checkpoint>) -> Option<String> {
+        if self.sample.is_empty() {
+            return None;
+        }
+        let completed = (1 < self.round).then(|| (self.round - 1, self.model.to_string()));
+        let stored = records.next_back().map(|done| (done.round, done.model.to_string()));
+        differs("the model of round", completed, stored)
+    }
+
     fn show(&mut self, cell: Cell) {
         self.shown.insert(self.round, cell);
         if MOST < self.shown.len() {

@@ -28,7 +28,7 @@ impl Settings {
 
 #[derive(Clone, Serialize)]
 pub(super) struct Authority {
-    revoked: Vec<NodeId>,
+    pub(super) revoked: Vec<NodeId>,
 }
 
 impl Authority {

@@ -60,7 +60,7 @@ pub(super) struct Broker {
     settings: Settings,
     accepted: u64,
     /// The messages that are not delivered yet, by their sequence numbers, each with its deliveries so far.
-    pending: BTreeMap<u64, (Request, u64)>,
+    pub(super) pending: BTreeMap<u64, (Request, u64)>,
     ready: VecDeque<u64>,
     open: u64,
     /// The idempotency keys of all accepted messages.

@@ -150,7 +150,7 @@ impl Flash {
 #[derive(Clone, Serialize)]
 pub(super) struct Device {
     #[serde(skip)]
-    settings: Arc<Settings>,
+    pub(super) settings: Arc<Settings>,
     pub(super) firmware: Firmware,
     #[serde(skip)]
     devices: u64,

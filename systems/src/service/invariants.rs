@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use orrery_protocols::assertion::journal_assertions;
 use orrery_protocols::kit::{Facts, Invariant, require};
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WallTime};
 
@@ -15,7 +16,7 @@ use super::policy::{Balance, Policy};
 use super::route::Circuit;
 use super::statistics::{confirmed, recorded};
 use super::wire::{Note, RequestId};
-use super::{Service, World, fleet, server, sizing, store};
+use super::{Service, World, assertions, fleet, server, sizing, store};
 
 /// An invariant about the state of one node.
 #[derive(Clone, Serialize)]
@@ -105,6 +106,7 @@ pub(super) fn of(parts: &[Part]) -> Vec<Box<dyn Monitor<Member>>> {
         server_of(part).and_then(|server| server.offload).is_some_and(|rule| rule.falls_back)
     });
     all.extend(across_nodes(parts));
+    all.extend(any(&assertions::has_journal).then(|| journal_assertions(assertions::check)));
     all
 }
 

@@ -9,6 +9,7 @@
 //! authorities and fleets write to their disks. Clocks may have any offset, but they do not drift.
 
 mod agenda;
+mod assertions;
 mod authority;
 mod autoscaler;
 mod bottleneck;

@@ -43,7 +43,7 @@ pub(super) struct Settings {
     pub(super) is_blocking: bool,
     function: Option<function::Settings>,
     pub(super) store: Option<store::Settings>,
-    authority: Option<authority::Settings>,
+    pub(super) authority: Option<authority::Settings>,
     pub(super) offload: Option<offload::Settings>,
 }
 
@@ -115,7 +115,7 @@ pub(super) struct Server {
     pub(super) begun_late: u64,
     instances: Option<Instances>,
     pub(super) store: Option<Store>,
-    authority: Option<Authority>,
+    pub(super) authority: Option<Authority>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) offload: Option<Offload>,
 }

@@ -33,7 +33,7 @@ pub(super) struct Store {
     #[serde(skip)]
     pub(super) settings: Settings,
     /// A key that was never written has version 1.
-    versions: BTreeMap<u32, u64>,
+    pub(super) versions: BTreeMap<u32, u64>,
     pub(super) writes: u64,
     /// The idempotency keys of all writes.
     #[serde(skip)]

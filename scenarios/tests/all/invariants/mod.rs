@@ -185,3 +185,13 @@ fn assertions_let_a_run_that_teaches_a_harm_go_on() {
         assert!(result.reason.as_ref().unwrap().contains(reason), "{result:?}");
     }
 }
+
+#[test]
+fn assertions_alone_give_no_pass_to_a_run_that_skips_its_invariants() {
+    for text in ["compute/mapreduce stop_at=1ms", "learning/all-reduce stop_at=1ms"] {
+        let mut case = run::case(text).unwrap();
+        case.checks.always = None;
+        case.plan.items.clear();
+        assert_eq!(run::start(&case).unwrap().finish().verdict, Verdict::Unknown, "{text}");
+    }
+}

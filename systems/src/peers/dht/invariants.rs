@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_protocols::assertion::journal_assertions;
 use orrery_protocols::figure::few;
 use orrery_protocols::kit::{Facts, Invariant, require};
 use orrery_sim::step::Event;
@@ -58,6 +59,7 @@ pub(super) fn of(parameters: &Parameters) -> Vec<Box<dyn Monitor<Peer>>> {
             Values::require_due,
         ));
     }
+    all.push(journal_assertions(Peer::durable_directory));
     all
 }
 

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_protocols::assertion::differs;
 use orrery_protocols::figure::{few, or};
+use orrery_sim::borrowed::Records;
 use orrery_sim::figure::Combine;
 use orrery_sim::{
     Duration, DurationRange, Kind, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start,
@@ -282,6 +284,15 @@ impl Node for Peer {
 }
 
 impl Peer {
+    /// After a restart, the directory gives each node the same identifier.
+    pub(super) fn durable_directory(&self, mut salts: Records<'_, u64>) -> Option<String> {
+        let ids = &self.directory.as_ref()?.ids;
+        let restored =
+            salts.next().map(|salt| Directory::new(&self.parameters, ids.len() as u32, *salt));
+        let restored = restored.iter().flat_map(|directory| &directory.ids);
+        differs("the identifier of node", (1..).zip(ids), (1..).zip(restored))
+    }
+
     fn parts(&mut self) -> Option<(&mut dyn Rules, &mut Store)> {
         let rules: &mut dyn Rules =
             if let Some(chord) = &mut self.chord { chord } else { self.kademlia.as_mut()? };
