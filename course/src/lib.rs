@@ -2,6 +2,13 @@
 //!
 //! A [`Submission`] is [built](Submission::build) for an [`Assignment`], and [`evaluate()`] turns the two into
 //! [`Results`]. Students, graders and [`calibrate()`] all take this path. The crate prints nothing.
+//!
+//! The program `orrery` contains this crate:
+//!
+//! ```sh
+//! orrery assignment start echo --in python
+//! cd echo && orrery test
+//! ```
 
 #![forbid(unsafe_code)]
 

@@ -10,6 +10,13 @@
 //! 3. `program` keeps the processes, and reads one turn from them.
 //!
 //! In real time, `real_time` takes the place of the last two. For WebAssembly, `wasm` takes the place of the processes.
+//!
+//! The program `orrery` contains this crate:
+//!
+//! ```sh
+//! orrery new node mine --in python
+//! orrery run mine/scenario.toml
+//! ```
 
 #![forbid(unsafe_code)]
 

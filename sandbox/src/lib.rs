@@ -2,6 +2,18 @@
 //!
 //! A [`Process`] has no network, writes only in its own folder, stays within its [`Limits`], and
 //! ends with the program that started it. [`gaps`] says which of these the system cannot enforce.
+//!
+//! ```no_run
+//! use std::time::{Duration, Instant};
+//!
+//! use orrery_sandbox::{Launch, Limits, Process};
+//!
+//! let command = vec!["cat".to_owned()];
+//! let launch = Launch { command, environment: vec![], files: vec![], limits: Limits::default() };
+//! let mut process = Process::start(&launch).unwrap();
+//! process.send("hello");
+//! assert_eq!(process.receive(Instant::now() + Duration::from_secs(10)).unwrap(), "hello");
+//! ```
 
 #![cfg_attr(
     not(target_family = "wasm"),

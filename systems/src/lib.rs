@@ -8,6 +8,13 @@
 //! - [`compute`]: a work queue, MapReduce and volunteer computing
 //! - [`learning`]: federated averaging and ring all-reduce
 //! - [`ledger`]: a ledger by proof of work
+//!
+//! The program `orrery` contains this crate:
+//!
+//! ```sh
+//! orrery run service/rollout                       # devices buffer their readings during an outage
+//! orrery run service/rollout --set buffer=false    # without the buffer, readings are lost
+//! ```
 
 #![forbid(unsafe_code)]
 

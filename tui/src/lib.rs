@@ -93,6 +93,7 @@
 //! | `cli` | [`Cli`], the command line |
 //! | `builtin` | the protocols that come with Orrery, and programs as nodes |
 //! | `course` | the commands for students and lecturers |
+//! | `real` | nodes on real sockets and disks |
 //! | `allocator` | mimalloc, for the program `orrery` alone |
 
 #![forbid(unsafe_code)]

@@ -8,6 +8,13 @@
 //! Two things differ from the simulator. A failed sync ends the process without a call of `on_sync_failed`, because a second
 //! sync can report success for lost data (Rebello et al., USENIX ATC 2020). And `Context::wall_interval` has no width, because
 //! the error of the machine's clock is unknown.
+//!
+//! The program `orrery` contains this crate:
+//!
+//! ```sh
+//! orrery serve raft --nodes 3       # three processes on loopback
+//! orrery client put colour blue     # in another terminal
+//! ```
 
 #![forbid(unsafe_code)]
 #![expect(

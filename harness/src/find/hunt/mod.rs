@@ -1,7 +1,7 @@
 //! Searches for a failing run in schedules that a sweep hardly ever draws.
 //!
 //! A [`Search`] is a row of campaigns, each in a world of its own. A campaign gives each [`Method`] a fixed share of its events.
-//! `method.md` describes them.
+//! `docs/reference/hunt-methods.md` describes them.
 
 mod coverage;
 mod crowd;

@@ -39,7 +39,7 @@ impl Method {
         }
     }
 
-    /// Its share of the events, in sixteenths. `method.md` has the measurements.
+    /// Its share of the events, in sixteenths. `docs/reference/hunt-methods.md` has the measurements.
     const fn share(self) -> u64 {
         match self {
             Self::Episodes => 8,
