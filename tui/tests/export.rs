@@ -171,6 +171,33 @@ fn a_sequence_diagram_names_its_participants_and_marks_what_is_lost() {
 }
 
 #[test]
+fn a_sequence_has_an_arrow_for_each_message_that_is_not_hidden() {
+    let arrows = |hide: &[&str]| {
+        let file = export("sequence", &[&["ping/hello", "--set", "nodes=12"], hide].concat());
+        file.matches("<path class='k").count()
+    };
+    assert_eq!((arrows(&[]), arrows(&["--hide", "Pong"])), (22, 11));
+    for (format, help) in [("sequence", "Ping, Pong"), ("svg", "needs the format `sequence`")] {
+        let (code, _, problem) = orrery(&["export", format, "ping/hello", "--hide", "pong"]);
+        assert!(code == Some(2) && problem.contains(help), "{problem}");
+    }
+}
+
+#[test]
+fn a_screenshot_and_a_sequence_keep_their_texts() {
+    let path = hostile_scenario("screenshot");
+    let run = [path.to_str().unwrap()];
+    let letters = |text: &str| text.replace(char::is_whitespace, "");
+    let shown = |format| letters(&texts_of_xml(&export(format, &run)));
+    assert!(shown("screenshot").ends_with(&letters(&export("screen", &run))));
+    let sequence = shown("sequence");
+    for hostile in HOSTILE {
+        assert!(sequence.contains(&letters(&plain(hostile))), "{hostile}");
+    }
+    std::fs::remove_file(path).unwrap();
+}
+
+#[test]
 fn a_film_shows_the_debugger_at_each_landmark() {
     let text = export("asciicast", RUNS[0]);
     let lines = |count: u16| std::num::NonZeroU16::new(count).unwrap();

@@ -1,10 +1,13 @@
 //! `orrery export`: writes a run as a file for another program.
 
 use std::fs;
+use std::ops::RangeInclusive;
+use std::sync::LazyLock;
 
+use clap::builder::PossibleValue;
 use orrery_harness::Session;
 
-use crate::export::{ExportError, Format, export as file_of, press_all};
+use crate::export::{ExportError, Format, export as file_of, press_all, screenshot, sequence};
 use crate::ui::Place;
 use crate::ui::model::{Model, Settings};
 
@@ -12,6 +15,34 @@ use super::args::{Export, Which};
 use super::output::Output;
 use super::resolve::{is_recording, open_recording, resolve};
 use super::{Cli, CliError, Exit};
+
+/// What the command can write. [`Format`] is released, and cannot grow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    Format(Format),
+    Sequence,
+    Screenshot,
+}
+
+impl clap::ValueEnum for Kind {
+    fn value_variants<'a>() -> &'a [Self] {
+        static ALL: LazyLock<Vec<Kind>> = LazyLock::new(|| {
+            [&Format::ALL.map(Kind::Format)[..], &[Kind::Sequence, Kind::Screenshot]].concat()
+        });
+        &ALL
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        let (name, summary) = match self {
+            Self::Format(format) => format.name_and_summary(),
+            Self::Sequence => ("sequence", "A sequence diagram as SVG, as wide as a page"),
+            Self::Screenshot => {
+                ("screenshot", "The debugger's screen after the last event, as SVG")
+            }
+        };
+        Some(PossibleValue::new(name).help(summary))
+    }
+}
 
 impl From<ExportError> for CliError {
     fn from(error: ExportError) -> Self {
@@ -21,7 +52,7 @@ impl From<ExportError> for CliError {
 
 pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Result<Exit, CliError> {
     let model = Model::new(session(cli, &arguments.which)?, Settings::default());
-    let mut model = complete(model);
+    let model = complete(model);
     let event = |place: Option<Place>, otherwise: u64| match place {
         None => Ok(otherwise),
         Some(place) => {
@@ -30,19 +61,7 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
     };
     let from = event(arguments.from, 1)?.max(1);
     let to = event(arguments.to, model.session().events())?;
-    let text = match &arguments.keys {
-        None => file_of(&mut model, arguments.format, Some(from..=to))?,
-        Some(_) if arguments.format != Format::Screen => {
-            return Err(CliError::Input(String::from("--keys needs the format `screen`")));
-        }
-        Some(keys) => {
-            model.go(to);
-            press_all(&mut model, keys).map_err(CliError::Input)?;
-            model = complete(model);
-            let here = model.cursor().max(1);
-            file_of(&mut model, Format::Screen, Some(here..=here))?
-        }
-    };
+    let text = file(model, arguments, from..=to)?;
     match &arguments.out {
         None => write!(output.writer(), "{text}")?,
         Some(path) => {
@@ -53,6 +72,48 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
         }
     }
     Ok(Exit::AsExpected)
+}
+
+fn file(
+    mut model: Model,
+    arguments: &Export,
+    mut range: RangeInclusive<u64>,
+) -> Result<String, CliError> {
+    if !arguments.hide.is_empty() {
+        check_hidden(model.session(), arguments, range.clone()).map_err(CliError::Input)?;
+    }
+    if arguments.keys.is_some() || arguments.format == Kind::Screenshot {
+        if !matches!(arguments.format, Kind::Format(Format::Screen) | Kind::Screenshot) {
+            let problem = "--keys needs the format `screen` or `screenshot`";
+            return Err(CliError::Input(problem.into()));
+        }
+        model.go(*range.end());
+        press_all(&mut model, arguments.keys.as_deref().unwrap_or("")).map_err(CliError::Input)?;
+        model = complete(model);
+        let here = model.cursor().max(1);
+        range = here..=here;
+    }
+    Ok(match arguments.format {
+        Kind::Format(format) => file_of(&mut model, format, Some(range))?,
+        Kind::Sequence => sequence::export(model.session_mut(), range, &arguments.hide)?,
+        Kind::Screenshot => screenshot::export(&mut model),
+    })
+}
+
+fn check_hidden(
+    session: &dyn Session,
+    arguments: &Export,
+    range: RangeInclusive<u64>,
+) -> Result<(), String> {
+    if arguments.format != Kind::Sequence {
+        return Err(String::from("--hide needs the format `sequence`"));
+    }
+    let known = Vec::from_iter(sequence::hideable(session, range));
+    let Some(word) = arguments.hide.iter().find(|word| !known.contains(word)) else {
+        return Ok(());
+    };
+    let known = if known.is_empty() { String::from("none") } else { known.join(", ") };
+    Err(format!("--hide: these events have no message or note `{word}`: they have {known}"))
 }
 
 /// The run made to its end.

@@ -18,6 +18,10 @@ pub mod page;
 mod perfetto;
 mod rust_test;
 mod screen;
+#[cfg(feature = "cli")]
+pub(crate) mod screenshot;
+#[cfg(feature = "cli")]
+pub(crate) mod sequence;
 mod shiviz;
 mod spans;
 mod svg;

@@ -10,7 +10,7 @@ use crate::ui::app::App;
 use crate::ui::model::Model;
 
 /// The size of the screen.
-const SIZE: (u16, u16) = (120, 36);
+pub(super) const SIZE: (u16, u16) = (120, 36);
 
 /// The screen as it is if the cursor is on the last event of the range already, else as it is there.
 pub(super) fn export(model: &mut Model, range: RangeInclusive<u64>) -> String {
@@ -25,17 +25,22 @@ pub(super) fn export(model: &mut Model, range: RangeInclusive<u64>) -> String {
 
 /// What `app` shows on a screen of that width and height, without blanks at the ends of lines.
 pub fn text(app: &mut dyn App, (width, height): (u16, u16)) -> String {
-    app.act(Action::Resize(width, height));
-    let area = Rect::new(0, 0, width, height);
-    let mut buffer = Buffer::empty(area);
-    app.paint(area, &mut buffer);
+    let buffer = painted(app, (width, height));
     let mut text = String::new();
-    for y in area.top()..area.bottom() {
+    for y in 0..height {
         let line: String = written(&buffer, y).map(|(_, cell)| cell.symbol()).collect();
         text.push_str(line.trim_end());
         text.push('\n');
     }
     text
+}
+
+pub(super) fn painted(app: &mut dyn App, (width, height): (u16, u16)) -> Buffer {
+    app.act(Action::Resize(width, height));
+    let area = Rect::new(0, 0, width, height);
+    let mut buffer = Buffer::empty(area);
+    app.paint(area, &mut buffer);
+    buffer
 }
 
 /// The written cells of a line, each with its column. Cells that a wide character covers are skipped.

@@ -6,14 +6,14 @@ use clap::Args;
 use orrery_scenarios::Override;
 
 use super::{Shorthands, Which};
-use crate::export::Format;
+use crate::cli::export::Kind;
 use crate::ui::Place;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Export {
     /// The format to write
     #[arg(value_enum)]
-    pub format: Format,
+    pub format: Kind,
     #[command(flatten)]
     pub which: Which,
     /// The file to write [default: standard output]
@@ -25,9 +25,12 @@ pub(in crate::cli) struct Export {
     /// The last event: its number, a time such as 1.2s, `violation`, or `end`
     #[arg(long, value_name = "PLACE", value_parser = place)]
     pub to: Option<Place>,
-    /// With `screen`: the keys to press in the debugger at the last event, such as `i<Enter>`
+    /// With `screen` or `screenshot`: the keys to press in the debugger at the last event, such as `i<Enter>`
     #[arg(long, value_name = "KEYS")]
     pub keys: Option<String>,
+    /// With `sequence`: the kinds of messages and notes to leave out, such as `Heartbeat,Applied`
+    #[arg(long, value_name = "KINDS", value_delimiter = ',')]
+    pub hide: Vec<String>,
 }
 
 #[derive(Debug, Args)]
