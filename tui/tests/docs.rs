@@ -1,8 +1,9 @@
 //! The screens and outputs in the documentation are what the program prints now, and its links lead somewhere.
 //!
 //! Above such a fenced block is a comment `<!-- orrery ARGUMENTS -->`, which may end with `| 3..10` to select lines.
+//! If an image follows the comment, its file is the output.
 //! Below `<!-- rule FILE FUNCTION.. -->` are functions of `protocols/src`, without their planted bugs.
-//! `UPDATE_DOCS=1 cargo test --workspace --test tui docs::` updates the blocks.
+//! `UPDATE_DOCS=1 cargo test --workspace --test tui docs::` updates the blocks and the pictures.
 
 use std::path::{Path, PathBuf};
 
@@ -10,10 +11,16 @@ use orrery_scenarios::{Catalogue, Token};
 
 const MARK: &str = "<!-- orrery ";
 const RULE: &str = "<!-- rule ";
+const IMAGE: &str = "![";
 const FENCE: &str = "```";
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+#[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+fn must_update() -> bool {
+    std::env::var_os("UPDATE_DOCS").is_some()
 }
 
 /// The pages in this folder and below it.
@@ -88,11 +95,12 @@ fn rules(mark: &str) -> String {
 
 /// The updated page, and the number of its blocks.
 fn current(page: &str) -> (String, usize) {
-    let (mut text, mut blocks, mut lines) = (String::new(), 0, page.lines());
+    let (mut text, mut blocks, mut lines) = (String::new(), 0, page.lines().peekable());
     while let Some(line) = lines.next() {
         text.push_str(line);
         text.push('\n');
         let block = match line {
+            _ if lines.peek().is_some_and(|next| next.starts_with(IMAGE)) => continue,
             _ if line.starts_with(MARK) => printed(line),
             _ if line.starts_with(RULE) => rules(line),
             _ => continue,
@@ -115,9 +123,10 @@ fn what_the_documentation_shows_is_current() {
         }
         let (current, count) = current(&page);
         blocks += count;
-        #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-        if std::env::var_os("UPDATE_DOCS").is_some() {
-            std::fs::write(&path, &current).unwrap();
+        if must_update() {
+            if page != current {
+                std::fs::write(&path, &current).unwrap();
+            }
             continue;
         }
         let differs = page.lines().zip(current.lines()).find(|(old, new)| old != new);
@@ -128,6 +137,37 @@ fn what_the_documentation_shows_is_current() {
         );
     }
     assert!(5 < blocks, "{blocks}");
+}
+
+/// The pictures of a page: the comment and the file of each.
+fn pictures(page: &Path) -> Vec<(String, PathBuf)> {
+    let picture = |pair: &[String]| {
+        let (_, file) = pair[1].strip_prefix(IMAGE)?.strip_suffix(')')?.rsplit_once("](")?;
+        pair[0].starts_with(MARK).then(|| (pair[0].clone(), page.with_file_name(file)))
+    };
+    prose(page).windows(2).filter_map(picture).collect()
+}
+
+#[test]
+fn the_pictures_are_current_small_and_used() {
+    let mut used = Vec::new();
+    for (mark, file) in pages().iter().flat_map(|page| pictures(page)) {
+        let (picture, name) = (printed(&mark) + "\n", file.display());
+        assert!(picture.starts_with("<svg "), "{mark} prints no picture");
+        assert!(picture.len() < 64_000, "{name} is too large: choose fewer events");
+        if must_update() {
+            std::fs::write(&file, &picture).unwrap();
+        }
+        assert!(
+            std::fs::read_to_string(&file).is_ok_and(|old| old == picture),
+            "{name} is stale: UPDATE_DOCS=1 cargo test --workspace --test tui docs::"
+        );
+        used.push(file.canonicalize().unwrap());
+    }
+    for entry in std::fs::read_dir(root().join("docs/pictures")).unwrap() {
+        let file = entry.unwrap().path().canonicalize().unwrap();
+        assert!(used.contains(&file), "no page makes {}: delete it", file.display());
+    }
 }
 
 /// The text with the fingerprints of today in its tokens of the catalogue.
@@ -151,8 +191,7 @@ fn the_tokens_of_planted_bugs_are_of_the_current_revisions() {
     let path = root().join("tui/bug-tokens.txt");
     let text = std::fs::read_to_string(&path).unwrap();
     let current = with_current_tokens(&text, &Catalogue::builtin());
-    #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-    if std::env::var_os("UPDATE_DOCS").is_some() {
+    if must_update() {
         return std::fs::write(&path, &current).unwrap();
     }
     let differs = text.lines().zip(current.lines()).find(|(old, new)| old != new);
@@ -193,7 +232,9 @@ fn has_section(page: &Path, section: &str) -> bool {
 fn every_link_leads_somewhere() {
     let others = ["ARCHITECTURE.md", "CONTRIBUTING.md"].map(|name| root().join(name));
     for page in pages().into_iter().chain(others) {
-        for (file, section) in links(&page) {
+        // The test of the pictures may still be writing a new one.
+        let made: Vec<PathBuf> = pictures(&page).into_iter().map(|(_, file)| file).collect();
+        for (file, section) in links(&page).into_iter().filter(|(file, _)| !made.contains(file)) {
             let exists = file.exists() && (section.is_empty() || has_section(&file, &section));
             assert!(exists, "{} links to {}#{section}", page.display(), file.display());
         }
