@@ -4,10 +4,13 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
+import { parseArgs } from "node:util";
 
 const CONTENTS = "docs/README.md";
 /** Code, which has no links, or else a link with its text, its path and its anchor. */
 const LINK = /```[\s\S]*?```|`[^`\n]*`|\[((?:[^\]`]|`[^`]*`)*)\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/g;
+/** A picture that the program made: the arguments after the format, and the image. */
+const PICTURE = /^<!-- orrery export \w+ (.+) -->\n(!\[.*\))$/gm;
 const SETTINGS = `
 [book]
 title = "Orrery"
@@ -45,17 +48,40 @@ export function writeManual(root, out) {
         pages.add(target);
         return whole;
       }
+      if (target.endsWith(".svg")) {
+        write(target, readFileSync(join(root, target), "utf8"));
+        return whole;
+      }
       // With this ending, every server shows the file.
       write(`${target}.txt`, readFileSync(join(root, target), "utf8"));
       return `[${label}](${path}.txt${anchor})`;
     });
     const lab = `${"../".repeat(page.split("/").length)}index.html`;
-    write(page, page === CONTENTS ? text.replace("\n\n", `\n\n[Open the lab](${lab}).\n\n`) : text);
+    const linked = text.replace(PICTURE, (_, command, image) => {
+      const address = `<${lab}#${fragment(command)}>`;
+      return `[${image}](${address})\\\n[Open this run in the lab](${address})`;
+    });
+    write(page, page === CONTENTS ? linked.replace("\n\n", `\n\n[Open the lab](${lab}).\n\n`) : linked);
   }
   write("SUMMARY.md", summary(root, pages));
   writeFileSync(join(book, "book.toml"), SETTINGS);
   execFileSync("mdbook", ["build", book, "--dest-dir", out], { stdio: "inherit" });
   rmSync(book, { recursive: true });
+}
+
+/**
+ * The part of the lab's address that opens the run of a picture at its last event.
+ * @param {string} command a scenario with options of `orrery export`
+ */
+function fragment(command) {
+  const args = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
+  const option = /** @type {const} */ ({ type: "string", multiple: true });
+  const options = { seed: option, set: option, bug: option, from: option, to: option, hide: option, keys: option };
+  const { positionals, values } = parseArgs({ args, options, allowPositionals: true });
+  const fields = { run: positionals, seed: values.seed, set: values.set, bug: values.bug, at: values.to ?? ["end"] };
+  return Object.entries(fields)
+    .flatMap(([key, texts = []]) => texts.map((text) => `${key}=${encodeURIComponent(text)}`))
+    .join("&");
 }
 
 /**

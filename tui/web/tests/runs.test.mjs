@@ -145,3 +145,12 @@ test("the manual has a search", async (t) => {
   await page.locator("#mdbook-searchresults a").first().click();
   await shows(page, "main", /linearizab/i);
 });
+
+test("a diagram of the manual opens its run", async (t) => {
+  const page = await visit(t, "manual/docs/learn/protocols/raft.html");
+  const picture = page.locator('img[src$="raft-figure-8.svg"]');
+  await picture.evaluate((image) => image.decode());
+  await picture.click();
+  const { hash } = new URL(orrery("link", "raft/figure-8", "--bug", "R1"));
+  await page.waitForURL((address) => address.hash === hash);
+});

@@ -14,7 +14,13 @@ export const root = join(import.meta.dirname, "../../..");
 export const scratch = mkdtempSync(join(tmpdir(), "orrery-site-"));
 const folder = resolve(process.env.ORRERY_SITE_FOLDER ?? join(root, "dist/site"));
 const program = resolve(process.env.ORRERY ?? join(root, "target/debug/orrery"));
-const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
+const TYPES = {
+  ".html": "text/html",
+  ".css": "text/css",
+  ".js": "text/javascript",
+  ".mjs": "text/javascript",
+  ".svg": "image/svg+xml",
+};
 /** The site is not at the root of its server, and the server sends no special headers. */
 const BASE = "/course/lab/";
 
