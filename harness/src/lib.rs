@@ -120,7 +120,8 @@ pub use support::text;
 #[doc(hidden)]
 pub use support::traceback;
 pub use view::{
-    describe, figure, live, marks, motif, recording, scan, scan as lookout, session, story, why,
+    describe, figure, live, marks, motif, play, recording, scan, scan as lookout, session,
+    standing, story, why,
 };
 
 pub use case::Case;

@@ -111,6 +111,11 @@ impl Scenario {
         compare::protocol_of(&self.document_with(overrides)).0.unwrap_or(self.protocol()).into()
     }
 
+    /// What the scenario offers in free play, if it has a table `play`.
+    pub fn play(&self, overrides: &[Override]) -> Option<orrery_harness::play::FreePlay> {
+        read::free_play(&self.document_with(overrides))
+    }
+
     /// The default seed.
     pub const fn default_seed(&self) -> u64 {
         self.header.seed

@@ -18,7 +18,9 @@ use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure};
 use crate::view::marks::Mark;
 use crate::view::motif::Motif;
+use crate::view::play::FreePlay;
 use crate::view::scan::Scanner;
+use crate::view::standing::Stall;
 
 pub use crate::compat::effect::EffectKind;
 
@@ -27,7 +29,8 @@ pub trait Session {
     /// What the session shows.
     fn header(&self) -> &Header;
 
-    /// The marks of all events made so far, in order. That of event `n` is at index `n - 1`.
+    /// The marks of all events made so far, in order. That of event `n` is at index `n - 1`, less the number of
+    /// [forgotten](Self::oldest) events.
     fn marks(&self) -> &Sequence<Mark>;
 
     /// The event with this number, described; `None` if there is none. Hundreds of neighbouring events are described
@@ -36,7 +39,33 @@ pub trait Session {
 
     /// The number of the last event.
     fn events(&self) -> u64 {
-        self.marks().len() as u64
+        self.oldest() + self.marks().len() as u64
+    }
+
+    /// The number of events whose marks are forgotten. Only free play forgets any.
+    fn oldest(&self) -> u64 {
+        0
+    }
+
+    /// Whether an event brings no news: a sync, a retry, or a heartbeat that repeats the one before.
+    fn is_routine(&self, _event: u64) -> bool {
+        false
+    }
+
+    /// The same case in free play, before its first event; `None` if it cannot be repeated. Its notes are told at every
+    /// match. It is complete only if no event is pending or a property is violated, so never wait for that.
+    fn begin_free_play(&self, _play: FreePlay) -> Option<Box<dyn Session>> {
+        None
+    }
+
+    /// What the scenario offers, if this is free play.
+    fn free_play(&self) -> Option<&FreePlay> {
+        None
+    }
+
+    /// The lack of progress: at the cursor in free play, and otherwise at the end of a run that only missed a goal.
+    fn stall(&self) -> Option<Stall> {
+        Stall::of_report(self.report(), &self.properties())
     }
 
     /// The number of the event after which the world is shown; 0 before the first event.
@@ -169,6 +198,16 @@ pub trait Session {
 }
 
 impl dyn Session + '_ {
+    /// The mark of an event, unless it is forgotten.
+    pub fn mark_of(&self, event: u64) -> Option<&Mark> {
+        self.marks().get(event.checked_sub(self.oldest() + 1)? as usize)
+    }
+
+    /// The number of the last event that is not later than `time`.
+    pub fn last_by(&self, time: SimTime) -> u64 {
+        self.oldest() + self.marks().partition_point(|mark| mark.time <= time) as u64
+    }
+
     /// Makes the rest of the run.
     pub fn complete(&mut self) {
         while self.advance(u64::MAX) {}
@@ -176,7 +215,7 @@ impl dyn Session + '_ {
 
     /// All events of the run, described, in order. This repeats the run.
     pub fn rows(&self) -> impl DoubleEndedIterator<Item = Rc<Row>> + '_ {
-        (1..=self.events()).filter_map(|event| self.row(event))
+        (self.oldest() + 1..=self.events()).filter_map(|event| self.row(event))
     }
 }
 

@@ -26,8 +26,7 @@ pub struct Cone {
 /// A message that was not delivered did not influence its receiver. What a node knew before a crash counts, because its
 /// disk may have kept it.
 pub fn cone(session: &dyn Session, event: u64) -> Cone {
-    let marks = session.marks();
-    let mark = |number: u64| number.checked_sub(1).and_then(|place| marks.get(place as usize));
+    let mark = |number: u64| session.mark_of(number);
     let mut chain = vec![];
     let mut next = mark(event).map(|_| event);
     while let Some(number) = next {
@@ -42,7 +41,7 @@ pub fn cone(session: &dyn Session, event: u64) -> Cone {
     let mut nodes = BTreeSet::new();
     let mut events = BTreeSet::new();
     let mut faults = vec![];
-    for number in (1..=event).rev() {
+    for number in (session.oldest() + 1..=event).rev() {
         let Some(mark) = mark(number) else { continue };
         let is_cause = causes.remove(&number);
         let was_known =
@@ -88,7 +87,7 @@ pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
 fn named_event(session: &dyn Session, micros: u64, cited: &Citations<'_>) -> Option<u64> {
     let marks = session.marks();
     let first = marks.partition_point(|mark| mark.time.as_nanos() / 1_000 < micros);
-    let numbered = (first as u64 + 1..).zip(marks.range(first..marks.len()));
+    let numbered = (session.oldest() + first as u64 + 1..).zip(marks.range(first..marks.len()));
     let then = numbered.take_while(|(_, mark)| mark.time.as_nanos() / 1_000 == micros);
     let ranked = then.filter_map(|(number, mark)| {
         let node = cited.position(&mark.node?.to_string())?;

@@ -13,6 +13,7 @@ mod order;
 mod parameters;
 mod parts;
 mod plan;
+mod play;
 mod predicate;
 mod size;
 mod swarm;
@@ -37,6 +38,7 @@ use parts::Parts;
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, text, whole};
 pub(crate) use parameters::parameter_names;
+pub(crate) use play::free_play;
 pub(crate) use predicate::in_words_of;
 
 /// The default limit on the events of a run. This many take some minutes.
@@ -284,6 +286,7 @@ pub(crate) fn case(
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
     let checks = checks::checks(fields.get("check"), &parameters, &around, problems);
+    fields.get("play").and_then(|tree| play::play(tree, &around, problems));
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &around, problems);
     fields.finish_with(|| subject.map(parameter_names).unwrap_or_default(), problems);

@@ -129,6 +129,7 @@ fn properties(protocols: &[&str]) -> Json {
             ],
         },
         "check": reference("check"),
+        "play": play(),
         "expect": table("The expected result of the run.", &[], json!({
             "verdict": { "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." },
         })),
@@ -224,6 +225,18 @@ fn map(json: Json) -> Map<String, Json> {
         Json::Object(map) => map,
         _ => Map::new(),
     }
+}
+
+fn play() -> Json {
+    let request = json!({
+        "label": text("Its name in the menu."),
+        "operation": { "description": "The operation. In its texts and in the label, `{n}` is the number of the request." },
+    });
+    let keys = json!({
+        "needs": text("A sentence that says which nodes the protocol needs to make progress."),
+        "requests": list(table("A request.", &["label", "operation"], request), "The requests to choose from."),
+    });
+    table("Free play: in the debugger, the run has no end and its notes repeat.", &[], keys)
 }
 
 fn basic_definitions() -> Map<String, Json> {

@@ -20,8 +20,14 @@ impl From<ExportError> for CliError {
 }
 
 pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Result<Exit, CliError> {
-    let model = Model::new(session(cli, &arguments.which)?, Settings::default());
+    let mut model = Model::new(session(cli, &arguments.which)?, Settings::default());
+    if arguments.format == Format::Screen {
+        super::tui::name_scenario(cli, &mut model);
+    }
     let mut model = complete(model);
+    while arguments.to.is_some_and(|place| !model.has_made(place)) {
+        model.make(1);
+    }
     let event = |place: Option<Place>, otherwise: u64| match place {
         None => Ok(otherwise),
         Some(place) => {
@@ -57,7 +63,7 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
 
 /// The run made to its end.
 pub(super) fn complete(mut model: Model) -> Model {
-    while !model.session().is_complete() {
+    while !model.has_made(Place::End) {
         model.make(u64::MAX);
     }
     model

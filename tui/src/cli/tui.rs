@@ -60,6 +60,10 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         }
         Ok(resolved.subject.begin(&resolved.case)?)
     };
+    let prepare = |model: &mut Model| {
+        for_class(model, &arguments.class);
+        name_scenario(cli, model);
+    };
     let failed = |error: ui::UiError| CliError::Input(error.to_string());
     if let Some(what) = arguments.what.as_ref().filter(|what| is_progress(Path::new(what))) {
         let open = |token: &str| open(token).map_err(|error| error.to_string());
@@ -69,7 +73,6 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
     if let Some(what) = &arguments.what {
         let beside: Result<Vec<_>, CliError> =
             arguments.beside.iter().map(|what| beside(cli, what)).collect();
-        let prepare = |model: &mut Model| for_class(model, &arguments.class);
         ui::present(open(what)?, beside?, &options, files(cli, arguments.fresh), prepare)
             .map_err(failed)?;
         return Ok(Exit::AsExpected);
@@ -87,9 +90,20 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
             is_lesson: false,
         });
     }
-    let open = |name: &str| open(name).map_err(|error| error.to_string());
-    ui::pick(entries, &options, files(cli, arguments.fresh), open).map_err(failed)?;
+    let mut open = |name: &str| open(name).map_err(|error| error.to_string());
+    ui::pick_with(entries, &options, (&mut open, files(cli, arguments.fresh)), &prepare)
+        .map_err(failed)?;
     Ok(Exit::AsExpected)
+}
+
+/// Gives the debugger the scenario of its run, unless that is a recording.
+pub(super) fn name_scenario(cli: &Cli, model: &mut Model) {
+    if model.session().recorded().is_none()
+        && let Ok(token) = model.session().header().token.parse::<Token>()
+        && let Ok((scenario, _, overrides, bugs)) = token.resolve(&cli.catalogue)
+    {
+        model.set_scenario(scenario, overrides, bugs, cli.registry.clone());
+    }
 }
 
 fn for_class(model: &mut Model, class: &Class) {

@@ -28,7 +28,7 @@ pub(super) fn export(model: &mut Model, range: RangeInclusive<u64>) -> String {
     let header = json!({"version": 2, "width": SIZE.0, "height": SIZE.1, "title": title});
     let mut film = json_text(&header) + "\n";
     let is_shown = |event: &u64| {
-        let mark = session.marks().get(*event as usize - 1);
+        let mark = session.mark_of(*event);
         event == range.end() || mark.is_some_and(Mark::is_landmark)
     };
     let shown: Vec<u64> = range.clone().filter(is_shown).collect();

@@ -143,7 +143,7 @@ impl Format {
                 let last = session.cursor().clamp(most, events);
                 last - most + 1..=last
             }
-            _ => 1..=events,
+            _ => session.oldest() + 1..=events,
         }
     }
 
@@ -215,7 +215,7 @@ pub fn export(
     format: Format,
     range: Option<RangeInclusive<u64>>,
 ) -> Result<String, ExportError> {
-    while !model.session().is_complete() && !model.is_hiding() {
+    while !model.has_made(crate::ui::Place::End) && !model.is_hiding() {
         model.make(u64::MAX);
     }
     let range = chosen(model.session(), format, range)?;
@@ -236,7 +236,7 @@ fn chosen(
 ) -> Result<RangeInclusive<u64>, ExportError> {
     let events = session.events();
     let range = range.unwrap_or(1..=events);
-    let (from, to) = (*range.start().max(&1), *range.end().min(&events));
+    let (from, to) = (*range.start().max(&(session.oldest() + 1)), *range.end().min(&events));
     if to < from {
         let (from, to) = (*range.start(), *range.end());
         return Err(ExportError::NoSuchEvents { from, to, events });

@@ -53,7 +53,7 @@ struct Places {
 impl Places {
     fn new(session: &dyn Session, range: RangeInclusive<u64>, world: u32) -> Self {
         let (first, mut free) = (*range.start(), 0);
-        let marks = range.filter_map(|event| session.marks().get(event as usize - 1));
+        let marks = range.filter_map(|event| session.mark_of(event));
         let mut events: Vec<(u32, u64, u64)> = marks
             .map(|mark| {
                 let begin = mark.time.as_nanos().max(free);

@@ -8,6 +8,7 @@ use ratatui::layout::Rect;
 use super::action::Action;
 use super::key::Key;
 use super::keys::{self, Context};
+use super::menu::Then;
 use super::model::Model;
 use super::mouse::Mouse;
 use super::update::{Command, update};
@@ -93,7 +94,39 @@ pub trait App {
     fn puzzle(&mut self, key: Key);
 }
 
+impl Model {
+    /// Whether the open list assigns nodes to the sides of a partition.
+    fn is_choosing_sides(&self) -> bool {
+        let last = self.menus.last().and_then(|menu| menu.entries.last());
+        last.is_some_and(|entry| matches!(entry.then, Then::Sides(_, Some(_))))
+    }
+
+    /// The hints of the context, and those of the keys that only some lists have.
+    pub(super) fn hints(&self) -> Vec<(String, &'static str)> {
+        let mut hints = keys::hints(self.context());
+        if self.is_in_fault_menu() {
+            hints.push(("h/l or 1-9".into(), "another node"));
+        } else if self.is_choosing_sides() {
+            hints.push(("1-9".into(), "move a node across"));
+        }
+        hints
+    }
+}
+
 impl App for Model {
+    fn action_of(&self, key: Key) -> Option<Action> {
+        let is_aiming = self.is_in_fault_menu();
+        match key {
+            Key::Char('h' | 'l') | Key::Left | Key::Right if is_aiming => {
+                keys::action_of(Context::Run, key)
+            }
+            Key::Char(digit @ '1'..='9') if is_aiming || self.is_choosing_sides() => {
+                Some(Action::Type(digit))
+            }
+            _ => keys::action_of(self.context(), key),
+        }
+    }
+
     fn context(&self) -> Context {
         Self::context(self)
     }

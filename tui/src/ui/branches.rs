@@ -1,6 +1,7 @@
 //! The open runs: those that were opened, and those that an intervention created from them.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use orrery_harness::session::Session;
 use orrery_harness::{Case, describe};
@@ -13,12 +14,15 @@ use super::index::Index;
 use super::menu::{Entry, List, Menu, Then};
 use super::model::{Model, Saved};
 use super::panes::words;
+use super::source::Source;
 use super::theme::{Theme, Tone};
 
 /// The width of a run's picture.
 const BAR: usize = 24;
 /// The longest name to show completely.
 const NAME: usize = 26;
+/// The number of runs that free play keeps.
+const PLAYED: usize = 32;
 
 /// One run.
 pub struct Branch {
@@ -35,6 +39,8 @@ pub struct Branch {
     pub marks: BTreeMap<u64, String>,
     /// The token that repeats the run, since its interventions were saved.
     pub saved: Option<String>,
+    /// Its scenario, if that is known.
+    pub(super) source: Option<Rc<Source>>,
 }
 
 impl Branch {
@@ -71,11 +77,27 @@ impl Branches {
         session.use_labels(self.has_labels);
         let id = self.next;
         self.next += 1;
-        let index = Index::of(&*session);
+        let mut index = Index::of(&*session);
+        let parent = origin.and_then(|(parent, _)| self.get(parent));
+        let source = parent.and_then(|parent| parent.source.clone());
+        if let Some(parent) = parent {
+            index.continue_lanes(&parent.index);
+        }
+        if session.free_play().is_some() && PLAYED <= self.all.len() {
+            // The first run stays, so that the user can start again.
+            self.all.remove(if self.here == 1 { 2 } else { 1 });
+        }
         let marks = BTreeMap::new();
         self.here = self.all.len();
-        self.all.push(Branch { id, name, origin, session, index, marks, saved: None });
+        self.all.push(Branch { id, name, origin, session, index, marks, saved: None, source });
         id
+    }
+
+    /// Gives the current branch another run.
+    pub(super) fn replace(&mut self, mut session: Box<dyn Session>) {
+        session.use_labels(self.has_labels);
+        self.here_mut().index = Index::of(&*session);
+        self.here_mut().session = session;
     }
 
     /// Whether the runs show labels rather than whole values.
@@ -198,10 +220,8 @@ fn picture(branch: &Branch, longest: SimTime, theme: &Theme) -> String {
             u128::from(time.as_nanos()) * BAR as u128 / u128::from(longest.as_nanos().max(1));
         (part as usize).min(BAR - 1)
     };
-    let time_of = |event: u64| {
-        let mark = event.checked_sub(1).and_then(|place| marks.get(place as usize));
-        mark.map_or(SimTime::ZERO, |mark| mark.time)
-    };
+    let time_of =
+        |event: u64| branch.session.mark_of(event).map_or(SimTime::ZERO, |mark| mark.time);
     let left = branch.origin.map_or(0, |(_, event)| event);
     let shared = if left == 0 { 0 } else { slice(time_of(left)) };
     let end = slice(marks.last().map_or(SimTime::ZERO, |mark| mark.time));
@@ -211,7 +231,7 @@ fn picture(branch: &Branch, longest: SimTime, theme: &Theme) -> String {
     }
     let landmarks = branch.index.landmarks();
     for event in &landmarks[landmarks.partition_point(|event| *event <= left)..] {
-        let sign = branch.session.marks().get(*event as usize - 1);
+        let sign = branch.session.mark_of(*event);
         if let Some((sign, tone)) = sign.and_then(|mark| words::mark(mark, theme))
             && matches!(tone, Tone::Fault | Tone::Role | Tone::Violation)
         {
@@ -249,7 +269,7 @@ impl Model {
             let here = if branch.id == self.branches.here().id { theme.signs.local } else { " " };
             let picture = picture(branch, longest, &theme);
             let (verdict, more) = if branch.session.is_complete() {
-                (words::verdict_sign(branch.session.report().verdict, &theme).0, "")
+                (words::ending(&*branch.session, &theme).0, "")
             } else {
                 (theme.signs.ellipsis, "+")
             };
@@ -285,7 +305,11 @@ impl Model {
         let fork = self.session().fork(action).map_err(|error| error.to_string())?;
         self.reseeds += u64::from(matches!(action, Intervention::Reseed(_)));
         self.open_fork(fork_name(fork.case()), fork);
-        self.say("another run now: u goes back, T shows all runs, w saves it to a file");
+        self.say(if self.is_free_play() {
+            "] shows what follows, Space plays it, u undoes the change"
+        } else {
+            "another run now: u goes back, T shows all runs, w saves it to a file"
+        });
         Ok(())
     }
 
@@ -309,9 +333,13 @@ impl Model {
 
     /// Returns to the parent of this run.
     pub fn undo(&mut self) {
-        match self.branches.here().origin {
+        let parent = self.branches.here().origin.map(|(parent, _)| parent);
+        match parent.or_else(|| self.source()?.before) {
             None => self.say("this run has no interventions: i adds one"),
-            Some((parent, _)) => {
+            Some(parent) if self.branches.get(parent).is_none() => {
+                self.say(format!("free play keeps only {PLAYED} runs: T shows them"));
+            }
+            Some(parent) => {
                 self.turn_to(parent);
                 self.say("back in the previous run: T shows the other one");
             }
@@ -358,7 +386,10 @@ impl Model {
                 return None;
             }
             (Some(_), None) => Err(String::from("nothing can be written from here")),
-            (Some(case), Some(saver)) => saver(case),
+            (Some(case), Some(saver)) => match self.source().filter(|_| self.is_free_play()) {
+                Some(source) => saver(&source.with_end(case)),
+                None => saver(case),
+            },
         };
         match saved {
             Ok(Saved { path, token }) => {

@@ -13,6 +13,12 @@ const PAGE: usize = 10;
 
 /// Executes `action` in an open list.
 pub fn in_menu(model: &mut Model, action: &Action) -> Option<Command> {
+    if model.is_in_fault_menu()
+        && matches!(action, Action::NodeLeft | Action::NodeRight | Action::Type(_))
+    {
+        model.aim(action);
+        return None;
+    }
     let menu = model.menus.last_mut()?;
     let last = menu.entries.len().saturating_sub(1);
     match action {
@@ -24,6 +30,16 @@ pub fn in_menu(model: &mut Model, action: &Action) -> Option<Command> {
         Action::End => menu.chosen = last,
         Action::Back => drop(model.menus.pop()),
         Action::Accept => return accept(model),
+        Action::Type(digit) if menu.typed.is_none() => {
+            let moved = menu.entries.iter().find_map(|entry| match &entry.then {
+                Then::Sides(side, Some(node)) if digit.to_digit(10) == Some(node.0) => {
+                    Some(side.clone())
+                }
+                _ => None,
+            })?;
+            *model.menus.last_mut()? =
+                interventions::of_sides(model.session().header().nodes, &moved, None);
+        }
         Action::Type(_) | Action::Erase | Action::EraseAll => {
             if let Some(mut typed) = menu.typed.take() {
                 match action {

@@ -1,6 +1,7 @@
 //! What the debugger draws: the figure, labels or whole values, and one of the curves.
 
 use orrery_harness::figure::{Chart, Curve, Figure};
+use orrery_sim::SimTime;
 
 use super::action::{Action, Pane};
 use super::menu::{Entry, Menu, Then};
@@ -10,6 +11,10 @@ use super::model::Model;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Drawing {
     pub(super) is_hidden: bool,
+    /// Whether the scenario's description is shown, because the user has done nothing yet.
+    pub(super) is_opening: bool,
+    /// Whether the diagram shows all routine events, and lanes for any number of nodes.
+    pub(super) is_unfolded: bool,
     /// The figure before the event at the cursor.
     pub(super) before: Option<Figure>,
     /// The highlighted parts.
@@ -51,6 +56,18 @@ impl Model {
         }
     }
 
+    /// Shows the hidden lanes. If there are none, unfolds or folds the diagram.
+    pub(super) fn show_all(&mut self) {
+        if std::mem::take(&mut self.hidden).is_empty() {
+            self.drawing.is_unfolded = !self.drawing.is_unfolded;
+            self.say(if self.drawing.is_unfolded {
+                "all lanes and events are shown: X folds them"
+            } else {
+                "routine events are folded: X shows them"
+            });
+        }
+    }
+
     pub(super) fn toggle_values(&mut self) {
         let has_labels = !self.branches.has_labels();
         self.branches.use_labels(has_labels);
@@ -68,10 +85,17 @@ impl Model {
         self.session().curves().iter().chain(measured.flat_map(|(_, curves)| curves))
     }
 
-    /// The chosen curve, or the first one.
+    /// The chosen curve, or the protocol's first one that is not flat.
     pub(super) fn curve(&self) -> Option<&Curve> {
         let chosen = self.curves().find(|curve| Some(&curve.name) == self.drawing.curve.as_ref());
-        chosen.or_else(|| self.curves().next())
+        let varies = |curve: &&Curve| {
+            let mut later = curve.points.iter().filter(|point| SimTime::ZERO < point.time);
+            let first = curve.at(SimTime::ZERO).or_else(|| Some(later.next()?.value));
+            later.any(|point| Some(point.value) != first)
+        };
+        // The engine's curves come last, and begin with a rate.
+        let own = self.curves().take_while(|curve| !curve.is_rate).count();
+        chosen.or_else(|| self.curves().take(own.max(1)).find(varies))
     }
 
     /// The curve up to the cursor, where the world has this figure.

@@ -12,6 +12,7 @@ const OUTCOMES: u64 = 10;
 const POINTS: u64 = 12;
 /// The number of endings from each moment.
 const RUNS: u64 = 10;
+const ENDLESS: &str = "free play has no endings to compare: E explores what can follow";
 
 /// The current or last examination.
 #[derive(Default)]
@@ -37,6 +38,9 @@ impl Drawn {
 impl Model {
     /// Starts to try other endings from the cursor, and reports their outcomes.
     pub fn outcomes(&mut self) {
+        if self.is_free_play() {
+            return self.problem(ENDLESS);
+        }
         let failed = failure(self.session());
         let seed = self.session().header().seed.wrapping_add(1);
         self.drawn.outcomes = Some(Draws::new(self.cursor(), failed, seed, OUTCOMES));
@@ -45,6 +49,9 @@ impl Model {
 
     /// Starts an inquiry into a failing run, or removes its results.
     pub fn inquire(&mut self) {
+        if self.is_free_play() {
+            return self.problem(ENDLESS);
+        }
         if self.drawn.inquiry.is_some() {
             self.drawn = Drawn::default();
             return self.say("the other endings are discarded");

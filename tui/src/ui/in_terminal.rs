@@ -13,7 +13,7 @@ use super::lesson::LessonApp;
 use super::model::Model;
 use super::picker::{Picker, PickerEntry};
 use super::screen::{Screen, guarded};
-use super::{Files, Options, UiError, at_start, choose};
+use super::{Files, Options, UiError, at_start, choose_with};
 use crate::terminal;
 
 impl Options {
@@ -124,11 +124,21 @@ pub fn pick(
     files: Files,
     mut open: impl FnMut(&str) -> Result<Box<dyn Session>, String>,
 ) -> Result<(), UiError> {
+    pick_with(entries, options, (&mut open, files), &|_| {})
+}
+
+/// Like [`pick`]. `prepare` first sets up the debugger for each run.
+pub(crate) fn pick_with(
+    entries: Vec<PickerEntry>,
+    options: &Options,
+    with: (&mut super::Open<'_>, Files),
+    prepare: &dyn Fn(&mut Model),
+) -> Result<(), UiError> {
     check_terminal()?;
     guarded(move || {
         let mut screen = Screen::take()?;
         let mut picker = Picker::new(entries, options.settings(true));
-        Ok(choose(&mut picker, options, &mut screen, (&mut open, files))?)
+        Ok(choose_with(&mut picker, options, &mut screen, with, prepare)?)
     })
 }
 

@@ -1,5 +1,7 @@
 //! An index of a run's marks. With it, the cost of drawing or jumping does not depend on the length of the run.
 
+use std::ops::RangeInclusive;
+
 use orrery_harness::session::Session;
 use orrery_harness::{Mark, MarkKind, NodeChange};
 use orrery_sim::step::Arrival;
@@ -30,6 +32,10 @@ pub struct DiagramLine {
 /// The positions of things in a run.
 #[derive(Clone, Debug, Default)]
 pub struct Index {
+    /// The number of forgotten events. The lists with an entry for each event begin there.
+    oldest: u64,
+    /// The stretches of routine events.
+    routine: Vec<RangeInclusive<u64>>,
     by_node: Vec<Vec<u64>>,
     landmarks: Vec<u64>,
     narrated: Vec<u64>,
@@ -49,9 +55,10 @@ impl Index {
     pub fn of(session: &dyn Session) -> Self {
         let nodes = session.header().nodes as usize;
         let mut index = Self {
+            oldest: session.oldest(),
             by_node: vec![Vec::new(); nodes],
             lanes: vec![Vec::new(); nodes],
-            lines: vec![DiagramLine { event: 0, is_lost: false }],
+            lines: vec![DiagramLine { event: session.oldest(), is_lost: false }],
             line_of: vec![0],
             first_effect: vec![0],
             next_effect: vec![0],
@@ -70,21 +77,44 @@ impl Index {
 
     /// Adds the marks of new events.
     pub fn extend(&mut self, session: &dyn Session) {
-        let known = self.line_of.len() as u64 - 1;
-        let marks = session.marks();
-        for (number, mark) in (known + 1..).zip(marks.range(known as usize..marks.len())) {
+        if self.oldest != session.oldest() {
+            let earlier = std::mem::replace(self, Self::of(session));
+            return self.continue_lanes(&earlier);
+        }
+        for number in self.oldest + self.line_of.len() as u64..=session.events() {
+            let Some(mark) = session.mark_of(number) else { break };
             self.add(number, mark);
             self.narrated.extend(mark.is_narrated().then_some(number));
+            if session.is_routine(number) {
+                let open = self.routine.pop_if(|stretch| stretch.end() + 1 == number);
+                self.routine.push(open.map_or(number, |stretch| *stretch.start())..=number);
+            }
         }
         if session.is_complete() {
             self.find_violation(session);
         }
     }
 
+    /// Takes the state of the lanes after the forgotten events from an index that knew them.
+    pub(super) fn continue_lanes(&mut self, earlier: &Self) {
+        for (lane, id) in self.lanes.iter_mut().zip(1..) {
+            lane.insert(0, (self.oldest, earlier.lane(NodeId(id), self.oldest)));
+        }
+    }
+
+    /// The stretch of routine events that contains `event`.
+    pub(super) fn routine_around(&self, event: u64) -> Option<&RangeInclusive<u64>> {
+        let next = self.routine.partition_point(|stretch| *stretch.end() < event);
+        self.routine.get(next).filter(|stretch| stretch.contains(&event))
+    }
+
     fn find_violation(&mut self, session: &dyn Session) {
         let reported = session.report().violation.as_ref().map(|failure| failure.event);
         self.violation = reported.filter(|event| *event <= session.events()).or_else(|| {
-            (1..).zip(session.marks()).find(|(_, mark)| mark.is_violation()).map(|(n, _)| n)
+            (self.oldest + 1..)
+                .zip(session.marks())
+                .find(|(_, mark)| mark.is_violation())
+                .map(|(n, _)| n)
         });
         // When its mark was added, the violation was not known yet.
         if let Some(event) = self.violation
@@ -103,7 +133,7 @@ impl Index {
         }
         self.first_effect.push(0);
         self.next_effect.push(0);
-        if let Some(cause) = mark.cause() {
+        if let Some(cause) = mark.cause().filter(|cause| self.oldest <= *cause) {
             self.add_effect(cause, number);
         }
         let changed = mark.node.and_then(|node| self.lanes.get_mut(node.index()));
@@ -120,8 +150,8 @@ impl Index {
     fn add_effect(&mut self, cause: u64, number: u64) {
         let last = self.effects_of(cause).last();
         let place = match last {
-            Some(last) => self.next_effect.get_mut(last as usize),
-            None => self.first_effect.get_mut(cause as usize),
+            Some(last) => self.next_effect.get_mut((last - self.oldest) as usize),
+            None => self.first_effect.get_mut((cause - self.oldest) as usize),
         };
         if let Some(place) = place {
             *place = number;
@@ -140,7 +170,7 @@ impl Index {
 
     /// The position among the lines of an event, or of the start where it is 0.
     pub fn line_of(&self, event: u64) -> usize {
-        self.line_of.get(event as usize).copied().unwrap_or(0)
+        self.line_of.get(event.saturating_sub(self.oldest) as usize).copied().unwrap_or(0)
     }
 
     /// The first landmark after `event`.
@@ -171,7 +201,9 @@ impl Index {
     /// The events that `event` caused, in order.
     pub fn effects_of(&self, event: u64) -> impl Iterator<Item = u64> + '_ {
         let at = |list: &[u64], event: u64| {
-            list.get(event as usize).copied().filter(|effect| *effect != 0)
+            list.get(event.checked_sub(self.oldest)? as usize)
+                .copied()
+                .filter(|effect| *effect != 0)
         };
         let first = at(&self.first_effect, event);
         std::iter::successors(first, move |effect| at(&self.next_effect, *effect))

@@ -25,7 +25,7 @@ const JUMP: i64 = 10_000_000_000;
 /// The largest number of clients to choose from.
 const CLIENTS: u32 = 8;
 
-fn intervention(text: impl Into<String>, intervention: Intervention<Json>) -> Entry {
+pub(super) fn intervention(text: impl Into<String>, intervention: Intervention<Json>) -> Entry {
     Entry { text: text.into(), then: Then::Do(Box::new(intervention)) }
 }
 
@@ -73,6 +73,22 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
     if !view.kept_back.is_empty() {
         entries.push(intervention("release the held messages", Intervention::Release(None)));
     }
+    let others = || view.nodes.iter().filter(|node| node.id != selected);
+    let down = others().find(|node| !node.is_up && 0 < node.incarnation).map(|node| node.id);
+    entries.extend(
+        down.map(|id| {
+            intervention(format!("restart {id}"), Intervention::Restart(Target::Node(id)))
+        }),
+    );
+    let paused = others().find(|node| node.is_paused).map(|node| node.id);
+    entries
+        .extend(paused.map(|id| {
+            intervention(format!("resume {id}"), Intervention::Resume(Target::Node(id)))
+        }));
+    // The verb is offered although the selected node is down.
+    let is_down = view.nodes.iter().any(|node| node.id == selected && !node.is_up);
+    let up = others().find(|node| is_down && node.is_up);
+    entries.extend(up.and_then(|node| of_node(node).into_iter().next()));
     entries.push(intervention(
         format!("draw the rest under another seed ({seed})"),
         Intervention::Reseed(seed),

@@ -74,8 +74,10 @@ struct LeftStop {
 impl Model {
     /// Saves the session, if there is a keeper and something to save.
     pub fn keep(&self) {
-        // A prediction restores only a part of the session, and must not replace it.
-        let Some(keeper) = self.files.keeper.as_ref().filter(|_| !self.prediction.is_on) else {
+        // A prediction restores only a part of the session, and must not replace it. Free play always starts afresh.
+        let Some(keeper) =
+            self.files.keeper.as_ref().filter(|_| !self.prediction.is_on && !self.is_free_play())
+        else {
             return;
         };
         let Some(first) = self.branches.all().first() else { return };
@@ -83,7 +85,10 @@ impl Model {
         let left = self.left(&token, keeper.as_ref());
         let is_plain = left.runs.len() == 1
             && left.stops.is_empty()
-            && left.runs.iter().all(|run| run.cursor == 0 && run.marks.is_empty());
+            && left
+                .runs
+                .iter()
+                .all(|run| (run.cursor == 0 || self.drawing.is_opening) && run.marks.is_empty());
         let text = serde_json::to_string(&left).ok().filter(|_| !is_plain);
         // An error only loses convenience, and the debugger is already closed.
         let _ = keeper.write(&token, text.as_deref());

@@ -158,16 +158,16 @@ use Key::{Char, Ctrl};
 
 /// All keys. The first line that matches the context and the key applies.
 pub static KEYS: &[Binding] = &[
-    bind(TIME, &[Char('j'), Key::Down], A::Next, WithNext(1, "step"), "the next event"),
+    bind(TIME, &[Char('j'), Key::Down], A::Next, WithNext(2, "step"), "the next event"),
     bind(TIME, &[Char('k'), Key::Up], A::Previous, Silent, "the event before"),
-    bind(TIME, &[Char(' ')], A::Play, Alone(2, "play"), "play and pause"),
+    bind(TIME, &[Char(' ')], A::Play, Alone(3, "play"), "play and pause"),
     bind(TIME, &[Char('>')], A::Faster, Silent, "play faster"),
     bind(TIME, &[Char('<')], A::Slower, Silent, "play slower"),
     bind(
         TIME,
         &[Char(']')],
         A::NextLandmark,
-        Alone(3, "next landmark"),
+        WithNext(1, "next/back"),
         "the next landmark: a fault, a new role, a narration, a broken rule",
     ),
     bind(TIME, &[Char('[')], A::PreviousLandmark, Silent, "the landmark before"),
@@ -245,7 +245,13 @@ pub static KEYS: &[Binding] = &[
         "choose the statistic or count that is drawn over time",
     ),
     bind(SPACE, &[Char('x')], A::Hide, Silent, "hide the lane of the selected node"),
-    bind(SPACE, &[Char('X')], A::ShowAll, Silent, "show all lanes again"),
+    bind(
+        SPACE,
+        &[Char('X')],
+        A::ShowAll,
+        Silent,
+        "show all lanes and routine events, or fold them",
+    ),
     bind(
         SPACE,
         &[Key::PageDown],
@@ -316,7 +322,7 @@ pub static KEYS: &[Binding] = &[
         CHANGE,
         &[Char('i')],
         A::Intervene,
-        Alone(12, "what if"),
+        Alone(3, "faults"),
         "what if: crash, cut, drop, delay, fire, reseed ... at the cursor",
     ),
     bind(CHANGE, &[Char('u')], A::Undo, Silent, "undo the last intervention"),
@@ -557,7 +563,7 @@ mod tests {
     fn hints_come_from_the_table() {
         let hints = hints(Context::Run);
         assert_eq!(hints[0], ("?".into(), "help"));
-        assert_eq!(hints[1], ("j/k".into(), "step"));
+        assert_eq!(hints[2], ("j/k".into(), "step"));
         assert_eq!(key_of(&Action::NextLandmark), "]");
     }
 }

@@ -202,8 +202,10 @@ impl LessonApp {
             self.top = (self.top + seen.saturating_sub(1).max(1)).min(all - seen);
         } else if matches!(self.asking(), Some(Kind::Thought)) {
             self.settle(Given::Seen);
-        } else if self.asking().is_some() {
-            self.open = Some(Open::default());
+        } else if let Some(kind) = self.asking() {
+            // Enter alone must give no answer, so it begins at "show me".
+            let chosen = if let Kind::Choice(choices, _) = kind { choices.len() } else { 0 };
+            self.open = Some(Open { chosen, ..Open::default() });
             self.show_news();
         } else if self.told().is_some() {
             self.enter(self.step + 1);
@@ -273,7 +275,7 @@ impl LessonApp {
         match (choices, action) {
             (_, Action::Back) => return,
             (Some(last), Action::Next | Action::Type('j')) => {
-                open.chosen = (open.chosen + 1).min(last);
+                open.chosen = (open.chosen + 1) % (last + 1);
             }
             (Some(_), Action::Previous | Action::Type('k')) => {
                 open.chosen = open.chosen.saturating_sub(1);
@@ -386,6 +388,7 @@ impl App for LessonApp {
             | (Context::Lesson, Some(Kind::Node(_)), Key::Char(letter @ ('0'..='9' | 'n'))) => {
                 Some(Action::Type(letter))
             }
+            (Context::Menu | Context::Help, ..) => self.model.action_of(key),
             (context, ..) => keys::action_of(context, key),
         }
     }

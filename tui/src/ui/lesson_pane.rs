@@ -80,6 +80,7 @@ fn hints(app: &LessonApp, has_more: bool) -> Vec<(String, &'static str)> {
     let enter = match (&app.open, app.told(), &app.attempt) {
         (Some(_), ..) => return vec![("Enter".into(), "confirm"), ("Esc".into(), "look around")],
         _ if has_more => "more",
+        (_, Some((step, _)), _) if step.question.is_some() && app.answered().is_none() => "answer",
         (_, Some(_), _) => "go on",
         (_, None, Some(Attempt::Done(_))) => "finish",
         (_, None, _) => "hint",

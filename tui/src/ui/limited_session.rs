@@ -68,6 +68,14 @@ impl Session for LimitedSession {
         self.session.row(event)
     }
 
+    fn is_routine(&self, event: u64) -> bool {
+        self.session.is_routine(event)
+    }
+
+    fn stall(&self) -> Option<orrery_harness::standing::Stall> {
+        self.session.stall()
+    }
+
     fn cursor(&self) -> u64 {
         self.session.cursor()
     }

@@ -23,10 +23,12 @@ mod drawing;
 pub mod endings;
 #[doc(hidden)]
 pub mod exploration;
+mod fault_menu;
 #[doc(hidden)]
 pub mod find;
 #[doc(hidden)]
 pub mod frame;
+mod free_play;
 #[cfg(not(target_family = "wasm"))]
 mod in_terminal;
 #[doc(hidden)]
@@ -69,6 +71,7 @@ pub mod screen;
 pub mod signals;
 #[doc(hidden)]
 pub mod signs;
+mod source;
 #[doc(hidden)]
 pub mod text;
 pub mod theme;
@@ -95,10 +98,10 @@ use picker::Picker;
 use theme::{ThemeName, Tone};
 use update::Command;
 
-#[cfg(feature = "cli")]
-pub(crate) use in_terminal::present;
 #[cfg(not(target_family = "wasm"))]
 pub use in_terminal::{follow, pick, run, run_beside, take_lesson};
+#[cfg(feature = "cli")]
+pub(crate) use in_terminal::{pick_with, present};
 #[doc(inline)]
 pub use model::{Exporter, Saved, Saver};
 
@@ -186,6 +189,17 @@ pub fn choose(
     console: &mut dyn Console,
     (open, files): (&mut Open<'_>, Files),
 ) -> io::Result<()> {
+    choose_with(picker, options, console, (open, files), &|_| {})
+}
+
+/// Like [`choose`]. `prepare` first sets up the debugger for each run.
+fn choose_with(
+    picker: &mut Picker,
+    options: &Options,
+    console: &mut dyn Console,
+    (open, files): (&mut Open<'_>, Files),
+    prepare: &dyn Fn(&mut Model),
+) -> io::Result<()> {
     loop {
         if drive(picker, console)? == Command::Leave {
             return Ok(());
@@ -231,7 +245,9 @@ pub fn choose(
         }
         let files = files.clone();
         let opened = open(&name).and_then(|session| {
-            model(session, &look, true, files).map_err(|error| error.to_string())
+            let mut model = Model::new(session, look.settings(true)).with_files(files);
+            prepare(&mut model);
+            at_start(model, &look).map_err(|error| error.to_string())
         });
         picker.message = None;
         match opened {
@@ -273,6 +289,10 @@ fn at_start(mut model: Model, options: &Options) -> Result<Model, UiError> {
         // A time is only known to be over at the next event, which is then no longer hidden.
         model.go(if model.is_predicting() { model.last() } else { event });
         model.status = None;
+    } else if model.cursor() == 0 && model.source().is_some() {
+        model.go_to_started();
+        // The description says what will happen.
+        model.drawing.is_opening = !model.is_hiding();
     }
     Ok(model)
 }

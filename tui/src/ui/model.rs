@@ -18,7 +18,6 @@ use super::endings::Drawn;
 use super::exploration::Round;
 use super::find::Search;
 use super::index::Index;
-use super::interventions;
 use super::keys::Context;
 use super::landmarks::Landmarks;
 use super::menu::{List, Menu};
@@ -122,6 +121,8 @@ pub struct Model {
     pub(super) prediction: Prediction,
     /// The open lists. The last one is in front.
     pub menus: Vec<Menu>,
+    /// Whether the first of them is the list of interventions.
+    pub(super) has_fault_menu: bool,
     /// The node of the event at the cursor, as it was before that event.
     before: Option<NodeView>,
     /// How the figure is shown.
@@ -179,6 +180,7 @@ impl Model {
             is_solved: false,
             prediction: Prediction::default(),
             menus: Vec::new(),
+            has_fault_menu: false,
             before: None,
             drawing: Drawing::default(),
             selected: NodeId(1),
@@ -263,7 +265,7 @@ impl Model {
 
     /// Whether the rest of the run is being made.
     pub fn is_making(&self) -> bool {
-        self.is_making && !self.prediction.is_on && !self.session().is_complete()
+        self.is_making && !self.prediction.is_on && !self.has_made(Place::End)
     }
 
     /// Whether there is work to do between keys.
@@ -284,14 +286,9 @@ impl Model {
         }
         branch.session.advance(events);
         branch.index.extend(&*branch.session);
-    }
-
-    /// Opens the list of what can be done at the cursor.
-    pub fn open_menu(&mut self) {
-        let header = self.session().header();
-        let seed = header.seed.wrapping_add(self.reseeds + 1);
-        let view = self.session().view();
-        self.menus = vec![interventions::menu(view, self.selected, header.clients, seed)];
+        if self.cursor() < self.session().oldest() {
+            self.go(0);
+        }
     }
 
     /// The number of the event at the cursor; 0 before the first.
@@ -311,7 +308,7 @@ impl Model {
 
     /// The mark of the event of that number.
     pub fn mark(&self, event: u64) -> Option<&Mark> {
-        event.checked_sub(1).and_then(|place| self.session().marks().get(place as usize))
+        self.session().mark_of(event)
     }
 
     /// The time of the last event.
@@ -357,10 +354,15 @@ impl Model {
 
     /// Moves the cursor to `event`, or to the last event if there are fewer. Reports errors in the status line.
     pub fn go(&mut self, event: u64) {
-        if let Err(error) = self.try_go(event.min(self.last())) {
-            self.play.is_on = false;
-            self.problem(format!("cannot go to event {event}: {error}"));
+        let oldest = self.session().oldest();
+        if event < oldest {
+            self.say(format!("free play has forgotten the events before #{oldest}"));
         }
+        if let Err(error) = self.try_go(event.clamp(oldest, self.last())) {
+            self.play.is_on = false;
+            return self.problem(format!("cannot go to event {event}: {error}"));
+        }
+        self.look_ahead();
     }
 
     fn try_go(&mut self, event: u64) -> Result<(), SessionError> {
@@ -392,7 +394,7 @@ impl Model {
                 Place::Start => true,
                 Place::Event(number) => number <= self.last(),
                 Place::Time(time) => time <= self.end(),
-                Place::End | Place::Violation => false,
+                Place::End | Place::Violation => self.is_free_play(),
             }
     }
 
@@ -414,7 +416,7 @@ impl Model {
             Place::Event(number) => {
                 Err(format!("there is no event {number}: this run ends with event {}", self.last()))
             }
-            Place::Time(time) => Ok(super::index::last_by(self.session().marks(), time)),
+            Place::Time(time) => Ok(self.session().last_by(time)),
         }
     }
 

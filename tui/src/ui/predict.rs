@@ -42,10 +42,15 @@ impl Model {
         self.is_held || self.is_predicting()
     }
 
+    /// Whether the rest of the run is made only when the cursor goes there.
+    fn is_on_demand(&self) -> bool {
+        (self.prediction.is_on || self.is_free_play()) && !self.session().is_complete()
+    }
+
     /// Whether the run is on its way to an aim or a breakpoint.
     pub(super) fn is_revealing(&self) -> bool {
         let is_heading = self.watches.heading().is_some_and(|heading| heading.is_forward);
-        self.is_predicting() && (is_heading || self.prediction.aim.is_some())
+        self.is_on_demand() && (is_heading || self.prediction.aim.is_some())
     }
 
     fn has_reached(&self, aim: Aim) -> bool {
@@ -76,7 +81,7 @@ impl Model {
 
     /// Advances the run to `aim` if that is hidden. Returns whether it is.
     pub(super) fn run_on(&mut self, aim: Aim) -> bool {
-        let is_hidden = self.is_predicting() && !self.has_reached(aim);
+        let is_hidden = self.is_on_demand() && !self.has_reached(aim);
         if is_hidden {
             self.stay();
             self.play.is_on = false;

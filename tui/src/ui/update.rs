@@ -5,6 +5,7 @@ use orrery_sim::NodeId;
 
 use super::action::{Action, Pane};
 use super::choose::in_menu;
+use super::free_play::QUIET;
 use super::menu::Menu;
 use super::model::{Model, SPEEDS, Sheet};
 use super::mouse::point;
@@ -37,6 +38,8 @@ pub(super) const LEAP: u64 = 10;
 
 /// Executes `action`.
 pub fn update(model: &mut Model, action: Action) -> Option<Command> {
+    model.drawing.is_opening &=
+        matches!(action, Action::Tick | Action::Resize(..) | Action::Quit | Action::Leave);
     match action {
         Action::Tick => return tick(model),
         Action::Resize(width, height) => {
@@ -79,6 +82,7 @@ fn remote_control(action: Action) -> Action {
 
 /// Executes `action` in the run itself.
 pub(super) fn in_run(model: &mut Model, action: Action) -> Option<Command> {
+    model.has_fault_menu = false;
     match action {
         Action::Play | Action::Faster | Action::Slower => play(model, &action),
         Action::Figure => model.toggle_figure(),
@@ -99,7 +103,7 @@ pub(super) fn in_run(model: &mut Model, action: Action) -> Option<Command> {
         Action::Landmarks => model.open_landmarks(),
         Action::LandmarksOf(kind) => model.stop_at_landmarks(kind),
         Action::Hide => hide(model),
-        Action::ShowAll => model.hidden.clear(),
+        Action::ShowAll => model.show_all(),
         Action::AskGoTo => model.ask(Question::GoTo, String::new()),
         Action::AskSearch => model.ask(Question::Search, String::new()),
         Action::AskStop => model.ask(Question::StopWhere, String::new()),
@@ -220,8 +224,16 @@ fn travel(model: &mut Model, action: &Action) {
         None if model.is_hiding() && matches!(action, Action::NextOnNode | Action::Effect) => {
             model.say("there is none so far, and later events are hidden");
         }
+        None if is_quiet(model) && matches!(action, Action::Next | Action::NextLandmark) => {
+            model.say(QUIET);
+        }
         None => model.say(otherwise),
     }
+}
+
+/// Whether a run without further events only waits for the user.
+fn is_quiet(model: &Model) -> bool {
+    model.is_free_play() && model.index().violation().is_none()
 }
 
 fn play(model: &mut Model, action: &Action) {
@@ -231,7 +243,11 @@ fn play(model: &mut Model, action: &Action) {
         Action::Slower => model.play.speed = speed.saturating_sub(1),
         _ if model.play.is_on => model.play.is_on = false,
         _ if model.cursor() == model.last() && !model.is_predicting() => {
-            model.say("this is the last event: g g goes back to the start");
+            model.say(if is_quiet(model) {
+                QUIET
+            } else {
+                "this is the last event: g g goes back to the start"
+            });
             return;
         }
         _ => {
@@ -298,7 +314,7 @@ fn tick(model: &mut Model) -> Option<Command> {
     model.reveal_to(here + saved / 1_000);
     // After the searched part of the run, there may be an unknown breakpoint.
     let known = model.watches.known_to().max(here);
-    let target = (here + saved / 1_000).min(model.last()).min(known);
+    let target = model.past_silence(here + saved / 1_000).min(model.last()).min(known);
     if target == here {
         return None;
     }
@@ -314,7 +330,7 @@ fn tick(model: &mut Model) -> Option<Command> {
         model.say("stopped where the run fails; Space resumes");
     } else if target == model.last() && model.session().is_complete() {
         model.play.is_on = false;
-        model.say("this is the end of the run");
+        model.say(if is_quiet(model) { QUIET } else { "this is the end of the run" });
     }
     None
 }

@@ -28,7 +28,8 @@ pub fn draw(model: &Model, area: Rect, buffer: &mut Buffer) {
     scrubber::draw(model, &theme, places.scrubber, buffer);
     header::draw_foot(model, &theme, places.status, places.hints, buffer);
     if let Some(menu) = model.menus.last() {
-        menu::draw(menu, &theme, body(&places), buffer);
+        let aimed = model.is_in_fault_menu().then(|| model.with_nodes(menu));
+        menu::draw(aimed.as_ref().unwrap_or(menu), &theme, body(&places), buffer);
     }
     if let Some(prompt) = &model.prompt {
         // The line in which the user types remains visible, wherever it is.
@@ -61,6 +62,7 @@ pub fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
 
 fn arrangement(model: &Model, area: Rect) -> Option<Arrangement> {
     let Model { focus, lower, is_zoomed, .. } = *model;
+    let focus = if model.drawing.is_opening && !is_zoomed { Pane::Event } else { focus };
     let wishes = Wishes { focus, lower, is_zoomed, scrubber: scrubber::height(model, area.height) };
     let places = layout::arrange(area, wishes)?;
     if model.drawing.is_hidden {
@@ -98,7 +100,12 @@ fn draw_pane(
     let is_focused = pane == model.focus;
     let shared = tabs(places, pane);
     let (width, height) = inner_size(place);
-    let title = frame::title(pane, shared, is_focused, width);
+    let is_about = model.drawing.is_opening && pane == Pane::Event;
+    let title = if is_about {
+        Line::of(Tone::Title, "About (a shows all) ")
+    } else {
+        frame::title(pane, shared, is_focused, width)
+    };
     match pane {
         Pane::SpaceTime => return space_time::draw(model, theme, title, place, buffer),
         Pane::Figure => return figure::draw(model, theme, title, place, buffer),
@@ -113,7 +120,8 @@ fn draw_pane(
     let (fixed, lines) = lines.split_at(fixed(pane).min(lines.len()));
     let height = height.saturating_sub(fixed.len());
     let offset = offset(model, pane, height, lines.len());
-    let position = frame::position(offset, height, lines.len());
+    let position =
+        if is_about { String::new() } else { frame::position(offset, height, lines.len()) };
     let inner = frame::draw(&Caption { title, position, is_focused }, theme, place, buffer);
     draw_lines(&mut Pen::new(buffer, inner, theme), fixed, 0);
     let below = inner.height.saturating_sub(fixed.len() as u16);
@@ -202,6 +210,9 @@ pub fn body_now(model: &Model) -> Option<Rect> {
 fn sheet(model: &Model, theme: &Theme, width: usize) -> (&'static str, Vec<Line>) {
     match model.sheet {
         Sheet::Help => ("Help", help::lines(theme, width)),
+        Sheet::Explanation if model.is_free_play() => {
+            ("Safety and progress", explanation::lines(model, theme, width))
+        }
         Sheet::Explanation => {
             ("Why the run ends as it does", explanation::lines(model, theme, width))
         }

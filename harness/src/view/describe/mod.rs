@@ -31,6 +31,8 @@ pub struct Describer {
     first_intervention: usize,
     /// Whether the run has left the scenario's plan. Only general notes are told from then on.
     has_left_plan: bool,
+    /// Whether this is free play, which has no plan to leave. Each event gets the first note that matches it.
+    pub(super) repeats: bool,
 }
 
 /// Additional information about an event.
@@ -51,6 +53,7 @@ impl Describer {
             narration: narration.into(),
             first_intervention: usize::MAX,
             has_left_plan: false,
+            repeats: false,
         }
     }
 
@@ -84,6 +87,9 @@ impl Describer {
     }
 
     fn narrate<N: Node>(&mut self, world: &World<N>) -> Vec<String> {
+        if self.repeats {
+            return self.narrate_again(world).into_iter().collect();
+        }
         if let Event::Deed(ActionOutcome { item: Some(place), .. }) = world.last().event {
             self.has_left_plan |= self.first_intervention <= place;
         }
@@ -105,6 +111,25 @@ impl Describer {
                     told.push(fill(&narration.say, Some(fact)));
                 }
             });
+        }
+        told
+    }
+
+    fn narrate_again<N: Node>(&mut self, world: &World<N>) -> Option<String> {
+        let mut told = None;
+        for (Narration { when, say }, matches) in self.narration.iter().zip(&mut self.occurrences) {
+            // A later match such as `#2` is still told once.
+            let seen = matches.seen();
+            let is_again = |matches: &Occurrences| when.occurrence == 1 && seen < matches.seen();
+            if when.event.is_some() {
+                facts(world, &mut |fact: &EventFacts<'_>| {
+                    if matches.after_fact(when, fact, world) || is_again(matches) {
+                        told.get_or_insert_with(|| fill(say, Some(fact)));
+                    }
+                });
+            } else if matches.after_event(when, world) || is_again(matches) {
+                told.get_or_insert_with(|| fill(say, None));
+            }
         }
         told
     }

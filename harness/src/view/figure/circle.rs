@@ -19,6 +19,11 @@ const LINES: (usize, usize) = (7, 21);
 /// The distances from the centre at which a mark looks for room, in percent of the radius.
 const DEPTHS: [i64; 3] = [80, 62, 44];
 
+/// The largest radius in columns to which a low circle is stretched.
+const FLATTEST: i64 = 15;
+/// The spread at which all nodes are evenly spaced.
+const EVEN: i64 = 8;
+
 /// A ring or a graph.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Circle<'a> {
@@ -86,11 +91,8 @@ impl<'a> Circle<'a> {
             return None;
         }
         let radius = (lines as u64 - 1).cast_signed() / 2;
-        let cell = |(x, y): (i64, i64)| {
-            let scaled = |at, radius| ((at + RADIUS) * radius + RADIUS / 2) / RADIUS;
-            let [y, x] = [scaled(y, radius), scaled(x, 3 * radius)].map(i64::unsigned_abs);
-            (y as usize, x as usize)
-        };
+        let frame = self.frame(radius, layout.width)?;
+        let cell = |point| frame.cell(point);
         let dot = if layout.is_ascii { '.' } else { '·' };
         let mut signs: BTreeMap<(usize, usize), (Tone, char)> = BTreeMap::new();
         for position in (0..TURN).step_by(100).filter(|_| self.is_ring) {
@@ -98,13 +100,13 @@ impl<'a> Circle<'a> {
         }
         let (mut heads, dot) = (vec![], if path.is_some() { '*' } else { dot });
         for (from, to, label) in self.edges.iter().filter(|_| has_edges) {
-            let ((x, y), (to_x, to_y)) = (point(*from), point(*to));
+            let ((x, y), (to_x, to_y)) = (frame.point(*from), frame.point(*to));
             let along = |step: i64| cell((x + (to_x - x) * step / 24, y + (to_y - y) * step / 24));
             signs.extend((0..24).map(|step| (along(step), (label.tone, dot))));
             heads.push((along(15), (label.tone, arrow(to_x - x, to_y - y, layout.is_ascii))));
         }
         signs.extend(heads);
-        let mut spans = self.texts(figure, &cell);
+        let mut spans = self.texts(figure, &frame);
         for ((y, x), (tone, sign)) in signs {
             put(&mut spans, y, Span::new(x, tone, sign), 0);
         }
@@ -119,23 +121,77 @@ impl<'a> Circle<'a> {
         Some(grid)
     }
 
+    /// The truest frame in which all names have room; `None` if there is one only in more columns. If there is none at all,
+    /// the positions are exact and some names are left out.
+    fn frame(&self, radius: i64, width: usize) -> Option<Frame> {
+        let mut places: Vec<i64> = self.places.iter().map(|(at, ..)| (at % TURN).into()).collect();
+        places.sort_unstable();
+        let frame = |across, spread| Frame { radius, across, spread, places: places.clone() };
+        let has_all = |frame: &Frame| {
+            let mut spans = Spans::new();
+            self.places.iter().all(|place| frame.put_name(&mut spans, *place))
+        };
+        let shapes = (3 * radius..=(3 * radius).max(FLATTEST))
+            .flat_map(|across| (0..=EVEN).map(move |spread| (across, spread)));
+        let found = shapes.map(|(across, spread)| frame(across, spread)).find(has_all);
+        let found = found.unwrap_or_else(|| frame(3 * radius, 0));
+        (2 * found.across.unsigned_abs() as usize + 4 <= width).then_some(found)
+    }
+
     /// The names and the marks that have room. The nodes on the path come first.
-    fn texts(&self, figure: &Figure, cell: &dyn Fn((i64, i64)) -> (usize, usize)) -> Spans {
+    fn texts(&self, figure: &Figure, frame: &Frame) -> Spans {
         let (mut spans, mut places, path) = (Spans::new(), self.places.clone(), figure.path());
         places.sort_by_key(|(_, id, _)| {
             path.is_some_and(|(from, path)| from == *id || path.hops.iter().any(|hop| hop.0 == *id))
         });
-        for (position, id, tone) in places.into_iter().rev() {
-            let (y, x) = cell(point(position));
-            let name = Span { node: Some(id), tone, ..Span::heading(x, id.to_string()) };
-            put(&mut spans, y, name, 0);
+        for place in places.into_iter().rev() {
+            frame.put_name(&mut spans, place);
         }
         for (position, mark) in figure.marks() {
-            let (x, y) = point(*position);
-            let mut cells = DEPTHS.iter().map(|depth| cell((x * depth / 100, y * depth / 100)));
+            let (x, y) = frame.point(*position);
+            let mut cells =
+                DEPTHS.iter().map(|depth| frame.cell((x * depth / 100, y * depth / 100)));
             cells.any(|(y, x)| put(&mut spans, y, Span::of(x.saturating_sub(1), mark, 5), 1));
         }
         spans
+    }
+}
+
+/// Maps positions to characters. It can move nodes apart, and keeps the order of all positions.
+struct Frame {
+    /// The radius in lines.
+    radius: i64,
+    /// The radius in columns.
+    across: i64,
+    /// How far the nodes move towards even spacing, from 0 to [`EVEN`].
+    spread: i64,
+    /// The positions of the nodes, in order.
+    places: Vec<i64>,
+}
+
+impl Frame {
+    fn point(&self, position: u32) -> (i64, i64) {
+        let Some(first) = self.places.first().copied() else { return point(position) };
+        let turn = i64::from(TURN);
+        let at = first + (i64::from(position) - first).rem_euclid(turn);
+        let rank = self.places.partition_point(|place| *place <= at) - 1;
+        let (from, to) =
+            (self.places[rank], self.places.get(rank + 1).map_or(first + turn, |to| *to));
+        let [rank, count] = [rank, self.places.len()].map(|number| (number as u64).cast_signed());
+        let even = (rank * turn + (at - from) * turn / (to - from)) / count;
+        point((at + (even - at) * self.spread / EVEN).unsigned_abs() as u32)
+    }
+
+    /// The line and the column of a point.
+    fn cell(&self, (x, y): (i64, i64)) -> (usize, usize) {
+        let scaled = |at: i64, radius: i64| ((at + RADIUS) * radius + RADIUS / 2) / RADIUS;
+        let [y, x] = [scaled(y, self.radius), scaled(x, self.across)].map(i64::unsigned_abs);
+        (y as usize, x as usize)
+    }
+
+    fn put_name(&self, spans: &mut Spans, (position, id, tone): (u32, NodeId, Tone)) -> bool {
+        let (y, x) = self.cell(self.point(position));
+        put(spans, y, Span { node: Some(id), tone, ..Span::heading(x, id.to_string()) }, 1)
     }
 }
 

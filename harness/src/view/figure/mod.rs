@@ -25,6 +25,8 @@ pub use grid::{Grid, Shape, Span};
 
 /// More nodes than this are drawn as a crowd, even if their protocol declares none.
 const CROWDED: usize = 32;
+/// With this many nodes, a ring says more than the last columns of the table, which make room for it.
+const RING: usize = 6;
 /// The columns between two forms that stand side by side.
 const GAP: usize = 3;
 
@@ -141,16 +143,29 @@ impl Figure {
 
     /// The whole figure. Its ring or graph and its chart are left out if there is no room for them.
     pub fn grid(&self, layout: &Layout<'_>) -> Grid {
-        let mut grid = self.nodes_grid(layout);
+        self.grid_with(layout, &[])
+    }
+
+    /// Like [`grid`](Self::grid). If not all nodes have a row, the `wanted` ones do.
+    pub fn grid_with(&self, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
+        let mut grid = self.rows(layout, wanted);
         let spare = |grid: &Grid| layout.width.saturating_sub(grid.width() + GAP);
         let reserved = self.chart_width(layout);
         if let Some(circle) = circle::Circle::of(self) {
             let drawn = |width, height| circle.grid(self, &Layout { width, height, ..*layout });
             let beside = drawn(spare(&grid).saturating_sub(reserved), layout.height);
             let free = layout.height.saturating_sub(grid.height() + 1);
-            match beside {
-                Some(circle) => grid.put_beside(GAP, circle),
-                None => grid.put_below(1, drawn(grid.width(), free).unwrap_or_default()),
+            if let Some(circle) = beside {
+                grid.put_beside(GAP, circle);
+            } else if let Some(circle) = drawn(grid.width(), free) {
+                grid.put_below(1, circle);
+            } else if circle.is_ring
+                && RING <= self.nodes.len()
+                && let Some(circle) = drawn(layout.width * 9 / 20, layout.height)
+            {
+                let width = layout.width.saturating_sub(layout.width * 9 / 20 + GAP);
+                grid = self.rows(&Layout { width, chart: None, ..*layout }, wanted);
+                grid.put_beside(GAP + width.saturating_sub(grid.width()), circle);
             }
         }
         if let Some(chart) = layout.chart.filter(|_| chart::NARROWEST <= spare(&grid)) {
@@ -177,11 +192,15 @@ impl Figure {
 
     /// The crowd and the table, without ring, graph and chart.
     pub fn nodes_grid(&self, layout: &Layout<'_>) -> Grid {
+        self.rows(layout, &[])
+    }
+
+    fn rows(&self, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
         if !self.is_crowd() {
-            return table::grid(self, layout);
+            return table::grid(self, layout, wanted);
         }
         if self.fits_table(layout) {
-            let mut grid = table::grid(self, layout);
+            let mut grid = table::grid(self, layout, wanted);
             grid.put_below(0, crowd::counts(self, layout));
             return grid;
         }
@@ -189,7 +208,7 @@ impl Figure {
         let mut grid = crowd::grid(self, &Layout { width, ..*layout });
         let height = layout.height.saturating_sub(grid.height() + 1).min(CROWDED / 2 + 2);
         if table::LOWEST <= height {
-            grid.put_below(1, table::grid(self, &Layout { width, height, ..*layout }));
+            grid.put_below(1, table::grid(self, &Layout { width, height, ..*layout }, wanted));
         }
         grid
     }

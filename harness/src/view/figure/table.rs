@@ -1,5 +1,6 @@
 //! The forms with one row per node: columns, strips and the matrix.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use unicode_width::UnicodeWidthStr;
@@ -34,8 +35,8 @@ enum Wide<'a> {
     Matrix(&'a str),
 }
 
-pub(super) fn grid(figure: &Figure, layout: &Layout<'_>) -> Grid {
-    let table = Table { rows: visible(&figure.nodes, layout), layout };
+pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
+    let table = Table { rows: &visible(&figure.nodes, layout, wanted), layout };
     let wides = table.wides();
     let reserved = wides
         .first()
@@ -63,14 +64,35 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>) -> Grid {
     grid
 }
 
-/// The page of nodes that contains the focus.
-fn visible<'a>(nodes: &'a [Rc<NodeFigure>], layout: &Layout<'_>) -> &'a [Rc<NodeFigure>] {
-    let page = layout.height.saturating_sub(2).max(1);
+/// The nodes that have a row, in order. If not all fit, these come first: the focus, the wanted ones, one node of each
+/// status, and those with a rare status.
+fn visible(
+    nodes: &[Rc<NodeFigure>],
+    layout: &Layout<'_>,
+    wanted: &[NodeId],
+) -> Vec<Rc<NodeFigure>> {
+    let (page, mut rows) = (layout.height.saturating_sub(2).max(1), nodes.to_vec());
     if nodes.len() <= page + 1 {
-        return nodes;
+        return rows;
     }
-    let first = (layout.focus.map_or(0, NodeId::index) / page * page).min(nodes.len() - page);
-    &nodes[first..first + page]
+    let mut alike: BTreeMap<&Cell, (NodeId, usize)> = BTreeMap::new();
+    for node in nodes {
+        alike.entry(&node.status).or_insert((node.id, 0)).1 += 1;
+    }
+    rows.sort_by_cached_key(|node| {
+        let (first, count) = alike[&node.status];
+        let is_calm = node.sketch.columns.iter().all(|(_, cell)| cell.tone != Tone::Bad);
+        (
+            layout.focus != Some(node.id),
+            !wanted.contains(&node.id),
+            first != node.id,
+            count,
+            is_calm,
+        )
+    });
+    rows.truncate(page);
+    rows.sort_by_key(|node| node.id);
+    rows
 }
 
 /// Each item once, in the order of first appearance.

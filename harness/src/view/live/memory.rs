@@ -7,13 +7,11 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery_sim::Sequence;
-
-use crate::view::marks::Mark;
 use crate::view::session::Row;
 
 use super::checkpoints::Moment;
 use super::scene::Scene;
+use super::trail::Trail;
 use super::traveller::Traveller;
 
 /// The number of events that one replay remembers.
@@ -40,7 +38,7 @@ pub(super) struct Memory {
 /// What describes the events of a session.
 #[derive(Clone, Copy)]
 pub(super) struct Description<'a> {
-    pub(super) marks: &'a Sequence<Mark>,
+    pub(super) trail: &'a Trail,
     pub(super) has_labels: bool,
 }
 
@@ -70,7 +68,7 @@ impl Memory {
             && let Some(told) = run.step()
         {
             self.rows.insert(run.event(), Rc::new(run.row(told, how.has_labels)));
-            scene.follow(run, how.marks, how.has_labels);
+            scene.follow(run, how.trail, how.has_labels);
             scene.figure(run);
             self.scenes.insert(run.event(), scene.clone());
         }

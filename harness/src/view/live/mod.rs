@@ -3,8 +3,10 @@
 
 mod checkpoints;
 mod memory;
+mod routine;
 mod rows;
 mod scene;
+mod trail;
 mod traveller;
 mod view;
 
@@ -27,15 +29,20 @@ use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure, Sampler};
 use crate::view::marks::Mark;
 use crate::view::motif::Motif;
+use crate::view::play::FreePlay;
 use crate::view::scan::{Scanner, Walker};
 use crate::view::session::{Header, Row, Session, SessionError, WorldView};
+use crate::view::standing::Stall;
 
 use checkpoints::{Checkpoints, Moment};
 use memory::{Description, Memory};
+use routine::Routine;
 use rows::Rows;
 use scene::Scene;
+use trail::Trail;
 use traveller::Traveller;
 
+pub(crate) use trail::mark_violation;
 pub(crate) use traveller::tell;
 pub use view::view;
 pub(crate) use view::{node_view, operations};
@@ -43,10 +50,15 @@ pub(crate) use view::{node_view, operations};
 /// A run of a registered protocol that can be walked through.
 pub struct LiveSession {
     definition: Arc<dyn Definition>,
+    /// In free play, it ends with the last event made so far.
     case: Case,
+    play: Option<Rc<FreePlay>>,
     header: Header,
-    marks: Sequence<Mark>,
+    trail: Trail,
+    routine: Routine,
     report: Report,
+    /// The lack of progress at the end of the run.
+    stall: Option<Stall>,
     properties: Vec<PropertyResult>,
     /// The first pass over the run, up to the last event made so far; `None` once it has reached the end.
     ahead: Option<Traveller>,
@@ -83,17 +95,20 @@ impl LiveSession {
     /// Shows a run of `case` that has not begun.
     #[doc(hidden)]
     pub fn of(definition: Arc<dyn Definition>, case: &Case, runner: Runner) -> Self {
-        let first = Traveller::of(runner);
-        let checkpoints = Checkpoints::new(first.clone());
-        let kept = Kept { checkpoints, rows: Rows::default(), scout: None };
-        Self::from((definition, case.clone()), first, Sequence::new(), kept)
+        Self::before(definition, case, Traveller::of(runner))
     }
 
-    /// The run that continues from `first`. `marks` are those of the events before. The cursor is at `first`.
+    fn before(definition: Arc<dyn Definition>, case: &Case, first: Traveller) -> Self {
+        let checkpoints = Checkpoints::new(first.clone());
+        let kept = Kept { checkpoints, rows: Rows::default(), scout: None };
+        Self::from((definition, case.clone()), first, Trail::default(), kept)
+    }
+
+    /// The run that continues from `first`. `trail` has the events before. The cursor is at `first`.
     fn from(
         (definition, case): (Arc<dyn Definition>, Case),
         first: Traveller,
-        marks: Sequence<Mark>,
+        trail: Trail,
         kept: Kept,
     ) -> Self {
         Self {
@@ -103,7 +118,10 @@ impl LiveSession {
             has_labels: false,
             sampler: Sampler::new(case.nodes),
             case,
-            marks,
+            play: None,
+            trail,
+            routine: Routine::default(),
+            stall: None,
             report: first.runner.so_far(),
             properties: vec![],
             ahead: Some(first.clone()),
@@ -145,12 +163,12 @@ impl LiveSession {
         if self.is_replayed {
             let (at, first) = (self.current.event(), event.saturating_sub(memory::SPAN));
             self.move_run(if at <= event { first.max(at) } else { first })?;
-            let how = Description { marks: &self.marks, has_labels: self.has_labels };
+            let how = Description { trail: &self.trail, has_labels: self.has_labels };
             self.memory.record(&mut self.current, event, how);
         } else {
             self.move_run(event)?;
         }
-        self.scene.follow(&self.current, &self.marks, self.has_labels);
+        self.scene.follow(&self.current, &self.trail, self.has_labels);
         match self.current.event() {
             at if at == event => Ok(()),
             at => Err(SessionError(format!("when repeated, the run ends at event {at}"))),
@@ -163,7 +181,7 @@ impl LiveSession {
         let left = std::mem::replace(&mut self.scene, scene.clone());
         if event < left.view.event {
             let mut memory = std::mem::take(&mut self.memory);
-            let how = Description { marks: &self.marks, has_labels: self.has_labels };
+            let how = Description { trail: &self.trail, has_labels: self.has_labels };
             memory.prepare(event, || self.nearest(&self.kept.borrow(), 0).ok(), how);
             self.memory = memory;
         }
@@ -198,22 +216,38 @@ impl LiveSession {
     }
 }
 
-/// Sets or removes the violation sign at the event at which the report has one.
-pub(crate) fn mark_violation(marks: &mut Sequence<Mark>, report: &Report, is_on: bool) {
-    let event = report.violation.as_ref().map(|failure| failure.event);
-    let place = event.and_then(|event| event.checked_sub(1));
-    if let Some(mark) = place.and_then(|place| marks.get_mut(place as usize)) {
-        *mark = mark.with_violation(is_on);
-    }
-}
-
 impl Session for LiveSession {
     fn header(&self) -> &Header {
         &self.header
     }
 
     fn marks(&self) -> &Sequence<Mark> {
-        &self.marks
+        &self.trail.marks
+    }
+
+    fn oldest(&self) -> u64 {
+        self.trail.oldest
+    }
+
+    fn is_routine(&self, event: u64) -> bool {
+        self.trail.is_routine(event)
+    }
+
+    fn begin_free_play(&self, play: FreePlay) -> Option<Box<dyn Session>> {
+        let first = Traveller::endless(&*self.definition, &self.case).ok()?;
+        let session = Self::before(Arc::clone(&self.definition), &self.case, first);
+        Some(Box::new(Self { play: Some(Rc::new(play)), ..session }))
+    }
+
+    fn free_play(&self) -> Option<&FreePlay> {
+        self.play.as_deref()
+    }
+
+    fn stall(&self) -> Option<Stall> {
+        match &self.play {
+            Some(play) => Stall::in_play(play, self.view(), &self.current.runner),
+            None => self.stall.clone(),
+        }
     }
 
     fn row(&self, event: u64) -> Option<Rc<Row>> {
@@ -272,7 +306,7 @@ impl Session for LiveSession {
     }
 
     fn statistic_curves(&self) -> Vec<Curve> {
-        match (self.nearest(&self.kept.borrow(), 0), self.marks.last()) {
+        match (self.nearest(&self.kept.borrow(), 0), self.trail.marks.last()) {
             (Ok(first), Some(last)) => {
                 traveller::statistic_curves(first.runner, self.events(), last.time)
             }
@@ -304,13 +338,20 @@ impl Session for LiveSession {
                 self.sampler.sample(ahead.runner.world());
                 self.report = ahead.runner.conclude();
                 self.properties = ahead.runner.properties().to_vec();
+                self.stall = Stall::at_end(&self.report, &ahead.runner);
                 self.ahead = None;
-                mark_violation(&mut self.marks, &self.report, true);
+                self.trail.mark_violation(&self.report, true);
                 return false;
             };
             let first = ahead.runner.world().node(NodeId(1));
             self.is_replayed |= first.is_some_and(Node::copies_by_replay);
-            self.marks.push(ahead.mark(&told));
+            let step = ahead.runner.world().last();
+            self.trail.push(ahead.mark(&told), self.routine.includes(step));
+            if self.play.is_some() {
+                self.trail.trim();
+                self.case.stop_at = self.case.stop_at.max(step.time);
+                self.case.event_budget = self.case.event_budget.max(2 * step.number);
+            }
             self.sampler.pass(ahead.runner.world());
             kept.checkpoints.reach(ahead);
         }
@@ -356,6 +397,7 @@ impl Session for LiveSession {
             )));
         }
         let failed = |error: CaseError| SessionError(error.to_string());
+        let begin = if self.play.is_some() { Traveller::endless } else { Traveller::first };
         let mut case = self.case.clone();
         case.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
         let mut kept = Kept {
@@ -365,23 +407,23 @@ impl Session for LiveSession {
         };
         kept.checkpoints.retain(|moment| moment.knows_only(&case.interventions));
         if kept.checkpoints.before(0).is_none() {
-            kept.checkpoints =
-                Checkpoints::new(Traveller::first(&*self.definition, &case).map_err(failed)?);
+            kept.checkpoints = Checkpoints::new(begin(&*self.definition, &case).map_err(failed)?);
         }
         let mut first = match kept.checkpoints.before(event) {
             _ if is_here && self.current.knows_only(&case.interventions) => self.current.clone(),
             Some(moment) => Traveller::clone(moment),
-            None => Traveller::first(&*self.definition, &case).map_err(failed)?,
+            None => begin(&*self.definition, &case).map_err(failed)?,
         };
         first.runner.intervene(&case.interventions).map_err(failed)?;
         while first.event() < event && first.step().is_some() {}
         let trigger = Trigger::Behind(event);
         case.interventions.push(Item { name: None, trigger, within: None, action: action.clone() });
         first.runner.intervene(&case.interventions).map_err(failed)?;
-        let mut marks = self.marks.clone();
-        mark_violation(&mut marks, &self.report, false);
-        marks.truncate(event as usize);
-        let mut fork = Self::from((Arc::clone(&self.definition), case), first, marks, kept);
+        let mut trail = self.trail.clone();
+        trail.mark_violation(&self.report, false);
+        trail.truncate(event);
+        let mut fork = Self::from((Arc::clone(&self.definition), case), first, trail, kept);
+        fork.play.clone_from(&self.play);
         fork.has_labels = self.has_labels;
         fork.sampler = self.sampler.clone();
         fork.sampler.retain(|sampled| sampled <= event);

@@ -4,14 +4,15 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use orrery_sim::{NodeId, Sequence};
+use orrery_sim::NodeId;
 
 use crate::run::words::Words;
 use crate::view::figure::{Figure, NodeFigure};
-use crate::view::marks::{Mark, MarkKind};
+use crate::view::marks::MarkKind;
 use crate::view::session::WorldView;
 
 use super::checkpoints::Moment;
+use super::trail::Trail;
 use super::traveller::Traveller;
 use super::view;
 
@@ -33,8 +34,8 @@ impl Scene {
     }
 
     /// Moves to the event at which `run` is.
-    pub(super) fn follow(&mut self, run: &Traveller, marks: &Sequence<Mark>, has_labels: bool) {
-        let Some(touched) = touched(marks, self.view.event, run.event()) else {
+    pub(super) fn follow(&mut self, run: &Traveller, trail: &Trail, has_labels: bool) {
+        let Some(touched) = touched(trail, self.view.event, run.event()) else {
             *self = Self::of(run, has_labels);
             return;
         };
@@ -56,13 +57,14 @@ impl Scene {
 
 /// The nodes that the events between two positions affect; `None` if the events may affect other nodes too, or if
 /// there are many events.
-fn touched(marks: &Sequence<Mark>, one: u64, other: u64) -> Option<BTreeSet<NodeId>> {
+fn touched(trail: &Trail, one: u64, other: u64) -> Option<BTreeSet<NodeId>> {
     let (first, last) = (one.min(other), one.max(other));
     if FEW < last - first {
         return None;
     }
     let mut touched = BTreeSet::new();
-    for mark in marks.range(first as usize..last as usize) {
+    for event in first + 1..=last {
+        let mark = trail.mark(event)?;
         match mark.kind {
             MarkKind::Fault(_) | MarkKind::Panic => return None,
             MarkKind::Start

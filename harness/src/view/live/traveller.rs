@@ -45,6 +45,13 @@ impl Traveller {
         Runner::new(definition, case, &RunOptions::default()).map(Self::of)
     }
 
+    /// The same in free play.
+    pub(super) fn endless(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
+        let mut first = Self::first(definition, &crate::view::play::endless(case))?;
+        first.describer.repeats = true;
+        Ok(first)
+    }
+
     pub(super) fn of(mut runner: Runner) -> Self {
         runner.trace();
         Self { describer: Describer::of(&runner), runner }

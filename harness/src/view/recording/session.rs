@@ -165,7 +165,7 @@ impl RecordedSession {
             Report { violation: Some(failure), ..report }
         });
         self.problem = problem;
-        mark_violation(&mut self.marks, &self.report, true);
+        mark_violation(&mut self.marks, 0, &self.report, true);
         self.verify_twin();
     }
 

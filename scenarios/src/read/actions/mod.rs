@@ -18,6 +18,8 @@ use crate::tree::{Entry, Tree};
 use super::Surroundings;
 use super::fields::text;
 
+pub(super) use parts::operation;
+
 /// A function that reads an action.
 type Read = fn(&Tree, &Surroundings<'_>, &mut Problems) -> Option<Action<Json>>;
 

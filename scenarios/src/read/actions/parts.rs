@@ -170,7 +170,11 @@ pub(super) fn word<T: Copy>(
     found
 }
 
-fn operation(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Json> {
+pub(in crate::read) fn operation(
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<Json> {
     if !matches!(tree.value, Value::Table(_) | Value::Text(_)) {
         let message = format!("an operation is a table, not {}", tree.kind());
         problems.push(tree.problem(message).help(usage(ActionKind::Request)));

@@ -1,8 +1,12 @@
 //! Describes the event at the cursor: what happened, its cause, its changes and its effects. Also shows the state of
 //! the selected node.
 
+use std::collections::BTreeSet;
+
+use orrery_harness::MarkKind;
 use orrery_harness::report::statement;
 use orrery_harness::session::{EffectKind, NodeView, Row, RowKind};
+use orrery_sim::ClientId;
 use orrery_sim::step::Arrival;
 
 use crate::ui::action::Action;
@@ -17,9 +21,16 @@ use super::{tree, words};
 const TWO_COLUMNS: usize = 90;
 /// How many effects of an event are named.
 const NAMED_EFFECTS: usize = 3;
+/// The number of earlier events among which the attempts of a client are counted.
+const TRIES_WITHIN: u64 = 8_000;
 
 /// The text of the pane.
 pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
+    if model.drawing.is_opening
+        || model.cursor() == 0 && model.source().is_some() && !model.is_hiding()
+    {
+        return super::about::opening(model, width);
+    }
     if width < TWO_COLUMNS {
         let mut lines = happening(model, theme, width);
         lines.extend(state(model, theme, width));
@@ -43,11 +54,13 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let row = &*row;
     let headline = headline(model, row, theme);
     lines.push(Line::of(Tone::Title, format!("#{} {headline}", row.number)));
-    let stories = row.narration.iter();
+    let stories = row.narration.iter().filter(|_| !super::figure::tells_all(model, theme));
     lines.extend(
         stories.map(|story| Line::of(Tone::Story, format!("{} {story}", theme.signs.story))),
     );
-    if let Some(rule) = &row.violation {
+    if let Some(stall) = row.violation.as_ref().and_then(|_| words::stall(model)) {
+        lines.push(stall);
+    } else if let Some(rule) = &row.violation {
         let text = format!("! {} (pane 5 shows the facts)", statement(rule));
         lines.push(Line::of(Tone::Violation, text));
         let printed = row.effects_of(EffectKind::Print).collect::<Vec<_>>().join("\n");
@@ -128,7 +141,10 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
         RowKind::Timer => format!("{} comes due", words::with_node(&row.title, row.node)),
         RowKind::Synced => format!("the disk of {node} has written"),
         RowKind::Ask { client, attempt: 1 } => format!("client {client} asks {node}"),
-        RowKind::Ask { client, attempt } => format!("client {client} asks {node}, try {attempt}"),
+        RowKind::Ask { client, attempt } => match tries(model, row.number, *client, *attempt) {
+            Some(tries) => format!("client {client} asks {node}, try {tries}"),
+            None => format!("client {client} asks {node} again"),
+        },
         RowKind::GiveUp { client } => {
             format!("client {client} gives up: the outcome is unknown")
         }
@@ -142,6 +158,26 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
         }
         RowKind::Panic => format!("the code of {node} panicked; the run ends here"),
     }
+}
+
+/// How often a client has asked up to this attempt; `None` if it began too long ago. The engine skips the number after
+/// each attempt that was refused.
+fn tries(model: &Model, event: u64, client: ClientId, attempt: u32) -> Option<usize> {
+    let is_ask = |event: &u64| model.mark(*event).is_some_and(|mark| mark.kind == MarkKind::Ask);
+    // The first attempt can appear again later, if it had to wait for its node.
+    let open = model.session().view().operations.iter().rfind(|asked| asked.client == client);
+    let mut attempts = BTreeSet::new();
+    for earlier in (event.saturating_sub(TRIES_WITHIN)..=event).rev().filter(is_ask) {
+        if let RowKind::Ask { client: asker, attempt: number } = model.row(earlier)?.kind
+            && asker == client
+        {
+            attempts.insert(number);
+            if number == 1 && open.is_none_or(|asked| earlier <= asked.invoked_at) {
+                return Some(attempts.range(..=attempt).count());
+            }
+        }
+    }
+    None
 }
 
 /// The cause of a crash or a restart in a recording that no token repeats, such as that of a real cluster.

@@ -23,6 +23,11 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     if model.is_hiding() {
         return history::verdict(model, theme).wrap(width, 0);
     }
+    if model.is_free_play() && report.violation.is_none() {
+        let lines = [history::verdict(model, theme)].into_iter().chain(words::stall(model));
+        let lines = lines.flat_map(|line| line.wrap(width, 2)).chain([Line::default()]);
+        return lines.chain(history::rules(model, theme, width)).collect();
+    }
     if !session.is_complete() {
         let words = "The run has not finished yet, so it has no verdict.";
         return Line::of(Tone::Plain, words).wrap(width, 0);
@@ -62,7 +67,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Vec<Line> {
     if failure.is_goal() {
         let title =
-            Line::of(Tone::Violation, format!("{} {}", theme.signs.bad, failure.headline()));
+            words::stall(model).unwrap_or_else(|| Line::of(Tone::Fault, failure.headline()));
         let facts = failure.facts.iter().map(|fact| Line::of(Tone::Plain, format!("  {fact}")));
         return std::iter::once(title).chain(facts).chain([Line::default()]).collect();
     }

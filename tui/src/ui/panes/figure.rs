@@ -22,40 +22,62 @@ const ENLARGED: usize = 4;
 
 /// The lines that the pane needs, if it may have `height` of them.
 pub fn height(model: &Model, width: usize, height: usize) -> usize {
-    let caption = caption_height(model);
+    let caption = caption_height(model, width);
     let room = height.saturating_sub(caption);
     // Heading and legend come and go. The pane keeps its size.
     let table = (model.session().header().nodes as usize + 2).min(room);
     grid(model, width, room, true).height().max(table) + caption
 }
 
-fn caption_height(model: &Model) -> usize {
+/// Why the run makes no progress at the cursor.
+fn stall(model: &Model) -> Option<Line> {
+    let is_here = model.is_free_play() || model.index().violation() == Some(model.cursor());
+    is_here.then(|| words::stall(model))?
+}
+
+/// Whether the pane is on the screen, and has room for all that is below the figure.
+pub(super) fn tells_all(model: &Model, theme: &Theme) -> bool {
+    let place = crate::ui::view::arrangement_now(model).and_then(|all| all.place(Pane::Figure));
+    place.map(|place| usize::from(place.width.saturating_sub(2))).is_some_and(|width| {
+        let lines = caption_lines(model, theme).into_iter().flat_map(|line| line.wrap(width, 2));
+        lines.count() <= caption_height(model, width)
+    })
+}
+
+fn caption_height(model: &Model, width: usize) -> usize {
     let is_narrated = model.session().case().is_some_and(|case| !case.narration.is_empty())
         || model.index().narrated_by(u64::MAX).is_some()
         || model.branches.here().marks.values().any(|note| !note.is_empty());
+    let stall = stall(model).map_or(0, |line| line.wrap(width, 2).len() + 1);
     match model.is_projecting() {
         true => PROJECTED_CAPTION,
-        false if is_narrated => CAPTION,
-        false => 0,
+        false if is_narrated => CAPTION.max(stall),
+        false => stall,
     }
 }
 
 fn grid(model: &Model, width: usize, height: usize, has_chart: bool) -> Grid {
     let figure = model.session().figure();
-    figure.grid(&Layout {
+    let narrated =
+        model.index().narrated_by(model.cursor()).and_then(|event| model.mark(event)?.node);
+    let pointed =
+        model.drawing.pointed.iter().filter_map(|part| part.split(' ').next()?.parse().ok());
+    let wanted: Vec<_> = pointed.chain(narrated).collect();
+    let layout = Layout {
         width,
         height,
         is_ascii: model.settings.is_ascii,
         against: model.drawing.before.as_ref(),
         focus: Some(model.selected),
         chart: model.chart(&figure).filter(|_| has_chart),
-    })
+    };
+    figure.grid_with(&layout, &wanted)
 }
 
 /// Draws the pane with its frame.
 pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut Buffer) {
     let [width, height] = [area.width, area.height].map(|all| usize::from(all.saturating_sub(2)));
-    let room = height.saturating_sub(caption_height(model));
+    let room = height.saturating_sub(caption_height(model, width));
     let figure = model.session().figure();
     let is_enlarged = model.is_projecting() && !figure.is_crowd() && Circle::of(&figure).is_none();
     let mut grid = grid(model, width, room, !is_enlarged);
@@ -136,13 +158,14 @@ fn is_meant(span: &Span, part: &str) -> bool {
 
 /// The user's note, the violation and the narration. The narration stays until the next one.
 fn caption_lines(model: &Model, theme: &Theme) -> Vec<Line> {
-    let (here, header) = (model.here(), model.session().header());
+    let (here, header) = (words::shown_row(model, model.cursor()), model.session().header());
     let mut lines = vec![];
     if let Some(row) = here.as_ref().filter(|_| model.is_projecting()) {
         lines.push(words::row_line(row, header.nodes, theme, true));
     } else if let Some(rule) = here.and_then(|row| row.violation.clone()) {
         lines.push(Line::of(Tone::Violation, format!("! {rule}")));
     }
+    lines.extend(stall(model));
     let note = model.note(model.cursor());
     lines.extend(note.map(|note| Line::of(Tone::Key, format!("Note: {note}"))));
     lines.push(match model.narration() {

@@ -4,10 +4,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use crate::ui::action::Pane;
-use crate::ui::keys;
 use crate::ui::model::{Model, SPEEDS, Weight};
 use crate::ui::prompt::{Prompt, Question, Remark};
-use crate::ui::text::{Line, Pen, draw_lines};
+use crate::ui::text::{Line, Pen, clip, draw_lines};
 use crate::ui::theme::{Theme, Tone};
 use crate::ui::view;
 
@@ -17,9 +16,16 @@ use super::words;
 pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let width = usize::from(area.width);
     let wordings = [Wording::Full, Wording::Short, Wording::Shortest];
-    let line = wordings.map(|wording| first_line(model, theme, wording));
-    let fitting = line.iter().find(|line| line.width() <= width).unwrap_or(&line[2]);
-    Pen::new(buffer, area, theme).line(0, 0, fitting);
+    let settings = model.overrides().iter().map(|change| [" ", &change.to_string()].concat());
+    let settings: String = settings.collect();
+    let mut lines =
+        wordings.into_iter().map(|wording| first_line(model, theme, wording, &settings));
+    let fitting = lines.find(|line| line.width() <= width).unwrap_or_else(|| {
+        let shortest = |settings| first_line(model, theme, Wording::Shortest, settings);
+        let room = width.saturating_sub(shortest("").width());
+        first_line(model, theme, Wording::Shortest, &clip(&settings, room, theme.signs.ellipsis))
+    });
+    Pen::new(buffer, area, theme).line(0, 0, &fitting);
 }
 
 /// How much the first line says.
@@ -30,7 +36,7 @@ enum Wording {
     Full,
 }
 
-fn first_line(model: &Model, theme: &Theme, wording: Wording) -> Line {
+fn first_line(model: &Model, theme: &Theme, wording: Wording, settings: &str) -> Line {
     let session = model.session();
     let header = session.header();
     let (is_full, is_short) = (wording == Wording::Full, Wording::Short <= wording);
@@ -45,6 +51,7 @@ fn first_line(model: &Model, theme: &Theme, wording: Wording) -> Line {
             Wording::Shortest => String::new(),
         },
     );
+    line.add(Tone::Story, settings);
     if session.recorded().is_some() {
         let word = if is_full { " a recording, read-only" } else { " recorded" };
         line.add(Tone::Story, word);
@@ -64,7 +71,8 @@ fn first_line(model: &Model, theme: &Theme, wording: Wording) -> Line {
     let time = if is_full { time.to_string() } else { words::short_time(time) };
     let word = if is_short { "event " } else { "" };
     let more = if session.is_complete() { "" } else { "+" };
-    line.add(Tone::Plain, format!("{word}{}/{}{more} {time}", model.cursor(), model.last()));
+    let all = if model.is_free_play() { String::new() } else { format!("/{}{more}", model.last()) };
+    line.add(Tone::Plain, format!("{word}{}{all} {time}", model.cursor()));
     if is_short {
         line.add(Tone::Frame, bar.clone());
         line.add(Tone::Key, play_words(model, theme, is_full));
@@ -80,6 +88,9 @@ fn outcome(model: &Model, theme: &Theme, wording: Wording) -> Line {
     if model.is_solved {
         return line.then(Tone::Good, format!("{} task solved", theme.signs.good));
     }
+    if model.is_free_play() {
+        return words::standing(&model.standing(), theme);
+    }
     if model.is_hiding() {
         return line.then(Tone::Key, if is_short { "the rest is hidden" } else { "hidden" });
     }
@@ -93,12 +104,12 @@ fn outcome(model: &Model, theme: &Theme, wording: Wording) -> Line {
         line.add(Tone::Key, format!("{word} {} %", percent_made(model)));
         return line;
     }
-    let (sign, tone) = words::verdict_sign(report.verdict, theme);
+    let (sign, tone, ending) = words::ending(session, theme);
     // The scenario expects nothing of a run that the user has changed.
     let is_changed = model.branches.here().origin.is_some();
     let expected = if report.as_expected || is_changed || !is_short { "" } else { " (unexpected)" };
     line.add(Tone::Plain, if is_full { "the run ends: " } else { "" });
-    line.add(tone, format!("{sign} {}{expected}", report.verdict));
+    line.add(tone, format!("{sign} {ending}{expected}"));
     line
 }
 
@@ -221,7 +232,7 @@ fn found(model: &Model) -> String {
 }
 
 fn draw_hints(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
-    let line = hint_line(keys::hints(model.context()), theme, area.width.into());
+    let line = hint_line(model.hints(), theme, area.width.into());
     Pen::new(buffer, area, theme).line(0, 0, &line);
 }
 

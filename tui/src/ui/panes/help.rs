@@ -3,14 +3,29 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
+use crate::ui::action::Action;
 use crate::ui::frame::{self, Caption};
 use crate::ui::key::Key;
-use crate::ui::keys::{Context, Group, KEYS};
+use crate::ui::keys::{Context, Group, KEYS, key_of};
 use crate::ui::text::{Line, Pen, draw_lines};
 use crate::ui::theme::{Theme, Tone};
 
 /// Cells for the keys.
 const KEYS_WIDTH: usize = 14;
+
+/// The keys that a first lecture needs.
+const FIRST: [(Action, &str); 10] = [
+    (Action::NextLandmark, "go to the next important event"),
+    (Action::PreviousLandmark, "go back to the one before"),
+    (Action::Next, "step one event forward"),
+    (Action::Previous, "step one event back"),
+    (Action::Play, "play and pause"),
+    (Action::Intervene, "crash a node, partition the network, make a request"),
+    (Action::Undo, "undo that"),
+    (Action::Toggle, "read about the scenario, and change its settings"),
+    (Action::Explain, "explain a violation, or a lack of progress"),
+    (Action::Quit, "quit"),
+];
 
 /// Draws a text over the panes.
 pub fn draw(
@@ -35,7 +50,11 @@ pub fn draw(
 
 /// The text of the help.
 pub fn lines(theme: &Theme, width: usize) -> Vec<Line> {
-    let mut lines = Vec::new();
+    let mut lines = vec![Line::of(Tone::Title, "Ten keys to begin with")];
+    for (action, meaning) in &FIRST {
+        lines.extend(entry(Tone::Key, &key_of(action), meaning, width));
+    }
+    lines.push(Line::default());
     for group in Group::ALL {
         lines.push(Line::of(Tone::Title, group.title()));
         let bindings =

@@ -23,9 +23,10 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         lines.into_iter().flat_map(|line| line.wrap(width, 2)).collect::<Vec<_>>()
     };
     let mut lines = vec![verdict(model, theme)];
+    lines.extend(words::stall(model));
     let mut facts = Vec::new();
     if let Some(failure) = &report.violation {
-        lines.push(broken(model, failure, theme));
+        lines.extend((!failure.is_goal()).then(|| broken(model, failure, theme)));
         facts = details(failure);
         if failure.event <= model.cursor() {
             lines.append(&mut facts);
@@ -91,6 +92,9 @@ fn not_checked(model: &Model, is_wanted: impl Fn(PropertyKind, &str) -> bool) ->
 /// The verdict on the whole run.
 pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
     let report = model.session().report();
+    if model.is_free_play() {
+        return Line::of(Tone::Plain, "so far: ").and(words::standing(&model.standing(), theme));
+    }
     if model.is_held {
         return Line::of(Tone::Plain, "the whole run: hidden until you have answered");
     }
@@ -102,7 +106,7 @@ pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
         let word = if is_recorded { "not read yet" } else { "not made yet" };
         return Line::of(Tone::Plain, format!("the whole run: {word}"));
     }
-    let (sign, tone) = words::verdict_sign(report.verdict, theme);
+    let (sign, tone, ending) = words::ending(model.session(), theme);
     let expected = if model.is_solved {
         String::from(" by the scenario's checks; your task is solved")
     } else if model.branches.here().origin.is_some() {
@@ -113,7 +117,7 @@ pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
         format!(", but the scenario expects {}", report.expected)
     };
     Line::of(Tone::Plain, "the whole run: ")
-        .then(tone, format!("{sign} {}", report.verdict))
+        .then(tone, format!("{sign} {ending}"))
         .then(Tone::Plain, expected)
 }
 

@@ -1,5 +1,6 @@
 //! The parts of the screen. Each is a function from the model to lines of text, or into a buffer.
 
+pub(super) mod about;
 pub mod difference;
 pub mod event;
 pub mod explanation;

@@ -7,7 +7,6 @@ use orrery_harness::figure::chart::{columns, range};
 use orrery_harness::inevitable::Inevitability;
 use orrery_sim::SimTime;
 
-use crate::ui::index::last_by;
 use crate::ui::model::Model;
 use crate::ui::text::{Pen, clip};
 use crate::ui::theme::{Theme, Tone};
@@ -19,12 +18,13 @@ const FROM: &str = "0s ";
 
 /// The columns for the name of the curve.
 const NAME: usize = 27;
-/// On a screen with this many lines, a curve is shown by default.
+/// On a screen with this many lines, a curve is shown by default, unless the figure has it.
 const TALL: u16 = 34;
 
 /// The number of lines on a screen with this height.
 pub fn height(model: &Model, screen: u16) -> u16 {
-    let has_curve = model.curve().is_some() && (TALL <= screen || model.drawing.curve.is_some());
+    let is_usual = TALL <= screen && model.drawing.is_hidden;
+    let has_curve = model.curve().is_some() && (is_usual || model.drawing.curve.is_some());
     2 + u16::from(model.drawn.curve().is_some()) + u16::from(has_curve)
 }
 
@@ -48,16 +48,20 @@ impl Slices {
     /// The last nanosecond of a slice.
     fn end_of(&self, slice: usize) -> SimTime {
         let end = u128::from(self.end) * (slice as u128 + 1) / self.count.max(1) as u128;
-        if slice + 1 == self.count {
-            return SimTime::MAX;
-        }
         SimTime::from_nanos(u64::try_from(end).unwrap_or(u64::MAX).saturating_sub(1))
     }
 }
 
+/// The end of the timeline. In free play, it doubles whenever the cursor gets there.
+fn end(model: &Model) -> SimTime {
+    const SECOND: u64 = 1_000_000_000;
+    let seconds = (model.session().view().time.as_nanos() / SECOND + 1).next_power_of_two();
+    if model.is_free_play() { SimTime::from_nanos(seconds * SECOND) } else { model.end() }
+}
+
 /// The run's time in as many slices as there is room for, and the column of the first one.
 fn slices(model: &Model, area: Rect) -> (Slices, usize, String) {
-    let end = model.end();
+    let end = end(model);
     let to = format!(" {}", words::short_time(end));
     let at = if has_curve(model, area) { NAME } else { FROM.len() };
     let count = usize::from(area.width).saturating_sub(at + to.len()).max(1);
@@ -72,7 +76,7 @@ pub fn event_at(model: &Model, area: Rect, x: u16) -> u64 {
         None => 0,
         Some(slice) => {
             let slice = slice.min(slices.count - 1);
-            last_by(model.session().marks(), slices.end_of(slice))
+            model.session().last_by(slices.end_of(slice))
         }
     }
 }
@@ -103,6 +107,7 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
         // A violation hides everything else in its slice, and the first landmark hides the others.
         if let Some((sign, tone)) = words::mark(mark, theme)
             && !mark.is_violation()
+            && mark.time.as_nanos() < slices.end
         {
             pen.put(at + slices.of(mark.time), 1, tone, sign);
         }
@@ -117,7 +122,8 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
         pen.put(at + slices.of(is_of_node(event)), 1, Tone::Key, "m");
     }
     if let Some(mark) = model.index().violation().and_then(|event| model.mark(event)) {
-        pen.put(at + slices.of(mark.time), 1, Tone::Violation, "!");
+        let (sign, tone) = words::failure(model);
+        pen.put(at + slices.of(mark.time), 1, tone, sign);
     }
     let here = slices.of(model.session().view().time);
     pen.put(at + here, 1, Tone::Focus, theme.signs.cursor_below);
@@ -128,7 +134,7 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
 fn draw_curve(model: &Model, slices: &Slices, pen: &mut Pen<'_>, theme: &Theme) {
     let Some(chart) = model.chart(&model.session().figure()) else { return };
     pen.put(0, 0, Tone::Plain, &clip(&chart.title(), NAME - 1, theme.signs.ellipsis));
-    let values = chart.curve.slices(model.end(), slices.count);
+    let values = chart.curve.slices(end(model), slices.count);
     let line = columns(&values, range(&values), 1, theme.is_ascii()).concat();
     pen.put(NAME, 0, Tone::Message, &line);
     pen.wash_cells(NAME + slices.of(chart.now) + 1, 0, slices.count, Tone::Faint);
@@ -158,9 +164,8 @@ fn draw_endings(
 }
 
 fn draw_density(model: &Model, slices: &Slices, at: usize, pen: &mut Pen<'_>, theme: &Theme) {
-    let marks = model.session().marks();
-    let ends = (0..slices.count).map(|slice| last_by(marks, slices.end_of(slice)));
-    let mut passed = 0;
+    let ends = (0..slices.count).map(|slice| model.session().last_by(slices.end_of(slice)));
+    let mut passed = model.session().oldest();
     let mut counts = Vec::with_capacity(slices.count);
     for end in ends {
         counts.push(end.saturating_sub(passed));

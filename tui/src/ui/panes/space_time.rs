@@ -1,6 +1,10 @@
 //! The space-time diagram: one line per event in the order of execution, time running downward, one lane
 //! per node, an arrow on the line where a message arrives.
 
+use std::cmp::Ordering;
+use std::iter::successors;
+use std::ops::Range;
+
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -24,6 +28,8 @@ use super::words;
 const TIME_AT: usize = 3;
 /// The columns that a long label needs.
 const LABEL: usize = 52;
+/// With more nodes, most lanes would be empty, so the text names the nodes.
+const LANES: usize = 8;
 
 /// Where things are on a line.
 struct Columns {
@@ -37,37 +43,87 @@ pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut 
     let columns = columns(model, usize::from(area.width.saturating_sub(2)));
     let caption = Caption {
         title: with_window(model, title, &columns.lanes),
-        position: format!("event {} of {}", model.cursor(), model.last()),
+        position: if model.is_free_play() {
+            String::new()
+        } else {
+            format!("event {} of {}", model.cursor(), model.last())
+        },
         is_focused: model.focus == Pane::SpaceTime,
     };
     let inner = frame::draw(&caption, theme, area, buffer);
     let mut pen = Pen::new(buffer, inner, theme);
     draw_heading(model, &columns, &mut pen);
-    for (y, line) in window(model, area).into_iter().enumerate() {
-        draw_line(model, theme, &columns, line, y + 1, &mut pen);
+    for (lines, y) in window(model, area).into_iter().zip(1..) {
+        match lines {
+            [line] => draw_line(model, theme, &columns, *line, y, &mut pen),
+            folded => draw_fold(model, theme, &columns, folded, y, &mut pen),
+        }
     }
 }
 
-/// The visible lines around the cursor, without those of nodes that have no lane.
-fn window(model: &Model, area: Rect) -> Vec<DiagramLine> {
+/// The visible lines around the cursor, without those of nodes that have no lane. Lines that are folded come together.
+/// The cursor stays at three fifths of the height, except near both ends.
+fn window(model: &Model, area: Rect) -> Vec<&[DiagramLine]> {
     let height = usize::from(area.height.saturating_sub(3));
-    let lines = model.index().lines();
-    let cursor = model.index().line_of(model.cursor());
-    if model.hidden.is_empty() {
-        let top = top(cursor, height, lines.len());
-        return lines.iter().skip(top).take(height).copied().collect();
-    }
-    let is_seen = |line: &&DiagramLine| {
-        let node = model.mark(line.event).and_then(|mark| mark.node);
-        line.event == model.cursor() || node.is_none_or(|node| !model.hidden.contains(&node))
+    let (lines, cursor) = (model.index().lines(), model.index().line_of(model.cursor()));
+    let at = |place: usize| Some(fold(model, lines.get(place)?.event).unwrap_or(place..place + 1));
+    let seen = |places: Range<usize>| {
+        let event = lines[places.start].event;
+        let node = model.mark(event).and_then(|mark| mark.node);
+        let is_hidden = places.len() == 1 && node.is_some_and(|node| model.hidden.contains(&node));
+        (event == model.cursor() || !is_hidden).then(|| &lines[places])
     };
-    let (before, after) = lines.split_at(cursor.min(lines.len()));
-    let above = before.iter().rev().filter(is_seen).take(height * 3 / 5);
-    let mut seen: Vec<DiagramLine> = above.copied().collect();
-    seen.reverse();
-    let room = height - seen.len();
-    seen.extend(after.iter().filter(is_seen).take(room));
-    seen
+    let below = successors(at(cursor), |last| at(last.end)).filter_map(seen);
+    let below: Vec<_> = below.take(height).collect();
+    let above = successors(at(cursor), |last| at(last.start.checked_sub(1)?)).skip(1);
+    let above: Vec<_> =
+        above.filter_map(seen).take((height * 3 / 5).max(height - below.len())).collect();
+    above.into_iter().rev().chain(below).take(height).collect()
+}
+
+/// The lines that are folded with that of a routine event. The cursor, the violation and marked events keep their lines,
+/// and so do the neighbours of a cursor that steps through routine events.
+fn fold(model: &Model, event: u64) -> Option<Range<usize>> {
+    let (index, here) = (model.index(), model.cursor());
+    let is_searching = model.search.is_some() || model.watches.asked.is_some();
+    let stretch =
+        index.routine_around(event).filter(|_| !model.drawing.is_unfolded && !is_searching)?;
+    let (mut first, mut last) = (*stretch.start(), *stretch.end());
+    let near = (here.saturating_sub(2)..=here + 2).filter(|_| stretch.contains(&here));
+    for kept in near.chain(index.violation()).chain(model.branches.here().marks.keys().copied()) {
+        match kept.cmp(&event) {
+            Ordering::Less => first = first.max(kept + 1),
+            Ordering::Equal => return None,
+            Ordering::Greater => last = last.min(kept - 1),
+        }
+    }
+    Some(index.line_of(first)..index.line_of(last) + 1)
+}
+
+fn draw_fold(
+    model: &Model,
+    theme: &Theme,
+    columns: &Columns,
+    lines: &[DiagramLine],
+    y: usize,
+    pen: &mut Pen<'_>,
+) {
+    let Some(DiagramLine { event, .. }) = lines.last().copied() else { return };
+    let strip = Strip::new(&columns.lanes, model.index(), event, theme);
+    for (x, (_, sign)) in strip.cells().iter().enumerate() {
+        pen.put(columns.lanes_at + x, y, Tone::Faint, sign);
+    }
+    let is_open = event == model.last() && !model.session().is_complete();
+    let count = if is_open { String::from("only") } else { lines.len().to_string() };
+    pen.put(
+        columns.text_at,
+        y,
+        Tone::Faint,
+        &format!("{} {count} routine events", theme.signs.ellipsis),
+    );
+    if model.cursor() < event {
+        pen.put(0, y, Tone::Faint, theme.signs.future);
+    }
 }
 
 /// What a cell of the diagram shows.
@@ -84,7 +140,7 @@ pub fn spot(model: &Model, area: Rect, mouse: Mouse) -> Option<Spot> {
     let y = usize::from(mouse.y).checked_sub(usize::from(area.y) + 1)?;
     let x = usize::from(mouse.x).saturating_sub(usize::from(area.x) + 1);
     if let Some(line) = y.checked_sub(1) {
-        return window(model, area).get(line).map(|line| Spot::Event(line.event));
+        return window(model, area).get(line).map(|lines| Spot::Event(lines[0].event));
     }
     let columns = columns(model, usize::from(area.width.saturating_sub(2)));
     let distance = |node: &NodeId| {
@@ -96,11 +152,6 @@ pub fn spot(model: &Model, area: Rect, mouse: Mouse) -> Option<Spot> {
     columns.lanes.nodes().min_by_key(distance).map(Spot::Node)
 }
 
-/// The first visible line. The cursor stays at three fifths of the height, except near both ends.
-fn top(cursor: usize, height: usize, total: usize) -> usize {
-    cursor.saturating_sub(height * 3 / 5).min(total.saturating_sub(height))
-}
-
 fn columns(model: &Model, width: usize) -> Columns {
     let lanes_at = TIME_AT + words::seconds(model.end()).len() + 1;
     let text = match width {
@@ -110,6 +161,7 @@ fn columns(model: &Model, width: usize) -> Columns {
     };
     let nodes = NodeId::all(model.session().header().nodes);
     let nodes: Vec<NodeId> = nodes.filter(|node| !model.hidden.contains(node)).collect();
+    let nodes = if LANES < nodes.len() && !model.drawing.is_unfolded { vec![] } else { nodes };
     // Lanes move together for the labels, but none of the first ones disappears for them.
     let wanted = width.saturating_sub(lanes_at + LABEL).max(Lanes::narrowest(nodes.len()));
     let lanes =
@@ -163,7 +215,7 @@ fn draw_line(
                 && mark.cause().is_some_and(|sent| sent <= here)
         });
     let mut strip = Strip::new(&columns.lanes, model.index(), line.event, theme);
-    let text = match model.row(line.event) {
+    let text = match words::shown_row(model, line.event) {
         None => start_line(model),
         Some(row) if line.is_lost => {
             strip.draw_lost(&row);

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use std::rc::Rc;
 
 pub use orrery_harness::marks::leads;
 use orrery_harness::marks::{Mark, MarkKind};
 use orrery_harness::report::Verdict;
-use orrery_harness::session::{Row, RowKind};
+use orrery_harness::session::{Row, RowKind, Session};
+use orrery_harness::standing::Standing;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, Duration, NodeId, SimTime, Value};
 
@@ -233,6 +235,51 @@ fn groups(closed: &[(NodeId, NodeId)], nodes: u32) -> Option<Vec<Vec<NodeId>>> {
     let agrees = NodeId::all(nodes)
         .all(|from| NodeId::all(nodes).all(|to| is_closed(from, to) == (home(from) != home(to))));
     agrees.then_some(groups)
+}
+
+/// The sign, the tone and the words for the end of a run. A lack of progress does not look like a violation.
+pub(crate) fn ending(session: &dyn Session, theme: &Theme) -> (&'static str, Tone, &'static str) {
+    let verdict = session.report().verdict;
+    let (sign, tone) = verdict_sign(verdict, theme);
+    let stall = session.stall().filter(|_| session.free_play().is_none());
+    stall.map_or((sign, tone, verdict.word()), |stall| (STALLED, Tone::Fault, stall.headline()))
+}
+
+/// The sign for a lack of progress.
+const STALLED: &str = "~";
+
+/// The sign of the event at which the run fails.
+pub(super) fn failure(model: &Model) -> (&'static str, Tone) {
+    match &model.session().report().violation {
+        Some(failure) if failure.is_goal() => (STALLED, Tone::Fault),
+        _ => ("!", Tone::Violation),
+    }
+}
+
+/// The row of an event in the diagram. The last event is not to blame for a missed goal.
+pub(super) fn shown_row(model: &Model, event: u64) -> Option<Rc<Row>> {
+    let row = model.row(event)?;
+    let is_goal = row.violation.is_some()
+        && matches!(model.standing(), Standing::Stalled(_))
+        && !model.is_free_play();
+    Some(if is_goal { Rc::new(Row { violation: None, ..Row::clone(&row) }) } else { row })
+}
+
+/// The standing in a few words, with its sign.
+pub(super) fn standing(standing: &Standing, theme: &Theme) -> Line {
+    let (sign, tone) = match standing {
+        Standing::Safe => (theme.signs.good, Tone::Good),
+        Standing::Stalled(_) => (STALLED, Tone::Fault),
+        Standing::Violated(_) => (theme.signs.bad, Tone::Violation),
+        _ => ("?", Tone::Bad),
+    };
+    Line::of(tone, format!("{sign} {}", standing.headline()))
+}
+
+/// Why the run makes no progress, if it makes none.
+pub(super) fn stall(model: &Model) -> Option<Line> {
+    let Standing::Stalled(stall) = model.standing() else { return None };
+    Some(Line::of(Tone::Fault, format!("{STALLED} {}", stall.reason())))
 }
 
 /// The sign and the tone of a verdict.

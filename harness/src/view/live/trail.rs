@@ -1,0 +1,72 @@
+//! What a session keeps of each event.
+
+use orrery_sim::Sequence;
+
+use crate::run::report::Report;
+use crate::view::marks::Mark;
+
+/// The number of events that free play keeps at least.
+const KEPT: usize = 50_000;
+/// The number of events that it forgets at a time.
+const BATCH: usize = 10_000;
+
+/// The marks of the events after `oldest`, and whether each is routine.
+#[derive(Clone, Default)]
+pub(super) struct Trail {
+    pub(super) oldest: u64,
+    pub(super) marks: Sequence<Mark>,
+    routine: Sequence<bool>,
+}
+
+impl Trail {
+    fn place(&self, event: u64) -> Option<usize> {
+        Some(event.checked_sub(self.oldest + 1)? as usize)
+    }
+
+    pub(super) fn mark(&self, event: u64) -> Option<&Mark> {
+        self.marks.get(self.place(event)?)
+    }
+
+    pub(super) fn is_routine(&self, event: u64) -> bool {
+        self.place(event).and_then(|place| self.routine.get(place)) == Some(&true)
+            && self.mark(event).is_some_and(|mark| !mark.is_landmark() && !mark.loses())
+    }
+
+    pub(super) fn push(&mut self, mark: Mark, is_routine: bool) {
+        self.marks.push(mark);
+        self.routine.push(is_routine);
+    }
+
+    /// Removes the events after `event`.
+    pub(super) fn truncate(&mut self, event: u64) {
+        self.oldest = self.oldest.min(event);
+        self.marks.truncate((event - self.oldest) as usize);
+        self.routine.truncate(self.marks.len());
+    }
+
+    /// Forgets the oldest events, if there are too many.
+    pub(super) fn trim(&mut self) {
+        if KEPT + BATCH <= self.marks.len() {
+            self.oldest += BATCH as u64;
+            self.marks = self.marks.iter().skip(BATCH).copied().collect();
+            self.routine = self.routine.iter().skip(BATCH).copied().collect();
+        }
+    }
+
+    pub(super) fn mark_violation(&mut self, report: &Report, is_on: bool) {
+        mark_violation(&mut self.marks, self.oldest, report, is_on);
+    }
+}
+
+/// Sets or removes the violation sign at the event at which the report has one. `marks` begin after the event `oldest`.
+pub(crate) fn mark_violation(
+    marks: &mut Sequence<Mark>,
+    oldest: u64,
+    report: &Report,
+    is_on: bool,
+) {
+    let place = report.violation.as_ref().and_then(|failure| failure.event.checked_sub(oldest + 1));
+    if let Some(mark) = place.and_then(|place| marks.get_mut(place as usize)) {
+        *mark = mark.with_violation(is_on);
+    }
+}

@@ -1,0 +1,248 @@
+//! Tells a violated property from a lack of progress, and finds what is in the way.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use orrery_sim::{ClientId, Duration, NodeId};
+
+use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::report::{Failure, FailureKind, Report, Verdict};
+use crate::run::runner::Runner;
+use crate::view::live;
+use crate::view::play::FreePlay;
+use crate::view::session::{NodeView, Session, WorldView};
+
+/// The most nodes or groups that a sentence names.
+const NAMED: usize = 5;
+
+/// Whether a run is safe, and whether it makes progress.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Standing {
+    /// No property is violated, and nothing is known to prevent progress.
+    Safe,
+    /// No safety property is violated, but the system makes no progress.
+    Stalled(Stall),
+    /// A safety property is violated, or a node has panicked.
+    Violated(Failure),
+    /// The run has no verdict.
+    Unknown,
+}
+
+impl Standing {
+    /// The standing at the cursor in free play, and otherwise at the end of the run.
+    pub fn of(session: &dyn Session) -> Self {
+        let (report, is_free) = (session.report(), session.free_play().is_some());
+        let is_reached = |failure: &&Failure| !is_free || failure.event <= session.cursor();
+        match (report.violation.as_ref().filter(is_reached), session.stall()) {
+            _ if !is_free && !session.is_complete() => Self::Unknown,
+            (Some(failure), _) if failure.kind() == FailureKind::Undecided => Self::Unknown,
+            (Some(failure), _) if !failure.is_goal() => Self::Violated(failure.clone()),
+            (_, Some(stall)) => Self::Stalled(stall),
+            (Some(failure), None) => Self::Violated(failure.clone()),
+            (None, None) if is_free || report.verdict == Verdict::Pass => Self::Safe,
+            (None, None) => Self::Unknown,
+        }
+    }
+
+    /// Its name for programs.
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::Safe => "safe",
+            Self::Stalled(_) => "stalled",
+            Self::Violated(_) => "violated",
+            Self::Unknown => "unknown",
+        }
+    }
+
+    /// The standing in a few words.
+    pub fn headline(&self) -> String {
+        match self {
+            Self::Safe => "Safe".into(),
+            Self::Stalled(stall) => stall.headline().into(),
+            Self::Violated(failure) => format!("Violated: {}", failure.rule),
+            Self::Unknown => "No verdict".into(),
+        }
+    }
+
+    /// Why the run is stalled, or the facts of the violation; otherwise empty.
+    pub fn reason(&self) -> String {
+        match self {
+            Self::Stalled(stall) => stall.reason(),
+            Self::Violated(failure) => failure.facts.join("; "),
+            Self::Safe | Self::Unknown => String::new(),
+        }
+    }
+}
+
+/// A lack of progress, without a violation of safety.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Stall {
+    /// What is in the way.
+    pub obstacles: Vec<Obstacle>,
+    /// Whether the run has safety properties, and all of them were checked.
+    pub is_checked: bool,
+}
+
+/// A fact that explains a lack of progress. It prints as a sentence without its full stop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Obstacle {
+    /// The goal with this name was missed.
+    MissedGoal(String),
+    /// These nodes are down.
+    Down(Vec<NodeId>),
+    /// These nodes are paused.
+    Paused(Vec<NodeId>),
+    /// These nodes have a fault of their disks.
+    FaultyDisk(Vec<NodeId>),
+    /// The running nodes form these groups, between which messages pass in one direction at most.
+    Partition(Vec<Vec<NodeId>>),
+    /// A hold keeps back this many messages.
+    Held(usize),
+    /// No group has the nodes that the protocol needs. The scenario may have a sentence that says which.
+    TooFew(Option<String>),
+    /// A client has waited this long for a response.
+    Waiting(ClientId, Duration),
+}
+
+impl Stall {
+    /// Repeats the run of `session`. `None` unless it fails only by a missed goal, and can be repeated.
+    pub fn of_run(session: &dyn Session) -> Option<Self> {
+        let mut runner = session.rerun().filter(|_| session.free_play().is_none())?;
+        while runner.step() {}
+        Self::at_end(&runner.conclude(), &runner)
+    }
+
+    /// The stall that the results alone show.
+    pub(super) fn of_report(report: &Report, properties: &[PropertyResult]) -> Option<Self> {
+        let missed = report.violation.as_ref().filter(|failure| failure.is_goal())?;
+        let safety = || properties.iter().filter(|result| result.kind != PropertyKind::Goal);
+        let has = |status| safety().any(|result| result.status == status);
+        (!has(PropertyStatus::Violated)).then(|| Self {
+            obstacles: vec![Obstacle::MissedGoal(missed.rule.clone())],
+            is_checked: has(PropertyStatus::Held) && !has(PropertyStatus::NotChecked),
+        })
+    }
+
+    /// The stall of a concluded run, with the faults that remain at its end.
+    pub(super) fn at_end(report: &Report, runner: &Runner) -> Option<Self> {
+        let mut stall = Self::of_report(report, runner.properties())?;
+        let view = live::view(runner.world());
+        let (groups, before) = (groups(&view), stall.obstacles.len());
+        stall.obstacles.extend(faults(&view, &groups));
+        if before < stall.obstacles.len() && !has_core(runner, &groups) {
+            stall.obstacles.push(Obstacle::TooFew(None));
+        }
+        Some(stall)
+    }
+
+    /// The stall at one moment of free play: too few nodes can work together, or a client has used half of its patience.
+    pub(super) fn in_play(play: &FreePlay, view: &WorldView, runner: &Runner) -> Option<Self> {
+        let groups = groups(view);
+        let last = if play.needs.is_some() && !has_core(runner, &groups) {
+            Obstacle::TooFew(play.needs.clone())
+        } else {
+            let oldest = view.operations.iter().find(|operation| operation.ended.is_none())?;
+            let waited = view.time.since(oldest.invoked);
+            let is_long = runner.case().clients.patience.as_nanos() / 2 <= waited.as_nanos();
+            is_long.then_some(Obstacle::Waiting(oldest.client, waited))?
+        };
+        let obstacles = faults(view, &groups).chain([last]).collect();
+        Some(Self { obstacles, is_checked: !runner.monitors().names().is_empty() })
+    }
+
+    /// The stall in a few words. It claims safety only if that was checked.
+    pub const fn headline(&self) -> &'static str {
+        if self.is_checked { "Safe, but no progress" } else { "No violation, but no progress" }
+    }
+
+    /// The obstacles, as sentences.
+    pub fn reason(&self) -> String {
+        self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect::<Vec<_>>().join(" ")
+    }
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let are = |nodes: &[NodeId]| if nodes.len() == 1 { "is" } else { "are" };
+        match self {
+            Self::MissedGoal(name) => write!(f, "The goal \"{name}\" was missed"),
+            Self::Down(nodes) => write!(f, "{} {} down", listed(nodes), are(nodes)),
+            Self::Paused(nodes) => write!(f, "{} {} paused", listed(nodes), are(nodes)),
+            Self::FaultyDisk(nodes) => write!(f, "The disk is faulty on {}", listed(nodes)),
+            Self::Partition(groups) => match &groups[..] {
+                [one, other] => {
+                    write!(f, "A partition separates {} from {}", listed(one), listed(other))
+                }
+                _ => write!(f, "A partition splits the nodes into {} groups", groups.len()),
+            },
+            Self::Held(1) => f.write_str("1 message is held"),
+            Self::Held(count) => write!(f, "{count} messages are held"),
+            Self::TooFew(Some(needs)) => f.write_str(needs.trim_end_matches('.')),
+            Self::TooFew(None) => f.write_str("Too few nodes can work together"),
+            Self::Waiting(client, time) => {
+                let time = Duration::from_millis(time.as_nanos() / 1_000_000);
+                write!(f, "{client} has waited {time} for a response")
+            }
+        }
+    }
+}
+
+fn listed(nodes: &[NodeId]) -> String {
+    let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+    match &names[..] {
+        _ if NAMED < names.len() => format!("{} nodes", names.len()),
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        _ => names.concat(),
+    }
+}
+
+/// A node that has yet to start is not down.
+const fn is_down(node: &NodeView) -> bool {
+    !node.is_up && 0 < node.incarnation
+}
+
+fn faults(view: &WorldView, groups: &[Vec<NodeId>]) -> impl Iterator<Item = Obstacle> {
+    let those = |is_so: fn(&NodeView) -> bool| {
+        let nodes = view.nodes.iter().filter(|node| is_so(node)).map(|node| node.id);
+        Some(nodes.collect::<Vec<_>>()).filter(|nodes| !nodes.is_empty())
+    };
+    let all = [
+        those(is_down).map(Obstacle::Down),
+        those(|node| node.is_paused).map(Obstacle::Paused),
+        those(|node| !node.disk.is_empty()).map(Obstacle::FaultyDisk),
+        (1 < groups.len()).then(|| Obstacle::Partition(groups.to_vec())),
+        (!view.kept_back.is_empty()).then_some(Obstacle::Held(view.kept_back.len())),
+    ];
+    all.into_iter().flatten()
+}
+
+fn has_core(runner: &Runner, groups: &[Vec<NodeId>]) -> bool {
+    let (definition, world) = (runner.definition(), runner.world());
+    // The protocol knows its current members, but assumes that all nodes which are up can work together.
+    let is_connected = matches!(groups, [all] if all.len() == world.up().count());
+    let known = is_connected.then(|| definition.has_core(world.into())).flatten();
+    known.unwrap_or_else(|| groups.iter().any(|set| definition.is_core(world.node_count(), set)))
+}
+
+/// The strongly connected components of the running nodes.
+fn groups(view: &WorldView) -> Vec<Vec<NodeId>> {
+    let cut: BTreeSet<_> = view.closed.iter().chain(&view.clogged).collect();
+    let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
+    let mut rest: Vec<NodeId> = running.map(|node| node.id).collect();
+    let mut groups = vec![];
+    while let Some(first) = rest.first().copied() {
+        let unreached = |link: fn(NodeId, NodeId) -> (NodeId, NodeId)| {
+            let (mut open, mut others) = (vec![first], rest[1..].to_vec());
+            while let Some(from) = open.pop() {
+                open.extend(others.extract_if(.., |to| !cut.contains(&link(from, *to))));
+            }
+            others
+        };
+        let apart = [unreached(|from, to| (from, to)), unreached(|from, to| (to, from))].concat();
+        groups.push(rest.extract_if(.., |node| !apart.contains(node)).collect());
+    }
+    groups
+}
