@@ -401,6 +401,10 @@ const FOR_PROGRAMS: &[(&str, &str)] = compiled_in!["programs":
     "process/election",
 ];
 
+pub(crate) fn is_builtin(name: &str, text: &str) -> bool {
+    COMPILED_IN.contains(&(name, text))
+}
+
 /// All scenarios that can be found by name.
 #[derive(Clone, Debug)]
 pub struct Catalogue {

@@ -5,6 +5,7 @@ use crate::command::{CHECKER, COMMAND};
 use crate::error::{Place, Problem, Problems};
 use crate::overrides::Override;
 use crate::read::ONE_SEED;
+use crate::read::settings::{NUMBERS, SETTINGS};
 use crate::tree::{Entry, Table, Tree, Value};
 use orrery_sim::suggest::did_you_mean;
 
@@ -13,7 +14,8 @@ pub(crate) const COMPARE: &str = "compare";
 /// The key of the protocol, and of the override that replaces it.
 pub(crate) const PROTOCOL: &str = "protocol";
 /// Keys that belong to the comparison as a whole.
-const COMMON: [&str; 6] = ["format", "title", "about", "seed", ONE_SEED, COMPARE];
+const COMMON: [&str; 8] =
+    ["format", "title", "about", "seed", ONE_SEED, SETTINGS, NUMBERS, COMPARE];
 /// The keys that do not apply to another protocol.
 const OF_PROTOCOL: [&str; 3] = ["parameters", COMMAND, CHECKER];
 

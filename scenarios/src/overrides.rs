@@ -75,6 +75,20 @@ impl Override {
         })
     }
 
+    /// The value, without the quotes of a TOML string.
+    pub(crate) fn unquoted(&self) -> String {
+        self.tree(&mut Problems::default()).as_argument().unwrap_or_else(|| self.value.clone())
+    }
+
+    /// Whether its key is a spelling of `key`.
+    pub(crate) fn sets(&self, key: &str) -> bool {
+        let short = |key: &str| {
+            let inner = key.strip_prefix("knobs.").or(key.strip_prefix("parameters."));
+            inner.unwrap_or(key).replace('-', "_")
+        };
+        short(&self.key) == short(key)
+    }
+
     /// Whether it selects an entry of a comparison. This happens [before](crate::compare::choose) other overrides are
     /// applied.
     fn chooses(&self) -> bool {
@@ -154,13 +168,7 @@ impl Override {
             }
             Value::List(items) => {
                 let count = items.len();
-                let found = step.parse::<usize>().ok().filter(|at| *at < count).or_else(|| {
-                    items.iter().position(|item| {
-                        let name = item.as_table().and_then(|table| table.get("name"));
-                        name.and_then(|entry| entry.value.as_text()) == Some(step)
-                    })
-                });
-                match found {
+                match position(items, step) {
                     Some(at) => self.put(&mut items[at], rest, value, problems),
                     None => problems.push(self.no_such_step(step, count)),
                 }
@@ -184,6 +192,30 @@ impl Override {
         };
         Problem::at(&self.key_place(), message).help(help)
     }
+}
+
+/// The position of the item that a step of a path names, by its number or its name.
+fn position(items: &[Tree], step: &str) -> Option<usize> {
+    step.parse::<usize>().ok().filter(|at| *at < items.len()).or_else(|| {
+        items.iter().position(|item| {
+            let name = item.as_table().and_then(|table| table.get("name"));
+            name.and_then(|entry| entry.value.as_text()) == Some(step)
+        })
+    })
+}
+
+/// The value of `document` that an override of `key` replaces, if it is written there.
+pub(crate) fn value_in<'t>(document: &'t Tree, key: &str) -> Option<&'t Tree> {
+    let at = |path: &str| {
+        path.split('.').try_fold(document, |tree, step| match &tree.value {
+            Value::List(items) => items.get(position(items, step)?),
+            _ => Some(&tree.as_table()?.get(step)?.value),
+        })
+    };
+    if key.contains('.') {
+        return at(key);
+    }
+    ["knobs.", "parameters.", ""].iter().find_map(|table| at(&format!("{table}{key}")))
 }
 
 /// The paths to `key` in the named tables that parameters list, such as the parts of a service.

@@ -5,12 +5,14 @@ use std::sync::Arc;
 use orrery_harness::Case;
 use orrery_harness::subject::{Registry, Subject};
 
+use crate::catalogue::is_builtin;
 use crate::command;
 use crate::compare;
 use crate::error::{Place, Problem, Problems, ScenarioErrors};
 use crate::knobs::Knobs;
 use crate::overrides::{Override, check_bugs};
 use crate::plan_file::PlanFile;
+use crate::read::settings::{NUMBERS, SETTINGS};
 use crate::read::{self, Header};
 use crate::text::plain as plain_text;
 use crate::token::Token;
@@ -116,6 +118,25 @@ impl Scenario {
         read::free_play(&self.document_with(overrides))
     }
 
+    pub(crate) const fn header(&self) -> &Header {
+        &self.header
+    }
+
+    /// The text without the lines of `settings = ..` and `numbers = ..`, which change no run.
+    pub(crate) fn text_of_runs(&self) -> String {
+        let mut text = self.text.to_string();
+        let entries = self.document.as_table().into_iter().flat_map(|table| table.0.iter().rev());
+        for entry in entries.filter(|entry| [SETTINGS, NUMBERS].contains(&entry.key.as_str())) {
+            let (start, end) = (entry.key_place.span.start, entry.value.place.span.end);
+            // Other tables can stand between those of `[[settings]]`, so that form stays.
+            if start == 0 || text[..start].ends_with('\n') {
+                let end = text[end..].find('\n').map_or(text.len(), |rest| end + rest + 1);
+                text.replace_range(start..end, "");
+            }
+        }
+        text
+    }
+
     /// The default seed.
     pub const fn default_seed(&self) -> u64 {
         self.header.seed
@@ -178,7 +199,15 @@ impl Scenario {
         let more = bugs.iter().filter(|bug| !case.bugs.contains(bug)).cloned().collect::<Vec<_>>();
         case.bugs.extend(more);
         case.token = Token::of(self, case.seed, overrides, bugs).to_string();
-        Ok(case)
+        // This makes a case for each offered value. For the built-in scenarios, a test does it once.
+        if overrides.is_empty() && plan_file.is_none() && !is_builtin(&self.name, &self.text) {
+            self.check_settings(registry, &case, &mut problems);
+        }
+        if problems.is_empty() {
+            Ok(case)
+        } else {
+            Err(problems.into_errors(&self.name, &self.text))
+        }
     }
 }
 

@@ -96,6 +96,16 @@ impl Tree {
         }
     }
 
+    /// The value as it is written after `--set KEY=`; `None` for a list or a table.
+    pub(crate) fn as_argument(&self) -> Option<String> {
+        match &self.value {
+            Value::Text(Text { text, .. }) | Value::Decimal(text) => Some(text.clone()),
+            Value::Integer(number) => Some(number.to_string()),
+            Value::Boolean(flag) => Some(flag.to_string()),
+            Value::List(_) | Value::Table(_) => None,
+        }
+    }
+
     pub(crate) const fn as_table(&self) -> Option<&Table> {
         match &self.value {
             Value::Table(table) => Some(table),

@@ -15,6 +15,7 @@ mod parts;
 mod plan;
 mod play;
 mod predicate;
+pub(crate) mod settings;
 mod size;
 mod swarm;
 
@@ -35,6 +36,7 @@ use orrery_sim::suggest::did_you_mean;
 
 use names::Named;
 use parts::Parts;
+use settings::{NUMBERS, SETTINGS};
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, text, whole};
 pub(crate) use parameters::parameter_names;
@@ -56,6 +58,8 @@ pub(crate) struct Header {
     pub protocol: String,
     pub seed: u64,
     pub is_about_one_seed: bool,
+    pub settings: Vec<settings::Offer>,
+    pub numbers: Vec<settings::Labelled>,
 }
 
 /// The context that the parts of a document are read in.
@@ -197,6 +201,8 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
         protocol,
         seed: seed.unwrap_or(1),
         is_about_one_seed: one_seed == Some(true),
+        settings: settings::settings(fields.get(SETTINGS), problems),
+        numbers: settings::numbers(fields.get(NUMBERS), problems),
     }
 }
 
@@ -216,7 +222,9 @@ pub(crate) fn case(
 ) -> Option<Case> {
     let header = header(document, problems);
     let mut fields = Fields::of(document, SCENARIO, problems)?;
-    for key in ["format", "title", "about", "protocol", "seed", ONE_SEED, "knobs"] {
+    for key in
+        ["format", "title", "about", "protocol", "seed", ONE_SEED, "knobs", SETTINGS, NUMBERS]
+    {
         fields.get(key);
     }
     // At this point, the command of a protocol that takes one has been moved to its parameters.

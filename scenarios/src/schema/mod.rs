@@ -106,6 +106,8 @@ fn properties(protocols: &[&str]) -> Json {
             "description": "Named values for `--set NAME=VALUE`, mentioned as `$NAME` in any string.",
             "additionalProperties": { "type": ["string", "number", "boolean"] },
         },
+        "settings": settings(),
+        "numbers": numbers(),
         "parameters": { "type": "object", "description": "The protocol's own parameters." },
         "bugs": list(json!({ "type": "string" }), "The planted bugs that are on in every run, in addition to those of `--bug`."),
         "tie": { "enum": ["fifo", "shuffled"], "description": "The order of simultaneous events: as they were scheduled, or drawn from the seed." },
@@ -143,6 +145,29 @@ fn properties(protocols: &[&str]) -> Json {
         "plan": list(reference("item"), "The faults and requests of the run."),
         "compare": compared(protocols),
     })
+}
+
+fn settings() -> Json {
+    let value = json!({ "type": ["string", "number", "boolean"] });
+    let keys = json!({
+        "key": text("A key that `--set` takes."),
+        "label": text("What people read in place of the key."),
+        "values": list(value, "The scenario's own value, and then those to try."),
+    });
+    list(
+        table("A setting.", &["key", "values"], keys),
+        "Up to three settings that are offered beside the run.",
+    )
+}
+
+fn numbers() -> Json {
+    let stat = text("The name of a statistic.");
+    let keys = json!({ "stat": stat, "label": text("What people read in place of the name.") });
+    let number = json!({ "anyOf": [stat, table("A statistic with a label.", &["stat"], keys)] });
+    list(
+        number,
+        "Up to three statistics that show the effect of the settings; by default the first of `check.stats`.",
+    )
 }
 
 /// What an entry of `compare` says in place of the scenario.

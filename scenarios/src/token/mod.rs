@@ -215,7 +215,7 @@ fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
 /// The text without the [`CORRECTIONS`], so that tokens and links stay valid. A correction that can change a run needs a
 /// revision too.
 fn released_text(scenario: &Scenario) -> String {
-    let mut text = scenario.text().to_string();
+    let mut text = scenario.text_of_runs();
     let corrections = CORRECTIONS.lines().filter_map(|line| {
         line.strip_prefix(scenario.name())?.strip_prefix(" | ")?.split_once(" | ")
     });

@@ -8,7 +8,6 @@ mod bugs;
 mod check;
 mod clocks;
 mod compare;
-mod digits;
 mod environment;
 mod explore;
 mod export;

@@ -5,9 +5,9 @@ use std::io;
 
 use orrery_harness::Report;
 use orrery_harness::text::one_line;
+use orrery_scenarios::significant;
 use orrery_sim::registration::Statistic;
 
-use super::digits::significant;
 use super::output::{Output, Tone};
 use super::resolve::Resolved;
 use super::run::in_unit;

@@ -223,7 +223,7 @@ fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::
     let shown = |name: &String| {
         let unit = &known.iter().find(|statistic| statistic.name == *name)?.unit;
         let measured = report.stats.get(name)?;
-        let value = super::digits::significant(super::run::in_unit(measured), 3, 0);
+        let value = orrery_scenarios::significant(super::run::in_unit(measured), 3, 0);
         Some(format!("{name} {value} {unit}").trim_end().to_string())
     };
     let named: Vec<String> = resolved.case.checks.statistics.iter().filter_map(shown).collect();

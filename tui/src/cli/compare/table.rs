@@ -5,10 +5,10 @@ use std::ops::Range;
 
 use orrery_harness::statistics::ENGINE;
 use orrery_harness::sweep::Column;
+use orrery_scenarios::significant;
 use orrery_sim::registration::Statistic;
 
 use super::Row;
-use crate::cli::digits::significant;
 use crate::cli::output::{Output, Tone};
 use crate::cli::{CliError, parts, plot};
 

@@ -3,8 +3,8 @@
 use orrery_harness::Verdict;
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::sweep::{PropertyOfRuns, SweepHeader, SweepReport, SweepResults};
+use orrery_scenarios::significant;
 
-use crate::cli::digits::significant;
 use crate::cli::output::{Output, Tone};
 use crate::cli::summary::wrapped;
 use crate::cli::{CliError, environment};

@@ -5,7 +5,8 @@ const TINY: f64 = 1e-6;
 
 /// A number with at least `digits` significant digits and `places` decimals, without zeros at the end. A number below 1
 /// gets enough decimals not to become 1, because a share of 1 means all.
-pub(super) fn significant(number: f64, digits: usize, places: usize) -> String {
+pub fn significant(number: f64, digits: usize, places: usize) -> String {
+    let digits = digits.max(1);
     let size = number.abs();
     let trimmed = |text: &str| match text.split_once('.') {
         Some(_) => text.trim_end_matches('0').trim_end_matches('.').to_string(),
