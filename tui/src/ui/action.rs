@@ -202,7 +202,7 @@ pub enum Action {
     Add,
     /// Renames the selected entry of a list, or edits its note.
     Rename,
-    /// Switches the selected entry of a list on or off.
+    /// Switches the selected entry of a list on or off. In a run, opens the scenario's description and settings.
     Toggle,
     /// Removes the selected entry from a list.
     Remove,

@@ -108,6 +108,10 @@ impl Model {
             hints.push(("h/l or 1-9".into(), "another node"));
         } else if self.is_choosing_sides() {
             hints.push(("1-9".into(), "move a node across"));
+        } else if self.is_in_about() && !self.named_settings().is_empty() {
+            let digits: Vec<String> =
+                ('1'..).take(self.named_settings().len()).map(String::from).collect();
+            hints.insert(1, (digits.join("/"), "change a setting"));
         }
         hints
     }
@@ -120,9 +124,12 @@ impl App for Model {
             Key::Char('h' | 'l') | Key::Left | Key::Right if is_aiming => {
                 keys::action_of(Context::Run, key)
             }
-            Key::Char(digit @ '1'..='9') if is_aiming || self.is_choosing_sides() => {
+            Key::Char(digit @ '1'..='9')
+                if is_aiming || self.is_choosing_sides() || self.is_in_about() =>
+            {
                 Some(Action::Type(digit))
             }
+            Key::Char('a') if self.is_in_about() => Some(Action::Back),
             _ => keys::action_of(self.context(), key),
         }
     }

@@ -365,6 +365,10 @@ impl Model {
     }
 
     fn show_other(&mut self) {
+        // Other settings can mean fewer nodes.
+        let nodes = self.session().header().nodes;
+        self.hidden.retain(|node| node.0 <= nodes);
+        self.selected.0 = self.selected.0.min(nodes);
         self.search = None;
         self.drawn = Drawn::default();
         self.exploration = None;

@@ -325,6 +325,13 @@ pub static KEYS: &[Binding] = &[
         Alone(3, "faults"),
         "what if: crash, cut, drop, delay, fire, reseed ... at the cursor",
     ),
+    bind(
+        CHANGE,
+        &[Char('a')],
+        A::Toggle,
+        Alone(3, "about"),
+        "about the scenario: its description, its settings and their effect",
+    ),
     bind(CHANGE, &[Char('u')], A::Undo, Silent, "undo the last intervention"),
     bind(
         CHANGE,
@@ -382,13 +389,7 @@ pub static KEYS: &[Binding] = &[
     bind(HELP, &[Key::PageUp, Ctrl('u')], A::PageUp, Silent, "a page up"),
     bind(HELP, &[Key::Home], A::Start, Silent, "the first line"),
     bind(HELP, &[Char('G'), Key::End], A::End, Silent, "the last line"),
-    bind(
-        HELP,
-        &[Key::Esc, Char('?'), Char('q')],
-        A::Back,
-        Alone(0, "close the help"),
-        "close the help",
-    ),
+    bind(HELP, &[Key::Esc, Char('?'), Char('q')], A::Back, Alone(0, "close"), "close the help"),
     bind(HELP, &[Ctrl('c')], A::Leave, Silent, "leave"),
     bind(HELP, &[Ctrl('z')], A::Suspend, Silent, "back to the shell for a while"),
     bind(PROMPT, &[Key::Enter], A::Accept, Alone(1, "go"), "accept"),

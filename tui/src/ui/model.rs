@@ -149,6 +149,8 @@ pub struct Model {
     pub help: Option<usize>,
     /// Which text that is.
     pub sheet: Sheet,
+    /// Whether it is the scenario's description instead.
+    pub(super) has_about: bool,
     /// The comparison with another run, while it is open.
     pub difference: Option<Difference>,
     /// At which landmarks to stop.
@@ -194,6 +196,7 @@ impl Model {
             prompt: None,
             help: None,
             sheet: Sheet::Help,
+            has_about: false,
             difference: None,
             landmarks: Landmarks::All,
             hidden: BTreeSet::new(),
@@ -276,6 +279,7 @@ impl Model {
             || self.drawn.is_under_way()
             || self.exploration.is_some()
             || self.is_comparing()
+            || self.unmeasured().is_some()
     }
 
     /// Generates this many more events of an incomplete run.

@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use orrery_harness::{Case, MarkKind, Registry, Session};
-use orrery_scenarios::{Override, Scenario, Token};
+use orrery_scenarios::{Override, Scenario, Setting, Token};
 use orrery_sim::SimTime;
 
+use super::branches::Branch;
 use super::model::Model;
 
 /// All that is needed to make a run again with other settings.
@@ -63,6 +64,65 @@ impl Model {
     /// The settings of the current run that differ from its scenario's.
     pub fn overrides(&self) -> &[Override] {
         self.source().map_or(&[], |source| &source.overrides)
+    }
+
+    /// The settings that the scenario names.
+    pub(super) fn named_settings(&self) -> Vec<Setting> {
+        self.source().map_or_else(Vec::new, |source| source.scenario.settings(&source.overrides))
+    }
+
+    /// Whether the text over the panes is the description with the settings.
+    pub(super) const fn is_in_about(&self) -> bool {
+        self.help.is_some() && self.has_about
+    }
+
+    pub(super) fn open_about(&mut self) {
+        if self.source().is_none() {
+            return self
+                .say("only a run that was opened from a scenario has a description and settings");
+        }
+        (self.help, self.has_about, self.is_making, self.play.is_on) = (Some(0), true, true, false);
+    }
+
+    /// Switches to the run in which the setting with this digit has its next value.
+    pub(super) fn change_setting(&mut self, digit: char) -> Result<(), String> {
+        let setting = self.named_settings().into_iter().zip('1'..).find(|(_, key)| *key == digit);
+        let ((setting, _), source) =
+            setting.zip(self.source()).ok_or_else(|| format!("there is no setting {digit}"))?;
+        let (next, seed) = (setting.next(), self.session().header().seed);
+        let source = Source {
+            overrides: next.overrides.clone(),
+            before: Some(source.root),
+            ..source.clone()
+        };
+        let case =
+            source.scenario.case(&source.registry, Some(seed), &source.overrides, &source.bugs);
+        let case =
+            case.map_err(|errors| errors.plain().lines().next().unwrap_or_default().to_owned())?;
+        let subject =
+            source.registry.get(&case.protocol).ok_or("this program lacks the protocol")?;
+        let session = subject.begin(&case).map_err(|error| error.to_string())?;
+        let session = source.free_play(&*session).unwrap_or(session);
+        let root = self.branches.add(format!("{} {}", setting.label, next.label), None, session);
+        self.branches.here_mut().source = Some(Rc::new(Source { root, ..source }));
+        self.turn_to(root);
+        self.go_to_started();
+        self.status = None;
+        Ok(())
+    }
+
+    /// The run whose numbers stand beside this one's: without its interventions, or else with the previous settings.
+    pub(super) fn baseline(&self) -> Option<&Branch> {
+        let source = self.source().filter(|_| !self.is_free_play() && !self.is_hiding())?;
+        let is_changed = self.branches.here().origin.is_some();
+        self.branches.get(if is_changed { source.root } else { source.before? })
+    }
+
+    /// The branch of the baseline, if its numbers are wanted and it is not complete.
+    pub(super) fn unmeasured(&self) -> Option<u32> {
+        self.baseline()
+            .filter(|branch| self.is_in_about() && !branch.session.is_complete())
+            .map(Branch::id)
     }
 
     /// Moves the cursor to where all nodes have started.

@@ -62,6 +62,10 @@ pub fn update(model: &mut Model, action: Action) -> Option<Command> {
     if model.difference.is_some() {
         return model.in_difference(&action);
     }
+    if let (Action::Type(digit), true) = (&action, model.is_in_about()) {
+        try_to(model, |model| model.change_setting(*digit));
+        return None;
+    }
     if let Some(offset) = model.help {
         model.help = in_help(model, offset, &action);
         return None;
@@ -98,8 +102,9 @@ pub(super) fn in_run(model: &mut Model, action: Action) -> Option<Command> {
         Action::Zoom => model.is_zoomed = !model.is_zoomed,
         Action::Help | Action::Explain => {
             model.sheet = if action == Action::Help { Sheet::Help } else { Sheet::Explanation };
-            model.help = Some(0);
+            (model.help, model.has_about) = (Some(0), false);
         }
+        Action::Toggle => model.open_about(),
         Action::Landmarks => model.open_landmarks(),
         Action::LandmarksOf(kind) => model.stop_at_landmarks(kind),
         Action::Hide => hide(model),
@@ -296,6 +301,10 @@ fn work_once(model: &mut Model) {
         model.explore_on();
     }
     model.compare_on();
+    if let Some(branch) = model.unmeasured().and_then(|id| model.branches.get_mut(id)) {
+        branch.session.advance(BIT);
+        branch.index.extend(&*branch.session);
+    }
 }
 
 /// Plays for one tick. Stops at the end, at a violation and at a breakpoint.

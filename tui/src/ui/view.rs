@@ -9,8 +9,8 @@ use super::layout::{self, Arrangement, SMALLEST, Wishes};
 use super::model::{Model, Sheet};
 use super::mouse::Mouse;
 use super::panes::{
-    difference, event, explanation, figure, header, help, history, menu, network, nodes, pending,
-    scrubber, space_time,
+    about, difference, event, explanation, figure, header, help, history, menu, network, nodes,
+    pending, scrubber, space_time,
 };
 use super::text::{Line, Pen, draw_lines};
 use super::theme::{Theme, Tone};
@@ -209,6 +209,7 @@ pub fn body_now(model: &Model) -> Option<Rect> {
 /// The text over the panes.
 fn sheet(model: &Model, theme: &Theme, width: usize) -> (&'static str, Vec<Line>) {
     match model.sheet {
+        _ if model.has_about => ("About", about::lines(model, theme, width)),
         Sheet::Help => ("Help", help::lines(theme, width)),
         Sheet::Explanation if model.is_free_play() => {
             ("Safety and progress", explanation::lines(model, theme, width))

@@ -4,6 +4,7 @@ mod actions;
 mod console;
 mod dashboard;
 mod figure;
+mod free_play;
 mod lesson;
 mod predict;
 mod properties;

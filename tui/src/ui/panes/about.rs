@@ -1,12 +1,97 @@
 //! The scenario's description, its settings, and their effect.
 
+use unicode_width::UnicodeWidthStr as _;
+
+use crate::ui::branches::Branch;
 use crate::ui::model::Model;
 use crate::ui::text::Line;
-use crate::ui::theme::Tone;
+use crate::ui::theme::{Theme, Tone};
+
+use super::words;
 
 /// The text with which the debugger opens.
 pub(super) fn opening(model: &Model, width: usize) -> Vec<Line> {
-    description(model).flat_map(|line| line.wrap(width, 0)).collect()
+    let settings = model.named_settings();
+    let named =
+        settings.iter().map(|setting| format!("{} = {}", setting.label, setting.chosen().label));
+    let line = Line::of(Tone::Story, format!("Settings: {}", named.collect::<Vec<_>>().join(", ")));
+    let lines = (!settings.is_empty()).then_some(line).into_iter().chain(description(model));
+    lines.flat_map(|line| line.wrap(width, 0)).collect()
+}
+
+/// The text that `a` opens.
+pub(in crate::ui) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
+    let title = vec![Line::of(Tone::Title, &model.session().header().title)];
+    let paragraphs = description(model).map(|line| vec![line]);
+    let parts = [title, settings(model), effect(model, theme)].into_iter().chain(paragraphs);
+    let parts: Vec<Vec<Line>> = parts.filter(|part| !part.is_empty()).collect();
+    parts.join(&Line::default()).into_iter().flat_map(|line| line.wrap(width, 0)).collect()
+}
+
+/// Each setting with its key and its values.
+fn settings(model: &Model) -> Vec<Line> {
+    let settings = model.named_settings();
+    let widest = settings.iter().map(|setting| setting.label.width()).max().unwrap_or(0);
+    let mut lines = vec![];
+    for (setting, key) in settings.iter().zip(1..) {
+        let mut line = Line::of(Tone::Key, format!(" {key} "))
+            .then(Tone::Plain, &setting.label)
+            .pad_to(widest + 5);
+        for (place, choice) in setting.choices.iter().enumerate() {
+            if place == setting.current {
+                line.add(Tone::Selected, format!("[{}]", choice.label));
+            } else {
+                line.add(Tone::Plain, format!(" {} ", choice.label));
+            }
+        }
+        lines.push(line);
+    }
+    lines
+}
+
+/// The numbers and the verdict of the whole run, after those of its baseline.
+fn effect(model: &Model, theme: &Theme) -> Vec<Line> {
+    if model.is_free_play() || model.is_hiding() {
+        return vec![];
+    }
+    let now = results(model.branches.here(), theme);
+    let widest = now.iter().map(|(label, _)| label.width()).max().unwrap_or(0);
+    let start = |label: &str| Line::of(Tone::Plain, format!("   {label}")).pad_to(widest + 6);
+    let Some(before) = model.baseline().map(|branch| results(branch, theme)) else {
+        return now.into_iter().map(|(label, value)| start(&label).and(value)).collect();
+    };
+    let column = before.iter().map(|(_, value)| value.width()).fold(6, usize::max) + 3;
+    let row = |label: &str, was: Line, is: Line| start(label).and(was.pad_to(column)).and(is);
+    let mut lines = vec![row("", Line::of(Tone::Title, "before"), Line::of(Tone::Title, "now"))];
+    for (label, value) in now {
+        let was = before.iter().find(|(other, _)| *other == label).map(|(_, was)| was.clone());
+        lines.push(row(&label, was.unwrap_or_default(), value));
+    }
+    lines
+}
+
+fn results(branch: &Branch, theme: &Theme) -> Vec<(String, Line)> {
+    let session = &*branch.session;
+    let numbers = branch.source.as_ref().zip(session.case()).and_then(|(source, case)| {
+        Some(source.scenario.numbers(
+            &**source.registry.get(&case.protocol)?,
+            case,
+            session.report(),
+        ))
+    });
+    let (sign, tone, ending) = words::ending(session, theme);
+    let failure = session.report().violation.as_ref().filter(|failure| !failure.is_goal());
+    let rule = failure.map(|failure| format!(": {}", failure.rule)).unwrap_or_default();
+    let numbers = numbers
+        .into_iter()
+        .flatten()
+        .map(|number| (number.label, Line::of(Tone::Plain, number.text)));
+    let all =
+        numbers.chain([("the run ends".into(), Line::of(tone, format!("{sign} {ending}{rule}")))]);
+    let known = |value| {
+        if session.is_complete() { value } else { Line::of(Tone::Faint, theme.signs.ellipsis) }
+    };
+    all.map(|(label, value)| (label, known(value))).collect()
 }
 
 /// The paragraphs of the description.

@@ -149,7 +149,9 @@ pub fn draw_foot(
     if let Some(area) = status {
         draw_message(model, message.unwrap_or_default(), theme, area, buffer);
         draw_hints(model, theme, hints, buffer);
-    } else if let Some(message) = message.filter(|_| model.help.is_none()) {
+    } else if let Some(message) =
+        message.filter(|_| model.help.is_none() || model.is_in_about() && model.status.is_some())
+    {
         draw_message(model, message, theme, hints, buffer);
     } else {
         draw_hints(model, theme, hints, buffer);

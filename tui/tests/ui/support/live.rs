@@ -50,3 +50,16 @@ pub(crate) fn choose(model: &mut Model, text: &str) {
     (0..place).for_each(|_| drop(keys(model, "j")));
     keys(model, "<Enter>");
 }
+
+/// A scenario as the program opens it, with these overrides and bugs.
+pub(crate) fn opened(name: &str, set: &[&str], bugs: &[&str]) -> Model {
+    let (registry, scenario) = (registry(), Catalogue::builtin().load(name).unwrap());
+    let set: Vec<_> = set.iter().map(|change| change.parse().unwrap()).collect();
+    let bugs: Vec<String> = bugs.iter().map(ToString::to_string).collect();
+    let case = scenario.case(&registry, None, &set, &bugs).unwrap();
+    let session = registry.get(&case.protocol).unwrap().begin(&case).unwrap();
+    let mut model = Model::new(session, Settings::default());
+    model.set_scenario(scenario, set, bugs, registry);
+    model.go_to_started();
+    model
+}
