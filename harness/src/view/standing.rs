@@ -168,7 +168,7 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let are = |nodes: &[NodeId]| if nodes.len() == 1 { "is" } else { "are" };
         match self {
-            Self::MissedGoal(name) => write!(f, "The goal \"{name}\" was missed"),
+            Self::MissedGoal(name) => write!(f, "Goal not reached: {name}"),
             Self::Down(nodes) => write!(f, "{} {} down", listed(nodes), are(nodes)),
             Self::Paused(nodes) => write!(f, "{} {} paused", listed(nodes), are(nodes)),
             Self::FaultyDisk(nodes) => write!(f, "The disk is faulty on {}", listed(nodes)),

@@ -291,7 +291,7 @@ impl Model {
         branch.session.advance(events);
         branch.index.extend(&*branch.session);
         if self.cursor() < self.session().oldest() {
-            self.go(0);
+            self.go(self.session().oldest());
         }
     }
 

@@ -97,7 +97,7 @@ impl Model {
             if let Some(aim) = self.prediction.aim {
                 self.make(1);
                 if self.has_reached(aim) {
-                    self.prediction.aim = None;
+                    (self.prediction.aim, self.status) = (None, None);
                     let is_asked = matches!(aim, Aim::Place(Place::Violation));
                     let violation = self.index().violation().filter(|_| is_asked);
                     return self.go(violation.unwrap_or(self.last()));
@@ -111,6 +111,12 @@ impl Model {
                 }
                 self.make(1);
             }
+        }
+        if self.is_free_play() && self.prediction.aim.is_some() {
+            self.say(format!(
+                "simulated up to {}; Esc stops",
+                super::panes::words::short_time(self.end())
+            ));
         }
     }
 

@@ -120,7 +120,7 @@ fn a_missed_goal_is_a_stall_and_claims_only_what_was_checked() {
         keys(model, "g1s<Enter>i<Enter>");
         make_all(model);
         keys(model, "G");
-        assert_shows(model, &[headline, "was missed", "down"]);
+        assert_shows(model, &[headline, "Goal not reached", "down"]);
         assert_eq!(Stall::of_run(model.session()), model.session().stall());
     }
 }
@@ -156,6 +156,8 @@ fn attempts_are_counted_without_gaps() {
 #[test]
 fn a_small_ring_names_every_node() {
     let model = &mut opened("peers/chord", &[], &[]);
+    model.make(131);
+    model.go(131);
     let shown = screen(model, (80, 24));
     let ring: String = shown.lines().take(10).flat_map(|line| line.chars().skip(40)).collect();
     for node in 1..=model.session().header().nodes {

@@ -93,6 +93,8 @@ fn help_questions_and_answers() {
 fn many_nodes_are_seen_through_a_window() {
     let mut model = open(ring(50, 200));
     keys(&mut model, "g81<Enter>");
+    assert!(screen(&mut model, FULL).contains("t(s)      event"));
+    keys(&mut model, "X");
     let shown = screen(&mut model, FULL);
     assert!(shown.contains("n29-n34 of 50"), "{shown}");
     insta::assert_snapshot!("many_nodes", shown);

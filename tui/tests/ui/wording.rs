@@ -54,7 +54,8 @@ fn a_missed_goal_is_no_broken_rule() {
         keys(&mut model, text);
         let shown = screen(&mut model, (120, 36));
         assert!(
-            shown.contains("goal not reached: a leader") && !shown.contains("broken"),
+            shown.to_lowercase().contains("goal not reached: a leader")
+                && !shown.contains("broken"),
             "{shown}"
         );
     }

@@ -124,7 +124,7 @@ impl Describer {
             if when.event.is_some() {
                 facts(world, &mut |fact: &EventFacts<'_>| {
                     if matches.after_fact(when, fact, world) || is_again(matches) {
-                        told.get_or_insert_with(|| fill(say, Some(fact)));
+                        told.get_or_insert_with(|| fill_with(say, Some(fact), plain));
                     }
                 });
             } else if matches.after_event(when, world) || is_again(matches) {
@@ -186,6 +186,21 @@ pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
 
 /// Replaces the names in the braces of a sentence by fields of the event.
 fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
+    fill_with(sentence, fact, Value::to_string)
+}
+
+/// A value as a sentence has it: `3` for the term `t3`, and for the output `Value(3)`.
+fn plain(value: &Value) -> String {
+    match value {
+        Value::Id(kind, number) if !["NodeId", "ClientId"].contains(kind) => number.to_string(),
+        Value::Variant(_, inner) if matches!(**inner, Value::Text(_) | Value::Int(_)) => {
+            plain(inner)
+        }
+        _ => value.to_string(),
+    }
+}
+
+fn fill_with(sentence: &str, fact: Option<&EventFacts<'_>>, show: fn(&Value) -> String) -> String {
     let mut filled = String::new();
     let mut rest = sentence;
     while let Some((before, after)) = rest.split_once('{') {
@@ -195,7 +210,7 @@ fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
             rest = after;
             continue;
         };
-        match fact.and_then(|fact| field(fact, name)) {
+        match fact.and_then(|fact| field(fact, name, show)) {
             Some(value) => filled.push_str(&value),
             None => filled.extend(["{", name, "}"]),
         }
@@ -205,7 +220,7 @@ fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
     filled
 }
 
-fn field(fact: &EventFacts<'_>, name: &str) -> Option<String> {
+fn field(fact: &EventFacts<'_>, name: &str, show: fn(&Value) -> String) -> Option<String> {
     let node = |id: Option<NodeId>| id.map(|id| id.to_string());
     match name {
         "node" if fact.node.is_some() => node(fact.node),
@@ -216,13 +231,13 @@ fn field(fact: &EventFacts<'_>, name: &str) -> Option<String> {
         _ => {
             let payload = fact.payload.map(|payload| payload())?;
             if name == "payload" {
-                return Some(payload.to_string());
+                return Some(show(&payload));
             }
             let mut value = &payload;
             for step in name.split('.') {
                 value = value.field(step)?;
             }
-            Some(value.to_string())
+            Some(show(value))
         }
     }
 }

@@ -18,6 +18,9 @@ pub(super) fn sketch(site: &Site) -> Sketch {
         Some(_) if shown().any(|(_, entry)| entry.is_death()) => {
             Tone::Plain.on("with a death certificate")
         }
+        // With a few keys, the count shows which sites an update has missed.
+        Some(_) if (2..=9).contains(&site.entries.len()) => Tone::Series(site.entries.len() as u64)
+            .on(format!("with {} values", site.entries.len())),
         Some(_) => Tone::Good.on("with values"),
     };
     let tone = newest.map_or(Tone::Plain, |(_, entry)| author(entry.timestamp.site));

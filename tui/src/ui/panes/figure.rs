@@ -63,13 +63,15 @@ fn grid(model: &Model, width: usize, height: usize, has_chart: bool) -> Grid {
     let pointed =
         model.drawing.pointed.iter().filter_map(|part| part.split(' ').next()?.parse().ok());
     let wanted: Vec<_> = pointed.chain(narrated).collect();
+    // In free play, the table needs the room as its logs grow.
+    let is_wanted = !model.is_free_play() || figure.is_crowd() || model.drawing.curve.is_some();
     let layout = Layout {
         width,
         height,
         is_ascii: model.settings.is_ascii,
         against: model.drawing.before.as_ref(),
         focus: Some(model.selected),
-        chart: model.chart(&figure).filter(|_| has_chart),
+        chart: model.chart(&figure).filter(|_| has_chart && is_wanted),
     };
     figure.grid_with(&layout, &wanted)
 }

@@ -228,7 +228,10 @@ fn draw_line(
             }
             pen.put(TIME_AT, y, shade(Tone::Plain), &words::seconds(row.time));
             let is_far = row_is_far(&row, &columns.lanes);
-            words::row_line(&row, model.session().header().nodes, theme, is_far)
+            let is_end = !model.is_free_play() && model.index().violation() == Some(row.number);
+            let stall = is_end.then(|| words::stall(model)).flatten();
+            let text = words::row_line(&row, model.session().header().nodes, theme, is_far);
+            stall.into_iter().fold(text, |text, stall| text.then(Tone::Plain, " ").and(stall))
         }
     };
     for (x, (tone, sign)) in strip.cells().iter().enumerate() {
