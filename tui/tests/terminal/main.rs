@@ -110,11 +110,11 @@ impl Terminal {
 #[test]
 fn it_steps_a_leader_crash_forward_and_back_and_gives_the_terminal_back() {
     let mut terminal = Terminal::open(&["tui", "raft/leader-crash"]);
-    terminal.wait_for("raft/leader-crash");
+    terminal.wait_for("Two clients read and write");
     terminal.press("jjj");
-    terminal.wait("event 3", |screen| screen.contents().contains("event 3/"));
+    terminal.wait("event 8", |screen| screen.contents().contains("event 8/"));
     terminal.press("k");
-    terminal.wait("event 2", |screen| screen.contents().contains("event 2/"));
+    terminal.wait("event 7", |screen| screen.contents().contains("event 7/"));
     terminal.press("?");
     terminal.wait_for("quit");
     terminal.press("\u{1b}");
