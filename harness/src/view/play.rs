@@ -17,6 +17,8 @@ pub struct FreePlay {
     pub requests: Vec<Request>,
     /// A sentence that says which nodes the protocol needs. Without it, only a waiting client shows a lack of progress.
     pub needs: Option<String>,
+    /// The model for which the history must be linearizable. A run without requests could not pass that check.
+    pub linearizable: Option<String>,
 }
 
 /// An operation that a person can let a client invoke.

@@ -145,9 +145,7 @@ fn history_checks(
     let at_once = fields.get("at_once");
     let (model, consistency) = (fields.get("model"), fields.get("consistency"));
     fields.finish(problems);
-    let declared = subject.map(Subject::models).unwrap_or_default();
-    let models: Vec<&str> = MODELS.into_iter().chain(declared.iter().map(String::as_str)).collect();
-    checks.linearizable = linearizable.and_then(|tree| known(tree, "model", &models, problems));
+    checks.linearizable = linearizable.and_then(|tree| linearizable_model(tree, subject, problems));
     checks.at_once = at_once.and_then(|tree| boolean(tree, problems)).unwrap_or(false);
     if let Some(tree) = at_once.filter(|_| checks.at_once && linearizable.is_none()) {
         let help =
@@ -166,6 +164,17 @@ fn history_checks(
     let names = history::consistencies(&model).unwrap_or_default();
     let asked = consistency.and_then(|tree| known(tree, "consistency", names, problems));
     checks.history = Some(HistoryCheck { model, consistency: asked });
+}
+
+/// The name of a model for linearizability.
+pub(super) fn linearizable_model(
+    tree: &Tree,
+    subject: Option<&dyn Subject>,
+    problems: &mut Problems,
+) -> Option<String> {
+    let declared = subject.map(Subject::models).unwrap_or_default();
+    let models: Vec<&str> = MODELS.into_iter().chain(declared.iter().map(String::as_str)).collect();
+    known(tree, "model", &models, problems)
 }
 
 /// A name that must be one of `names`.

@@ -24,6 +24,10 @@ pub(super) fn play(
     let mut fields = Fields::of(tree, "`play`", problems)?;
     let mut play = FreePlay::default();
     play.needs = fields.get("needs").and_then(|tree| text(tree, problems)).map(String::from);
+    if let Some(tree) = fields.get("linearizable") {
+        super::checks::linearizable_model(tree, around.subject, problems);
+        play.linearizable = tree.as_text().map(String::from);
+    }
     if let Some(tree) = fields.get("requests") {
         let trees = list(tree, "`requests`", problems).iter();
         play.requests = trees.filter_map(|tree| request(tree, around, problems)).collect();

@@ -258,6 +258,7 @@ fn play() -> Json {
         "operation": { "description": "The operation. In its texts and in the label, `{n}` is the number of the request." },
     });
     let keys = json!({
+        "linearizable": text("The model for which the requests must be linearizable, such as `kv`."),
         "needs": text("A sentence that says which nodes the protocol needs to make progress."),
         "requests": list(table("A request.", &["label", "operation"], request), "The requests to choose from."),
     });

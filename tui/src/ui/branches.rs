@@ -268,7 +268,10 @@ impl Model {
             let branch = each.1;
             let here = if branch.id == self.branches.here().id { theme.signs.local } else { " " };
             let picture = picture(branch, longest, &theme);
-            let (verdict, more) = if branch.session.is_complete() {
+            let is_open =
+                branch.session.free_play().is_some() && branch.index.violation().is_none();
+            let has_ended = branch.session.is_complete() && !is_open;
+            let (verdict, more) = if has_ended {
                 (words::ending(&*branch.session, &theme).0, "")
             } else {
                 (theme.signs.ellipsis, "+")

@@ -58,6 +58,8 @@ impl Model {
             Action::Type(digit) => nodes.retain(|node| digit.to_digit(10) == Some(node.0)),
             _ => {}
         }
+        // A digit always selects its node, so that Enter cannot hit another one.
+        let named = nodes.first().copied().filter(|_| matches!(action, Action::Type(_)));
         let found = nodes.into_iter().find_map(|node| {
             let menu = self.fault_menu(node);
             let alike = menu.entries.iter().filter(|other| is_same_verb(entry, other));
@@ -68,9 +70,9 @@ impl Model {
                 .and_then(|same| menu.entries.iter().position(|other| other == same))?;
             Some((node, Menu { chosen, ..menu }))
         });
-        match found {
+        match found.or_else(|| named.map(|node| (node, self.fault_menu(node)))) {
             Some((node, menu)) => (self.selected, self.menus) = (node, vec![menu]),
-            None => self.say("this applies to no such node"),
+            None => self.say("there is no other node for this"),
         }
     }
 

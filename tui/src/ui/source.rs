@@ -5,6 +5,7 @@ use std::rc::Rc;
 use orrery_harness::{Case, MarkKind, Registry, Session};
 use orrery_scenarios::{Override, Scenario, Setting, Token};
 use orrery_sim::SimTime;
+use orrery_sim::plan::Action;
 
 use super::branches::Branch;
 use super::model::Model;
@@ -28,12 +29,19 @@ impl Source {
         session.begin_free_play(self.scenario.play(&self.overrides)?)
     }
 
-    /// A case of free play, with a token that says how far it was played.
+    /// A case of free play, with a token that says how far it was played and how its history was checked.
     pub(super) fn with_end(&self, case: &Case) -> Case {
         let mut overrides = self.overrides.clone();
         let seconds = case.stop_at.as_nanos().div_ceil(1_000_000_000);
-        overrides.retain(|change| change.key != "stop_at");
-        overrides.push(Override { key: "stop_at".into(), value: format!("{seconds}s") });
+        let has_requests =
+            case.interventions.iter().any(|item| matches!(item.action, Action::Request { .. }));
+        let model = case.checks.linearizable.clone().filter(|_| has_requests);
+        for (key, value) in
+            [("stop_at", Some(format!("{seconds}s"))), ("check.history.linearizable", model)]
+        {
+            overrides.retain(|change| change.key != key);
+            overrides.extend(value.map(|value| Override { key: key.into(), value }));
+        }
         let token = Token::of(&self.scenario, case.seed, &overrides, &self.bugs).to_string();
         Case { token, ..case.clone() }
     }

@@ -168,3 +168,25 @@ fn a_small_ring_names_every_node() {
         );
     }
 }
+
+#[test]
+fn a_stale_read_is_a_violation() {
+    let model = &mut opened("raft/play", &[], &["R18"]);
+    until(model, "n5 commits");
+    act(model, "cut n5 off");
+    until(model, "leads term 2");
+    act(model, "write");
+    until(model, "has committed the write");
+    keys(model, "ijj5<Enter>]");
+    assert_shows(model, &["✗ Violated: linearizability"]);
+}
+
+#[test]
+fn a_cluster_that_is_down_waits_for_a_restart() {
+    let model = &mut opened("raft/play", &["servers=3"], &[]);
+    keys(model, "li1<Enter>i2<Enter>i3<Enter>G");
+    assert!(model.standing().reason().starts_with("n1, n2 and n3 are down"));
+    act(model, "restart");
+    act(model, "restart");
+    until(model, "leads term 1");
+}

@@ -234,8 +234,10 @@ impl Session for LiveSession {
     }
 
     fn begin_free_play(&self, play: FreePlay) -> Option<Box<dyn Session>> {
-        let first = Traveller::endless(&*self.definition, &self.case).ok()?;
-        let session = Self::before(Arc::clone(&self.definition), &self.case, first);
+        let mut case = self.case.clone();
+        case.checks.linearizable = play.linearizable.clone().or(case.checks.linearizable);
+        let first = Traveller::endless(&*self.definition, &case).ok()?;
+        let session = Self::before(Arc::clone(&self.definition), &case, first);
         Some(Box::new(Self { play: Some(Rc::new(play)), ..session }))
     }
 
@@ -336,7 +338,11 @@ impl Session for LiveSession {
         for _ in 0..events {
             let Some(told) = ahead.step() else {
                 self.sampler.sample(ahead.runner.world());
-                self.report = ahead.runner.conclude();
+                // Free play without pending events only waits for its user, so the checks of an end do not apply.
+                let waits = self.play.is_some()
+                    && ahead.runner.failure().is_none()
+                    && !ahead.runner.is_cut_short();
+                self.report = if waits { ahead.runner.so_far() } else { ahead.runner.conclude() };
                 self.properties = ahead.runner.properties().to_vec();
                 self.stall = Stall::at_end(&self.report, &ahead.runner);
                 self.ahead = None;
