@@ -1,7 +1,5 @@
 //! The server and the clients.
 
-use orrery_sim::figure::MOST;
-
 use super::average::{Checkpoint, Config, FederatedAveraging, Message, Note, Retry};
 use super::average::{ONE, SERVER, Y10, Y62, Y65};
 use super::regression::{Examples, Loss, Model, rounded};
@@ -29,9 +27,9 @@ pub struct Learner {
     /// The raw data that the node has received.
     collected: BTreeMap<NodeId, Arc<Examples>>,
     pub(super) done: Checkpoint,
-    /// What the figure shows for the last rounds.
+    /// What the figure shows for the latest round in which the node took part.
     #[serde(skip)]
-    shown: BTreeMap<u32, Cell>,
+    shown: Option<Cell>,
     #[serde(skip)]
     backoff: Backoff,
 }
@@ -54,7 +52,7 @@ impl Node for Learner {
             updates: vec![],
             collected: BTreeMap::new(),
             done,
-            shown: BTreeMap::new(),
+            shown: None,
             backoff: Backoff::default(),
         };
         if node.id == SERVER {
@@ -99,15 +97,10 @@ impl Node for Learner {
             self.config.local.iter().map(|(examples, _)| examples).chain(self.collected.values());
         let sketch = Sketch::new()
             .column("examples", held.map(|data| u64::from(data.count)).sum::<u64>())
-            .column("model", &self.model)
-            .strip("round", 1..u64::from(self.round) + 1, |round| {
-                let cell = self.shown.get(&(round as u32))?.clone();
-                Some(Slot { cell, stage: Stage::Accepted })
-            });
+            .column("latest round", Cell::or_dash(self.shown.clone()));
         if self.id != SERVER {
-            return Some(sketch.dot("client (blank: not sampled)"));
+            return Some(sketch);
         }
-        let sketch = sketch.dot(Tone::Series(0).on("server (loss/central loss)"));
         Some(sketch.curve("loss x 1000", Combine::Sum, self.losses()[0].0 / 1_000))
     }
 
@@ -125,11 +118,8 @@ impl Learner {
         [&self.done.model, &self.done.central].map(|model| self.config.benchmark.of(model))
     }
 
-    fn show(&mut self, cell: Cell) {
-        self.shown.insert(self.round, cell);
-        if MOST < self.shown.len() {
-            self.shown.pop_first();
-        }
+    fn show(&mut self, Cell { tone, text }: Cell) {
+        self.shown = Some(tone.on(format!("{}: {text}", self.round)));
     }
 
     fn train(&mut self, round: u32, model: Model, ctx: &mut Ctx<'_>) {
@@ -138,15 +128,15 @@ impl Learner {
         let drops = parameters.is_partial(round) && happens(parameters.dropout, ctx);
         if drops && !ctx.bug(&Y65) {
             ctx.note(Note::DroppedOut { round });
-            self.show(Tone::Warning.on("dropout"));
+            self.show(Tone::Warning.on("dropped out"));
         } else if drops || !parameters.federated {
             ctx.send(SERVER, Message::Upload(data.clone()));
-            self.show(Tone::Bad.on("raw data"));
+            self.show(Tone::Bad.on("sent raw data"));
         } else {
             self.model = loss.train(model, parameters);
             let (model, examples) = (self.model.clone(), data.count);
             ctx.send(SERVER, Message::Update { round, model, examples });
-            self.show(Tone::Good.on("update"));
+            self.show(Tone::Good.on("sent its model"));
         }
     }
 
@@ -190,7 +180,8 @@ impl Learner {
         let reports = self.done.reports + clients.len() as u32;
         self.done = Checkpoint { round, model: model.clone(), central, reports };
         let [loss, central] = self.losses();
-        self.show(format!("{}/{}", rounded(loss, 2), rounded(central, 2)).into());
+        self.shown =
+            Some(format!("loss {}, central {}", rounded(loss, 2), rounded(central, 2)).into());
         ctx.note(Note::Averaged { round, before, model: model.clone(), clients });
         ctx.note(Note::Evaluated { round, loss, central });
         if has_converged || parameters.rounds <= round {

@@ -50,6 +50,8 @@ pub(super) struct Chord {
     #[serde(skip)]
     replicas: usize,
     #[serde(skip)]
+    has_values: bool,
+    #[serde(skip)]
     results: Results,
     /// For the figure: the time of the last step of a look-up, that look-up, and the owner if it has ended.
     #[serde(skip)]
@@ -211,7 +213,8 @@ impl Chord {
         known.sort_unstable_by_key(|contact| gap(me.id, contact.id, mask));
         let finger =
             |bit: u32| known.iter().find(|contact| (1 << bit) - 1 <= gap(me.id, contact.id, mask));
-        let fingers = (0..mask.count_ones()).map(|bit| finger(bit).copied()).collect();
+        let bits = if parameters.fingers { mask.count_ones() } else { 0 };
+        let fingers = (0..bits).map(|bit| finger(bit).copied()).collect();
         let predecessor = *known.iter().rfind(|contact| **contact != me).unwrap_or(&me);
         known.truncate(SUCCESSORS);
         let calls = Calls::new(parameters.timeout);
@@ -225,6 +228,7 @@ impl Chord {
             calls,
             mask,
             replicas: parameters.replicas(),
+            has_values: 0 < parameters.values,
             results: vec![],
             shown: None,
         }
@@ -235,7 +239,12 @@ impl Chord {
         fingers.dedup();
         let before = Some(self.predecessor.node).filter(|node| *node != self.me.node);
         let sketch = Sketch::new().column("id", self.me.id).column("pred", Cell::or_dash(before));
-        let sketch = sketch.curve("fingers", Combine::Sum, fingers.len());
+        // A network with values has a curve that says more.
+        let sketch = if self.has_values {
+            sketch
+        } else {
+            sketch.curve("members", Combine::Sum, !self.successors.is_empty())
+        };
         let after = listed(Tone::Plain, self.successors.iter().map(|contact| contact.node));
         let sketch =
             sketch.column("successors", after).column("fingers", listed(Tone::Plain, fingers));
@@ -251,7 +260,9 @@ impl Chord {
             .filter(is_first_owner)
             .map(|key| (*key, author(self.me.node).on(key)));
         let size = u128::from(self.mask) + 1;
-        self.sketch_path(sketch.column("keys", keys).on_ring(self.me.id, size).marks(size, marks))
+        self.sketch_path(
+            sketch.column("own+copies", keys).on_ring(self.me.id, size).marks(size, marks),
+        )
     }
 
     fn sketch_path(&self, sketch: Sketch) -> Sketch {
@@ -394,7 +405,7 @@ impl Chord {
         let bits = self.fingers.len();
         let near = (0..bits).take_while(|bit| (1 << bit) - 1 <= self.gap(successor.id)).count();
         self.fingers[..near].fill(Some(successor));
-        self.refreshed = near.max((self.refreshed + 1) % bits);
+        self.refreshed = near.max((self.refreshed + 1) % bits.max(1));
         if self.refreshed < bits {
             let key = self.me.id.wrapping_add(1 << self.refreshed) & self.mask;
             let finger = Some(self.refreshed);

@@ -104,7 +104,10 @@ impl Churn {
 
 fn repair_time(world: World<'_>) -> Duration {
     let parameters = world.config(KEEPER);
-    parameters.period.max(parameters.timeout * ATTEMPTS) * ROUNDS
+    // Without fingers, the look-up of a join or a repair can ask every node.
+    let walks = parameters.algorithm == Algorithm::Chord && !parameters.fingers;
+    let calls = ATTEMPTS + if walks { world.node_count().into() } else { 0 };
+    parameters.period.max(parameters.timeout * calls) * ROUNDS
 }
 
 fn is_member(world: World<'_>, node: NodeId) -> bool {

@@ -58,6 +58,8 @@ pub struct Parameters {
     period: Duration,
     /// How long a node waits for an answer.
     timeout: Duration,
+    /// Whether Chord's nodes have finger tables. Otherwise a look-up walks from successor to successor.
+    fingers: bool,
     /// The size of Kademlia's buckets, k.
     bucket: u32,
     /// The number of nodes that a Kademlia look-up asks at a time, among the k closest.
@@ -89,6 +91,7 @@ impl Default for Parameters {
             joiners: 0,
             period,
             timeout,
+            fingers: true,
             bucket,
             alpha: 1,
             values: 0,

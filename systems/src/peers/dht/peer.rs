@@ -133,6 +133,27 @@ pub enum Note {
     Missed { get: u32, key: u64 },
 }
 
+impl Note {
+    fn label(&self) -> Option<String> {
+        let details = match self {
+            Self::Found { key, owners, hops, .. } => {
+                format!("{key} at {}, hops {hops}", few(owners))
+            }
+            Self::Suspected { peer } | Self::Successor { peer } | Self::Evicted { peer } => {
+                peer.to_string()
+            }
+            Self::Stored { key }
+            | Self::Deleted { key }
+            | Self::Asked { key, .. }
+            | Self::Missed { key, .. } => format!("key {key}"),
+            Self::Put { key, value } | Self::Got { key, value, .. } => format!("v{value} at {key}"),
+            Self::Moved { keys, peer } => format!("{keys} keys from {peer}"),
+            Self::Joined | Self::Left => return None,
+        };
+        Some(format!("{} {details}", Kind::of(self)))
+    }
+}
+
 #[derive(Clone, Serialize)]
 pub struct Peer {
     #[serde(skip)]
@@ -257,11 +278,19 @@ impl Node for Peer {
             .filter(|kademlia| is_shown(kademlia.me))
             .map(|it| it.sketch(&self.store));
         let (sketch, held) = (ring.or(tree).unwrap_or_default(), self.store.values.len());
-        Some(if held == 0 { sketch } else { sketch.curve("copies of values", Combine::Sum, held) })
+        Some(if self.parameters.values == 0 {
+            sketch
+        } else {
+            sketch.curve("copies of values", Combine::Sum, held)
+        })
     }
 
     fn label(data: Labelled<'_, Dht>) -> Option<String> {
-        let Labelled::Message(message) = data else { return None };
+        let message = match data {
+            Labelled::Message(message) => message,
+            Labelled::Note(note) => return note.label(),
+            _ => return None,
+        };
         let nodes = |contacts: &[Contact]| few(contacts.iter().map(|contact| contact.node));
         Some(match message {
             Message::Route { key, .. } => format!("Route {key}"),

@@ -13,14 +13,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_protocols::assertion::assertion;
-use orrery_protocols::kit::{Invariant, only_delays, require};
+use orrery_protocols::kit::{Invariant, only_delays, require, time};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
 
-use crate::numbers::{check_range, decimal, ratio};
+use crate::numbers::{BILLION, check_range, decimal_in, ratio};
 use crate::prelude::TIMER;
 use peer::{Message, Note, Peer, Timer, UPLOAD};
+
+/// The unit of the statistics: the time in which a peer uploads the whole file once.
+const UNIT: &str = "upload times";
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -140,13 +143,14 @@ impl Registration for Swarm {
     const BUGS: &'static [Bug] = &[peer::Y83, torrent::Y88];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        decimal("completion", "time until all peers have the file, in uploads of the file"),
-        decimal("lower_bound", "a time before which no strategy completes"),
-        decimal(
-            "sharer_time",
-            "mean time until a peer that uploads has the file, in the same unit",
+        decimal_in("completion", UNIT, "time until all peers have the file"),
+        decimal_in("lower_bound", UNIT, "a time before which no strategy completes"),
+        decimal_in("sharer_time", UNIT, "mean time until a peer that uploads has the file"),
+        decimal_in("rider_time", UNIT, "mean time until a free rider has the file"),
+        time(
+            "rider_delay",
+            "how much later than the others a free rider has the file; negative if earlier",
         ),
-        decimal("rider_time", "mean time until a free rider has the file, in the same unit"),
     ];
 
     fn set_up(
@@ -160,7 +164,9 @@ impl Registration for Swarm {
         check_range("slots", parameters.slots, 1..=256)?;
         check_range("rechoke", parameters.rechoke, UPLOAD..=*TIMER.end())?;
         check_range("neighbours", parameters.neighbours, 1..=256)?;
-        check_range("free_riders", parameters.free_riders, 0..=nodes - 1)?;
+        if parameters.strategy == Strategy::Bittorrent {
+            check_range("free_riders", parameters.free_riders, 0..=nodes - 1)?;
+        }
         Ok(plan::of(*parameters, nodes).into_iter().map(|uploads| (*parameters, uploads)).collect())
     }
 
@@ -188,7 +194,7 @@ impl Registration for Swarm {
         let last = notes.last().filter(|_| NodeId::all(world.node_count()).all(is_seed));
         let (parameters, nodes) = (world.config(NodeId(1)).0, world.node_count());
         let unit = UPLOAD.as_nanos() * u64::from(parameters.pieces);
-        let mean = |of_riders| {
+        let mean = |of_riders, unit: u64| -> Option<i64> {
             let group =
                 notes.iter().filter(|it| parameters.is_free_rider(it.node, nodes) == of_riders);
             let sum: u128 = group.clone().map(|it| u128::from(it.time.as_nanos())).sum();
@@ -198,8 +204,9 @@ impl Registration for Swarm {
         vec![
             last.and_then(|last| ratio(last.time.as_nanos(), unit)),
             bound,
-            mean(false),
-            mean(true),
+            mean(false, unit),
+            mean(true, unit),
+            mean(true, BILLION).zip(mean(false, BILLION)).map(|(rider, sharer)| rider - sharer),
         ]
     }
 

@@ -23,6 +23,9 @@ orrery_protocols::easy_bugs! {
 /// How long the upload of one piece takes.
 pub(super) const UPLOAD: Duration = Duration::from_millis(100);
 
+/// The numbers of pieces that fit a screen with one sign each, but not as boxes.
+const AS_SIGNS: std::ops::RangeInclusive<usize> = 17..=40;
+
 pub(super) type Ctx<'a> = Context<'a, Swarm>;
 
 /// A set of pieces has one bit for each piece. In the original file, the content of a piece is its number.
@@ -137,18 +140,33 @@ impl Node for Peer {
                 (requested >> at & 1 == 1).then(|| Slot::new(' ', Tone::Warning, Stage::Accepted))
             }
         };
-        let sketch = Sketch::new().column("uploads", format!("{upload:9}"));
-        let sketch = sketch.curve("copies of pieces", Combine::Sum, self.pieces().count());
+        let sketch = Sketch::new().curve("copies of pieces", Combine::Sum, self.pieces().count());
         let sketch = match &self.torrent {
-            Some(torrent) => torrent.sketch(sketch).legend(&[(Stage::Accepted, "requested")]),
+            Some(torrent) => torrent.sketch(sketch),
             None => sketch,
         };
+        if AS_SIGNS.contains(&self.data.len()) {
+            let sign =
+                |at| slot(at).map_or('.', |it| if it.stage == Stage::Applied { '#' } else { '?' });
+            let signs: String = (0..self.data.len() as u64).map(sign).collect();
+            return Some(sketch.column("pieces: # has, ? requested", Tone::Good.on(signs)));
+        }
+        let asks = self.torrent.is_some().then_some((Stage::Accepted, "requested"));
+        let sketch = sketch.column("sends piece", upload).legend(asks.as_slice());
         let sketch = sketch.legend(&[(Stage::Applied, "downloaded and verified")]);
         Some(sketch.strip("", 0..self.data.len() as u64, slot))
     }
 
     fn label(data: Labelled<'_, Swarm>) -> Option<String> {
-        let Labelled::Message(message) = data else { return None };
+        let message = match data {
+            Labelled::Message(message) => message,
+            Labelled::Note(Note::Stored { piece }) => return Some(format!("Stored {piece}")),
+            Labelled::Note(Note::Rejected { piece }) => return Some(format!("Rejected {piece}")),
+            Labelled::Note(Note::Serving { peer, piece }) => {
+                return Some(format!("Serving {piece} to {peer}"));
+            }
+            _ => return None,
+        };
         Some(match message {
             Message::Piece { piece, .. } => format!("Piece {piece}"),
             Message::Request { piece } => format!("Request {piece}"),

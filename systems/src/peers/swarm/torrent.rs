@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::figure::{listed, when};
+use orrery_protocols::figure::listed;
 use orrery_sim::figure::{Cell, Tone};
 use orrery_sim::{Duration, DurationRange, NodeId, Sketch};
 
@@ -140,13 +140,16 @@ impl Torrent {
         requests.fold(0, |set, (piece, _)| set | 1 << piece)
     }
 
-    /// Adds the unchoked neighbours. The optimistic one has a question mark.
+    /// Adds the unchoked neighbours: those that have earned a slot, and the one that was drawn.
     pub(super) fn sketch(&self, sketch: Sketch) -> Sketch {
-        let name = |node: &NodeId| format!("{node}{}", when(self.optimistic == Some(*node), "?"));
-        let names = listed(Tone::Plain, self.unchoked.iter().map(name));
-        let Cell { tone, text } =
-            if self.is_free_rider { Tone::Warning.on("free rider") } else { names };
-        sketch.column("unchokes", tone.on(format!("{text:12}")))
+        let earned = self.unchoked.iter().filter(|node| self.optimistic != Some(**node));
+        let Cell { tone, text } = if self.is_free_rider {
+            Tone::Bad.on("free rider")
+        } else {
+            listed(Tone::Plain, earned)
+        };
+        let sketch = sketch.column("unchokes", tone.on(format!("{text:10}")));
+        sketch.column("by luck", Cell::or_dash(self.optimistic))
     }
 
     const fn is_seed(&self) -> bool {

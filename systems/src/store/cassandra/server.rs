@@ -82,7 +82,7 @@ impl Node for Server {
         let hints: usize = self.hints.values().map(BTreeMap::len).sum();
         let sketch = Sketch::new()
             .dot(state)
-            .curve("hints", Combine::Sum, hints)
+            .curve("missed writes", Combine::Sum, hints)
             .column("answers", Cell::or_dash(self.requests.iter().find_map(Request::progress)))
             .column("hints for", listed(Tone::Warning, self.hints.keys()));
         Some(self.keys.iter().take(COLUMNS).fold(sketch, |sketch, (key, version)| {
