@@ -1,7 +1,7 @@
 //! Explains why a run makes no progress: which nodes and clients wait, and for what.
 
 use orrery_sim::client::HistoryKind;
-use orrery_sim::{ClientId, Node, NodeId, Value, World};
+use orrery_sim::{ClientId, Labelled, Node, NodeId, Value, World};
 
 use crate::run::words::Words;
 
@@ -32,7 +32,7 @@ fn waiting_clients<N: Node>(world: &World<N>) -> Vec<String> {
         }
         seen.push(client);
         if let HistoryKind::Invoke(operation) = &entry.what {
-            let asked = Value::of(operation);
+            let asked = Words::new(world, true).of(Labelled::Operation(operation));
             lines.push(format!("{client} waits since {} for {asked}", entry.time));
         }
     }

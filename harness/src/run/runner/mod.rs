@@ -30,6 +30,7 @@ use crate::run::properties::PropertyResult;
 use crate::run::report::{self, Failure, FailureKind, GoalReport, Report, Verdict};
 use crate::run::statistics;
 use crate::run::stuck;
+use crate::run::words::Words;
 
 use setup::{conformance, drawn, monitors, set_up, typed_item};
 
@@ -466,10 +467,8 @@ impl Runner {
         let mut facts = vec![reason, statistics::standing(&self.world)];
         facts.extend(stuck::reasons(&self.world));
         if let Some(last) = &self.last_note {
-            facts.push(format!(
-                "the last milestone was {:?} of {} at {}",
-                last.note, last.node, last.time
-            ));
+            let note = Words::new(&self.world, true).of(orrery_sim::Labelled::Note(&last.note));
+            facts.push(format!("the last milestone was {note}, on {} at {}", last.node, last.time));
         }
         self.failure = Some(Failure {
             facts,
