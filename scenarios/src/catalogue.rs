@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::path::Path;
 
 use crate::error::{Problem, ScenarioErrors};
+use crate::lesson::Lesson;
 use crate::scenario::Scenario;
 use crate::text::read_text;
 use orrery_sim::suggest::closest;
@@ -497,6 +498,13 @@ impl Catalogue {
     }
 
     fn unknown(&self, name: &str) -> Problem {
+        let problem = Problem::nowhere(format!("there is no scenario `{name}`"));
+        if let Some(Ok(lesson)) = Lesson::names().find(|known| *known == name).map(Lesson::load) {
+            let scenario = lesson.scenario_name();
+            return problem.help(format!(
+                "it is a lesson: `orrery lesson {name}`\nits scenario is `{scenario}`"
+            ));
+        }
         let names: Vec<&str> = self.texts().map(|(name, _)| name).collect();
         // The family is often left out or wrong: compare the last part too.
         let last = |name: &str| name.rsplit('/').next().unwrap_or_default().to_string();
@@ -510,6 +518,6 @@ impl Catalogue {
             Some(near) => format!("did you mean `{near}`?"),
             None => String::from("`orrery list` shows all; a file of your own ends in `.toml`"),
         };
-        Problem::nowhere(format!("there is no scenario `{name}`")).help(help)
+        problem.help(help)
     }
 }

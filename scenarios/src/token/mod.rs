@@ -1,5 +1,6 @@
 //! Tokens: one word that repeats a run, such as `raft/figure-8@42+bug=R1+servers=7~3f2a91bc`.
 
+mod defaults;
 mod revisions;
 
 use std::fmt;
@@ -138,20 +139,24 @@ impl Token {
         if let Some(path) = &self.plan {
             scenario = scenario.with_plan(PlanFile::load(path)?);
         }
-        let is_text_same = is_text_of(self.text_digits(), &scenario);
+        let text = released_text(&scenario);
+        let versions = [(text.clone(), vec![]), defaults::released(scenario.name(), text)];
+        let version =
+            versions.into_iter().find(|(text, _)| is_text_of(self.text_digits(), text, &scenario));
         let latest = revisions::counted(&scenario.document_with(&self.overrides)).len();
         let is_engine_same = self.revision().is_some_and(|revision| revision <= latest);
-        let by = match (is_text_same, is_engine_same, &self.plan) {
-            (true, true, _) => {
-                return Ok((scenario, self.seed, self.overrides.clone(), self.bugs.clone()));
+        let by = match (version, is_engine_same, &self.plan) {
+            (Some((_, mut overrides)), true, _) => {
+                overrides.extend_from_slice(&self.overrides);
+                return Ok((scenario, self.seed, overrides, self.bugs.clone()));
             }
-            (true, false, _) => "by another version of the engine",
-            (false, true, None) => "with another text of the scenario",
-            (false, true, Some(_)) => "with another text of the scenario or of its plan file",
-            (false, false, None) => {
+            (Some(_), false, _) => "by another version of the engine",
+            (None, true, None) => "with another text of the scenario",
+            (None, true, Some(_)) => "with another text of the scenario or of its plan file",
+            (None, false, None) => {
                 "with another text of the scenario and another version of the engine"
             }
-            (false, false, Some(_)) => {
+            (None, false, Some(_)) => {
                 "with another text of the scenario or of its plan file and another version of the engine"
             }
         };
@@ -254,11 +259,10 @@ fn digits(text: &str, count: usize) -> String {
     digits
 }
 
-/// Whether `digits` identify the scenario's text. Tokens of version 0.1 identify the bytes of the file, including its
-/// line endings.
-fn is_text_of(digits: &str, scenario: &Scenario) -> bool {
-    let released = released_text(scenario);
-    let texts = saved(&released);
+/// Whether `digits` identify `text` and the scenario's plan file. Tokens of version 0.1 identify the bytes of a file, including
+/// its line endings.
+fn is_text_of(digits: &str, text: &str, scenario: &Scenario) -> bool {
+    let texts = saved(text);
     match scenario.plan_file().map(|file| saved(file.text())) {
         None => texts.iter().any(|text| text_digits(text, None) == digits),
         Some(plans) => texts

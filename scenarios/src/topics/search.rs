@@ -14,6 +14,8 @@ enum Match {
     Name,
     /// The query is its family, its topic or one of its usual names.
     Subject,
+    /// The query begins one of these.
+    Beginning,
     /// One of its headings has the words in a row.
     Phrase,
     /// Each word begins a word of a heading.
@@ -71,6 +73,7 @@ fn matching(entry: &Entry, typed: &[&str]) -> Option<Match> {
     Some(match worst {
         _ if typed == [name.as_str()] => Match::Name,
         Match::Words if subjects.contains(&phrase) => Match::Subject,
+        Match::Words if subjects.iter().any(|it| it.starts_with(&phrase)) => Match::Beginning,
         Match::Words if headings.contains(&phrase) => Match::Phrase,
         _ => worst,
     })

@@ -61,7 +61,7 @@ pub(super) const USUAL_NAMES: &[(&str, &str)] = &[
     ("FLP impossibility, Fischer Lynch Paterson", "paxos/flp*"),
     ("2PC, two-phase commit, 2-phase commit",
         "two-phase-commit/* commit/who-decides commit/transfer commit/cost commit/blocking commit/cooperative commit/heuristic
-        commit/amnesia commit/chaos commit/decision-chaos"),
+        commit/play commit/amnesia commit/chaos commit/decision-chaos"),
     ("3PC, three-phase commit, 3-phase commit", "commit/three-phase* commit/cascade"),
     ("Paxos Commit", "commit/paxos-* commit/by-consensus"),
     ("atomic commitment, distributed transaction", "two-phase-commit/* commit/* store/shards"),

@@ -24,6 +24,7 @@ mod reference;
 mod registry;
 mod schema;
 mod scripts;
+mod settings;
 mod shrunk;
 mod starters;
 mod support;

@@ -66,8 +66,9 @@ fn keys_move_at_a_join_and_survive_churn_only_with_repair() {
 
 #[test]
 fn choking_delays_a_free_rider_and_rarest_first_saves_time() {
-    let [on, off, in_order] = ["choking=true", "choking=false", "pick=in-order"]
-        .map(|setting| measure("peers/swarm", &[setting], None, 60).stats);
+    let [on, off, in_order] = ["choking=true", "choking=false", "pick=in-order"].map(|setting| {
+        measure("peers/swarm", &["pieces=16", "free_riders=1", setting], None, 60).stats
+    });
     assert!(is_below(&on["sharer_time"], &on["rider_time"]));
     assert!(agrees(&off["rider_time"], off["sharer_time"].mean));
     assert!(is_below(&on["completion"], &in_order["completion"]));
