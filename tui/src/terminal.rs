@@ -31,6 +31,13 @@ pub(crate) fn has_screen() -> bool {
     can_draw(&io::stdout())
 }
 
+/// The columns and rows of standard output, if it is a terminal that knows them.
+#[cfg(feature = "cli")]
+pub(crate) fn screen_size() -> Option<(usize, usize)> {
+    let (columns, rows) = has_screen().then(crossterm::terminal::size)?.ok()?;
+    (0 < columns.min(rows)).then(|| (columns.into(), rows.into()))
+}
+
 fn is_dumb(of: Variable<'_>) -> bool {
     of("TERM").is_some_and(|name| name == "dumb")
 }

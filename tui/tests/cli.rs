@@ -724,3 +724,12 @@ fn shrinking_ends_at_an_interrupt_with_a_failing_run() {
     };
     assert_eq!(shrink_stopped("0s", interrupt), "interrupt");
 }
+
+#[test]
+fn a_missed_goal_is_told_from_a_violation_and_in_the_protocols_words() {
+    let told = |line: &str| out(&orrery(&line.split(' ').collect::<Vec<_>>()));
+    let stalled = told("run paxos/livelock --set stop_at=1s");
+    assert!(stalled.contains("Safe, but no progress") && !stalled.contains(" { "), "{stalled}");
+    let violated = told("run raft/liar");
+    assert!(violated.contains("violated:") && !violated.contains("no progress"), "{violated}");
+}

@@ -16,6 +16,9 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Maintain", &["verify-determinism", "bugs", "bench", "schema", "completions", "man"]),
 ];
 
+/// The commands of the brief help.
+const FIRST: [&str; 6] = ["list", "lesson", "run", "tui", "sweep", "hunt"];
+
 /// Arguments, each with what it does.
 type Examples = [(&'static str, &'static str); 3];
 
@@ -55,11 +58,23 @@ pub(super) fn command(is_builtin: bool) -> Command {
             _ => option,
         })
     });
-    let template = template(&command, if is_builtin { &BUILTIN_EXAMPLES } else { &FILE_EXAMPLES });
+    let header = command.get_styles().get_header();
+    let options = format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}");
+    let template = template(&command, is_builtin, &GROUPS) + &options;
     command.help_template(template)
 }
 
-fn template(command: &Command, examples: &Examples) -> String {
+/// The command line with a help that fits a small screen.
+pub(super) fn brief(is_builtin: bool) -> Command {
+    let command = command(is_builtin);
+    let rest = "\n`orrery --help` shows all commands, also those for assignments and grading.\n\
+                `orrery COMMAND -h` shows the options of one.";
+    let template = template(&command, is_builtin, &[("First commands", &FIRST)]) + rest;
+    command.help_template(template)
+}
+
+fn template(command: &Command, is_builtin: bool, groups: &[(&str, &[&'static str])]) -> String {
+    let examples = if is_builtin { &BUILTIN_EXAMPLES } else { &FILE_EXAMPLES };
     let (header, literal) = (command.get_styles().get_header(), command.get_styles().get_literal());
     let width = examples.iter().map(|(arguments, _)| arguments.len()).max().unwrap_or(0);
     let mut text = format!("{header}Examples:{header:#}\n");
@@ -67,7 +82,7 @@ fn template(command: &Command, examples: &Examples) -> String {
         let _ = writeln!(text, "  {literal}orrery {arguments:width$}{literal:#}  {about}");
     }
     text.push_str("\n{about-with-newline}\n{usage-heading} {usage}\n");
-    for (heading, names) in GROUPS {
+    for (heading, names) in groups {
         let summary = |name: &&'static str| {
             let member = command.find_subcommand(name).filter(|member| !member.is_hide_set())?;
             Some(Command::new(name).about(member.get_about()?.clone()))
@@ -77,7 +92,6 @@ fn template(command: &Command, examples: &Examples) -> String {
             let _ = write!(text, "\n{header}{heading}:{header:#}\n{}", table(members));
         }
     }
-    let _ = write!(text, "\n{header}Options:{header:#}\n{{options}}{{after-help}}");
     text
 }
 

@@ -34,11 +34,13 @@ mod real;
 mod replay;
 mod resolve;
 mod run;
+mod settings;
 mod shrink;
 #[cfg(feature = "course")]
 mod student;
 mod summary;
 mod sweep;
+mod telling;
 mod tui;
 mod verify;
 mod why;
@@ -194,7 +196,9 @@ impl Cli {
     /// Parses the command line, executes the command, and returns the exit code.
     pub fn main(self) -> ExitCode {
         let mut output = Output::standard();
-        let matches = self.command().try_get_matches();
+        let is_brief = crate::terminal::has_screen() && std::env::args_os().skip(1).eq(["-h"]);
+        let command = if is_brief { help::brief(self.is_builtin) } else { self.command() };
+        let matches = command.try_get_matches();
         let arguments = matches.and_then(|matches| Arguments::from_arg_matches(&matches));
         let result = match arguments {
             Ok(arguments) => self.execute(arguments, &mut output),

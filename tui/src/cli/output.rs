@@ -12,11 +12,17 @@ use serde::Serialize;
 
 use super::{CliError, Exit};
 use crate::terminal;
+use crate::ui::text::Line;
+use crate::ui::theme;
 
 /// Standard output, with or without colours.
 pub(super) struct Output {
     out: Box<dyn Write>,
     brush: Brush,
+    /// The columns and rows to fit the output to.
+    screen: Option<(usize, usize)>,
+    /// The number of lines so far.
+    rows: usize,
 }
 
 /// A stream whose reader may leave, as `head` does. The rest of the output is then discarded, so that the command reaches its
@@ -96,17 +102,67 @@ impl Output {
     /// The process's own.
     pub(super) fn standard() -> Self {
         let out = io::stdout();
-        Self { brush: Brush::of(&out), out: Box::new(BufWriter::new(Pipe(out))) }
+        Self {
+            brush: Brush::of(&out),
+            out: Box::new(BufWriter::new(Pipe(out))),
+            screen: None,
+            rows: 0,
+        }
     }
 
     /// An output that discards everything.
     pub(super) fn nowhere() -> Self {
         let brush = Brush { has_colour: false, escape: String::new() };
-        Self { out: Box::new(io::sink()), brush }
+        Self { out: Box::new(io::sink()), brush, screen: None, rows: 0 }
+    }
+
+    /// From now on, wraps and shortens the output if it goes to a terminal.
+    pub(super) fn fit_screen(&mut self) {
+        self.screen = terminal::screen_size();
+    }
+
+    /// The columns and rows that the output should fit. `None` if it should be complete, with whole lines.
+    pub(super) const fn screen(&self) -> Option<(usize, usize)> {
+        self.screen
+    }
+
+    /// The number of lines that `print` would write.
+    pub(super) fn rows_of(
+        &self,
+        print: impl FnOnce(&mut Self) -> io::Result<()>,
+    ) -> io::Result<usize> {
+        let mut trial = Self { screen: self.screen, ..Self::nowhere() };
+        print(&mut trial).map(|()| trial.rows)
+    }
+
+    /// A line without colours. A screen wraps it at words, and indents the further rows.
+    pub(super) fn prose(&mut self, text: &str, indent: usize) -> io::Result<()> {
+        self.line(self.wrapped(text, indent))
+    }
+
+    /// [Prose](Self::prose) after a coloured label.
+    pub(super) fn labelled(
+        &mut self,
+        tone: Tone,
+        label: &str,
+        text: &str,
+        indent: usize,
+    ) -> io::Result<()> {
+        let text = self.wrapped(&format!("  {label} {text}"), indent);
+        self.line(text.replacen(label, &self.paint(tone, label), 1))
+    }
+
+    fn wrapped(&self, text: &str, indent: usize) -> String {
+        let Some((width, _)) = self.screen else { return text.into() };
+        let rows =
+            text.lines().flat_map(|line| Line::of(theme::Tone::Plain, line).wrap(width, indent));
+        let plain = |row: Line| row.pieces().iter().map(|(_, text)| &**text).collect::<String>();
+        rows.map(|row| plain(row).trim_end().to_string()).collect::<Vec<_>>().join("\n")
     }
 
     /// One line, or several.
     pub(super) fn line(&mut self, text: impl AsRef<str>) -> io::Result<()> {
+        self.rows += text.as_ref().split('\n').count();
         writeln!(self.out, "{}", self.brush.finish(text.as_ref()))
     }
 

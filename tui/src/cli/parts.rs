@@ -66,16 +66,25 @@ pub(super) fn table(report: &Report, resolved: &Resolved, output: &mut Output) -
     if parts.is_empty() {
         return Ok(());
     }
-    output.line("")?;
-    for row in 0..=parts.len() {
-        let cells = columns.iter().map(|cells| {
-            let width = cells.iter().map(|cell| cell.chars().count()).max().unwrap_or(0);
-            format!("{:width$}", cells[row])
-        });
-        output.line(format!("    {}", cells.collect::<Vec<_>>().join("  ").trim_end()))?;
-    }
+    bands(&columns[0], &columns[1..], output)?;
     match bottleneck(report.stats.iter().map(|(name, measured)| (name, in_unit(measured)))) {
         Some(part) => output.line(format!("    bottleneck: {}", output.paint(Tone::Strong, &part))),
         None => Ok(()),
     }
+}
+
+/// Prints the columns beside the `names`. Those that do not fit a screen follow below.
+fn bands(names: &[String], columns: &[Vec<String>], output: &mut Output) -> io::Result<()> {
+    let width = |cells: &[String]| cells.iter().map(|cell| cell.chars().count()).max().unwrap_or(0);
+    let room = output.screen().map_or(usize::MAX, |(columns, _)| columns);
+    let first: Vec<String> = names.iter().map(|name| format!("    {name}")).collect();
+    let (mut lines, mut band) = (vec![String::new()], first.clone());
+    for cells in columns {
+        if band != first && room < width(&band) + 2 + width(cells) {
+            lines.extend(std::mem::replace(&mut band, first.clone()));
+        }
+        let used = width(&band);
+        band = band.iter().zip(cells).map(|(line, cell)| format!("{line:used$}  {cell}")).collect();
+    }
+    lines.iter().chain(&band).try_for_each(|line| output.line(line))
 }

@@ -29,12 +29,13 @@ pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Resu
         which,
         json: arguments.json,
         quiet: arguments.quiet,
+        verbose: true,
         record: None,
         history: None,
         shrink: false,
         tui: false,
     };
-    run::execute(&resolved, &run, output)
+    run::execute(cli, &resolved, &run, output)
 }
 
 /// The first difference between two runs.

@@ -11,18 +11,21 @@ use orrery_check::formats;
 use orrery_check::subject::Options;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
-use orrery_harness::report::{Failure, FailureKind};
+use orrery_harness::report::Failure;
 use orrery_harness::session::Header;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
+use orrery_harness::standing::Stall;
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
 use serde::Serialize;
 
 use super::args::{Run, Tui};
-use super::output::{Output, Tone};
-use super::resolve::{REAL_TIME, Resolved, TURNS, resolve};
+use super::output::Output;
+use super::resolve::{Resolved, TURNS, resolve};
+use super::settings::Baseline;
 use super::summary::Moments;
-use super::{Cli, CliError, Exit, environment, summary};
+use super::telling::Telling;
+use super::{Cli, CliError, Exit, environment};
 use crate::ui::text::grouped;
 
 /// A report, with additional data from the command.
@@ -41,6 +44,9 @@ struct Json<'a> {
 }
 
 pub(super) fn run(cli: &Cli, arguments: &Run, output: &mut Output) -> Result<Exit, CliError> {
+    if !arguments.verbose {
+        output.fit_screen();
+    }
     run_resolved(cli, &resolve(cli, &arguments.which)?.announced(), arguments, output)
 }
 
@@ -56,7 +62,7 @@ pub(super) fn run_resolved(
             "note: `--shrink` is skipped, because it needs a run that repeats.\n{TURNS}"
         ));
     }
-    let exit = execute(resolved, arguments, output)?;
+    let exit = execute(cli, resolved, arguments, output)?;
     // Only a failing run can be shrunk.
     if may_shrink
         && resolved.subject.run(&resolved.case, &RunOptions::default())?.verdict == Verdict::Fail
@@ -74,6 +80,7 @@ pub(super) fn run_resolved(
 
 #[expect(clippy::disallowed_types, reason = "how long a run took is told beside it, not in it")]
 pub(super) fn execute(
+    cli: &Cli,
     resolved: &Resolved,
     arguments: &Run,
     output: &mut Output,
@@ -93,7 +100,7 @@ pub(super) fn execute(
         later =
             new.inspect_err(|error| Output::aside(&format!("note: no recording: {error}"))).ok();
     }
-    let story = is_told.then(|| moments(resolved, &report)).transpose()?;
+    let story = is_told.then(|| moments(resolved, &report, output)).transpose()?;
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
     let entries = entries.transpose()?;
@@ -113,8 +120,13 @@ pub(super) fn execute(
     } else if let Some(moments) = &story {
         let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
         let history = arguments.history.as_deref().zip(entries);
-        tell(moments, resolved, &report, &properties, &run, output)
-            .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))
+        let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
+        explanation(resolved, &report).and_then(|explanation| {
+            let (report, properties, baseline) = (&report, &*properties, baseline.as_ref());
+            Telling { resolved, report, properties, moments, explanation, baseline, run }
+                .print(output)?;
+            tell_files(resolved, recording.as_deref(), history, output)
+        })
     } else {
         output.line(report.verdict.to_string()).map_err(CliError::from)
     };
@@ -188,12 +200,12 @@ const LINEARIZABLE: &str = "linearizable";
 /// The most events of a passing run that has a story. Describing a run takes three times as long as making it.
 const LONGEST_STORY: u64 = 500_000;
 
-fn has_story(report: &Report) -> bool {
+pub(super) fn has_story(report: &Report) -> bool {
     report.verdict != Verdict::Pass || report.events <= LONGEST_STORY
 }
 
 /// Makes the run again to describe it, because only now is it known which moments matter.
-fn moments(resolved: &Resolved, report: &Report) -> Result<Moments, CliError> {
+fn moments(resolved: &Resolved, report: &Report, output: &Output) -> Result<Moments, CliError> {
     let header = Header::of(&resolved.case, resolved.case.nodes);
     let moments = Moments::new(header, report);
     if !has_story(report) {
@@ -204,7 +216,11 @@ fn moments(resolved: &Resolved, report: &Report) -> Result<Moments, CliError> {
     let mut hear = |row| moments.borrow_mut().add(&row);
     let told = resolved.subject.illustrate(&resolved.case, &wants, &mut hear)?;
     let mut moments = moments.into_inner();
-    moments.figure = told.figure.text(&told.curves);
+    let width = output.screen().map_or(usize::MAX, |(columns, _)| columns.max(40) - 4);
+    moments.figure = told.figure.text_within(&told.curves, width);
+    if report.violation.as_ref().is_some_and(Failure::is_goal) && !resolved.is_real_time() {
+        moments.stall = Stall::of_run(&*resolved.subject.begin(&resolved.case)?);
+    }
     moments.header = told.header;
     Ok(moments)
 }
@@ -254,65 +270,4 @@ pub(super) fn in_unit(measured: &orrery_harness::report::Measured) -> f64 {
 
 pub(super) fn shown_statistics(report: &Report) -> std::collections::BTreeMap<&str, f64> {
     report.stats.iter().map(|(name, measured)| (name.as_str(), in_unit(measured))).collect()
-}
-
-/// Describes a run in at most forty lines. A failure comes first. `run` is what the debugger opens.
-fn tell(
-    moments: &Moments,
-    resolved: &Resolved,
-    report: &Report,
-    properties: &[PropertyResult],
-    run: &str,
-    output: &mut Output,
-) -> Result<(), CliError> {
-    // The node that runs services for programs is not one of those that the user asked for.
-    let nodes = moments.header.nodes.min(resolved.case.nodes);
-    let (command, header) = (environment::command(), &Header { nodes, ..moments.header.clone() });
-    if report.verdict == Verdict::Pass {
-        summary::heading(header, output)?;
-        summary::events(moments, output)?;
-        if !has_story(report) {
-            output.line("  The story of a run this long is left out. The debugger shows it.")?;
-        }
-        summary::figure(moments, output)?;
-        super::parts::table(report, resolved, output)?;
-        output.line("")?;
-        summary::verdict(report, output)?;
-        summary::numbers(report, properties, resolved, output)?;
-    } else {
-        summary::verdict(report, output)?;
-        let explanation = explanation(resolved, report)?;
-        summary::failure(moments, report, explanation.as_ref(), output)?;
-        output.line("")?;
-        let at = if report.verdict == Verdict::Fail { " --at violation" } else { "" };
-        output.line(format!("  see why:  {command} tui {run}{at}"))?;
-        output.line("")?;
-        summary::heading(header, output)?;
-        summary::numbers(report, properties, resolved, output)?;
-    }
-    if resolved.is_real_time() {
-        output.line(format!("  again:    {REAL_TIME}.\n            {TURNS}"))?;
-    } else {
-        output.line(format!("  again:    {command} replay {run}"))?;
-        if report.verdict == Verdict::Fail
-            && report
-                .violation
-                .as_ref()
-                .is_some_and(|failure| failure.kind() != FailureKind::Purity)
-        {
-            output.line(format!("  smaller:  {command} shrink {run}"))?;
-        }
-    }
-    if report.verdict == Verdict::Pass {
-        output.line(format!("  step it:  {command} tui {run}"))?;
-        summary::next_lesson(header, &command, output)?;
-    }
-    if !report.as_expected {
-        let (actual, other) = (report.verdict, report.expected);
-        let text = format!("  the verdict is {actual}; this scenario expects {other}");
-        output.line(output.paint(Tone::Doubtful, &text))?;
-    } else if report.verdict != Verdict::Pass {
-        output.line(format!("  the verdict is {}, as this scenario expects", report.verdict))?;
-    }
-    Ok(())
 }

@@ -6,6 +6,7 @@ use orrery_check::finding::Explanation;
 use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use orrery_harness::report::Failure;
 use orrery_harness::session::{Header, Row};
+use orrery_harness::standing::Stall;
 use orrery_harness::story::Highlights;
 use orrery_harness::text::one_line;
 use orrery_harness::{Mark, Report, Verdict};
@@ -31,13 +32,19 @@ pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
     let (seed, nodes, plural) =
         (header.seed, header.nodes, if header.nodes == 1 { "" } else { "s" });
     output.line(format!("{name}  seed {seed}, {nodes} node{plural}{clients}{bugs}"))?;
-    output.line(format!("  {}", one_line(&header.title)))
+    output.prose(&format!("  {}", one_line(&header.title)), 2)
 }
 
+/// The column at which the text after a label begins.
+pub(super) const INDENT: usize = 12;
+/// The column at which a moment of a story begins, after its time and its number.
+const STORY_INDENT: usize = 21;
 /// The largest number of lines of a drawing.
 const PICTURE: usize = 28;
 /// The largest number of leaders, partitions and outages in a drawing.
 const BANDS: usize = 6;
+/// The most invariants that a screen names if they have held.
+const NAMED: usize = 4;
 /// The milliseconds from which the lag of a run in real time is reported.
 const NOTABLE_LAG: i64 = 50;
 
@@ -46,6 +53,8 @@ pub(super) struct Moments {
     pub(super) header: Header,
     /// The figure after the last event.
     pub(super) figure: Vec<String>,
+    /// What was in the way, if the run has only missed a goal.
+    pub(super) stall: Option<Stall>,
     highlights: Highlights,
     /// Only collected if a clients' history will be drawn.
     meanwhile: Option<Meanwhile>,
@@ -56,7 +65,7 @@ impl Moments {
     pub(super) fn new(header: Header, report: &Report) -> Self {
         let has_history = report.violation.as_ref().is_some_and(Failure::is_of_history);
         let meanwhile = has_history.then(Meanwhile::default);
-        Self { header, figure: vec![], highlights: Highlights::new(report), meanwhile }
+        Self { header, figure: vec![], stall: None, highlights: Highlights::new(report), meanwhile }
     }
 
     /// Whether the row of an event is to be [added](Moments::add).
@@ -89,7 +98,7 @@ impl Moments {
 /// The moments that matter.
 pub(super) fn events(moments: &Moments, output: &mut Output) -> io::Result<()> {
     output.line("")?;
-    moments.highlights.lines().iter().try_for_each(|line| output.line(line))
+    moments.highlights.lines().iter().try_for_each(|line| output.prose(line, STORY_INDENT))
 }
 
 /// The nodes at the end of the run.
@@ -113,6 +122,17 @@ pub(super) fn verdict(report: &Report, output: &mut Output) -> io::Result<()> {
     output.line(format!("{word}{rule}"))
 }
 
+/// The verdict of a run that has missed a goal and violated nothing.
+pub(super) fn stalled(stall: &Stall, report: &Report, output: &mut Output) -> io::Result<()> {
+    let (headline, reason) = (stall.headline(), one_line(&stall.reason()));
+    if output.screen().is_none() {
+        verdict(report, output)?;
+        return output.line(format!("  {headline}. {reason}"));
+    }
+    output.line(output.paint(Tone::Doubtful, &format!("{}  {headline}", report.verdict.word())))?;
+    output.prose(&format!("  {reason}"), 2)
+}
+
 /// Why a run failed: the conflicting facts, and the last events before the failure.
 pub(super) fn failure(
     moments: &Moments,
@@ -122,7 +142,7 @@ pub(super) fn failure(
 ) -> io::Result<()> {
     let Some(failure) = &report.violation else { return Ok(()) };
     for fact in &failure.facts {
-        output.line(format!("  - {fact}"))?;
+        output.prose(&format!("  - {fact}"), 4)?;
     }
     let picture = match explanation {
         Some(explanation) => Some(moments.picture(explanation)),
@@ -164,12 +184,15 @@ pub(super) fn numbers(
         let results = of_kind(PropertyKind::Invariant).filter(|result| result.status == status);
         let mut names: Vec<String> = results.map(|result| result.name.clone()).collect();
         names.sort_unstable();
+        if output.screen().is_some() && status == PropertyStatus::Held && NAMED < names.len() {
+            names = vec![format!("{} invariants", names.len())];
+        }
         wrapped(label, &names, output)?;
     }
     for result in of_kind(PropertyKind::Invariant) {
         if let Some(reason) = why_not_checked(result) {
-            let label = output.paint(Tone::Doubtful, "not checked:");
-            output.line(format!("  {label} {}: {reason}", result.name))?;
+            let text = format!("{}: {reason}", result.name);
+            output.labelled(Tone::Doubtful, "not checked:", &text, INDENT)?;
         }
     }
     for result @ PropertyResult { name, status, .. } in of_kind(PropertyKind::History) {
@@ -179,7 +202,7 @@ pub(super) fn numbers(
             None if *status == PropertyStatus::Held => name.clone(),
             None => format!("not {name}"),
         };
-        output.line(format!("  history:  {operations} operations completed, {how}"))?;
+        output.prose(&format!("  history:  {operations} operations completed, {how}"), INDENT)?;
     }
     statistics(report, resolved, output)?;
     let lag = report.stats.get("lag_max").filter(|_| resolved.is_real_time());
@@ -189,7 +212,23 @@ pub(super) fn numbers(
         );
         output.line(output.paint(Tone::Doubtful, &text))?;
     }
-    for (goal, result) in report.goals.iter().zip(of_kind(PropertyKind::Goal)) {
+    goals(report, properties, output)?;
+    if output.screen().is_some() {
+        return Ok(());
+    }
+    faults(report, output)?;
+    output.line(format!("  digest:   {}", report.digest))
+}
+
+/// A line for each goal. A screen only counts those that were reached.
+fn goals(report: &Report, properties: &[PropertyResult], output: &mut Output) -> io::Result<()> {
+    let results = properties.iter().filter(|result| result.kind == PropertyKind::Goal);
+    let mut goals: Vec<_> = report.goals.iter().zip(results).collect();
+    if let (Some(_), all @ 2..) = (output.screen(), goals.len()) {
+        goals.retain(|(_, result)| result.status != PropertyStatus::Held);
+        output.line(format!("  goals:    {} of {all} reached", all - goals.len()))?;
+    }
+    for (goal, result) in goals {
         let reason = result.reason.as_deref().unwrap_or_default();
         let how = match (result.status, goal.reached_at_ns.zip(goal.reached_at_event)) {
             (PropertyStatus::NotChecked, _) => format!("not checked: {reason}"),
@@ -198,8 +237,12 @@ pub(super) fn numbers(
             }
             _ => format!("NOT reached: {reason}"),
         };
-        output.line(format!("  goal:     {}: {how}", goal.name))?;
+        output.prose(&format!("  goal:     {}: {how}", goal.name), INDENT)?;
     }
+    Ok(())
+}
+
+fn faults(report: &Report, output: &mut Output) -> io::Result<()> {
     // Faults that had no effect are listed too, because they may have been meant to have one.
     let struck = report.ledger.iter().filter(|(_, tally)| 0 < tally.planned.max(tally.applied));
     let struck = struck.map(|(name, tally)| {
@@ -208,9 +251,8 @@ pub(super) fn numbers(
     let mut struck: Vec<String> = struck.collect();
     if let Some(last) = struck.last_mut() {
         last.push_str(" (planned/applied/effective)");
-        wrapped("  faults:   ", &struck, output)?;
     }
-    output.line(format!("  digest:   {}", report.digest))
+    wrapped("  faults:   ", &struck, output)
 }
 
 fn why_not_checked(result: &PropertyResult) -> Option<&str> {
@@ -226,7 +268,14 @@ fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::
         let value = orrery_scenarios::significant(super::run::in_unit(measured), 3, 0);
         Some(format!("{name} {value} {unit}").trim_end().to_string())
     };
-    let named: Vec<String> = resolved.case.checks.statistics.iter().filter_map(shown).collect();
+    let Resolved { scenario, subject, case, .. } = resolved;
+    let mut names = case.checks.statistics.clone();
+    if output.screen().is_some() && !scenario.settings(&[]).is_empty() {
+        // These stand beside the settings.
+        let numbers = scenario.numbers(&**subject, case, report);
+        names.retain(|name| numbers.iter().all(|number| number.stat != *name));
+    }
+    let named: Vec<String> = names.iter().filter_map(shown).collect();
     wrapped("  measured: ", &named, output)
 }
 
@@ -236,22 +285,15 @@ pub(super) fn wrapped(label: &str, parts: &[String], output: &mut Output) -> io:
         return Ok(());
     }
     let mut line = String::from(label);
+    let width = output.screen().map_or(98, |(columns, _)| columns - 1);
     for (place, part) in parts.iter().enumerate() {
         let comma = if place + 1 < parts.len() { ", " } else { "" };
-        if 98 < line.chars().count() + part.chars().count() {
-            output.line(line.trim_end())?;
+        if 0 < place && width < line.chars().count() + part.chars().count() {
+            output.prose(line.trim_end(), label.len())?;
             line = " ".repeat(label.len());
         }
         line.push_str(part);
         line.push_str(comma);
     }
-    output.line(line)
-}
-
-/// Suggests what to look at after a run that passed.
-pub(super) fn next_lesson(header: &Header, command: &str, output: &mut Output) -> io::Result<()> {
-    if header.scenario == "raft/leader-crash" {
-        output.line(format!("  break it: {command} run raft/figure-8 --bug R1"))?;
-    }
-    Ok(())
+    output.prose(&line, label.len())
 }

@@ -1,5 +1,7 @@
-//! The first screen: the available scenarios and their descriptions.
+//! The first screen: the topics, their scenarios and lessons, and a search.
 
+use orrery_scenarios::topics::{Entry, Index, Kind};
+use orrery_scenarios::{Catalogue, Scenario};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -21,7 +23,9 @@ use super::view::too_small;
 /// How many entries a page key moves.
 const PAGE: usize = 10;
 /// The smallest width at which a scenario's description is shown beside the list.
-const BESIDE: u16 = 100;
+const BESIDE: u16 = 170;
+/// The rows that the list keeps above a long description, with its frame.
+const LEAST_LIST: u16 = 6;
 
 /// A scenario to choose.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,21 +41,36 @@ pub struct PickerEntry {
 }
 
 impl PickerEntry {
-    /// How well it matches all `words`, which are in lower case. The name ranks before the title, and that before the
-    /// description. `None` if a word is missing.
-    fn rank(&self, words: &[&str]) -> Option<usize> {
-        let kind = if self.is_lesson { "lessons" } else { "" };
-        let texts = [&self.name, kind, &self.title, &self.about].map(str::to_lowercase);
-        let ranks = words.iter().map(|word| texts.iter().position(|text| text.contains(word)));
-        Some(ranks.sum::<Option<usize>>()? + usize::from(words != [texts[0].as_str()]))
+    fn indexed(&self, catalogue: &Catalogue) -> Entry {
+        let Self { name, title, about, is_lesson } = self;
+        if *is_lesson {
+            return Entry::lesson(name, title, about);
+        }
+        Entry::scenario(
+            name,
+            title,
+            about,
+            catalogue.get(name).as_ref().map_or("", Scenario::protocol),
+        )
     }
+}
+
+/// A line of the list.
+#[derive(Clone, Copy)]
+enum Row {
+    /// The topic with this index.
+    Topic(usize),
+    /// The entry with this index.
+    Entry(usize, Kind),
+    /// So many folded entries of the open topic.
+    More(usize),
 }
 
 /// The help, for a screen of this width.
 fn help_lines(width: u16) -> Vec<Line> {
     let width = usize::from(width.saturating_sub(2));
     let about = "A scenario is a run that you step through and change. A lesson explains a run and asks what comes next. \
-                 Type words to search names, titles and descriptions: `raft lesson`, `partition`.";
+                 Type words to search all topics: `raft lesson`, `2pc`, `partition`.";
     let mut lines = Line::of(Tone::Plain, about).wrap(width, 0);
     lines.push(Line::default());
     for binding in keys::KEYS.iter().filter(|binding| binding.context == Context::Picker) {
@@ -64,10 +83,12 @@ fn help_lines(width: u16) -> Vec<Line> {
 /// The state of the first screen.
 pub struct Picker {
     entries: Vec<PickerEntry>,
+    index: Index,
+    /// The open topic.
+    topic: Option<usize>,
     /// The search that is being typed.
     typed: String,
-    /// The indices of the entries that match it, the best first.
-    shown: Vec<usize>,
+    shown: Vec<Row>,
     /// The scroll position of the help, if it is open.
     help: Option<usize>,
     /// The position of the chosen entry among those that are shown.
@@ -81,43 +102,84 @@ pub struct Picker {
 }
 
 impl Picker {
-    /// The list of `entries`. The first lesson is selected, or the first entry if there is none.
+    /// The topics of `entries`. A few entries are listed directly, and the first lesson among them is selected.
     pub fn new(entries: Vec<PickerEntry>, settings: Settings) -> Self {
-        let chosen = entries.iter().position(|entry| entry.is_lesson).unwrap_or(0);
-        let shown = (0..entries.len()).collect();
-        Self {
+        let catalogue = Catalogue::builtin();
+        let mut picker = Self {
+            index: entries.iter().map(|entry| entry.indexed(&catalogue)).collect(),
             entries,
+            topic: None,
             typed: String::new(),
-            shown,
+            shown: Vec::new(),
             help: None,
-            chosen,
+            chosen: 0,
             message: None,
             settings,
             size: (80, 24),
-        }
+        };
+        picker.search(String::clear);
+        let is_lesson = |row: &Row| matches!(row, Row::Entry(_, Kind::Lesson));
+        picker.chosen = picker.shown.iter().position(is_lesson).unwrap_or(0);
+        picker
     }
 
-    /// The entry that is chosen.
+    /// The entry that is chosen. `None` on a topic.
     pub fn entry(&self) -> Option<&PickerEntry> {
-        self.entries.get(*self.shown.get(self.chosen)?)
+        let Row::Entry(place, _) = self.shown.get(self.chosen)? else { return None };
+        self.entries.get(*place)
     }
 
-    /// Changes the search, and shows the entries that match it.
+    fn rows<'e>(&self, entries: impl IntoIterator<Item = &'e Entry>) -> Vec<Row> {
+        let row = |entry: &Entry| {
+            let wanted = (&entry.name, entry.kind == Kind::Lesson);
+            let place = self.entries.iter().position(|it| (&it.name, it.is_lesson) == wanted)?;
+            Some(Row::Entry(place, entry.kind))
+        };
+        entries.into_iter().filter_map(row).collect()
+    }
+
+    /// Changes the search, and shows the entries of all topics that match it. Without a search, it shows the topics.
     fn search(&mut self, change: impl FnOnce(&mut String)) {
         change(&mut self.typed);
-        let typed = self.typed.to_lowercase();
         // A search begins with `/` in the debugger, so people type it here too.
-        let words: Vec<&str> = typed.trim_start_matches('/').split_whitespace().collect();
-        let entries = self.entries.iter().enumerate();
-        let mut ranked: Vec<_> =
-            entries.filter_map(|(place, entry)| Some((entry.rank(&words)?, place))).collect();
-        ranked.sort_unstable();
-        self.shown = ranked.into_iter().map(|(_, place)| place).collect();
-        self.chosen = 0;
+        let query = self.typed.trim_start_matches('/').trim();
+        self.shown = if !query.is_empty() {
+            self.rows(self.index.search(query))
+        } else if self.entries.len() <= PAGE {
+            let kinds = self.entries.iter().map(|entry| entry.indexed(&Catalogue::empty()).kind);
+            kinds.enumerate().map(|(place, kind)| Row::Entry(place, kind)).collect()
+        } else {
+            (0..self.index.topics().len()).map(Row::Topic).collect()
+        };
+        self.chosen = self.topic.take().filter(|_| query.is_empty()).unwrap_or(0);
+    }
+
+    /// Opens the chosen topic, fold or entry.
+    fn accept(&mut self) -> Option<Command> {
+        match *self.shown.get(self.chosen)? {
+            Row::Entry(..) => return Some(Command::Close),
+            Row::More(_) => self.shown = self.rows(&self.index.topics()[self.topic?].entries),
+            Row::Topic(topic) => {
+                let all = &self.index.topics()[topic].entries;
+                let (first, more) = all.split_at(all.partition_point(|it| it.kind < Kind::More));
+                self.shown = self.rows(first);
+                self.shown.extend((!more.is_empty()).then_some(Row::More(more.len())));
+                (self.topic, self.chosen) = (Some(topic), 0);
+            }
+        }
+        None
+    }
+
+    fn shows_topics(&self) -> bool {
+        matches!(self.shown.first(), Some(Row::Topic(_)))
     }
 
     fn heading(&self, theme: &Theme) -> Line {
-        let remark = if self.typed.is_empty() {
+        let remark = if self.topic.is_some() {
+            String::from(" Esc returns to the topics")
+        } else if self.shows_topics() {
+            String::from(" open a topic, or type: 2pc, vector clock, cache")
+        } else if self.typed.is_empty() {
             String::from(" type to filter; a lesson explains as it goes")
         } else {
             format!(" {} of {}", self.shown.len(), self.entries.len())
@@ -150,37 +212,59 @@ impl Picker {
         Theme::new(self.settings.theme, self.settings.is_ascii)
     }
 
+    /// The name, the kind and the title of a row.
+    fn cells(&self, row: Row) -> (String, &'static str, &str) {
+        match row {
+            Row::Topic(topic) => {
+                let topic = &self.index.topics()[topic];
+                (topic.title.clone(), "", &topic.summary)
+            }
+            Row::Entry(place, kind) => {
+                let entry = &self.entries[place];
+                (
+                    entry.name.clone(),
+                    if kind == Kind::Story { "" } else { kind.word() },
+                    &entry.title,
+                )
+            }
+            Row::More(count) => (format!("{count} more"), "", "Random faults and special cases"),
+        }
+    }
+
     fn list(&self, theme: &Theme, width: usize) -> Vec<Line> {
-        let names = self.entries.iter().map(|entry| entry.name.chars().count()).max().unwrap_or(0);
+        let cells: Vec<_> = self.shown.iter().map(|row| self.cells(*row)).collect();
+        let names = cells.iter().map(|(name, ..)| name.chars().count()).max().unwrap_or(0);
         let names = names.min(width / 2);
-        let line = |(place, entry): (usize, &PickerEntry)| {
+        let kinds = if cells.iter().all(|(_, kind, _)| kind.is_empty()) { 0 } else { 8 };
+        let line = |(place, (name, kind, title)): (usize, (String, &str, &str))| {
             let is_chosen = place == self.chosen;
             let (sign, tone) =
                 if is_chosen { (theme.signs.cursor, Tone::Selected) } else { (" ", Tone::Title) };
-            let name = super::text::clip(&entry.name, names, theme.signs.ellipsis);
+            let name = super::text::clip(&name, names, theme.signs.ellipsis);
             let line = Line::of(Tone::Focus, format!("{sign} ")).then(tone, name).pad_to(names + 4);
-            let line = line.then(Tone::Role, if entry.is_lesson { "lesson  " } else { "        " });
-            line.then(Tone::Plain, entry.title.clone())
+            line.then(Tone::Role, format!("{kind:kinds$}")).then(Tone::Plain, title)
         };
-        self.shown.iter().map(|place| &self.entries[*place]).enumerate().map(line).collect()
+        cells.into_iter().enumerate().map(line).collect()
     }
 
     fn about(&self, width: usize) -> Vec<Line> {
-        let Some(entry) = self.entry() else {
-            let words = if self.entries.is_empty() {
-                "there are no scenarios to choose from"
-            } else {
-                "nothing matches: Esc clears the search"
-            };
-            return vec![Line::of(Tone::Plain, words)];
+        let plain = |text: &str| Line::of(Tone::Plain, text).wrap(width, 0);
+        let entry = match self.shown.get(self.chosen) {
+            Some(Row::Entry(place, _)) => &self.entries[*place],
+            Some(Row::Topic(topic)) => return plain(&self.index.topics()[*topic].contents()),
+            Some(Row::More(_)) => {
+                return plain("These scenarios are mainly tests. Enter shows them.");
+            }
+            None if self.entries.is_empty() => {
+                return plain("there are no scenarios to choose from");
+            }
+            None => return plain("nothing matches: Esc clears the search"),
         };
         let mut lines = Line::of(Tone::Title, entry.title.clone()).wrap(width, 0);
-        lines.push(Line::default());
         // Line breaks within a paragraph are those of the file, not of this pane.
         for paragraph in entry.about.split("\n\n") {
-            let words: Vec<&str> = paragraph.split_whitespace().collect();
-            lines.extend(Line::of(Tone::Plain, words.join(" ")).wrap(width, 0));
             lines.push(Line::default());
+            lines.extend(plain(&paragraph.split_whitespace().collect::<Vec<_>>().join(" ")));
         }
         lines
     }
@@ -195,7 +279,7 @@ impl Picker {
         if let Some(step) = mouse.gesture.as_step() {
             return self.act(step);
         }
-        let [_, list, ..] = Self::places(Rect::new(0, 0, self.size.0, self.size.1));
+        let [_, list, ..] = self.places(Rect::new(0, 0, self.size.0, self.size.1));
         let height = usize::from(list.height.saturating_sub(2));
         let line = usize::from(mouse.y.checked_sub(list.y + 1)?);
         let is_inside =
@@ -212,7 +296,7 @@ impl Picker {
     }
 
     /// The first line, the list, the selected entry's description, and the last line.
-    fn places(area: Rect) -> [Rect; 4] {
+    fn places(&self, area: Rect) -> [Rect; 4] {
         let top = Rect { height: 1, ..area };
         let foot = Rect { y: area.bottom().saturating_sub(1), height: 1, ..area };
         let body = Rect { y: area.y + 1, height: area.height.saturating_sub(2), ..area };
@@ -226,7 +310,10 @@ impl Picker {
                 foot,
             ];
         }
-        let height = body.height * 3 / 5;
+        let needed = self.about(area.width.saturating_sub(2).into()).len() + 2;
+        let spare = body.height.saturating_sub(needed.try_into().unwrap_or(u16::MAX));
+        let most = if self.shows_topics() { body.height } else { body.height * 3 / 5 };
+        let height = spare.max(LEAST_LIST).min(most);
         let about = Rect { y: body.y + height, height: body.height - height, ..body };
         [top, Rect { height, ..body }, about, foot]
     }
@@ -263,7 +350,7 @@ impl App for Picker {
                 self.help = self.help.and_then(|offset| self.in_help(offset, &action));
             }
             Action::Help => self.help = Some(0),
-            Action::Erase | Action::EraseAll if self.typed.is_empty() => {
+            Action::Erase | Action::EraseAll if self.typed.is_empty() && self.topic.is_none() => {
                 self.message = Some((Tone::Plain, String::from("Ctrl-c quits")));
             }
             Action::Type(letter) => self.search(|typed| typed.push(letter)),
@@ -276,8 +363,7 @@ impl App for Picker {
             Action::Start => self.chosen = 0,
             Action::End => self.chosen = last,
             Action::Theme => self.settings.theme = self.settings.theme.next(),
-            Action::Accept if self.shown.is_empty() => return None,
-            Action::Accept => return Some(Command::Close),
+            Action::Accept => return self.accept(),
             _ => {}
         }
         None
@@ -288,19 +374,21 @@ impl App for Picker {
         if is_too_small((area.width, area.height)) {
             return too_small(&theme, area, buffer);
         }
-        let [top, list_place, about_place, foot] = Self::places(area);
+        let [top, list_place, about_place, foot] = self.places(area);
         Pen::new(buffer, top, &theme).line(0, 0, &self.heading(&theme));
 
         let height = usize::from(list_place.height.saturating_sub(2));
         let lines = self.list(&theme, usize::from(list_place.width.saturating_sub(2)));
         let offset = self.offset(height);
-        let title = Line::of(Tone::Focus, "Scenarios ");
+        let title = if self.shows_topics() { "Topics" } else { "Scenarios" };
+        let title = self.topic.map_or(title, |topic| &self.index.topics()[topic].title);
+        let title = Line::of(Tone::Focus, format!("{title} "));
         let position = frame::position(offset, height, lines.len());
         let caption = Caption { title, position, is_focused: true };
         let inner = frame::draw(&caption, &theme, list_place, buffer);
         draw_lines(&mut Pen::new(buffer, inner, &theme), &lines, offset);
 
-        let name = self.entry().map_or("", |entry| entry.name.as_str());
+        let name = self.shown.get(self.chosen).map(|row| self.cells(*row).0).unwrap_or_default();
         let title = Line::of(Tone::Title, format!("{name} "));
         let caption = Caption { title, ..Caption::default() };
         let inner = frame::draw(&caption, &theme, about_place, buffer);

@@ -123,6 +123,22 @@ fn it_steps_a_leader_crash_forward_and_back_and_gives_the_terminal_back() {
 }
 
 #[test]
+fn the_first_commands_fit_80_by_30_and_a_changed_setting_shows_its_effect() {
+    for (arguments, texts) in [
+        ("run raft/leader-crash", ["A leader crashes", "--bug R1"]),
+        ("-h", ["Examples:", "options of one"]),
+        ("list", ["Raft", "list --all"]),
+        ("run service/payment --set idempotent=false", ["charges: 4 (was 3)", "step it:"]),
+    ] {
+        let mut terminal = Terminal::open(&arguments.split(' ').collect::<Vec<_>>());
+        // One row is left for the command.
+        terminal.screen = vt100::Parser::new(ROWS.saturating_add(5), COLUMNS, 0);
+        terminal.wait(arguments, |screen| texts.iter().all(|it| screen.contents().contains(it)));
+        assert_eq!(terminal.closed(), 0);
+    }
+}
+
+#[test]
 fn a_dumb_terminal_gets_text_alone() {
     let here = std::path::Path::new(".");
     for (arguments, wanted, code) in [
@@ -216,11 +232,13 @@ fn it_opens_a_recording_and_says_that_it_is_one() {
 #[test]
 fn bare_it_offers_the_catalogue_and_begins_on_the_first_lesson() {
     let mut terminal = Terminal::open(&[]);
-    terminal.wait_for("raft/election");
+    terminal.wait_for("Blockchains");
+    terminal.press("\r");
+    terminal.wait_for("raft/first-election");
     terminal.press("\r");
     terminal.wait("a run", |screen| screen.contents().contains("event 0/"));
     terminal.press("q");
-    terminal.wait_for("type to filter");
+    terminal.wait_for("Esc returns to the topics");
     terminal.press("\u{1b}[200~quorum\r\u{1b}[201~");
     terminal.wait_for("search: quorum");
     terminal.press("\u{3}");

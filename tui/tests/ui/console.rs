@@ -214,3 +214,22 @@ fn pasted_text_is_typed_or_ignored_and_never_executed() {
         assert_eq!(model.prompt.map(|prompt| prompt.text).as_deref(), typed);
     }
 }
+
+#[test]
+fn a_long_list_begins_with_topics_and_folds_the_tests() {
+    let names = (0..9).map(|at| format!("raft/{at}"));
+    let names = names.chain(["commit/chaos".into(), "commit/transfer".into()]);
+    let entries = names.map(|name| PickerEntry { name, ..entries().remove(0) }).collect();
+    let mut picker = Picker::new(entries, Settings::default());
+    for (typed, chosen, seen) in [
+        ("<Down>", None, "1 story, 1 more"),
+        ("<Enter>", Some("commit/transfer"), "1 more"),
+        ("<Down><Enter>", Some("commit/chaos"), "Commit"),
+        ("<Esc>", None, "1 story, 1 more"),
+        ("<Up><Enter>2pc", Some("commit/transfer"), "2 of 11"),
+    ] {
+        assert_eq!(keys(&mut picker, typed), None);
+        assert_eq!(picker.entry().map(|entry| entry.name.as_str()), chosen, "{typed}");
+        assert!(screen(&mut picker, (80, 24)).contains(seen), "{typed}");
+    }
+}

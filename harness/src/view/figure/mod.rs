@@ -215,10 +215,16 @@ impl Figure {
 
     /// The figure as plain text, for stories. A crowd has the first of the `curves` beside it.
     pub fn text(&self, curves: &[Curve]) -> Vec<String> {
+        self.text_within(curves, usize::MAX)
+    }
+
+    /// The [text](Self::text) in at most `width` columns.
+    pub fn text_within(&self, curves: &[Curve], width: usize) -> Vec<String> {
         let chart = curves.first().filter(|_| self.is_crowd()).map(Chart::whole);
         // A thousand dots fit.
         let height = (self.nodes.len() / 60 + 1).clamp(10, 17);
-        let layout = Layout { width: 96, height, is_ascii: true, chart, ..Layout::default() };
+        let layout =
+            Layout { width: width.min(96), height, is_ascii: true, chart, ..Layout::default() };
         if self.nodes.iter().all(|node| node.sketch == Sketch::new()) {
             return vec![];
         }

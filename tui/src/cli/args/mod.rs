@@ -43,7 +43,7 @@ pub(super) struct Arguments {
 /// The commands.
 #[derive(Debug, Subcommand)]
 pub(super) enum Command {
-    /// List the scenarios, or those about a topic
+    /// List the topics, or search the scenarios and lessons
     List(List),
     /// Write a commented scenario, lesson, assignment, protocol or node to start from
     New(New),

@@ -18,6 +18,9 @@ pub(in crate::cli) struct Run {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
+    /// On a terminal, print all that a pipe gets: the nodes, every check and statistic, the faults and the digest
+    #[arg(long, short, conflicts_with = "quiet")]
+    pub verbose: bool,
     /// Record the run in a file; `tui FILE` opens it, `replay FILE` repeats the run and compares
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,

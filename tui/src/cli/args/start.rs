@@ -4,9 +4,12 @@ use clap::{Args, Subcommand};
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct List {
-    /// List only the scenarios with all these words in their name, protocol or title
+    /// A topic, a scenario's name, or words to search for, such as `2pc` or `vector clock`
     #[arg(value_name = "WORD")]
     pub words: Vec<String>,
+    /// On a terminal, also list the scenarios with random faults and the special cases. A pipe always gets them
+    #[arg(long)]
+    pub all: bool,
     /// Print one JSON array
     #[arg(long)]
     pub json: bool,

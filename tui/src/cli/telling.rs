@@ -1,0 +1,142 @@
+//! Arranges the description of a run: all of it for a pipe, and what matters most for a screen.
+
+use std::io;
+
+use orrery_check::finding::Explanation;
+use orrery_harness::properties::PropertyResult;
+use orrery_harness::report::FailureKind;
+use orrery_harness::session::Header;
+use orrery_harness::{Report, Verdict};
+
+use super::output::{Output, Tone};
+use super::resolve::{REAL_TIME, Resolved, TURNS};
+use super::settings::{self, Baseline};
+use super::summary::{self, Moments};
+use super::{environment, parts};
+
+/// The rows of a screen that the command and the next prompt take.
+const PROMPTS: usize = 2;
+/// The scenario that the README begins with, and the run to look at next.
+const FIRST_RUN: (&str, &str) = ("raft/leader-crash", "raft/figure-8 --bug R1");
+
+/// What a screen shows of a passing run only if it has room.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Extra {
+    About,
+    Figure,
+}
+
+/// All that is said about a run.
+pub(super) struct Telling<'a> {
+    pub resolved: &'a Resolved,
+    pub report: &'a Report,
+    pub properties: &'a [PropertyResult],
+    pub moments: &'a Moments,
+    pub explanation: Option<Explanation>,
+    pub baseline: Option<&'a Baseline>,
+    /// What the debugger opens: a token or a recording.
+    pub run: String,
+}
+
+impl Telling<'_> {
+    pub(super) fn print(&self, output: &mut Output) -> io::Result<()> {
+        if self.report.verdict != Verdict::Pass {
+            return self.failure(output);
+        }
+        let Some((_, height)) = output.screen() else { return self.pass(&[Extra::Figure], output) };
+        let mut extras = Vec::new();
+        for extra in [Extra::About, Extra::Figure] {
+            extras.push(extra);
+            if height < output.rows_of(|trial| self.pass(&extras, trial))? + PROMPTS {
+                extras.pop();
+            }
+        }
+        self.pass(&extras, output)
+    }
+
+    fn pass(&self, extras: &[Extra], output: &mut Output) -> io::Result<()> {
+        let (Self { resolved, report, moments, run, .. }, command) = (self, environment::command());
+        self.heading(output)?;
+        if extras.contains(&Extra::About) {
+            settings::about(&resolved.scenario, output)?;
+        }
+        summary::events(moments, output)?;
+        if !super::run::has_story(report) {
+            output.line("  The story of a run this long is left out. The debugger shows it.")?;
+        }
+        if extras.contains(&Extra::Figure) {
+            summary::figure(moments, output)?;
+        }
+        parts::table(report, resolved, output)?;
+        output.line("")?;
+        summary::verdict(report, output)?;
+        self.results(output)?;
+        if output.screen().is_some() {
+            output.line("  more:     --verbose shows all checks, the nodes and the digest")?;
+        }
+        output.line(format!("  step it:  {command} tui {run}"))?;
+        let is_first = moments.header.scenario == FIRST_RUN.0;
+        let next = is_first.then(|| format!("{command} run {}", FIRST_RUN.1));
+        let (label, next) = match output.screen() {
+            Some(_) => ("try:     ", next.or_else(|| settings::suggestion(resolved))),
+            None => ("break it:", next),
+        };
+        if let Some(next) = next {
+            output.line(format!("  {label} {next}"))?;
+        }
+        self.expectation(output)
+    }
+
+    fn failure(&self, output: &mut Output) -> io::Result<()> {
+        let (Self { resolved, report, moments, run, .. }, command) = (self, environment::command());
+        match &moments.stall {
+            Some(stall) => summary::stalled(stall, report, output)?,
+            None => summary::verdict(report, output)?,
+        }
+        summary::failure(moments, report, self.explanation.as_ref(), output)?;
+        let has_failed = report.verdict == Verdict::Fail;
+        let at = if has_failed { " --at violation" } else { "" };
+        output.line(format!("\n  see why:  {command} tui {run}{at}\n"))?;
+        self.heading(output)?;
+        self.results(output)?;
+        let is_pure = report.violation.as_ref().is_some_and(|it| it.kind() != FailureKind::Purity);
+        if has_failed && is_pure && !resolved.is_real_time() {
+            output.line(format!("  smaller:  {command} shrink {run}"))?;
+        }
+        self.expectation(output)
+    }
+
+    fn heading(&self, output: &mut Output) -> io::Result<()> {
+        // The node that runs services for programs is not one of those that the user asked for.
+        let nodes = self.moments.header.nodes.min(self.resolved.case.nodes);
+        summary::heading(&Header { nodes, ..self.moments.header.clone() }, output)
+    }
+
+    /// The checks, the settings with their effect, and how to repeat the run.
+    fn results(&self, output: &mut Output) -> io::Result<()> {
+        let Self { resolved, report, run, .. } = self;
+        summary::numbers(report, self.properties, resolved, output)?;
+        let offered = resolved.scenario.settings(&resolved.overrides);
+        settings::offered(&offered, output)?;
+        if output.screen().is_some() && !offered.is_empty() {
+            settings::effect(resolved, report, self.baseline, output)?;
+        }
+        if resolved.is_real_time() {
+            output.line(format!("  again:    {REAL_TIME}.\n            {TURNS}"))?;
+        } else if output.screen().is_none() || report.verdict != Verdict::Pass {
+            output.line(format!("  again:    {} replay {run}", environment::command()))?;
+        }
+        Ok(())
+    }
+
+    fn expectation(&self, output: &mut Output) -> io::Result<()> {
+        let Report { verdict, expected, as_expected, .. } = *self.report;
+        if !as_expected {
+            let text = format!("  the verdict is {verdict}; this scenario expects {expected}");
+            output.line(output.paint(Tone::Doubtful, &text))?;
+        } else if verdict != Verdict::Pass {
+            output.line(format!("  the verdict is {verdict}, as this scenario expects"))?;
+        }
+        Ok(())
+    }
+}
