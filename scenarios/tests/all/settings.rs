@@ -91,7 +91,7 @@ fn a_token_from_before_a_change_of_defaults_repeats_its_run() {
         let resolved = token.parse::<Token>().unwrap().resolve(&Catalogue::builtin());
         let (scenario, seed, set, bugs) = resolved.unwrap();
         let case = scenario.case(&registry(), Some(seed), &set, &bugs).unwrap();
-        assert_eq!(run(&case).digest.to_string(), digest, "{token}");
+        assert_eq!(run(&case).digest, digest, "{token}");
     }
 }
 
