@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::path::Path;
 
 use crate::error::{Problem, ScenarioErrors};
+use crate::lesson::Lesson;
 use crate::scenario::Scenario;
 use crate::text::read_text;
 use orrery_sim::suggest::closest;
@@ -21,6 +22,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "ping/lossy",
     "raft/election",
     "raft/leader-crash",
+    "raft/play",
     "raft/partition-heal",
     "raft/minority-partition",
     "raft/split-brain",
@@ -95,6 +97,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "raft/slow-disks",
     "raft/late-leader",
     "paxos/first-decree",
+    "paxos/play",
     "paxos/chosen-but-unknown",
     "paxos/minority-value",
     "paxos/two-reports",
@@ -162,6 +165,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "gossip/rumor",
     "gossip/rumor-chaos",
     "gossip/database",
+    "gossip/play",
     "gossip/residue",
     "gossip/remailing",
     "gossip/deletion",
@@ -186,6 +190,7 @@ const COMPILED_IN: &[(&str, &str)] = compiled_in!["catalogue":
     "two-phase-commit/recovery",
     "two-phase-commit/chaos",
     "commit/transfer",
+    "commit/play",
     "commit/cost",
     "commit/blocking",
     "commit/cooperative",
@@ -397,6 +402,10 @@ const FOR_PROGRAMS: &[(&str, &str)] = compiled_in!["programs":
     "process/election",
 ];
 
+pub(crate) fn is_builtin(name: &str, text: &str) -> bool {
+    COMPILED_IN.contains(&(name, text))
+}
+
 /// All scenarios that can be found by name.
 #[derive(Clone, Debug)]
 pub struct Catalogue {
@@ -489,6 +498,13 @@ impl Catalogue {
     }
 
     fn unknown(&self, name: &str) -> Problem {
+        let problem = Problem::nowhere(format!("there is no scenario `{name}`"));
+        if let Some(Ok(lesson)) = Lesson::names().find(|known| *known == name).map(Lesson::load) {
+            let scenario = lesson.scenario_name();
+            return problem.help(format!(
+                "it is a lesson: `orrery lesson {name}`\nits scenario is `{scenario}`"
+            ));
+        }
         let names: Vec<&str> = self.texts().map(|(name, _)| name).collect();
         // The family is often left out or wrong: compare the last part too.
         let last = |name: &str| name.rsplit('/').next().unwrap_or_default().to_string();
@@ -502,6 +518,6 @@ impl Catalogue {
             Some(near) => format!("did you mean `{near}`?"),
             None => String::from("`orrery list` shows all; a file of your own ends in `.toml`"),
         };
-        Problem::nowhere(format!("there is no scenario `{name}`")).help(help)
+        problem.help(help)
     }
 }

@@ -106,6 +106,8 @@ fn properties(protocols: &[&str]) -> Json {
             "description": "Named values for `--set NAME=VALUE`, mentioned as `$NAME` in any string.",
             "additionalProperties": { "type": ["string", "number", "boolean"] },
         },
+        "settings": settings(),
+        "numbers": numbers(),
         "parameters": { "type": "object", "description": "The protocol's own parameters." },
         "bugs": list(json!({ "type": "string" }), "The planted bugs that are on in every run, in addition to those of `--bug`."),
         "tie": { "enum": ["fifo", "shuffled"], "description": "The order of simultaneous events: as they were scheduled, or drawn from the seed." },
@@ -129,6 +131,7 @@ fn properties(protocols: &[&str]) -> Json {
             ],
         },
         "check": reference("check"),
+        "play": play(),
         "expect": table("The expected result of the run.", &[], json!({
             "verdict": { "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." },
         })),
@@ -142,6 +145,29 @@ fn properties(protocols: &[&str]) -> Json {
         "plan": list(reference("item"), "The faults and requests of the run."),
         "compare": compared(protocols),
     })
+}
+
+fn settings() -> Json {
+    let value = json!({ "type": ["string", "number", "boolean"] });
+    let keys = json!({
+        "key": text("A key that `--set` takes."),
+        "label": text("What people read in place of the key."),
+        "values": list(value, "The scenario's own value, and then those to try."),
+    });
+    list(
+        table("A setting.", &["key", "values"], keys),
+        "Up to three settings that are offered beside the run.",
+    )
+}
+
+fn numbers() -> Json {
+    let stat = text("The name of a statistic.");
+    let keys = json!({ "stat": stat, "label": text("What people read in place of the name.") });
+    let number = json!({ "anyOf": [stat, table("A statistic with a label.", &["stat"], keys)] });
+    list(
+        number,
+        "Up to three statistics that show the effect of the settings; by default the first of `check.stats`.",
+    )
 }
 
 /// What an entry of `compare` says in place of the scenario.
@@ -224,6 +250,19 @@ fn map(json: Json) -> Map<String, Json> {
         Json::Object(map) => map,
         _ => Map::new(),
     }
+}
+
+fn play() -> Json {
+    let request = json!({
+        "label": text("Its name in the menu."),
+        "operation": { "description": "The operation. In its texts and in the label, `{n}` is the number of the request." },
+    });
+    let keys = json!({
+        "linearizable": text("The model for which the requests must be linearizable, such as `kv`."),
+        "needs": text("A sentence that says which nodes the protocol needs to make progress."),
+        "requests": list(table("A request.", &["label", "operation"], request), "The requests to choose from."),
+    });
+    table("Free play: in the debugger, the run has no end and its notes repeat.", &[], keys)
 }
 
 fn basic_definitions() -> Map<String, Json> {

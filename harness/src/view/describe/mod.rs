@@ -31,6 +31,8 @@ pub struct Describer {
     first_intervention: usize,
     /// Whether the run has left the scenario's plan. Only general notes are told from then on.
     has_left_plan: bool,
+    /// Whether this is free play, which has no plan to leave. Each event gets the first note that matches it.
+    pub(super) repeats: bool,
 }
 
 /// Additional information about an event.
@@ -51,6 +53,7 @@ impl Describer {
             narration: narration.into(),
             first_intervention: usize::MAX,
             has_left_plan: false,
+            repeats: false,
         }
     }
 
@@ -84,6 +87,9 @@ impl Describer {
     }
 
     fn narrate<N: Node>(&mut self, world: &World<N>) -> Vec<String> {
+        if self.repeats {
+            return self.narrate_again(world).into_iter().collect();
+        }
         if let Event::Deed(ActionOutcome { item: Some(place), .. }) = world.last().event {
             self.has_left_plan |= self.first_intervention <= place;
         }
@@ -105,6 +111,25 @@ impl Describer {
                     told.push(fill(&narration.say, Some(fact)));
                 }
             });
+        }
+        told
+    }
+
+    fn narrate_again<N: Node>(&mut self, world: &World<N>) -> Option<String> {
+        let mut told = None;
+        for (Narration { when, say }, matches) in self.narration.iter().zip(&mut self.occurrences) {
+            // A later match such as `#2` is still told once.
+            let seen = matches.seen();
+            let is_again = |matches: &Occurrences| when.occurrence == 1 && seen < matches.seen();
+            if when.event.is_some() {
+                facts(world, &mut |fact: &EventFacts<'_>| {
+                    if matches.after_fact(when, fact, world) || is_again(matches) {
+                        told.get_or_insert_with(|| fill_with(say, Some(fact), plain));
+                    }
+                });
+            } else if matches.after_event(when, world) || is_again(matches) {
+                told.get_or_insert_with(|| fill(say, None));
+            }
         }
         told
     }
@@ -161,6 +186,21 @@ pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
 
 /// Replaces the names in the braces of a sentence by fields of the event.
 fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
+    fill_with(sentence, fact, Value::to_string)
+}
+
+/// A value as a sentence has it: `3` for the term `t3`, and for the output `Value(3)`.
+fn plain(value: &Value) -> String {
+    match value {
+        Value::Id(kind, number) if !["NodeId", "ClientId"].contains(kind) => number.to_string(),
+        Value::Variant(_, inner) if matches!(**inner, Value::Text(_) | Value::Int(_)) => {
+            plain(inner)
+        }
+        _ => value.to_string(),
+    }
+}
+
+fn fill_with(sentence: &str, fact: Option<&EventFacts<'_>>, show: fn(&Value) -> String) -> String {
     let mut filled = String::new();
     let mut rest = sentence;
     while let Some((before, after)) = rest.split_once('{') {
@@ -170,7 +210,7 @@ fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
             rest = after;
             continue;
         };
-        match fact.and_then(|fact| field(fact, name)) {
+        match fact.and_then(|fact| field(fact, name, show)) {
             Some(value) => filled.push_str(&value),
             None => filled.extend(["{", name, "}"]),
         }
@@ -180,7 +220,7 @@ fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
     filled
 }
 
-fn field(fact: &EventFacts<'_>, name: &str) -> Option<String> {
+fn field(fact: &EventFacts<'_>, name: &str, show: fn(&Value) -> String) -> Option<String> {
     let node = |id: Option<NodeId>| id.map(|id| id.to_string());
     match name {
         "node" if fact.node.is_some() => node(fact.node),
@@ -191,13 +231,13 @@ fn field(fact: &EventFacts<'_>, name: &str) -> Option<String> {
         _ => {
             let payload = fact.payload.map(|payload| payload())?;
             if name == "payload" {
-                return Some(payload.to_string());
+                return Some(show(&payload));
             }
             let mut value = &payload;
             for step in name.split('.') {
                 value = value.field(step)?;
             }
-            Some(value.to_string())
+            Some(show(value))
         }
     }
 }
