@@ -18,7 +18,12 @@ def replies(run: Run) -> list[tuple[str, Fact]]:
 
 
 def yes_votes(run: Run, txn: str) -> dict[str, Fact]:
-    return {vote.node: vote for vote in run.select("invoke", "vote") if vote["txn"] == txn and vote["yes"]}
+    """Returns the first yes of each node. Shrinking can give a node the votes of one that it removes."""
+    first: dict[str, Fact] = {}
+    for vote in run.select("invoke", "vote"):
+        if vote["txn"] == txn and vote["yes"]:
+            first.setdefault(vote.node, vote)
+    return first
 
 
 def stayed_up(run: Run, since: Fact) -> bool:
