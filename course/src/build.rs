@@ -22,19 +22,24 @@ pub struct Built {
     pub(crate) command: String,
     pub(crate) files: Files,
     folder: PathBuf,
-    _scratch: Option<Scratch>,
+    scratch: Option<Scratch>,
 }
 
 impl Built {
     /// Writes the files to a new temporary folder.
     pub(crate) fn temporary(command: String, files: Files) -> Result<Self, Error> {
         let scratch = Scratch::for_processes(&files)?;
-        Ok(Self { command, files, folder: scratch.path().into(), _scratch: Some(scratch) })
+        Ok(Self { command, files, folder: scratch.path().into(), scratch: Some(scratch) })
     }
 
     /// Uses the files that are already in `folder`.
     pub(crate) const fn in_place(command: String, files: Files, folder: PathBuf) -> Self {
-        Self { command, files, folder, _scratch: None }
+        Self { command, files, folder, scratch: None }
+    }
+
+    /// The folder in which the student works. Grading uses a copy, and has none.
+    pub(crate) fn working_folder(&self) -> Option<&Path> {
+        self.scratch.is_none().then_some(&self.folder)
     }
 
     /// The absolute path of the submission's folder.

@@ -22,6 +22,7 @@ mod overrides;
 mod plan_file;
 mod quantity;
 mod read;
+mod saved;
 mod scenario;
 mod schema;
 mod sources;
@@ -40,6 +41,8 @@ pub use golden::Golden;
 pub use orrery_sim::suggest::did_you_mean;
 pub use overrides::{Override, OverrideError};
 pub use plan_file::{PlanFile, PlanFileError};
+#[doc(hidden)]
+pub use saved::{read_test_failure, write_test_failure};
 pub use scenario::Scenario;
 pub use schema::schema;
 pub use sources::{git_address, local_sources};

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use orrery_harness::Case;
+use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
 
 use crate::command;
@@ -25,6 +26,7 @@ pub struct Scenario {
     document: Tree,
     header: Header,
     plan_file: Option<PlanFile>,
+    saved: Option<Arc<SavedFailure>>,
 }
 
 impl Scenario {
@@ -36,7 +38,8 @@ impl Scenario {
     pub fn from_text(name: &str, text: &str) -> Result<Self, ScenarioErrors> {
         let mut problems = Problems::default();
         let text: Arc<str> = plain_text(text).into();
-        let document = parse_document(&text, &Place::in_file, &mut problems);
+        let mut document = parse_document(&text, &Place::in_file, &mut problems);
+        let saved = crate::saved::take(&mut document, &text, &mut problems).map(Arc::new);
         if !problems.is_empty() {
             return Err(problems.into_errors(name, &text));
         }
@@ -44,7 +47,7 @@ impl Scenario {
         let first = compare::choose(&document, &[], &mut problems);
         let header = read::header(&plain(&first), &mut problems);
         if problems.is_empty() {
-            return Ok(Self { name: name.into(), text, document, header, plan_file: None });
+            return Ok(Self { name: name.into(), text, document, header, plan_file: None, saved });
         }
         // The file must be corrected anyway, so all other errors are reported too.
         let mut all = Problems::default();
@@ -64,6 +67,11 @@ impl Scenario {
     /// The plan file whose items it has.
     pub const fn plan_file(&self) -> Option<&PlanFile> {
         self.plan_file.as_ref()
+    }
+
+    /// What happened in its run, if it was written from a failure. [`SavedFailure::replay`] fits its case to changed code.
+    pub fn saved_failure(&self) -> Option<&SavedFailure> {
+        self.saved.as_deref()
     }
 
     /// `family/name`, or a path.

@@ -1,5 +1,6 @@
 //! Writes a case as a scenario file, with everything that was drawn or shrunk, for people to read and keep.
 
+use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::Registry;
 use orrery_harness::{Case, CaseError, RunOptions};
 
@@ -28,7 +29,7 @@ pub enum WriteError {
 }
 
 /// The text of a scenario file that reproduces exactly the run of `case`. `name` will be its path, and its `about`
-/// contains these lines.
+/// contains these lines. The file of a failing run has a [`SavedFailure`].
 ///
 /// # Errors
 /// Returns an error if the case contains something that a file cannot express.
@@ -55,5 +56,6 @@ pub fn write_case(
     if meant.digest != made.digest || meant.violation != made.violation {
         return Err(WriteError::AnotherRun);
     }
-    Ok(text)
+    let saved = SavedFailure::of(&**subject, &back)?;
+    Ok(text + &saved.as_ref().map(crate::saved::table).unwrap_or_default())
 }

@@ -125,7 +125,7 @@ pub mod prelude {
 }
 
 /// Like [`orrery_harness::sweep()`]. In addition, if a test fails and `ORRERY_TUI=1` is set, the debugger opens with
-/// the smallest failing run.
+/// the smallest failing run. That run is also saved beside the source file, and is tried first from then on.
 #[cfg(not(target_family = "wasm"))]
 #[track_caller]
 pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
@@ -135,5 +135,6 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         let shown = ui::run(session, &options(), ui::Files::default());
         shown.map_err(|error| error.to_string())
     };
-    orrery_harness::sweep(config).viewer(std::sync::Arc::new(view))
+    let test = orrery_harness::sweep(config).viewer(std::sync::Arc::new(view));
+    test.saves_with(orrery_scenarios::write_test_failure, orrery_scenarios::read_test_failure)
 }

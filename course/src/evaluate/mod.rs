@@ -8,6 +8,7 @@ mod explain;
 mod exploration;
 mod hunt;
 mod node;
+mod saved;
 mod task;
 mod trials;
 

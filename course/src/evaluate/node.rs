@@ -2,7 +2,7 @@
 
 use super::bench::Bench;
 use super::trials::{self, Trial};
-use super::{budget, explain, exploration, hunt, share};
+use super::{budget, explain, exploration, hunt, saved, share};
 use crate::assignment::{Kind, Spec};
 use crate::results::Judged;
 use crate::{Counts, Error, Failure, Mishap, Outcome, Remark, Requirement};
@@ -25,6 +25,10 @@ pub(super) fn judge(
         );
         Judged::from(Outcome::lost(requirement, counts, 0, failure, next))
     };
+    if let Some((failure, slips)) = saved::replay(bench, spec) {
+        let counts = Counts { seeds: 1, runs: 1, schedules: 1, ..Counts::default() };
+        return Ok(Judged { slips, ..nothing(counts, failure) });
+    }
     let trials = match trials::run(bench, &recipes, requirement.crash_points, is_last) {
         Err(Error::Submission(why)) => {
             return Ok(nothing(Counts::default(), Failure::saying(&why)));

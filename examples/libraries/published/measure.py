@@ -100,7 +100,7 @@ def cargo(*arguments: str) -> str:
 def build(bug: Bug, version: str) -> str:
     """Builds the tests of a crate with this version, and returns their program."""
     shutil.rmtree(COPY, ignore_errors=True)
-    shutil.copytree(HERE, COPY, ignore=shutil.ignore_patterns("target", "*.proptest-regressions"))
+    shutil.copytree(HERE, COPY, ignore=shutil.ignore_patterns("target", "*.proptest-regressions", "*.failures"))
     shutil.copytree(HERE.parent / "src", COPY.parent / "src", dirs_exist_ok=True)
     manifest = COPY / "Cargo.toml"
     text = re.sub(rf'(?m)^({bug.crate} = {{ version = "=)[^"]*', rf"\g<1>{version}", manifest.read_text())

@@ -22,9 +22,20 @@ fn one_holder() {
 }
 
 #[test]
-#[should_panic(expected = "Only these messages arrive")]
-fn a_hunt_finds_the_forgotten_vote() {
-    claims(false).hunt(1_000_000);
+fn a_hunt_finds_the_forgotten_vote_and_it_stays_a_test() {
+    let failure =
+        |test: fn()| *std::panic::catch_unwind(test).unwrap_err().downcast::<String>().unwrap();
+    let _ = std::fs::remove_dir_all("tests/lock.failures");
+    let found = failure(|| drop(claims(false).hunt(1_000_000)));
+    assert!(
+        found.contains("Only these messages arrive") && found.contains("is saved in"),
+        "{found}"
+    );
+    let again = failure(|| drop(claims(false).run(0..0)));
+    assert!(again.starts_with("one holder") && again.contains("still fails"), "{again}");
+    // The saved run refutes neither the fix, nor a claim that excludes crashes.
+    claims(true).hunt(1);
+    claims(false).faults(faults::none()).hunt(1);
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod adversary;
 pub mod determinism;
 pub mod hunt;
 pub mod inevitable;
+pub mod saved;
 pub mod search;
 pub mod shrink;
 pub(crate) mod subject;

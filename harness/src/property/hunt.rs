@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 use super::failing::summary;
 use super::progress::{Progress, tell};
 use super::run::{Test, cargo_command, name_of};
+use super::saved::Store;
 use super::settings::{Settings, hunt_events};
 use super::{Adapter, Viewer};
 use crate::find::hunt::{Coverage, Search};
@@ -19,13 +20,15 @@ pub(super) fn hunt(
     events: u64,
     viewer: Option<&Viewer>,
     adapter: Option<Adapter>,
+    store: Option<Store>,
 ) -> Result<Coverage, String> {
     let told = |error: CaseError| error.0;
-    let test = Test { subject, case, settings: Settings::read()?, viewer, adapter };
+    let test = Test { subject, case, settings: Settings::read()?, viewer, adapter, store };
     let events = hunt_events()?.unwrap_or(events);
     let seed = test.settings.seed.as_ref().map_or(1, |(seed, _)| *seed);
     let (name, command) = (name_of(case), cargo_command(&case.scenario));
     test.verify(seed)?;
+    test.replay_saved()?;
     let definition = subject.definition().ok_or("the test has no definition")?;
     let worlds = |_| Ok(case.clone());
     let progress = Progress::new(name, events, "events");
@@ -62,6 +65,7 @@ pub(super) fn hunt(
     ));
     parts.extend(finding.story);
     parts.extend(crate::find::shrink::last_figure(subject, &finding.case).map_err(told)?);
+    parts.extend(test.save(&finding.case));
     let again = format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {command}");
     Err(test.with_next_steps(parts, &finding.case, &again, deadline))
 }

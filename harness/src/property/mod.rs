@@ -23,6 +23,7 @@ mod hunt;
 mod kept;
 mod progress;
 mod run;
+mod saved;
 mod seen;
 mod settings;
 mod watchdog;
@@ -106,6 +107,7 @@ pub struct PropertyTest<N: Testable> {
     place: &'static Location<'static>,
     viewer: Option<Viewer>,
     adapter: Option<Adapter>,
+    store: Option<saved::Store>,
     has_connections: bool,
     aimed: u32,
 }
@@ -155,6 +157,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         place: Location::caller(),
         viewer: None,
         adapter: None,
+        store: None,
         has_connections: false,
         aimed: 0,
     }
@@ -471,6 +474,13 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
+    /// Sets the format of saved failures. The crate `orrery` provides it. Without it, only seeds are kept.
+    #[doc(hidden)]
+    pub const fn saves_with(mut self, write: saved::Write, read: saved::Read) -> Self {
+        self.store = Some(saved::Store { place: self.place, write, read });
+        self
+    }
+
     /// Says that the nodes are adapters for programs. Messages then give this advice, and the check of determinism also
     /// replays each node alone.
     #[doc(hidden)]
@@ -479,7 +489,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Runs the test with each of `seeds`, after those that failed in the past, which proptest keeps beside the source
+    /// Runs the test with each of `seeds`, after the runs and seeds that failed in the past, which are kept beside the source
     /// file. `ORRERY_SEED=17` runs only one seed, `ORRERY_RUNS=100000` sets the number of runs, and
     /// `ORRERY_SHRINK=20000` the largest number of runs for finding the smallest failing one.
     ///
@@ -487,9 +497,10 @@ impl<N: Testable> PropertyTest<N> {
     /// [does not return](Self::hangs_after).
     #[track_caller]
     pub fn run(self, seeds: Range<u64>) -> SweepReport {
-        let (place, viewer, adapter) = (self.place, self.viewer.clone(), self.adapter);
+        let (place, viewer, adapter, store) =
+            (self.place, self.viewer.clone(), self.adapter, self.store);
         let outcome = self.watched(Some(place), move |subject, case| {
-            run::run(subject, case, seeds, place, viewer.as_ref(), adapter)
+            run::run(subject, case, seeds, place, viewer.as_ref(), adapter, store)
         });
         match outcome {
             Ok(Ok(report)) => report,
@@ -504,9 +515,9 @@ impl<N: Testable> PropertyTest<N> {
     /// Panics if a claim fails, with the story of the smallest run that violates it.
     #[track_caller]
     pub fn hunt(self, events: u64) -> Coverage {
-        let (viewer, adapter) = (self.viewer.clone(), self.adapter);
+        let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
         match self.watched(None, move |subject, case| {
-            hunt::hunt(subject, case, events, viewer.as_ref(), adapter)
+            hunt::hunt(subject, case, events, viewer.as_ref(), adapter, store)
         }) {
             Ok(Ok(coverage)) => coverage,
             Ok(Err(problem)) | Err(problem) => panic!("{problem}"),
@@ -514,7 +525,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// The smallest run that violates a claim, if any of `seeds` does. It is meant for testing tests, and neither reads
-    /// nor writes the file of failed seeds.
+    /// nor writes the files of past failures.
     ///
     /// # Errors
     /// If the test cannot be run, or if a handler [does not return](Self::hangs_after).

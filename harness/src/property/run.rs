@@ -18,6 +18,7 @@ use crate::view::recording::{self, Source};
 
 use super::failing::{summary, token};
 use super::progress::{Progress, name_slow_claim, tell};
+use super::saved::Store;
 use super::settings::{Settings, variable};
 use super::watchdog::Call;
 use super::{Adapter, Failing, Viewer, adapter, kept};
@@ -66,6 +67,7 @@ pub(super) struct Test<'a> {
     pub settings: Settings,
     pub viewer: Option<&'a Viewer>,
     pub adapter: Option<Adapter>,
+    pub store: Option<Store>,
 }
 
 /// Runs `case` with each of `seeds` and with those that failed in the past. Returns a message if a claim fails.
@@ -76,8 +78,10 @@ pub(super) fn run(
     place: &'static Location<'static>,
     viewer: Option<&Viewer>,
     adapter: Option<Adapter>,
+    store: Option<Store>,
 ) -> Result<SweepReport, String> {
-    let test = Test { subject, case, settings: Settings::read()?, viewer, adapter };
+    let test = Test { subject, case, settings: Settings::read()?, viewer, adapter, store };
+    test.replay_saved()?;
     let report = match &test.settings.seed {
         Some((seed, digits)) => test.run_one(*seed, digits.as_deref())?,
         None => test.run_all(seeds, place)?,
@@ -234,6 +238,7 @@ impl Test<'_> {
                 budget.saturating_mul(10)
             ));
         }
+        parts.extend(self.save(&failing.case));
         Ok(self.with_next_steps(
             parts,
             &failing.case,

@@ -19,6 +19,7 @@ const HARNESS: Layers = &[
     "find::search",
     "find::sweep",
     "find::adversary",
+    "find::saved",
     "find::shrink",
     "find::hunt",
     "registered",

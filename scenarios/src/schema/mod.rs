@@ -129,6 +129,7 @@ fn properties(protocols: &[&str]) -> Json {
             ],
         },
         "check": reference("check"),
+        "saved": { "type": "object", "description": "The messages and events of a failing run. Orrery writes them, and follows them when the code has changed." },
         "expect": table("The expected result of the run.", &[], json!({
             "verdict": { "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." },
         })),

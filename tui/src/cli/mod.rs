@@ -35,6 +35,7 @@ mod real;
 mod replay;
 mod resolve;
 mod run;
+mod saved;
 mod shrink;
 #[cfg(feature = "course")]
 mod student;

@@ -28,6 +28,8 @@ pub(super) struct Resolved {
     pub bugs: Vec<String>,
     /// How the nodes run, if they are programs.
     pub hosting: Option<Hosting>,
+    /// How the scenario fits the code, if it is a saved failure.
+    pub fit: Option<orrery_harness::saved::Fit>,
 }
 
 impl Resolved {
@@ -48,6 +50,7 @@ impl Resolved {
     /// Says on standard error what must be known about the programs before they run.
     pub(super) fn announced(self) -> Self {
         let remarks = self.hosting.iter().flat_map(|hosting| &hosting.remarks).map(String::as_str);
+        let remarks = remarks.chain(self.fit_remark());
         for remark in self.is_real_time().then_some(REAL_TIME).into_iter().chain(remarks) {
             Output::aside(&format!("note: {remark}"));
         }
@@ -234,5 +237,5 @@ pub(super) fn complete(
     #[cfg(feature = "course")]
     super::student::build_for(&case)?;
     let hosting = subject.hosting(&case)?;
-    Ok(Resolved { scenario, subject, case, overrides, bugs, hosting })
+    Resolved { scenario, subject, case, overrides, bugs, hosting, fit: None }.fitted()
 }

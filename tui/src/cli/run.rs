@@ -84,10 +84,11 @@ pub(super) fn execute(
     cancel_on_interrupt(resolved)?;
     // In real time, the verdict does not wait for the recording.
     let mut later = recording.take_if(|_| real_time);
-    let (report, properties) = match &recording {
+    let (mut report, properties) = match &recording {
         Some(path) => record(resolved, path)?,
         None => resolved.subject.run_with_properties(&resolved.case, &RunOptions::default())?,
     };
+    resolved.doubt_misfit(&mut report);
     if real_time && later.is_none() {
         let new = super::tui::new_recording(&resolved.case);
         later =

@@ -144,6 +144,40 @@ fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
 }
 
 #[test]
+fn a_saved_failure_follows_the_changes_of_a_program() {
+    let folder = Folder::python("saved");
+    let write = |kinds: &str, most: u32| {
+        let source = format!(
+            "from orrery import Message, Node, run
+class Shop(Node):
+    def on_start(self, journal: list[int]) -> None:
+        self.orders = 0
+        for kind in {kinds} * (self.id == 'n1'):
+            self.send('n2', {{'type': kind}})
+    def on_message(self, message: Message) -> None:
+        self.orders += message.type == 'order'
+        assert self.orders <= {most}
+run(Shop)"
+        );
+        folder.write("shop.py", &source);
+    };
+    folder.write(
+        "shop.toml",
+        "format = 1\ntitle = 'Shop'\nprotocol = 'process'\ncommand = 'python3 shop.py'\nnodes = 2\nstop_at = '1s'\nlink.duplicate = '1%'",
+    );
+    write("['order']", 1);
+    folder.run("orrery hunt shop.toml --events 5000 --out found.toml", 1, &[]);
+    write("['hello', 'order']", 1);
+    folder.run("orrery run found.toml", 1, &["it still fails", "AssertionError"]);
+    folder.run("orrery hunt found.toml --events 1 --out again.toml", 1, &["AssertionError"]);
+    write("['hello', 'order']", 9);
+    folder.run("orrery run found.toml", 0, &["no longer fail"]);
+    write("['purchase']", 1);
+    folder.run("orrery run found.toml", 3, &["does not fit", "order", "hunt found.toml"]);
+    folder.run("sed s/label/lable/ found.toml > bad.toml; orrery run bad.toml", 2, &["`label`"]);
+}
+
+#[test]
 fn a_story_shows_the_config_epochs_entries_and_ids_of_a_program() {
     let folder = Folder::python("story");
     folder.write(

@@ -246,6 +246,7 @@ fn has_crashes_inside(case: &Case) -> bool {
 fn families_of(case: &Case) -> Vec<Family> {
     let family = |action: &Action<_>| match action {
         Action::Hold(filter) if filter.selects_requests() => Some(Family::Pause),
+        Action::Duplicate(_) if case.is_episode() => Some(Family::Duplication),
         _ => action.family(),
     };
     let mut families: Vec<Family> = actions(case).filter_map(family).collect();

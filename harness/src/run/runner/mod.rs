@@ -213,16 +213,16 @@ impl Runner {
     /// If one of them refers to something that does not exist, or lies in the past.
     pub fn intervene(&mut self, interventions: &[Item<Json>]) -> Result<(), CaseError> {
         let known = self.case.interventions.len();
-        let Some(new) = interventions.get(known..).filter(|new| !new.is_empty()) else {
-            return Ok(());
-        };
-        for item in new {
-            let typed = typed_item(&*self.definition, item)?;
-            self.world.add_item(typed).map_err(|error| CaseError(error.to_string()))?;
-        }
+        interventions.iter().skip(known).try_for_each(|item| self.add_item(item.clone()))
+    }
+
+    /// Adds one intervention.
+    pub(crate) fn add_item(&mut self, item: Item<Json>) -> Result<(), CaseError> {
+        let typed = typed_item(&*self.definition, &item)?;
+        self.world.add_item(typed).map_err(|error| CaseError(error.to_string()))?;
         let case = Arc::make_mut(&mut self.case);
-        case.plan.items.extend_from_slice(new);
-        case.interventions.extend_from_slice(new);
+        case.plan.items.push(item.clone());
+        case.interventions.push(item);
         Ok(())
     }
 

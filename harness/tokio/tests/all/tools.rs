@@ -104,6 +104,7 @@ fn the_hunt_finds_a_rare_order_and_keeps_the_order_of_a_stream() {
     let in_order = |w: &Seen<'_, Hosted<Script>>| w.up().all(|node| node.is_sorted());
     test().nodes(2).always("in order", in_order).hunt(3_000);
     let message = message(|| test().nodes(3).always("in order", in_order).hunt(100_000));
+    std::fs::remove_dir_all("tests/all/tools.failures").expect("the hunt has saved its run");
     assert_has(&message, &["in order", "The hunt found it", "hello 1"]);
 }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search, Suspect};
+use orrery_harness::saved::Fit;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject, write_atomically};
 use orrery_scenarios::{Scenario, Token, Worlds, did_you_mean, write_case};
@@ -112,8 +113,13 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             )));
         }
         let resolved = resolve(cli, which)?.repeatable()?.announced();
-        let plain =
-            arguments.vary.is_empty().then(|| (resolved.case.clone(), resolved.other_seeds()));
+        let plain = match resolved.fit {
+            None => arguments.vary.is_empty().then(|| resolved.other_seeds()),
+            Some(Fit::Same | Fit::Fails | Fit::FailsNearby) => Some(0..0),
+            // The replay has tried other seeds, and knows which of their failures count.
+            Some(_) => None,
+        };
+        let plain = plain.map(|seeds| (resolved.case.clone(), seeds));
         let worlds = Worlds::of_scenario(
             resolved.scenario,
             &cli.registry,

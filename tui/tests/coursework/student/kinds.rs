@@ -88,6 +88,10 @@ fn a_hunt_finds_what_no_run_does_and_tells_its_story() {
     assert!(story.len() < 12, "{story:#?}");
     desk.replays(&failure["saved"]["token"], "Tickets Increase");
     desk.says("test", 1, "debug it:");
+    desk.edit("node.py", "self.last = ", "self.set_timer('idle', 0); self.last = ");
+    desk.says("test increasing", 1, "the run that failed before");
+    desk.edit("node.py", " * (self.restarts < 2)", "");
+    desk.says("test increasing", 0, "4/4");
 }
 
 #[test]

@@ -1,0 +1,51 @@
+//! Replays the run that failed in a working folder last time. After an edit, the seeds may miss a bug that is still there.
+
+use orrery_harness::shrink;
+use orrery_scenarios::{Scenario, read_text};
+
+use super::bench::{Bench, Recipe};
+use super::{explain, trials};
+use crate::assignment::{Kind, Spec};
+use crate::submission::FAILURES;
+use crate::{Failure, SavedRun};
+
+/// The failure, if the saved run still violates its rule of safety. Otherwise the requirement's own runs decide.
+pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<(Failure, Vec<String>)> {
+    let requirement = &spec.requirement;
+    let folder = bench.built.working_folder().filter(|_| requirement.kind == Kind::Safety)?;
+    let path = format!("{FAILURES}{}.toml", requirement.name);
+    let text = read_text(&folder.join(&path)).ok()?;
+    let scenario = Scenario::from_text(&path, &text).ok()?;
+    let recipe = Recipe { scenario: &scenario, seed: scenario.default_seed(), overrides: vec![] };
+    let (saved, mut case) = (scenario.saved_failure()?, bench.case(&recipe).ok()?);
+    if case.parameters["command"] != bench.built.command {
+        return None;
+    }
+    case.parameters[explain::VERIFY] = false.into();
+    let replay = saved.replay(bench.subject(&case), &case).ok()?;
+    let (case, report) = (&replay.case, &replay.report);
+    let is_same = report.violation.as_ref().is_some_and(|it| {
+        saved.is_like(it) && (!it.is_of_history() || judges_any_run(bench, spec, &recipe, &it.rule))
+    });
+    if !(is_same && replay.violates_safety(bench.subject(case)))
+        || trials::mishap(case, report).is_some()
+    {
+        return None;
+    }
+    let mut failure = explain::of_report(report);
+    failure.facts.push(format!("this is the run that failed before, from {path}"));
+    failure.story = shrink::story(bench.subject(case), case, report).ok()?;
+    failure.saved = Some(SavedRun { token: recipe.token(), path, text });
+    Some((failure, bench.pool.slips(case, bench.assignment.needs_roles()).ok()?))
+}
+
+/// A rule of a checker program may rely on the plans of its scenarios, unless it judges a hunt too.
+fn judges_any_run(bench: &Bench<'_>, spec: &Spec, recipe: &Recipe<'_>, rule: &str) -> bool {
+    let mut overrides = spec.hunt.as_ref().map(|hunt| hunt.worlds().concat()).unwrap_or_default();
+    overrides.retain(|setting| setting.key.trim_start_matches("parameters.") == "rules");
+    bench.case(&Recipe { overrides, ..recipe.clone() }).is_ok_and(|case| {
+        let rules = case.parameters["rules"].as_array();
+        case.parameters["checker"].is_null()
+            || spec.hunt.is_some() && rules.is_none_or(|rules| rules.contains(&rule.into()))
+    })
+}

@@ -1,0 +1,372 @@
+//! One run that follows the saved events. It acts only by adding items to its plan, so the result is an ordinary case.
+
+use std::collections::BTreeMap;
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::plan::{Action, ActionKind, Item, MessageAddress, PartMut, Target, Trigger};
+use orrery_sim::step::{Arrival, Event, Outcome};
+use orrery_sim::{Duration, Node, NodeId, Order, SimTime, World};
+use serde_json::Value as Json;
+
+use super::network::Network;
+use super::record::{Entry, Label, Name, SavedFailure, delays, is_numbered};
+use super::way::Way;
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::report::Failure;
+use crate::run::runner::Runner;
+
+/// A sync is awaited for so many times its mean duration.
+const SYNCS: u64 = 10;
+/// A run with a sequel lasts half as long again, and this much more.
+const SEQUEL: Duration = Duration::from_millis(100);
+
+pub(super) struct Attempt {
+    pub case: Case,
+    pub events: u64,
+    /// A violation of safety.
+    pub failure: Option<Failure>,
+    /// The first difference from the saved run, and the number of saved events before it.
+    pub misfit: Option<String>,
+    pub fitting: usize,
+    /// The number of saved events that differ.
+    pub differences: usize,
+    /// Whether the faults and requests are the saved ones, at their times.
+    pub has_same_end: bool,
+    /// False if a difference may have taken the run out of the protocol's fault model.
+    pub is_legal: bool,
+}
+
+struct Follower<'a> {
+    saved: &'a SavedFailure,
+    way: &'a Way,
+    runner: Runner,
+    network: Network<'a>,
+    /// The numbered items that have not happened, by their saved places.
+    numbered: BTreeMap<usize, Item<Json>>,
+    /// The saved places of the items that the run starts with.
+    places: Vec<usize>,
+    /// Events that happened while another was awaited, with their times.
+    early: BTreeMap<Name, SimTime>,
+    sent: BTreeMap<MessageAddress, SimTime>,
+    /// How much later than in the saved run the last awaited event happened, in nanoseconds.
+    shift: i64,
+    misfit: Option<String>,
+    differences: usize,
+    has_all_events: bool,
+    exceeds_model: bool,
+}
+
+pub(super) fn attempt(
+    definition: &dyn Definition,
+    case: &Case,
+    saved: &SavedFailure,
+    way: &Way,
+) -> Result<Attempt, CaseError> {
+    let mut follower = Follower::new(definition, way.applied(case), saved, way)?;
+    let is_timed = follower.numbered.is_empty();
+    let sequel = Duration::from_nanos(case.stop_at.as_nanos() / 2).saturating_add(SEQUEL);
+    let mut fitting = 0;
+    for (place, entry) in saved.events.iter().enumerate() {
+        if let Some(seed) = way.reseeds.get(&place) {
+            follower.act(Action::Reseed(*seed));
+        }
+        // Without numbered items, nothing is missed by waiting for too long.
+        follower.follow(
+            entry,
+            (is_timed && way.is_elastic).then(|| case.stop_at.saturating_add(sequel)),
+        );
+        fitting += usize::from(follower.misfit.is_none());
+    }
+    let mut end = case.stop_at.max(follower.shifted(case.stop_at.since(SimTime::ZERO)));
+    if way.has_sequel {
+        end = end.saturating_add(sequel);
+        if case.is_episode() {
+            follower.act(Action::Release(None));
+        }
+    }
+    while follower.is_due(end) {
+        follower.step();
+    }
+    let Follower { mut runner, misfit, differences, has_all_events, exceeds_model, .. } = follower;
+    let is_during = runner.failure().is_some();
+    runner.check_history();
+    let failure = runner.failure().filter(|it| !it.is_goal() && (is_during || saved.is_like(it)));
+    let stop_at = end.max(runner.world().now());
+    Ok(Attempt {
+        case: Case { interventions: vec![], stop_at, ..runner.case().clone() },
+        events: runner.world().events(),
+        failure: failure.cloned(),
+        has_same_end: !way.is_elastic && (has_all_events || is_timed && !way.steers),
+        is_legal: !exceeds_model || has_all_events && !way.is_elastic,
+        misfit,
+        fitting,
+        differences,
+    })
+}
+
+impl<'a> Follower<'a> {
+    fn new(
+        definition: &dyn Definition,
+        mut case: Case,
+        saved: &'a SavedFailure,
+        way: &'a Way,
+    ) -> Result<Self, CaseError> {
+        if way.is_elastic {
+            case.stop_at = SimTime::from_nanos(case.stop_at.as_nanos().saturating_mul(3))
+                .saturating_add(SEQUEL);
+        }
+        let network = Network::new(saved, &case);
+        let plan = std::mem::take(&mut case.plan);
+        let (mut numbered, mut places) = (BTreeMap::new(), vec![]);
+        for (place, mut item) in plan.items.iter().cloned().enumerate() {
+            if is_numbered(&item) && !is_needed_at_start(&item, &plan.items) {
+                numbered.insert(place, item.clone());
+                if item.behind().is_some() {
+                    continue;
+                }
+                // It keeps its trigger, and acts when its message is known.
+                (item.name, item.action) = (None, Action::Moment);
+            }
+            places.push(place);
+            case.plan.places.push(plan.address(place));
+            case.plan.items.push(item);
+        }
+        let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
+        runner.trace();
+        Ok(Self {
+            saved,
+            way,
+            runner,
+            network,
+            numbered,
+            places,
+            early: BTreeMap::new(),
+            sent: BTreeMap::new(),
+            shift: 0,
+            misfit: None,
+            differences: 0,
+            has_all_events: true,
+            exceeds_model: false,
+        })
+    }
+
+    const fn world(&self) -> &World<AnyNode> {
+        self.runner.world()
+    }
+
+    /// The time of this run that corresponds to a saved one.
+    fn shifted(&self, at: Duration) -> SimTime {
+        SimTime::from_nanos(at.as_nanos().saturating_add_signed(self.shift)).max(self.world().now())
+    }
+
+    fn is_due(&self, limit: SimTime) -> bool {
+        !self.runner.has_ended() && self.world().next_time().is_some_and(|next| next <= limit)
+    }
+
+    fn after_sync(&self) -> SimTime {
+        let mean = self.runner.case().disk.sync.mean().unwrap_or(SEQUEL);
+        self.world()
+            .now()
+            .saturating_add(Duration::from_nanos(mean.as_nanos().saturating_mul(SYNCS)))
+    }
+
+    fn differs(&mut self, name: &Name, at: Duration, how: &str) {
+        self.differences += 1;
+        let at = SimTime::ZERO.saturating_add(at);
+        self.misfit
+            .get_or_insert_with(|| format!("{}, saved at {at}, {how}", self.saved.told(name)));
+    }
+
+    /// Makes a saved event happen, or waits for it.
+    fn follow(&mut self, entry: &Entry, limit: Option<SimTime>) {
+        let item =
+            if let Name::Item(place) = entry.name { self.numbered.remove(&place) } else { None };
+        let is_next = item.as_ref().is_some_and(|item| item.behind().is_some());
+        let has_come = is_next || self.wait_for(entry, limit.unwrap_or_else(|| self.limit(entry)));
+        if let Some(item) = item {
+            self.carry_out(item);
+        }
+        if !has_come {
+            self.has_all_events = false;
+            self.differs(&entry.name, entry.at, "does not happen");
+        } else if let Name::Arrival(label) = &entry.name
+            && !self.network.labels[&self.network.addresses[label]].1
+        {
+            self.differs(&entry.name, entry.at, "has another content");
+        }
+    }
+
+    /// How long an event is awaited. No timer is fired early, because a protocol may take it as proof that time has passed.
+    fn limit(&self, entry: &Entry) -> SimTime {
+        let usual = self.shifted(entry.at);
+        let due = |node| {
+            let timers = self.world().timers(node);
+            timers.filter_map(move |(timer, due)| {
+                due.filter(|_| Name::of_timer(node, &timer) == entry.name)
+            })
+        };
+        match entry.name {
+            _ if !self.way.is_elastic => usual,
+            Name::Timer(_) => {
+                NodeId::all(self.world().node_count()).flat_map(due).min().unwrap_or(usual)
+            }
+            Name::Sync(_) => usual.max(self.after_sync()),
+            _ => usual.max(SimTime::ZERO.saturating_add(entry.at).min(self.after_sync())),
+        }
+    }
+
+    fn wait_for(&mut self, Entry { at, name }: &Entry, limit: SimTime) -> bool {
+        let is_elastic = self.way.is_elastic;
+        let is_in_time = |time: SimTime| is_elastic || time.since(SimTime::ZERO) == *at;
+        if self.early.remove(name).is_some_and(is_in_time) {
+            self.differs(name, *at, "happens earlier");
+            return true;
+        }
+        while self.is_due(limit) {
+            let (Some(next), now) = (self.step(), self.world().now()) else { continue };
+            if next == *name && is_in_time(now) {
+                self.shift = now.as_nanos().wrapping_sub(at.as_nanos()).cast_signed();
+                return true;
+            }
+            self.early.insert(next, now);
+        }
+        false
+    }
+
+    /// Carries out a numbered item now, unless its message was not sent.
+    fn carry_out(&mut self, mut item: Item<Json>) {
+        for part in item.action.parts_mut() {
+            let PartMut::Message(message) = part else { continue };
+            let (label, limit) = (Label(*message), self.after_sync());
+            while self.way.is_elastic
+                && !self.network.addresses.contains_key(&label)
+                && self.world().waiting_for_disk(message.from).next().is_some()
+                && self.is_due(limit)
+            {
+                let name = self.step();
+                self.early.extend(name.zip(Some(self.runner.world().now())));
+            }
+            let Some(address) = self.network.addresses.get(&label) else { return };
+            *message = *address;
+        }
+        if self.runner.case().links.all().any(|link| link.order != Order::Free) {
+            self.keep_order(&item.action);
+        }
+        self.add(item);
+    }
+
+    /// Makes way for `action` on links that keep the order. The plan does not know new messages, which are still kept back.
+    fn keep_order(&mut self, action: &Action<Json>) {
+        let kept: Vec<MessageAddress> =
+            self.world().kept_back().map(|(address, _)| address).collect();
+        for other in kept {
+            let order = self.runner.case().links.law(other.from, other.to).order;
+            let is_end =
+                |target: &Target| [other.from, other.to].map(Target::Node).contains(target);
+            match action {
+                Action::Deliver(next) | Action::Duplicate(next)
+                    if order != Order::Free
+                        && (other.from, other.to) == (next.from, next.to)
+                        && other < *next =>
+                {
+                    self.act(Action::Deliver(other));
+                    self.step();
+                }
+                Action::Restart(_) | Action::Disconnect(_)
+                    if matches!(order, Order::Connection(_))
+                        && action.targets().into_iter().all(is_end) =>
+                {
+                    self.act(Action::Drop(other));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn act(&mut self, action: Action<Json>) {
+        self.add(Item { name: None, trigger: Trigger::Behind(0), within: None, action });
+    }
+
+    /// Makes `item` the next event.
+    fn add(&mut self, item: Item<Json>) {
+        let item = Item { trigger: Trigger::Behind(self.world().events()), ..item };
+        if !self.runner.has_ended() && self.runner.add_item(item).is_ok() {
+            self.step();
+        }
+    }
+
+    /// Makes the next event, and steers the messages that it sends. Returns its name, if the saved run can have it.
+    fn step(&mut self) -> Option<Name> {
+        if !self.runner.step() {
+            return None;
+        }
+        self.exceeds_model |= self.is_beyond_model();
+        let step = self.runner.world().last();
+        let name = match Name::of(&step.event) {
+            Name::Item(place) => self.places.get(place).copied().map(Name::Item),
+            Name::Arrival(Label(address)) => {
+                self.network.labels.get(&address).map(|it| Name::Arrival(it.0))
+            }
+            name => Some(name),
+        };
+        let now = step.time.since(SimTime::ZERO);
+        let as_saved = Duration::from_nanos(now.as_nanos().saturating_sub_signed(self.shift));
+        let mut actions = vec![];
+        for outcome in &step.outcomes {
+            let Outcome::Sent { message, kind, payload, passage } = outcome else { continue };
+            let saved =
+                self.network.recognize((*message, kind.name, payload), as_saved, self.way.is_loose);
+            let Some(drawn) = delays(*passage, step.time) else {
+                self.sent.insert(*message, step.time);
+                continue;
+            };
+            if self.way.steers {
+                actions.extend(self.network.steer(
+                    self.runner.case(),
+                    (*message, saved),
+                    now,
+                    &drawn,
+                ));
+            } else if saved.is_some_and(|saved| saved.delays.as_ref() != Some(&drawn)) {
+                self.misfit.get_or_insert_with(|| "its messages take other times".into());
+            }
+        }
+        for action in actions {
+            self.act(action);
+        }
+        name
+    }
+
+    /// Whether the last event delivered a message that was kept back for too long, or took down one node too many.
+    fn is_beyond_model(&self) -> bool {
+        let (world, case, definition) =
+            (self.world(), self.runner.case(), self.runner.definition());
+        match &world.last().event {
+            Event::Arrive { message, arrival: Arrival::Handled, .. } => {
+                let age = self.sent.get(message).map(|sent| world.now().since(*sent));
+                age.zip(definition.message_lifetime())
+                    .is_some_and(|(age, lifetime)| lifetime <= age)
+            }
+            Event::Deed(outcome)
+                if matches!(outcome.kind(), Some(ActionKind::Crash | ActionKind::Wipe)) =>
+            {
+                let away = NodeId::all(case.nodes)
+                    .filter(|id| world.node(*id).is_none_or(Node::is_recovering));
+                (case.is_episode() || world.up().any(|(_, node)| node.is_recovering()))
+                    && (definition.fault_model(case.nodes).down_at_most as usize) < away.count()
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Whether an item with a trigger of its own may refer to `item`, which then cannot be added later.
+fn is_needed_at_start(item: &Item<Json>, items: &[Item<Json>]) -> bool {
+    let Some(name) = &item.name else { return false };
+    items.iter().filter(|other| other.behind().is_none()).any(|other| {
+        matches!(&other.trigger, Trigger::After { item, .. } if item == name)
+            || other.action.ended_item() == Some(name)
+            || other.action.targets().contains(&&Target::Item(name.clone()))
+    })
+}

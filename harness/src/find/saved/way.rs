@@ -1,0 +1,81 @@
+//! The ways in which saved events are followed: first closely, and then with other random draws.
+
+use std::collections::BTreeMap;
+
+use orrery_sim::plan::{Action, Item};
+use serde_json::Value as Json;
+
+use super::network::make_reliable;
+use crate::find::adversary::dice::Dice;
+use crate::run::case::Case;
+
+#[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a choice of its own")]
+pub(super) struct Way {
+    /// Whether messages get their saved delays, and not the drawn ones.
+    pub steers: bool,
+    /// Whether messages are recognized without their content.
+    pub is_loose: bool,
+    /// Whether events may happen at other times.
+    pub is_elastic: bool,
+    /// Whether the run goes on after the saved events, because the harm may now come later.
+    pub has_sequel: bool,
+    /// New seeds, by the number of saved events before them.
+    pub reseeds: BTreeMap<usize, u64>,
+    seed: Option<u64>,
+    /// How far a crash inside an event moves among its effects.
+    effects: i32,
+}
+
+impl Way {
+    /// The ways that keep the seeds, the strictest first.
+    pub(super) fn close() -> impl Iterator<Item = Self> {
+        let steered =
+            |(is_elastic, is_loose)| Self { steers: true, is_elastic, is_loose, ..Self::default() };
+        let others = [(false, false), (false, true), (true, false), (true, true)].map(steered);
+        [Self::default()].into_iter().chain(others)
+    }
+
+    /// A way near this one, which has followed `fitting` of `all` events. A change of the code shifts the draws of random
+    /// timeouts. A new seed in the middle draws the later ones again, and keeps those that fit.
+    pub(super) fn near(
+        &self,
+        case: &Case,
+        (fitting, all): (usize, usize),
+        dice: &mut Dice,
+    ) -> Self {
+        let (is_loose, has_sequel) = (dice.percent(50), dice.percent(50));
+        let mut way = Self { is_elastic: true, is_loose, has_sequel, ..self.clone() };
+        let is_inside =
+            |item: &Item<Json>| matches!(item.action, Action::Crash { after_effects: Some(_), .. });
+        if case.plan.items.iter().any(is_inside) && dice.percent(30) {
+            // The handler may have lost an effect, or gained a timer and a broadcast.
+            way.effects = (dice.below(case.nodes as usize + 3) as u32).cast_signed() - 1;
+        } else if dice.percent(if case.is_episode() { 25 } else { 75 }) {
+            (way.seed, way.steers) = (Some(dice.0.word().into()), dice.percent(40));
+            way.reseeds.clear();
+        } else {
+            let bound = dice.pick(&[fitting, all]) + 1;
+            way.reseeds.insert(dice.below(bound), dice.0.word().into());
+        }
+        way
+    }
+
+    /// The saved case with the changes of this way.
+    pub(super) fn applied(&self, case: &Case) -> Case {
+        let mut case = Case { seed: self.seed.unwrap_or(case.seed), ..case.clone() };
+        if self.steers {
+            make_reliable(&mut case);
+        }
+        for item in &mut case.plan.items {
+            match &mut item.action {
+                Action::Reseed(seed) => *seed ^= self.seed.unwrap_or(0),
+                Action::Crash { after_effects: Some(effects), .. } => {
+                    *effects = effects.saturating_add_signed(self.effects);
+                }
+                _ => {}
+            }
+        }
+        case
+    }
+}

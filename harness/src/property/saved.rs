@@ -1,0 +1,184 @@
+//! The smallest failing runs of the past, in files beside the source file. Unlike seeds, they survive a change of the code.
+
+use std::collections::BTreeSet;
+use std::io::Write as _;
+use std::panic::Location;
+use std::path::{Path, PathBuf};
+
+use orrery_sim::Digest;
+use orrery_sim::plan::Action;
+use serde_json::Value as Json;
+
+use super::failing::summary;
+use super::progress::tell;
+use super::run::{Test, cargo_command, name_of};
+use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
+use crate::find::shrink::{self, Deadline};
+use crate::run::case::{Case, CaseError, Checks, RunOptions};
+use crate::support::atomic_file::write_atomically;
+
+/// Writes a saved failure as a scenario. That format belongs to a crate that depends on this one.
+pub(super) type Write = fn(&Case, &SavedFailure) -> String;
+/// Reads it from a file's name and text.
+pub(super) type Read = fn(&str, &str) -> Result<(Case, SavedFailure), String>;
+
+/// Where and how the tests of one source file save their failures.
+#[derive(Clone, Copy)]
+pub(super) struct Store {
+    pub place: &'static Location<'static>,
+    pub write: Write,
+    pub read: Read,
+}
+
+impl Test<'_> {
+    /// The folder of this test. The path of a source file is relative to its workspace, and a test runs in its package.
+    fn folder(&self) -> Option<(Store, PathBuf)> {
+        let (store, here) = (self.store?, std::env::current_dir().ok()?);
+        let source =
+            here.ancestors().map(|it| it.join(store.place.file())).find(|it| it.is_file())?;
+        let name =
+            if self.case.scenario.is_empty() { &self.case.protocol } else { &self.case.scenario };
+        let name = name.replace("::", "-").replace(|c: char| !c.is_alphanumeric() && c != '-', "_");
+        Some((
+            store,
+            source.strip_prefix(&here).unwrap_or(&source).with_extension("failures").join(name),
+        ))
+    }
+
+    /// A digest of the conditions under which the test claims `rule`. A run under other conditions refutes nothing.
+    fn conditions(&self, rule: &str) -> String {
+        let (mut case, definition) = (self.case.clone(), self.subject.definition());
+        let model = definition.map(|definition| {
+            definition.draw(&mut case);
+            let model = definition.fault_model(case.nodes);
+            let groups: BTreeSet<_> =
+                model.families.iter().filter_map(|it| Some(it.traits().group? as u8)).collect();
+            (groups, model.down_at_most, model.drift_ppb)
+        });
+        let goal = case.checks.goals.iter().find(|goal| goal.name == rule).map(|goal| goal.within);
+        let faults = (model, case.swarm.map(|swarm| swarm.outage), case.liveness.is_some());
+        let all = (
+            case.nodes,
+            case.clients.count,
+            case.clients.timeout,
+            case.links.default,
+            faults,
+            goal,
+        );
+        format!("{:.8}", Digest::of(&all).unwrap_or_default().to_string())
+    }
+
+    /// Saves the failing run of `case`. Returns the line that says so.
+    pub(super) fn save(&self, case: &Case) -> Option<String> {
+        let (store, folder) = self.folder()?;
+        let mut saved = SavedFailure::of(self.subject, case).ok()??;
+        let title = format!("A failure of {}", name_of(case));
+        // Claims and strategies are code. Operations become JSON, because TOML has no null, and `$` would name a knob.
+        let mut written = Case { title, checks: Checks::default(), bugs: vec![], ..case.clone() };
+        for operation in operations(&mut written) {
+            *operation = operation.to_string().replace('$', "\\u0024").into();
+        }
+        if case.checks.has_oracles() {
+            written.checks.add_oracles();
+        }
+        saved.test = Some(TestSettings {
+            conditions: self.conditions(&saved.rule),
+            workload: written.clients.workload.take().is_some(),
+            within: case.checks.goals.first().and_then(|goal| goal.within),
+        });
+        let (text, path) =
+            ((store.write)(&written, &saved), folder.join(format!("{:.8}.toml", saved.digest)));
+        let result = (store.read)("the file", &text).and_then(|(back, saved)| {
+            let report = self
+                .completed(back, &saved)
+                .and_then(|it| self.subject.run(&it, &RunOptions::default()));
+            if report.map_err(|error| error.0)?.digest != saved.digest {
+                return Err(String::from("a scenario cannot express this run"));
+            }
+            std::fs::create_dir_all(&folder)
+                .and_then(|()| write_atomically(&path, |file| file.write_all(text.as_bytes())))
+                .map_err(|error| error.to_string())
+        });
+        Some(match result {
+            Ok(()) => {
+                format!("\nThe run is saved in {}, and is tried first from now on.", path.display())
+            }
+            Err(error) => format!("\nThe run cannot be saved in {}: {error}", path.display()),
+        })
+    }
+
+    /// The case of a file, with the test's present claims.
+    fn completed(&self, mut case: Case, saved: &SavedFailure) -> Result<Case, CaseError> {
+        let settings =
+            saved.test.as_ref().filter(|it| it.conditions == self.conditions(&saved.rule));
+        let other = || {
+            CaseError("the test has other nodes, clients, links, faults or time limits now".into())
+        };
+        let (settings, test) = (settings.ok_or_else(other)?, self.case.clone());
+        for operation in operations(&mut case) {
+            let read = serde_json::from_str(operation.as_str().unwrap_or_default());
+            *operation =
+                read.map_err(|error| CaseError(format!("{operation} is not JSON: {error}")))?;
+        }
+        let mut checks = test.checks;
+        checks.goals.retain(|goal| goal.name == saved.rule);
+        checks.goals.iter_mut().for_each(|goal| goal.within = settings.within);
+        if case.checks.has_oracles() {
+            checks.add_oracles();
+        }
+        case.clients.workload = test.clients.workload.filter(|_| settings.workload);
+        Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
+    }
+
+    /// Replays the saved failures, unless one seed was requested. Returns a message if one still fails, or cannot be read.
+    pub(super) fn replay_saved(&self) -> Result<(), String> {
+        let Some((store, folder)) = self.folder().filter(|_| self.settings.seed.is_none()) else {
+            return Ok(());
+        };
+        let files =
+            std::fs::read_dir(folder).into_iter().flatten().flatten().map(|file| file.path());
+        for path in
+            files.filter(|path| path.extension() == Some("toml".as_ref())).collect::<BTreeSet<_>>()
+        {
+            let name = path.display().to_string();
+            let text = std::fs::read_to_string(&path).map_err(|error| format!("{name}: {error}"));
+            let (case, saved) = (text.and_then(|text| (store.read)(&name, &text)))
+                .map_err(|error| format!("correct or delete this saved failure:\n{error}"))?;
+            match self.completed(case, &saved).and_then(|case| saved.replay(self.subject, &case)) {
+                Ok(replay) if replay.fails() => {
+                    return Err(self.still_fails(&path, &replay).unwrap_or_else(|error| error.0));
+                }
+                Ok(Replay { fit: Fit::DoesNotFit(why), .. }) | Err(CaseError(why)) => {
+                    tell(&format!(
+                        "{}: the saved failure {name} does not fit: {why}\n  that is usual after a fix; the test goes on",
+                        name_of(self.case)
+                    ));
+                }
+                Ok(_) => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn still_fails(
+        &self,
+        path: &Path,
+        Replay { case, report, .. }: &Replay,
+    ) -> Result<String, CaseError> {
+        let facts = report.violation.iter().flat_map(|failure| failure.facts.iter().skip(1));
+        let mut parts = vec![summary(report)];
+        parts.extend(facts.map(|fact| format!("  {fact}")));
+        parts.push(format!("\nThe saved failure {} still fails:\n", path.display()));
+        parts.extend(shrink::story(self.subject, case, report)?);
+        parts.extend(shrink::last_figure(self.subject, case)?);
+        let deadline = Deadline::after(self.settings.shrink_time);
+        Ok(self.with_next_steps(parts, case, &cargo_command(&case.scenario), deadline))
+    }
+}
+
+fn operations(case: &mut Case) -> impl Iterator<Item = &mut Json> {
+    case.plan.items.iter_mut().filter_map(|item| match &mut item.action {
+        Action::Request { operation, .. } => Some(operation),
+        _ => None,
+    })
+}

@@ -1,0 +1,72 @@
+//! The table `[saved]`, with which a failure survives a change of the code.
+
+use orrery_harness::Case;
+use orrery_harness::saved::SavedFailure;
+use serde::Deserialize;
+use serde_json::Value as Json;
+
+use crate::error::{Place, Problem, Problems};
+use crate::tree::{Tree, Value, parse_document};
+use crate::write::case::{Words, scenario};
+use crate::write::json;
+
+/// Removes the table from the `document` of `text`, so that no content of a message is taken for a knob.
+pub(crate) fn take(
+    document: &mut Tree,
+    text: &str,
+    problems: &mut Problems,
+) -> Option<SavedFailure> {
+    #[derive(Deserialize)]
+    struct File {
+        saved: SavedFailure,
+    }
+    let Value::Table(table) = &mut document.value else { return None };
+    table.0.extract_if(.., |entry| entry.key == "saved").next().filter(|_| problems.is_empty())?;
+    let report = |error: toml::de::Error| {
+        let place = Place::in_file(error.span().unwrap_or_default());
+        let problem = Problem::at(&place, format!("`[saved]` is damaged: {}", error.message()));
+        problems.push(
+            problem.help("restore the file, or delete this table to run the plan as written"),
+        );
+    };
+    toml::from_str(text).map(|file: File| file.saved).map_err(report).ok()
+}
+
+/// The table, with one message or event in a line.
+pub(crate) fn table(saved: &SavedFailure) -> String {
+    let mut lines = vec![String::from(
+        "\n# What happened, by name. Orrery follows it when the code has changed. Delete it if you edit the plan.\n[saved]",
+    )];
+    for (key, value) in serde_json::json!(saved).as_object().into_iter().flatten() {
+        match value {
+            Json::Null => {}
+            Json::Array(rows) => {
+                lines.push(format!("{key} = ["));
+                lines.extend(rows.iter().map(|row| format!("  {},", json(row))));
+                lines.push("]".into());
+            }
+            value => lines.push(format!("{key} = {}", json(value))),
+        }
+    }
+    lines.join("\n") + "\n"
+}
+
+/// The file of a property test's failure.
+#[doc(hidden)]
+pub fn write_test_failure(case: &Case, saved: &SavedFailure) -> String {
+    scenario(case, &Words { title: &case.title, about: &[], with_notes: false }) + &table(saved)
+}
+
+/// Reads such a file. Its protocol is in no registry.
+#[doc(hidden)]
+pub fn read_test_failure(name: &str, text: &str) -> Result<(Case, SavedFailure), String> {
+    let mut problems = Problems::default();
+    let text: std::sync::Arc<str> = crate::text::plain(text).into();
+    let mut document = parse_document(&text, &Place::in_file, &mut problems);
+    let saved = take(&mut document, &text, &mut problems);
+    let case = crate::read::case(&document, None, None, &mut problems);
+    if !problems.is_empty() {
+        return Err(problems.into_errors(name, &text).plain());
+    }
+    case.zip(saved).ok_or_else(|| format!("{name} has no table `[saved]`"))
+}
