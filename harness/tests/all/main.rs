@@ -13,6 +13,7 @@ mod properties;
 mod recordings;
 mod released_names;
 mod runs;
+mod saved;
 mod sessions;
 mod shrinking;
 mod shrinking_faults;
