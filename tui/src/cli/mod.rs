@@ -34,6 +34,7 @@ mod real;
 mod replay;
 mod resolve;
 mod run;
+mod saved;
 mod settings;
 mod shrink;
 #[cfg(feature = "course")]
