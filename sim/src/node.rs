@@ -179,6 +179,21 @@ pub trait Node: Sized + Serialize + 'static {
         false
     }
 
+    /// The stream to which `message` belongs, if a [connection](crate::Order::Connection) carries several. It then waits
+    /// only for earlier messages of that stream. A message of no stream waits for all earlier ones.
+    fn stream_of(
+        _config: &<Self::Protocol as Protocol>::Config,
+        _message: &<Self::Protocol as Protocol>::Message,
+    ) -> Option<u64> {
+        None
+    }
+
+    /// The message that goes out on each of the node's [connections](crate::Order::Connection) if it crashes now. An
+    /// operating system closes the sockets of a killed process in this way. With `None`, the crash is silent.
+    fn crash_message(&self) -> Option<<Self::Protocol as Protocol>::Message> {
+        None
+    }
+
     /// Whether the node still lacks data that it lost in a crash. Such a node counts as down: randomly drawn crashes
     /// spare the other nodes meanwhile.
     fn is_recovering(&self) -> bool {

@@ -340,6 +340,17 @@ impl<N: Node> Node for Replayed<N> {
         N::is_datagram(config, message)
     }
 
+    fn stream_of(
+        config: &<N::Protocol as Protocol>::Config,
+        message: &<N::Protocol as Protocol>::Message,
+    ) -> Option<u64> {
+        N::stream_of(config, message)
+    }
+
+    fn crash_message(&self) -> Option<<N::Protocol as Protocol>::Message> {
+        N::crash_message(self)
+    }
+
     fn is_recovering(&self) -> bool {
         N::is_recovering(self)
     }

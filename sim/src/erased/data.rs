@@ -251,6 +251,7 @@ pub(super) struct Maker {
     pub recovers_from: fn(&AnyConfig, &[Damaged]) -> bool,
     pub label: fn(Labelled<'_, AnyProtocol>) -> Option<String>,
     pub corrupt: fn(&AnyConfig, &AnyMessage, &mut Draw<'_>) -> Option<AnyMessage>,
+    pub stream_of: fn(&AnyConfig, &AnyMessage) -> Option<u64>,
     pub is_datagram: fn(&AnyConfig, &AnyMessage) -> bool,
 }
 

@@ -72,6 +72,7 @@ pub struct AnyNode(Arc<dyn DynNode>);
 trait DynNode: Any + Send + Sync {
     fn call(&mut self, call: Call<AnyProtocol>, ctx: &mut Context<'_, AnyProtocol>);
     fn forge(&self, to: NodeId, message: &AnyMessage, draw: &mut Draw<'_>) -> Option<AnyMessage>;
+    fn crash_message(&self) -> Option<AnyMessage>;
     fn is_recovering(&self) -> bool;
     fn role(&self) -> &'static str;
     fn epoch(&self) -> u64;
@@ -108,6 +109,9 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     }
     fn forge(&self, to: NodeId, message: &AnyMessage, draw: &mut Draw<'_>) -> Option<AnyMessage> {
         self.node.forge(to, message.get(), draw).map(AnyMessage::new)
+    }
+    fn crash_message(&self) -> Option<AnyMessage> {
+        self.node.crash_message().map(AnyMessage::new)
     }
     fn is_recovering(&self) -> bool {
         self.node.is_recovering()
@@ -250,6 +254,14 @@ impl Node for AnyNode {
         (config.maker().corrupt)(config, message, draw)
     }
 
+    fn stream_of(config: &AnyConfig, message: &AnyMessage) -> Option<u64> {
+        (config.maker().stream_of)(config, message)
+    }
+
+    fn crash_message(&self) -> Option<AnyMessage> {
+        self.0.crash_message()
+    }
+
     fn is_datagram(config: &AnyConfig, message: &AnyMessage) -> bool {
         (config.maker().is_datagram)(config, message)
     }
@@ -318,6 +330,7 @@ impl<N: Node + Clone + Send + Sync> MakerOf<N> {
         corrupt: |config, message, draw| {
             N::corrupt(config.get::<N>(), message.get(), draw).map(AnyMessage::new)
         },
+        stream_of: |config, message| N::stream_of(config.get::<N>(), message.get()),
         is_datagram: |config, message| N::is_datagram(config.get::<N>(), message.get()),
     };
 }

@@ -40,6 +40,8 @@ struct Rough {
     usage: LinkUsage,
     /// The latest arrival so far, if messages stay in order.
     last_arrival: SimTime,
+    /// The same for each stream that has a message in transit.
+    streams: Vec<(u64, SimTime)>,
     /// The order of the last of simultaneous arrivals, if messages stay in order and ties are shuffled.
     last_tie: Last,
 }
@@ -112,7 +114,7 @@ impl LinkState {
     /// A datagram is neither sent again nor kept in order.
     pub(crate) fn passage(
         &mut self,
-        (now, bytes, is_datagram): (SimTime, u64, bool),
+        (now, bytes, is_datagram, stream): (SimTime, u64, bool, Option<u64>),
         words: Words,
         extra: &Extra,
         ledger: &mut Ledger,
@@ -154,7 +156,10 @@ impl LinkState {
             strike(ledger, Family::Delay);
         }
         let after = self.latency.sample(join(delay, delay_high));
-        let at = rough.in_order(order, departure.saturating_add(after));
+        let at = match stream {
+            Some(stream) => rough.in_stream(stream, now, departure.saturating_add(after)),
+            None => rough.in_order(order, departure.saturating_add(after)),
+        };
         // A copy never arrives first. On an ordered link, later messages must not overtake it either.
         let copy = is_doubled.then(|| {
             strike(ledger, Family::Duplication);
@@ -226,6 +231,15 @@ impl Rough {
         let burst_loss =
             self.law.burst.filter(|_| self.is_bad).map_or(Probability::NEVER, |law| law.loss);
         burst_loss.max(extra.burst).holds(word).then_some(Family::Burst)
+    }
+
+    /// Like [`in_order`](Self::in_order), for a message that waits only for those of its stream.
+    fn in_stream(&mut self, stream: u64, now: SimTime, arrival: SimTime) -> SimTime {
+        let ended = self.streams.extract_if(.., |(other, last)| *other == stream || *last < now);
+        let arrival = ended.fold(arrival, |arrival, (_, last)| arrival.max(last));
+        self.streams.push((stream, arrival));
+        self.last_arrival = self.last_arrival.max(arrival);
+        arrival
     }
 
     /// When a message arrives that would otherwise arrive at `arrival`, if it must not overtake earlier messages.

@@ -155,7 +155,7 @@ impl<N: Node> World<N> {
         let taken = match input {
             Input::Crash if is_up => {
                 self.begin(None);
-                let outcome = self.do_crash(None, node);
+                let outcome = self.do_crash(None, node)?;
                 self.count(Some(Family::Crash), &outcome);
                 self.record(outcome);
                 return Ok(true);

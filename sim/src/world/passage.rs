@@ -51,10 +51,20 @@ impl<N: Node> World<N> {
             self.describe_sent(address, kind, &message, Passage::Lost);
             return Ok(());
         }
+        let stream = if self.connections.is_up(from, to) {
+            N::stream_of(&self.nodes[from.index()].config, &message)
+        } else {
+            None
+        };
         let link = self.network.link(from, to);
         let passage = match &mut self.script {
             Some(script) => script.passage(from),
-            None => link.passage((self.now, bytes, is_datagram), words, &extra, &mut self.ledger),
+            None => link.passage(
+                (self.now, bytes, is_datagram, stream),
+                words,
+                &extra,
+                &mut self.ledger,
+            ),
         };
         self.describe_sent(address, kind, &message, passage);
         let tag = tag::SENT | tag::link(from, to);

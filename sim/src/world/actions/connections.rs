@@ -200,6 +200,18 @@ impl<N: Node> World<N> {
         }))
     }
 
+    /// Sends the [last message](Node::crash_message) of a node that has just crashed.
+    pub(in crate::world) fn announce_crash(&mut self, id: NodeId) -> Result<(), QueueError> {
+        let fallen = self.fallen.as_ref().filter(|fallen| fallen.node == id);
+        let Some(message) = fallen.and_then(|it| it.state.crash_message()) else { return Ok(()) };
+        for peer in NodeId::all(self.node_count()) {
+            if self.connections.is_up(id, peer) {
+                self.transmit(id, peer, message.clone())?;
+            }
+        }
+        Ok(())
+    }
+
     /// Breaks a connection. Messages in transit are lost, and the ends that are up are told.
     fn break_connection(&mut self, place: usize) -> Result<(), QueueError> {
         let connection = &mut self.connections.all[place];

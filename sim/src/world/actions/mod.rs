@@ -100,6 +100,7 @@ impl<N: Node> World<N> {
                 let detail = format!("inside event {event}, after {after} effects");
                 let outcome = ActionOutcome { item, detail, ..outcome("crash", Some(node)) };
                 self.count(Some(Family::Crash), &outcome);
+                self.announce_crash(node)?;
                 self.conclude(item, outcome)
             }
             Urgent::Item(place) => {
@@ -127,7 +128,7 @@ impl<N: Node> World<N> {
                 };
                 self.step.cause = Some(event);
                 self.record(ActionOutcome { detail, ..outcome("crash", Some(node)) });
-                Ok(())
+                self.announce_crash(node)
             }
             Urgent::CatchUp(_) | Urgent::News(_) | Urgent::Dictated => Ok(()),
         }
@@ -140,7 +141,9 @@ impl<N: Node> World<N> {
         action: &Action<<N::Protocol as crate::Protocol>::Operation>,
     ) -> Result<Option<()>, QueueError> {
         let outcome = match action {
-            Action::Crash { node, .. } => self.resolve(node).map(|id| self.do_crash(item, id)),
+            Action::Crash { node, .. } => {
+                self.resolve(node).map(|id| self.do_crash(item, id)).transpose()?
+            }
             Action::Restart(node) => {
                 let Some(id) = self.resolve_down(node) else { return Ok(None) };
                 return self.do_restart(item, id).map(Some);

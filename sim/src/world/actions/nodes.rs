@@ -71,12 +71,19 @@ impl<N: Node> World<N> {
         self.is_needed(item, id) || self.limit_of(item).is_some_and(spares_all)
     }
 
-    pub(in crate::world) fn do_crash(&mut self, item: Option<usize>, id: NodeId) -> ActionOutcome {
+    pub(in crate::world) fn do_crash(
+        &mut self,
+        item: Option<usize>,
+        id: NodeId,
+    ) -> Result<ActionOutcome, QueueError> {
         if self.must_spare(item, id) {
-            return spared("crash", id);
+            return Ok(spared("crash", id));
         }
         let changed = self.crash(id);
-        ActionOutcome { changed, ..outcome("crash", Some(id)) }
+        if changed {
+            self.announce_crash(id)?;
+        }
+        Ok(ActionOutcome { changed, ..outcome("crash", Some(id)) })
     }
 
     /// Crashes the node. Returns whether it was up.
