@@ -1,11 +1,19 @@
 //! What a test does differently if its nodes are adapters for programs, such as those of `orrery-tokio`.
 
+use std::ops::Range;
+
+use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Node, NodeId};
 
+use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
 use crate::run::runner::Runner;
+use crate::support::text::one_line;
+
+/// How many of the lines that nodes printed a failure shows.
+const PRINTED_LINES: usize = 5;
 
 /// The advice that ends a test's messages, for people who wrote a program and no handlers.
 #[doc(hidden)]
@@ -61,4 +69,50 @@ pub(super) fn replay_alone(
         Some((life.events.get(call).copied().unwrap_or_default(), difference))
     };
     Ok(lives.iter().flatten().filter_map(difference).min())
+}
+
+/// Runs `case`. Returns whether it has operations of which none succeeds, and a paragraph with the last lines that its nodes
+/// print.
+pub(super) fn observe(
+    subject: &dyn Subject,
+    case: &Case,
+) -> Result<(bool, Vec<String>), CaseError> {
+    let Some(definition) = subject.definition() else { return Ok((false, vec![])) };
+    let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
+    let mut lines = vec![];
+    while runner.step() && !runner.has_panicked() {
+        let world = runner.world();
+        let Some(id) = world.last().handled_by else { continue };
+        for line in world.node(id).map_or("", Node::printed).lines() {
+            let (time, event) = (world.now().to_string(), world.events());
+            lines.push(format!("{time:>12}  #{event:<5} {id} {}", one_line(line)));
+        }
+    }
+    if !lines.is_empty() {
+        let heading = ["", "The last lines that the nodes logged:", ""].map(String::from);
+        lines.splice(..lines.len().saturating_sub(PRINTED_LINES), heading);
+    }
+    let history = runner.world().history();
+    let has_success = history.iter().any(|entry| matches!(entry.what, HistoryKind::Ok(_)));
+    Ok((!history.is_empty() && !has_success, lines))
+}
+
+/// Returns an error if the test has clients, and none of `seeds` lets an operation succeed.
+pub(super) fn expect_success(
+    subject: &dyn Subject,
+    case: &Case,
+    seeds: Range<u64>,
+) -> Result<(), CaseError> {
+    let mut first = None;
+    for seed in seeds.take_while(|_| 0 < case.clients.count) {
+        let (true, lines) = observe(subject, &Case { seed, ..case.clone() })? else {
+            return Ok(());
+        };
+        first.get_or_insert(lines.join("\n"));
+    }
+    first.map_or(Ok(()), |lines| {
+        Err(CaseError(format!(
+            "no operation succeeded in any run, so the test has checked nothing.\n{lines}"
+        )))
+    })
 }

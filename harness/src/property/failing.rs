@@ -4,7 +4,7 @@ use std::fmt;
 
 use orrery_sim::NodeId;
 
-use super::watchdog;
+use super::{adapter, watchdog};
 use crate::find::shrink::{self, ShrinkOptions, Size};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
@@ -60,7 +60,8 @@ impl Failing {
             let size = Size::of(case, report);
             (case.clone(), report.clone(), [size; 2], 0, false)
         };
-        let story = shrink::story(subject, &small, &came_to)?;
+        let mut story = shrink::story(subject, &small, &came_to)?;
+        story.extend(adapter::observe(subject, &small)?.1);
         let (seed, case, report) = (case.seed, small, came_to);
         Ok((Self { seed, token, case, report, size, runs, story }, is_spent))
     }

@@ -519,7 +519,9 @@ impl<N: Testable> PropertyTest<N> {
     /// # Errors
     /// If the test cannot be run, or if a handler [does not return](Self::hangs_after).
     pub fn find(self, seeds: Range<u64>) -> Result<Option<Failing>, crate::run::case::CaseError> {
-        let found = self.watched(None, move |subject, case| run::find(subject, case, seeds));
+        let adapter = self.adapter;
+        let found =
+            self.watched(None, move |subject, case| run::find(subject, case, seeds, adapter));
         found.map_err(crate::run::case::CaseError)?
     }
 

@@ -127,12 +127,15 @@ impl Test<'_> {
             name_slow_claim(self.subject, &self.with(seeds.start), name, runs);
         }
         let progress = Progress::new(name, runs, "runs");
-        let results = sweep(self.subject, self.case, seeds, &|done| progress.reached(done));
+        let results = sweep(self.subject, self.case, seeds.clone(), &|done| progress.reached(done));
         let SweepResults { report, properties, .. } = results.map_err(told)?;
         if let Some(FailedSeed { seed, .. }) = report.failures.first() {
             let report =
                 self.subject.run(&self.with(*seed), &RunOptions::default()).map_err(told)?;
             return Err(self.failure(&report, Some(place))?);
+        }
+        if self.adapter.is_some() {
+            adapter::expect_success(self.subject, self.case, seeds).map_err(told)?;
         }
         let sometimes = &self.case.checks.sometimes;
         let is_missed =
@@ -161,6 +164,10 @@ impl Test<'_> {
 
     /// Returns an error if two runs with this seed differ, or if a copy of a node differs from its original.
     pub(super) fn verify(&self, seed: u64) -> Result<(), String> {
+        if self.adapter.is_some() {
+            // This run initialises the program's lazy statics, which may draw hash keys.
+            self.subject.run(&self.with(seed), &RunOptions::default()).map_err(told)?;
+        }
         match determinism::examine(self.subject, &self.with(seed)).map_err(told)? {
             Finding::Same(_) => self.verify_alone(seed),
             Finding::RunsDiffer(difference) => Err(format!(
@@ -172,6 +179,11 @@ impl Test<'_> {
                     order of a `HashMap` or `HashSet`.",
                     |adapter| adapter.leak
                 )
+            )),
+            Finding::CopyDiffers(difference) if let Some(Adapter { leak, .. }) = self.adapter => Err(format!(
+                "this code is not deterministic: a replayed node differs at event {} of seed {seed}.\n  {}\n\n{leak}",
+                difference.event,
+                difference.facts.join("\n  ")
             )),
             Finding::CopyDiffers(difference) => Err(format!(
                 "a copy of a node differs from its original, at event {} of seed {seed}.\n  {}\n\n\
@@ -319,8 +331,12 @@ pub(super) fn find(
     subject: &dyn Subject,
     case: &Case,
     seeds: Range<u64>,
+    adapter: Option<Adapter>,
 ) -> Result<Option<Failing>, CaseError> {
-    let report = sweep(subject, case, seeds, &|_| {})?.report;
+    let report = sweep(subject, case, seeds.clone(), &|_| {})?.report;
+    if adapter.is_some() && report.failures.is_empty() {
+        adapter::expect_success(subject, case, seeds)?;
+    }
     let Some(failed) = report.failures.first() else { return Ok(None) };
     let seeded = Case { seed: failed.seed, ..case.clone() };
     let report = subject.run(&seeded, &RunOptions::default())?;
