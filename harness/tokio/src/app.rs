@@ -1,6 +1,6 @@
 //! The trait that a test implements.
 
-use orrery::sim::Data;
+use orrery::sim::{Data, NodeId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -17,12 +17,23 @@ pub trait App: Sized + 'static {
     /// What claims and the debugger see of a node. It is the default until the node calls [`Host::show`].
     type View: Default + Serialize + Send + Sync + 'static;
 
+    /// Further host names of nodes, as in `&[("db.internal", NodeId(1))]`. The names `n1`, `n2` and so on always exist.
+    const HOSTS: &'static [(&'static str, NodeId)] = &[];
+
+    /// Files and folders of the real disk that `std::fs` and `tokio::fs` may read, as in `&["tests/certificates"]`. Write each as the
+    /// program does. The system's folders, such as `/etc`, need no entry.
+    const REAL_FILES: &'static [&'static str] = &[];
+
+    /// Resets what a library keeps for the whole process, such as [SQLite's random generator](crate::reset_sqlite). It is called
+    /// before each event. Nodes that have such a function take turns, so their tests use one core.
+    const RESET: Option<fn()> = None;
+
     /// Whether the program uses TCP. If it uses only UDP, `false` makes its runs shorter, and lets the hunt lose and reorder
     /// single datagrams.
     const USES_TCP: bool = true;
 
     /// Whether a failed sync returns its error. By default the node stops, as in a crash, because it cannot know what is on
-    /// its disk.
+    /// its disk. This applies to [`fs`](crate::fs) and the journal. A failed sync of `std::fs` or `tokio::fs` always stops the node.
     const HANDLES_DISK_ERRORS: bool = false;
 
     /// How often tasks may be polled in one event. A node that needs more has a task that never waits, and fails the run.

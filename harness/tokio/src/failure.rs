@@ -1,20 +1,21 @@
-//! Why a node fails its run: a panic, an error of `main`, a task that never waits, or a real socket.
+//! Why a node fails its run: a panic, an error of `main`, a task that never waits, or a call that is refused.
 
 use std::cell::{Cell, RefCell};
 use std::panic::{self, Location, PanicHookInfo};
 use std::sync::Once;
 
-const REAL_SOCKET: &str = "it used a real socket, or looked up a real name. \
-    Import `orrery_tokio::net` in place of `tokio::net` and `std::net`, \
-    and give libraries that connect by themselves a connector or a listener from there";
+const IN_PLACE: &str = "A node's runtime has one thread: call `spawn_blocking`, \
+    or call the closure directly if `Handle::current().runtime_flavor()` is `CurrentThread`";
 
-const NO_DRIVER: &str = "A node has no real sockets, signals or child processes: \
+const NO_DRIVER: &str = "On this system, a node has no real sockets, signals or child processes: \
     import `orrery_tokio::net` in place of `tokio::net`, and leave the others out of `App::main`";
 
 thread_local! {
     static IS_NODE: Cell<bool> = const { Cell::new(false) };
     /// The first reason in this turn.
     static REASON: RefCell<Option<String>> = const { RefCell::new(None) };
+    /// What the last call that failed in this turn was about. An error number cannot say that.
+    static DETAIL: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
 /// From now on, each panic on this thread is a failure, even if something catches it. It is not printed, because shrinking
@@ -36,6 +37,9 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
     let place = place.unwrap_or_default();
     if message.contains("IO is disabled") || message.contains("no signal driver") {
         return format!("tokio's I/O is not simulated{place}. {NO_DRIVER}");
+    }
+    if message.contains("`block_in_place`") {
+        return format!("`block_in_place` is not simulated{place}. {IN_PLACE}");
     }
     format!("{message}{place}")
 }
@@ -60,14 +64,37 @@ pub(crate) fn never_waits(place: Option<&Location<'_>>, polls: usize) {
 }
 
 pub(crate) fn has_happened() -> bool {
-    REASON.with_borrow(Option::is_some)
+    REASON.try_with(|reason| reason.borrow().is_some()).unwrap_or(true)
 }
 
-/// Ends a turn. A refused socket comes first, because it explains the errors and panics that follow it.
-pub(crate) fn check() -> Result<(), String> {
-    let reason = REASON.take();
-    if orrery_seal::take_refusal() {
-        return Err(String::from(REAL_SOCKET));
+pub(crate) fn note(detail: String) {
+    let _ = DETAIL.try_with(|last| last.replace(Some(detail)));
+}
+
+pub(crate) fn note_path(path: &std::path::Path, error: &std::io::Error) {
+    let path = path.display();
+    note(match error.kind() {
+        std::io::ErrorKind::NotFound => {
+            format!("`{path}` is not on the node's disk, which starts empty; see `App::REAL_FILES`")
+        }
+        kind => format!("`{path}`: {kind}"),
+    });
+}
+
+/// An error with its causes, and with what is [known](note) about the last call that failed.
+pub(crate) fn explained(error: &(dyn std::error::Error + 'static)) -> String {
+    let mut text = error.to_string();
+    for cause in std::iter::successors(error.source(), |it| it.source()).map(ToString::to_string) {
+        if !text.contains(&cause) {
+            text = format!("{text}: {cause}");
+        }
     }
-    reason.map_or(Ok(()), Err)
+    text.extend(DETAIL.take().map(|detail| format!(" (the last call that failed: {detail})")));
+    text
+}
+
+/// Ends a turn.
+pub(crate) fn check() -> Result<(), String> {
+    DETAIL.take();
+    REASON.take().map_or(Ok(()), Err)
 }

@@ -8,7 +8,7 @@ use orrery::sim::{Ending, NodeId};
 use tokio::sync::mpsc;
 
 use crate::kernel::{self, Effect};
-use crate::{App, Error, Journal, Result, print};
+use crate::{App, Error, Journal, Result, failure, print};
 
 /// The node on which an [`App`] runs.
 pub struct Host<A: App> {
@@ -73,7 +73,7 @@ impl<A: App> Host<A> {
                 let ending = match execute(operation.into()).await {
                     Ok(output) => Ending::Ok(AnyData::new(output)),
                     Err(error) => {
-                        print::line(format_args!("{id}: {error}"));
+                        print::line(format_args!("{id}: {}", failure::explained(&*error)));
                         ending_of(&error)
                     }
                 };

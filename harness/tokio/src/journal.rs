@@ -51,7 +51,7 @@ type Synced = Result<(), DiskError>;
 pub(crate) struct Disk {
     /// The records of the program's journal.
     entries: Vec<Vec<u8>>,
-    written: Position,
+    pub(crate) written: Position,
     /// The syncs that have no answer yet, each with what it covers.
     syncs: VecDeque<(Position, oneshot::Sender<Synced>)>,
 }

@@ -9,6 +9,8 @@ mod kernel;
 mod label;
 pub mod net;
 mod node;
+#[cfg(sealed)]
+mod posix;
 mod print;
 mod remote;
 mod runtime;
@@ -21,6 +23,7 @@ pub use host::{Host, Refusal};
 pub use journal::Journal;
 pub use node::Process;
 pub use orrery;
+pub use orrery_seal::reset_sqlite;
 
 /// Everything that a test needs: `use orrery_tokio::prelude::*`.
 pub mod prelude {
@@ -46,12 +49,11 @@ const HANG: &str = "The node's thread is blocked, or it computes without an `.aw
     A job of `spawn_blocking` must end without the help of a task.";
 
 const LEAK: &str = "The program depends on something that is not simulated. The usual causes:\n  \
-    - a `static` that changes, or memory that nodes share: keep state in `main`, and initialise lazy statics before the test\n  \
+    - a `static` that changes, or memory that nodes share: keep state in `main`\n  \
     - `futures::select!`: use `select_biased!` or `tokio::select!`\n  \
     - ids of tasks or threads, and addresses in memory\n  \
-    - threads of its own: use `spawn_blocking`\n  \
-    - real files: import `orrery_tokio::fs`\n  \
-    - outside of Linux with glibc: `HashMap`, `rand`, `Instant` and `SystemTime`";
+    - SQLite's random generator: add `const RESET: Option<fn()> = Some(orrery_tokio::reset_sqlite);` to the `App`\n  \
+    - outside of Linux with glibc: `HashMap`, `rand`, `Instant`, `SystemTime`, threads and real files";
 
 /// A property test in which each node runs `A` with this configuration. By default it has three nodes, no clients, and all
 /// faults that a program which recovers from crashes must tolerate. [`PropertyTest`] has the claims and settings.

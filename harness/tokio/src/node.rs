@@ -12,11 +12,10 @@ use orrery_seal::Clocks;
 use serde::{Serialize, Serializer};
 
 use crate::journal::Disk;
-use crate::kernel::{self, Effect, Input, Kernel};
-use crate::net::Network;
+use crate::kernel::{self, Effect, Hosts, Input, Kernel};
 use crate::runtime::{Runtime, Turn};
-use crate::wire::{Packet, Wake, Wire};
-use crate::{App, Host, fs, label};
+use crate::wire::{Packet, Scope, Wake, Wire};
+use crate::{App, Host, label};
 
 /// What `Instant` reads at the start of a run, in seconds. Programs subtract from it.
 const UPTIME: u64 = 1_000_000_000;
@@ -33,21 +32,57 @@ pub struct Process<A: App> {
     printed: String,
     /// When the node's timer is due.
     deadline: Option<LocalTime>,
+    /// Whether a crash ends only the process, so that its peers are told.
+    machine_survives: bool,
+    blocked: Option<Blocked<A::View>>,
+    /// What has arrived while it was blocked.
+    inputs: Vec<Input>,
+}
+
+/// A sync that blocks the node. Its call has returned at once, so what followed it stays hidden until the disk answers. The engine
+/// holds back messages, answers and writes.
+struct Blocked<V> {
+    until: Position,
+    view: Option<V>,
+    stops: bool,
 }
 
 impl<A: App> Process<A> {
     fn turn(&mut self, input: Input, ctx: &mut Ctx<'_, A>) {
-        let Turn { effects, sleep, view, printed } = match self.runtime.turn(clocks(ctx), input) {
+        self.printed.clear();
+        self.inputs.push(input);
+        if self.blocked.is_none() {
+            self.run(ctx);
+        }
+    }
+
+    fn stop(&mut self, ctx: &mut Ctx<'_, A>) {
+        self.machine_survives = true;
+        ctx.stop();
+    }
+
+    fn run(&mut self, ctx: &mut Ctx<'_, A>) {
+        let inputs = std::mem::take(&mut self.inputs);
+        let Turn { effects, sleep, view, printed } = match self.runtime.turn(clocks(ctx), inputs) {
             Ok(turn) => turn,
             // `panic!` would add this place to the message.
             Err(failure) => std::panic::resume_unwind(Box::new(failure)),
         };
         self.printed = printed;
-        if let Some(view) = view.and_then(|view| view.downcast().ok()) {
-            self.view = *view;
-        }
         for effect in effects {
-            Self::carry_out(effect, ctx);
+            let is_last = matches!(effect, Effect::Stop);
+            self.carry_out(effect, ctx);
+            if is_last {
+                break;
+            }
+        }
+        let view = view.and_then(|view| view.downcast().ok()).map(|view| *view);
+        if let Some(blocked) = &mut self.blocked {
+            blocked.view = view;
+            return;
+        }
+        if let Some(view) = view {
+            self.view = view;
         }
         let sleep = sleep.map(|sleep| Duration::from_nanos(sleep.as_nanos() as u64));
         let deadline = sleep.map(|sleep| ctx.now() + sleep);
@@ -59,7 +94,7 @@ impl<A: App> Process<A> {
         }
     }
 
-    fn carry_out(effect: Effect, ctx: &mut Ctx<'_, A>) {
+    fn carry_out(&mut self, effect: Effect, ctx: &mut Ctx<'_, A>) {
         match effect {
             Effect::Send(to, packet) => ctx.send(to, packet),
             Effect::Append(record) => drop(ctx.append(record)),
@@ -71,7 +106,14 @@ impl<A: App> Process<A> {
             Effect::Answer(id, Ending::Unknown) => ctx.give_up(id),
             Effect::Answer(id, Ending::Elsewhere(to)) => ctx.redirect(id, to),
             Effect::Answer(id, Ending::HandedOver(to)) => ctx.hand_over(id, to),
-            Effect::Stop => ctx.stop(),
+            Effect::BlockingSync(until) => {
+                ctx.sync();
+                self.blocked = Some(Blocked { until, view: None, stops: false });
+            }
+            Effect::Stop => match &mut self.blocked {
+                Some(blocked) => blocked.stops = true,
+                None => self.stop(ctx),
+            },
         }
     }
 }
@@ -86,10 +128,8 @@ fn clocks<P: orrery::sim::Protocol>(ctx: &Context<'_, P>) -> Clocks {
 /// Panics if the seal does not work on a system where it should.
 fn check_seal() {
     static WORKS: LazyLock<bool> = LazyLock::new(orrery_seal::works);
-    let is_ported = cfg!(all(target_os = "linux", target_env = "gnu"))
-        && cfg!(any(target_arch = "x86_64", target_arch = "aarch64"));
     assert!(
-        *WORKS || !is_ported,
+        *WORKS || !cfg!(sealed),
         "orrery-seal cannot replace `getrandom` and `clock_gettime` in this program, so runs would not repeat: \
         link the C library dynamically, and leave out other crates that replace these functions"
     );
@@ -102,11 +142,11 @@ impl<A: App> Node for Process<A> {
         check_seal();
         let Start { id, config, incarnation, journal } = start;
         let (node_count, seed) = (ctx.node_count(), ctx.below(u64::MAX));
-        let recovered = fs::recover(journal, &mut |bound| ctx.below(bound));
-        let network = Network::new(id, node_count, incarnation, A::USES_TCP);
+        let recovered = kernel::recover(journal, &mut |bound| ctx.below(bound));
+        let hosts = Hosts { own: id, count: node_count, names: A::HOSTS };
         let disk = Disk::new(recovered.entries, journal.written());
         let host = Host::<A> { id, node_count, incarnation, config: config.clone() };
-        let kernel = move || Kernel::new(network, disk, recovered.tree);
+        let kernel = move || Kernel::new::<A>(hosts, incarnation, disk, recovered.tree);
         let main = async move || {
             if let Some(image) = recovered.image {
                 kernel::with(|kernel| kernel.disk.replace(image, &mut kernel.outbox));
@@ -117,9 +157,16 @@ impl<A: App> Node for Process<A> {
             }
             A::main(host).await
         };
-        let runtime = Runtime::start(id, (seed, clocks(ctx)), A::POLLS, kernel, main);
-        let mut process =
-            Self { runtime, view: A::View::default(), printed: String::new(), deadline: None };
+        let runtime = Runtime::start::<A>(id, (seed, clocks(ctx)), kernel, main);
+        let mut process = Self {
+            runtime,
+            view: A::View::default(),
+            printed: String::new(),
+            deadline: None,
+            machine_survives: ctx.below(2) == 0,
+            blocked: None,
+            inputs: vec![],
+        };
         process.turn(Input::Time, ctx);
         process
     }
@@ -142,14 +189,22 @@ impl<A: App> Node for Process<A> {
     }
 
     fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_, A>) {
+        if let Some(blocked) = self.blocked.take_if(|blocked| blocked.until <= through) {
+            if blocked.stops {
+                return self.stop(ctx);
+            }
+            if let Some(view) = blocked.view {
+                self.view = view;
+            }
+        }
         self.turn(Input::Synced(through, Ok(())), ctx);
     }
 
     fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_, A>) {
-        if A::HANDLES_DISK_ERRORS {
+        if A::HANDLES_DISK_ERRORS && self.blocked.is_none() {
             self.turn(Input::Synced(through, Err(error)), ctx);
         } else {
-            ctx.stop();
+            self.stop(ctx);
         }
     }
 
@@ -166,7 +221,15 @@ impl<A: App> Node for Process<A> {
     }
 
     fn is_datagram(_: &A::Config, packet: &Packet) -> bool {
-        matches!(packet, Packet::Datagram { .. })
+        matches!(packet, Packet::Datagram { .. } | Packet::Reset { flow: Scope::Port { .. } })
+    }
+
+    fn stream_of(_: &A::Config, packet: &Packet) -> Option<u64> {
+        packet.stream()
+    }
+
+    fn crash_message(&self) -> Option<Packet> {
+        self.machine_survives.then_some(Packet::Reset { flow: Scope::Process })
     }
 
     fn role(&self) -> &'static str {

@@ -2,13 +2,12 @@
 //!
 //! The thread is the one of the runtime's own blocking pool, and the loop that drives the runtime is a blocking job. That has
 //! two effects. Tokio does not advance a paused clock while such a job runs, so only the engine moves it. And the program's
-//! blocking jobs queue behind the loop, which lets them run, in order and on the same thread, when no task is ready.
+//! blocking jobs queue behind the loop, which lets them run, in order and on the same thread, after a drawn time.
 
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::pin::{Pin, pin};
-use std::sync::mpsc::{self, Receiver, Sender};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
@@ -19,18 +18,17 @@ use tokio::runtime::{Builder, RngSeed, UnhandledPanic};
 use tokio::task::LocalSet;
 
 use crate::kernel::{self, Effect, Input, Kernel, View};
-use crate::remote::{self, Remote};
-use crate::{failure, print};
+use crate::remote::{self, Caller, Server};
+use crate::{App, failure, print};
 
 /// How many tasks are polled between two looks at the timers, as in tokio's own loop.
 const BATCH: usize = 61;
 /// That of a main thread on Linux. Unoptimised futures are large.
 const STACK: usize = 8 << 20;
-/// How long a crash waits for the program's destructors. A thread that needs longer is left behind.
-const DESTRUCTORS: Duration = Duration::from_secs(5);
 
 thread_local! {
-    static WORKER: RefCell<Option<Worker>> = const { RefCell::new(None) };
+    /// A crash waits for this to be dropped, when the thread ends.
+    static ENDING: Cell<Option<Server<Request, Reply>>> = const { Cell::new(None) };
     /// The program's `main` with its local tasks. It need not be `Send`, so the task that polls it cannot own it.
     static MAIN: RefCell<Option<Pin<Box<dyn Future<Output = ()>>>>> = const { RefCell::new(None) };
     /// Where the task was spawned that was polled last.
@@ -46,72 +44,75 @@ pub(crate) struct Turn {
     pub(crate) printed: String,
 }
 
-/// An event, or `None` to continue its turn after blocking jobs.
-type Request = Option<(Clocks, Input)>;
-/// The end of a turn, or `None` if blocking jobs must run first. The error says why the run fails.
-type Reply = Option<Result<Turn, String>>;
+type Request = (Clocks, Vec<Input>);
+/// The error says why the run fails.
+type Reply = Result<Turn, String>;
 
 /// The engine's side. Dropping it is a crash: what destructors send or write is discarded.
-// The mutex only makes it `Sync`.
-pub(crate) struct Runtime(Mutex<Caller>);
-
-struct Caller {
-    remote: Option<Remote<Request, Reply>>,
-    /// Brings a new remote each time that the loop has its thread again, and closes when the node has ended.
-    remotes: Receiver<Remote<Request, Reply>>,
+pub(crate) struct Runtime {
+    caller: Option<Caller<Request, Reply>>,
+    reset: Option<fn()>,
 }
 
 impl Runtime {
-    /// Starts the thread. `main` begins in the first turn. A turn may poll tasks `polls` times.
-    pub(crate) fn start(
+    /// Starts the thread. `main` begins in the first turn.
+    pub(crate) fn start<A: App>(
         id: NodeId,
         (seed, clocks): (u64, Clocks),
-        polls: usize,
         kernel: impl FnOnce() -> Kernel + Send + 'static,
         main: impl AsyncFnOnce() -> crate::Result + Send + 'static,
     ) -> Self {
         print::prepare();
         // Tokio's clock begins at the present `Instant`, which must be the node's.
         orrery_seal::enter(seed, clocks);
-        let event_loop = build(id, seed);
+        let event_loop = orrery_seal::system::build_runtime(|| build(id, seed));
         orrery_seal::leave();
-        let (caller, remotes) = mpsc::channel();
+        let (caller, server) = remote::pair();
         event_loop.handle().clone().spawn_blocking(move || {
             orrery_seal::enter(seed, clocks);
             failure::watch();
             print::capture();
-            kernel::replace(Some(kernel()));
-            spawn_main(main);
-            let now = clocks.monotonic;
-            WORKER.set(Some(Worker { event_loop, now, polls, polled: 0, has_jobs: false }));
-            serve(caller);
+            kernel::install(kernel());
+            #[cfg(sealed)]
+            crate::posix::install();
+            if !failure::has_happened() {
+                spawn_main(main);
+            }
+            let (now, polls) = (clocks.monotonic, A::POLLS);
+            Worker { event_loop, server, now, polls, polled: 0, jobs_due: None }.serve(false);
         });
-        Self(Mutex::new(Caller { remote: None, remotes }))
+        Self { caller: Some(caller), reset: A::RESET }
     }
 
-    /// Sets the clocks, delivers the input, and runs tasks until all wait. The error says why the run fails.
-    pub(crate) fn turn(&mut self, clocks: Clocks, input: Input) -> Result<Turn, String> {
-        let Caller { remote, remotes } = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
-        let mut request = Some((clocks, input));
-        loop {
-            let next = || remotes.recv().expect("a node's thread lives until it crashes");
-            match remote.get_or_insert_with(next).call(request.take()) {
-                Some(turn) => return turn,
-                None => *remote = None,
-            }
-        }
+    /// Sets the clocks, delivers the inputs, and runs tasks until all wait.
+    pub(crate) fn turn(&self, clocks: Clocks, inputs: Vec<Input>) -> Reply {
+        let _alone = self.reset_globals();
+        self.caller.as_ref().expect("it is not dropped").call((clocks, inputs))
+    }
+
+    /// Calls [`App::RESET`]. Other nodes that have one wait until the guard is dropped.
+    fn reset_globals(&self) -> Option<MutexGuard<'static, ()>> {
+        static GLOBALS: Mutex<()> = Mutex::new(());
+        let reset = self.reset?;
+        let guard = GLOBALS.lock().unwrap_or_else(PoisonError::into_inner);
+        reset();
+        Some(guard)
     }
 }
 
-impl Drop for Caller {
+impl Drop for Runtime {
     fn drop(&mut self) {
-        self.remote = None;
-        let _ = self.remotes.recv_timeout(DESTRUCTORS);
+        let _alone = self.reset_globals();
+        self.caller = None;
     }
 }
 
 fn build(id: NodeId, seed: u64) -> EventLoop {
-    Builder::new_current_thread()
+    let mut builder = Builder::new_current_thread();
+    if cfg!(sealed) {
+        builder.enable_io().max_io_events_per_tick(BATCH);
+    }
+    builder
         .enable_time()
         .start_paused(true)
         .rng_seed(RngSeed::from_bytes(&seed.to_le_bytes()))
@@ -121,14 +122,14 @@ fn build(id: NodeId, seed: u64) -> EventLoop {
         .unhandled_panic(UnhandledPanic::ShutdownRuntime)
         .on_before_task_poll(|task| POLLED.set(Some(task.spawned_at())))
         .build_event_loop()
-        .expect("a runtime without I/O needs nothing from the system")
+        .expect("a simulated runtime needs nothing from the system")
 }
 
 fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
     MAIN.set(Some(Box::pin(async {
         let tasks = LocalSet::new();
         if let Err(error) = tasks.run_until(main()).await {
-            failure::report(format!("`main` returned an error: {error}"));
+            failure::report(format!("`main` returned an error: {}", failure::explained(&*error)));
         }
         tasks.await;
     })));
@@ -139,49 +140,65 @@ fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
     }));
 }
 
-/// The blocking job that makes the turns. It ends when the node crashes, or queues itself again behind the program's jobs.
-fn serve(caller: Sender<Remote<Request, Reply>>) {
-    remote::serve(|request| WORKER.with_borrow_mut(|it| it.as_mut()?.work(request)), &caller);
-    match WORKER.with_borrow_mut(|worker| worker.take_if(|worker| !worker.has_jobs)) {
-        Some(worker) => worker.shut_down(),
-        None => drop(tokio::task::spawn_blocking(|| serve(caller))),
-    }
-}
-
 /// The node's side.
 struct Worker {
     event_loop: EventLoop,
+    server: Server<Request, Reply>,
     /// The monotonic clock in this turn.
     now: Duration,
     /// How many polls a turn may have, and how many this one had.
     polls: usize,
     polled: usize,
-    /// Whether the turn waits for blocking jobs.
-    has_jobs: bool,
+    /// When the program's blocking jobs run, if any wait.
+    jobs_due: Option<Duration>,
 }
 
 impl Worker {
-    fn work(&mut self, request: Request) -> Reply {
-        if let Some((clocks, input)) = request {
-            self.begin_turn(clocks, input);
+    /// The blocking job that makes the turns. It ends when the node crashes, or queues itself again behind the program's jobs.
+    fn serve(mut self, mut is_in_turn: bool) {
+        loop {
+            if !std::mem::take(&mut is_in_turn) {
+                let Some((clocks, inputs)) = self.server.next() else { return self.shut_down() };
+                self.begin_turn(clocks, inputs);
+            }
+            while self.has_work() && may_go_on() {
+                self.tick(|| {});
+            }
+            if self.are_jobs_due() {
+                return drop(tokio::task::spawn_blocking(|| self.serve(true)));
+            }
+            self.server.answer(self.end_turn());
         }
-        while !failure::has_happened() && self.event_loop.next_sleep() == Some(Duration::ZERO) {
-            self.tick(|| {});
-        }
-        let jobs = self.event_loop.handle().metrics().blocking_queue_depth();
-        self.has_jobs = 0 < jobs && !failure::has_happened();
-        (!self.has_jobs).then(|| self.end_turn())
     }
 
-    fn begin_turn(&mut self, clocks: Clocks, input: Input) {
+    fn has_work(&self) -> bool {
+        #[cfg(sealed)]
+        if crate::posix::has_events() {
+            return true;
+        }
+        self.event_loop.next_sleep() == Some(Duration::ZERO)
+    }
+
+    fn are_jobs_due(&mut self) -> bool {
+        if self.event_loop.handle().metrics().blocking_queue_depth() == 0 || !may_go_on() {
+            return false;
+        }
+        self.jobs_due.get_or_insert_with(|| self.now + kernel::draw_delay());
+        self.jobs_due.take_if(|due| *due <= self.now).is_some()
+    }
+
+    fn begin_turn(&mut self, clocks: Clocks, inputs: Vec<Input>) {
         orrery_seal::set_clocks(clocks);
         let passed = clocks.monotonic.saturating_sub(self.now);
         (self.now, self.polled) = (self.now + passed, 0);
+        let now = self.now;
         self.tick(|| {
             // The first poll moves the clock. The second one would only yield.
             let _ =
                 pin!(tokio::time::advance(passed)).poll(&mut Context::from_waker(Waker::noop()));
-            kernel::with(|kernel| kernel.deliver(input));
+            for input in inputs {
+                kernel::with(|kernel| kernel.deliver(now, input));
+            }
         });
     }
 
@@ -200,22 +217,30 @@ impl Worker {
     fn end_turn(&self) -> Result<Turn, String> {
         let show = kernel::with(|kernel| kernel.view.clone());
         let view = show.and_then(|show| catch_unwind(AssertUnwindSafe(&*show)).ok());
+        let deadlines = kernel::with(|kernel| kernel.deadline()).into_iter().chain(self.jobs_due);
+        let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
         failure::check().map(|()| Turn {
             effects: kernel::with(|kernel| std::mem::take(&mut kernel.outbox)),
-            sleep: self.event_loop.next_sleep(),
+            sleep: sleeps.chain(self.event_loop.next_sleep()).min(),
             view,
             printed: print::take(),
         })
     }
 
+    /// The thread stays sealed, because jobs that wait and destructors of thread-locals still run on it.
     fn shut_down(self) {
+        let Self { event_loop, server, .. } = self;
         // A real crash runs no destructors, so their panics are no failures.
         let _ = catch_unwind(AssertUnwindSafe(|| {
             drop(MAIN.take());
             drop(kernel::with(|kernel| kernel.view.take()));
-            self.event_loop.shutdown_background();
-            drop(kernel::replace(None));
+            event_loop.shutdown_background();
         }));
-        orrery_seal::leave();
+        ENDING.set(Some(server));
     }
+}
+
+/// Whether the node has neither failed, nor is blocked in a sync.
+fn may_go_on() -> bool {
+    !failure::has_happened() && !kernel::with(|kernel| kernel.is_blocked)
 }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::marker::PhantomData;
+use std::net::IpAddr;
 
 use orrery::sim::{Data, Protocol};
 use serde::{Serialize, Serializer};
@@ -51,13 +52,75 @@ pub enum Packet {
         offset: u64,
     },
     Reset {
-        flow: Flow,
+        flow: Scope,
     },
     Datagram {
         from: u16,
         to: u16,
+        bytes: Payload,
+    },
+}
+
+impl Packet {
+    /// A number for its stream, among those on its link.
+    pub(crate) fn stream(&self) -> Option<u64> {
+        match self {
+            Self::Connect { flow }
+            | Self::Accept { flow }
+            | Self::Data { flow, .. }
+            | Self::Window { flow, .. }
+            | Self::Close { flow, .. }
+            | Self::Reset { flow: Scope::Stream(flow) } => {
+                Some(u64::from(flow.stream.1) << 1 | u64::from(flow.to_server))
+            }
+            Self::Reset { .. } | Self::Datagram { .. } => None,
+        }
+    }
+}
+
+/// What is gone at the sender of a reset.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub enum Scope {
+    /// The process, with all its sockets.
+    Process,
+    /// The streams from before the connection between the two nodes broke.
+    Interrupted,
+    /// The UDP socket to which the port `sender` has sent a datagram.
+    Port { closed: u16, sender: u16 },
+    #[serde(untagged)]
+    Stream(Flow),
+}
+
+/// What a datagram carries.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum Payload {
+    Unicast(Bytes),
+    /// For a multicast group, or the broadcast address.
+    Group {
+        group: IpAddr,
         bytes: Bytes,
     },
+}
+
+impl Payload {
+    pub(crate) const fn new(group: Option<IpAddr>, bytes: Bytes) -> Self {
+        match group {
+            Some(group) => Self::Group { group, bytes },
+            None => Self::Unicast(bytes),
+        }
+    }
+
+    pub(crate) const fn group(&self) -> Option<IpAddr> {
+        if let Self::Group { group, .. } = self { Some(*group) } else { None }
+    }
+
+    pub(crate) fn bytes(&self) -> &[u8] {
+        let (Self::Unicast(bytes) | Self::Group { bytes, .. }) = self;
+        &bytes.0
+    }
 }
 
 /// One direction of a TCP stream between two nodes.
@@ -65,6 +128,7 @@ pub enum Packet {
 pub struct Flow {
     /// The listener's port.
     pub(crate) port: u16,
+    pub(crate) client_port: u16,
     /// The restart count of the node that connected, and how many streams it had opened since.
     pub(crate) stream: (u32, u32),
     pub(crate) to_server: bool,
@@ -103,7 +167,7 @@ pub enum Record {
         file: Inode,
         length: u64,
     },
-    /// The program asked to sync this file.
+    /// The program asked to sync this file or folder.
     Flush {
         file: Inode,
     },
@@ -112,7 +176,8 @@ pub enum Record {
 /// A file, whatever its present name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Inode {
-    pub(crate) number: u64,
+    /// `None` for a folder, which is known by its present path.
+    pub(crate) number: Option<u64>,
     /// The path by which it was opened.
     pub(crate) path: String,
 }

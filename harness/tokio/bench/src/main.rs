@@ -9,7 +9,7 @@ use std::time::Duration;
 use rustix::time::{ClockId, clock_gettime};
 use serde::Serialize;
 
-/// How often the two take turns. The table has the medians.
+/// How often they take turns. The table has the medians.
 const ROUNDS: usize = 5;
 
 /// How many messages the programs have received. It shows that both simulators did the same work.
@@ -77,15 +77,19 @@ fn measure(run: fn(Workload), workload: Workload) -> (Duration, u64) {
 
 fn main() {
     let only = std::env::args().nth(1).unwrap_or_default();
-    println!("{:26} {:>10} {:>10} {:>8}   messages", "", "turmoil", "Orrery", "ratio");
+    println!("{:26} {:>10} {:>10} {:>10}   messages", "", "turmoil", "net", "tokio::net");
     for workload in WORKLOADS.into_iter().filter(|workload| workload.name.contains(&only)) {
-        let round = |_| (measure(with_turmoil::run, workload), measure(with_orrery::run, workload));
-        let rounds: (Vec<_>, Vec<_>) = (0..ROUNDS).map(round).unzip();
-        let [(theirs, sent), (ours, also_sent)] = [rounds.0, rounds.1].map(|mut times| {
+        let ways = [with_turmoil::run, with_orrery::run::<false>, with_orrery::run::<true>];
+        let rounds = [(); ROUNDS].map(|()| ways.map(|way| measure(way, workload)));
+        let medians = [0, 1, 2].map(|way| {
+            let mut times = rounds.map(|round| round[way]);
             times.sort_unstable();
             times[ROUNDS / 2]
         });
-        let (name, ratio) = (workload.name, theirs.div_duration_f64(ours));
-        println!("{name:26} {theirs:>10.1?} {ours:>10.1?} {ratio:>8.2}   {sent} and {also_sent}");
+        let ([theirs, ours, unchanged], sent) = (medians.map(|it| it.0), medians.map(|it| it.1));
+        println!(
+            "{:26} {theirs:>10.1?} {ours:>10.1?} {unchanged:>10.1?}   {sent:?}",
+            workload.name
+        );
     }
 }

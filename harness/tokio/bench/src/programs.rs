@@ -1,4 +1,4 @@
-//! The programs. This file is compiled twice, and only `net` differs.
+//! The programs. This file is compiled three times, and only `net` differs.
 
 use std::io;
 use std::sync::atomic::Ordering::Relaxed;

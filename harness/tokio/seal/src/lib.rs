@@ -1,8 +1,9 @@
-//! Separates a thread from the machine's entropy, clocks and network.
+//! Separates a thread from the machine's entropy, clocks, network and disk.
 //!
 //! Published libraries seed hash maps and random generators from the operating system, and read its clocks. A program that
 //! links this crate has its own versions of the C library's functions for that. On a [sealed](enter) thread they answer
-//! from a seed and from simulated clocks, and refuse sockets. On all other threads they call the C library.
+//! from a seed and from simulated clocks, and refuse sockets. `orrery-tokio` also gives the thread simulated sockets and files.
+//! On all other threads they call the C library.
 //!
 //! This works on Linux with glibc, on `x86_64` and `aarch64`. Elsewhere, sealing a thread has no effect. Code that makes system
 //! calls without the C library is not affected either.
@@ -17,6 +18,8 @@ use std::time::{Duration, SystemTime};
     any(target_arch = "x86_64", target_arch = "aarch64")
 ))]
 mod interposed;
+#[doc(hidden)]
+pub mod system;
 
 /// What the clocks of a sealed thread read.
 #[derive(Clone, Copy, Debug, Default)]
@@ -84,4 +87,15 @@ pub fn works() -> bool {
     };
     let [one, other] = [(); 2].map(|()| std::thread::spawn(sample).join().ok());
     one == other && one.is_some_and(|(_, now)| now == SystemTime::UNIX_EPOCH)
+}
+
+/// Makes SQLite seed its random generator again when it next needs it. A program that calls this must link SQLite.
+// Inlined, so that other programs do not refer to the symbol.
+#[inline]
+pub fn reset_sqlite() {
+    unsafe extern "C" {
+        fn sqlite3_randomness(count: std::ffi::c_int, to: *mut std::ffi::c_void);
+    }
+    // SAFETY: This is its signature. With these arguments it writes nothing, and it takes the generator's lock.
+    unsafe { sqlite3_randomness(0, std::ptr::null_mut()) };
 }

@@ -1,33 +1,37 @@
 //! Open files.
 
-use std::io::{self, ErrorKind, SeekFrom};
+use std::io::{self, SeekFrom};
+use std::panic::AssertUnwindSafe;
 use std::path::Path;
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf};
 
-use super::tree::{Entry, error};
-use super::{OpenOptions, Tree, change};
+use super::OpenOptions;
 use crate::Journal;
-use crate::kernel;
-use crate::wire::{Bytes, Inode, Record};
+use crate::kernel::{Delay, Entry, Fd, Kernel, Owned, Tree};
 
-/// The length of the longest file. Files are kept in memory, holes included.
-const LONGEST: u64 = 1 << 30;
+/// The most bytes that tokio reads or writes in one call.
+const CHUNK: usize = 2 << 20;
 
 /// Like `tokio::fs::File`.
 #[derive(Debug)]
 pub struct File {
-    entry: Entry,
-    path: String,
-    options: OpenOptions,
-    position: u64,
+    pub(super) descriptor: Owned,
+    delay: Delay,
+    /// The result of the last write. As in tokio, only the next write or flush waits for it.
+    written: Option<AssertUnwindSafe<io::Result<usize>>>,
 }
 
 impl File {
-    pub(super) const fn new(entry: Entry, path: String, options: OpenOptions) -> Self {
-        Self { entry, path, options, position: 0 }
+    pub(super) fn new(fd: Fd) -> Self {
+        Self { descriptor: Owned(fd), delay: Delay::default(), written: None }
+    }
+
+    async fn call<T>(&self, call: impl FnOnce(&mut Kernel, Fd) -> T) -> T {
+        Delay::pass().await;
+        self.descriptor.call(call)
     }
 
     /// Opens a file for reading.
@@ -52,9 +56,7 @@ impl File {
 
     /// Waits until the file is durable. It fails only if the app [handles that](crate::App::HANDLES_DISK_ERRORS).
     pub async fn sync_all(&self) -> io::Result<()> {
-        if let Ok(file) = self.inode(true) {
-            kernel::with(|kernel| change(kernel, Record::Flush { file }));
-        }
+        self.descriptor.call(Kernel::flush)?;
         Journal(()).sync().await
     }
 
@@ -65,30 +67,28 @@ impl File {
 
     /// Cuts the file off, or extends it with zeros.
     pub async fn set_len(&self, length: u64) -> io::Result<()> {
-        let file = self.inode(self.options.writes())?;
-        self.check_length(length)?;
-        tokio::task::yield_now().await;
-        kernel::with(|kernel| change(kernel, Record::Resize { file, length }));
-        Ok(())
+        self.call(|kernel, fd| kernel.resize(fd, length)).await
     }
 
     /// Its kind and length.
-    #[expect(clippy::unused_async, reason = "the signature is tokio's")]
     pub async fn metadata(&self) -> io::Result<Metadata> {
-        Ok(kernel::with(|kernel| Metadata::of(self.entry, &kernel.tree)))
+        self.call(|kernel, fd| Ok(Metadata::of(kernel.files.get(fd)?.entry, &kernel.tree))).await
     }
 
-    /// The file, for a use that its options allow or not.
-    fn inode(&self, is_allowed: bool) -> io::Result<Inode> {
-        match self.entry {
-            Entry::File(number) if is_allowed => Ok(Inode { number, path: self.path.clone() }),
-            Entry::File(_) => Err(error(ErrorKind::PermissionDenied, &self.path)),
-            Entry::Folder => Err(error(ErrorKind::IsADirectory, &self.path)),
-        }
+    /// Another handle, which shares the position with this one.
+    pub async fn try_clone(&self) -> io::Result<Self> {
+        self.call(Kernel::duplicate).await.map(Self::new)
     }
 
-    fn check_length(&self, length: u64) -> io::Result<()> {
-        if length <= LONGEST { Ok(()) } else { Err(error(ErrorKind::FileTooLarge, &self.path)) }
+    /// Reads at an offset, and leaves the position as it is.
+    pub async fn read_at(&self, mut buffer: &mut [u8], offset: u64) -> io::Result<usize> {
+        let bytes = self.call(|kernel, fd| kernel.read(fd, buffer.len(), Some(offset))).await?;
+        io::Write::write(&mut buffer, &bytes)
+    }
+
+    /// Writes at an offset, and leaves the position as it is.
+    pub async fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<usize> {
+        self.call(|kernel, fd| kernel.write(fd, bytes, Some(offset))).await
     }
 }
 
@@ -98,15 +98,10 @@ impl AsyncRead for File {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let file = self.inode(self.options.read)?;
-        kernel::poll(cx, |kernel, _| {
-            let rest =
-                kernel.tree.content(file.number).get(self.position as usize..).unwrap_or_default();
-            let count = rest.len().min(buffer.remaining());
-            buffer.put_slice(&rest[..count]);
-            self.position += count as u64;
-            Poll::Ready(Ok(()))
-        })
+        ready!(self.delay.poll(cx));
+        let most = buffer.remaining().min(CHUNK);
+        buffer.put_slice(&self.descriptor.call(|kernel, fd| kernel.read(fd, most, None))?);
+        Poll::Ready(Ok(()))
     }
 }
 
@@ -116,22 +111,20 @@ impl AsyncWrite for File {
         cx: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        let file = self.inode(self.options.writes())?;
-        kernel::poll(cx, |kernel, _| {
-            let end = kernel.tree.content(file.number).len() as u64;
-            let offset = if self.options.append { end } else { self.position };
-            self.check_length(offset.saturating_add(bytes.len() as u64))?;
-            if !bytes.is_empty() {
-                change(kernel, Record::Write { file, offset, bytes: Bytes(bytes.to_vec()) });
-                self.position = offset + bytes.len() as u64;
-            }
-            Poll::Ready(Ok(bytes.len()))
-        })
+        ready!(self.as_mut().poll_flush(cx))?;
+        let bytes = &bytes[..bytes.len().min(CHUNK)];
+        self.written = Some(AssertUnwindSafe(
+            self.descriptor.call(|kernel, fd| kernel.write(fd, bytes, None)),
+        ));
+        Poll::Ready(Ok(bytes.len()))
     }
 
     /// This does not sync the file, and neither does tokio's.
-    fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        if self.written.is_some() {
+            ready!(self.delay.poll(cx));
+        }
+        Poll::Ready(self.written.take().map_or(Ok(()), |result| result.0.map(drop)))
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -140,19 +133,12 @@ impl AsyncWrite for File {
 }
 
 impl AsyncSeek for File {
-    fn start_seek(mut self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
-        let length = kernel::with(|kernel| Metadata::of(self.entry, &kernel.tree).len());
-        let position = match to {
-            SeekFrom::Start(position) => Some(position),
-            SeekFrom::End(by) => length.checked_add_signed(by),
-            SeekFrom::Current(by) => self.position.checked_add_signed(by),
-        };
-        self.position = position.ok_or_else(|| error(ErrorKind::InvalidInput, &self.path))?;
-        Ok(())
+    fn start_seek(self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
+        self.descriptor.call(|kernel, fd| kernel.seek(fd, to)).map(drop)
     }
 
     fn poll_complete(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<u64>> {
-        Poll::Ready(Ok(self.position))
+        Poll::Ready(self.descriptor.call(|kernel, fd| kernel.seek(fd, SeekFrom::Current(0))))
     }
 }
 
@@ -166,8 +152,8 @@ pub struct Metadata {
 impl Metadata {
     pub(super) fn of(entry: Entry, tree: &Tree) -> Self {
         match entry {
-            Entry::File(number) => Self { length: Some(tree.content(number).len() as u64) },
-            Entry::Folder => Self { length: None },
+            Entry::File(_) => Self { length: Some(tree.content(entry).len() as u64) },
+            Entry::Folder(_) => Self { length: None },
         }
     }
 

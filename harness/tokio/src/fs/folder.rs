@@ -4,72 +4,56 @@ use std::ffi::OsString;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use super::tree::error;
-use super::{Metadata, call, change, metadata};
-use crate::wire::Record;
+use super::{Metadata, call, metadata};
+use crate::kernel::{At, Entry, Kernel};
 
 /// Creates a folder in one that exists.
 pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    call(path.as_ref(), |kernel, path| {
-        kernel.tree.expect_parent(&path)?;
-        if kernel.tree.entry(&path).is_ok() {
-            return Err(error(ErrorKind::AlreadyExists, &path));
-        }
-        change(kernel, Record::CreateDir { path });
-        Ok(())
-    })
-    .await
+    call(path.as_ref(), Kernel::create_folder).await
 }
 
 /// Creates a folder and those above it, unless they exist.
 pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
-    call(path.as_ref(), |kernel, path| {
-        for end in path.match_indices('/').map(|(end, _)| end).skip(1).chain([path.len()]) {
-            if kernel.tree.entry(&path[..end]).is_err() {
-                change(kernel, Record::CreateDir { path: path[..end].to_string() });
-            }
-            kernel.tree.expect_folder(&path[..end])?;
-        }
+    call(path.as_ref(), create_all).await
+}
+
+fn create_all(kernel: &mut Kernel, at @ (start, path): At<'_>) -> io::Result<()> {
+    let Some(parent) = path.parent() else { return Ok(()) };
+    if kernel.find(at).is_err_and(|error| error.kind() == ErrorKind::NotFound) {
+        create_all(kernel, (start, parent))?;
+    }
+    if let Some(Entry::Folder(_)) = kernel.find(at)?.entry {
         Ok(())
-    })
-    .await
+    } else {
+        kernel.create_folder(at)
+    }
 }
 
 /// Removes an empty folder.
 pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    remove(path.as_ref(), true).await
+    call(path.as_ref(), |kernel, at| kernel.remove(at, true)).await
 }
 
-/// Removes a folder with all that is in it.
+/// Removes a folder with all that is in it, one by one.
 pub async fn remove_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
-    remove(path.as_ref(), false).await
+    call(path.as_ref(), remove_all).await
 }
 
-async fn remove(path: &Path, must_be_empty: bool) -> io::Result<()> {
-    call(path, |kernel, path| {
-        kernel.tree.expect_folder(&path)?;
-        if must_be_empty && kernel.tree.below(&path).next().is_some() {
-            return Err(error(ErrorKind::DirectoryNotEmpty, &path));
+fn remove_all(kernel: &mut Kernel, at @ (start, path): At<'_>) -> io::Result<()> {
+    for (name, entry) in kernel.list(kernel.find(at)?.existing()?)? {
+        match entry {
+            Entry::Folder(_) => remove_all(kernel, (start, &path.join(name)))?,
+            Entry::File(_) => kernel.remove((start, &path.join(name)), false)?,
         }
-        change(kernel, Record::Remove { path });
-        Ok(())
-    })
-    .await
+    }
+    kernel.remove(at, true)
 }
 
 /// What is in a folder. The order is random, because real file systems promise none.
 pub async fn read_dir(path: impl AsRef<Path>) -> io::Result<ReadDir> {
-    let given = path.as_ref();
-    call(given, |kernel, folder| {
-        kernel.tree.expect_folder(&folder)?;
-        let below = kernel.tree.below(&folder).map(Path::new);
-        let inside = below.filter(|path| path.parent() == Some(folder.as_ref()));
-        let names = inside.filter_map(Path::file_name);
-        let mut entries: Vec<DirEntry> = names.map(|name| DirEntry(given.join(name))).collect();
-        entries.sort_by_cached_key(|_| orrery_seal::random());
-        Ok(ReadDir(entries))
-    })
-    .await
+    let path = path.as_ref();
+    let entries = call(path, |kernel, at| kernel.list(kernel.find(at)?.existing()?)).await?;
+    Ok(ReadDir(entries.into_iter().map(|(name, _)| DirEntry(path.join(name))).collect()))
 }
 
 /// The result of [`read_dir`].

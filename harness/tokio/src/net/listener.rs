@@ -3,22 +3,37 @@
 use std::future::poll_fn;
 use std::io;
 use std::net::SocketAddr;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 
-use super::{TcpStream, ToSocketAddrs, address};
-use crate::kernel;
+use super::socket::options;
+use super::{TcpStream, ToSocketAddrs};
+use crate::kernel::{Kernel, Owned};
 
 /// Like `tokio::net::TcpListener`. With the feature `axum`, it can be passed to `axum::serve`.
 #[derive(Debug)]
 pub struct TcpListener {
+    socket: Owned,
     address: SocketAddr,
 }
 
 impl TcpListener {
     /// Listens at this address. Other nodes cannot reach a loopback address.
     pub async fn bind(address: impl ToSocketAddrs) -> io::Result<Self> {
-        let address = address::local(&address)?;
-        Ok(Self { address: kernel::with(|kernel| kernel.network.tcp.listeners.bind(address))? })
+        Self::new(Owned::bound(false, &address)?)
+    }
+
+    /// Takes a listener that this node has opened. This needs Linux with glibc.
+    pub fn from_std(listener: std::net::TcpListener) -> io::Result<Self> {
+        Self::new(Owned::from_std(listener)?)
+    }
+
+    fn new(socket: Owned) -> io::Result<Self> {
+        socket.call(Kernel::listen)?;
+        Ok(Self { address: socket.address(false)?, socket })
+    }
+
+    options! {
+        ttl set_ttl Ttl u32, "Has no effect.";
     }
 
     /// The next stream, and the address of its peer.
@@ -28,27 +43,14 @@ impl TcpListener {
 
     /// Polls for [`accept`](Self::accept).
     pub fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<io::Result<(TcpStream, SocketAddr)>> {
-        let key = ready!(kernel::poll(cx, |kernel, waker| {
-            let queue = kernel.network.tcp.listeners.poll_queue(self.address.port(), waker);
-            queue.map(|queue| queue.pop_front().expect("the queue is not empty"))
-        }));
-        let stream = TcpStream::new(key);
-        Poll::Ready(stream.peer_addr().map(|peer| (stream, peer)))
+        self.socket
+            .poll(cx, Kernel::accept)
+            .map_ok(|(fd, peer)| (TcpStream { socket: Owned(fd) }, peer))
     }
 
     /// The address to which it is bound.
     pub const fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.address)
-    }
-}
-
-impl Drop for TcpListener {
-    fn drop(&mut self) {
-        kernel::try_with(|kernel| {
-            for key in kernel.network.tcp.listeners.unbind(self.address.port()) {
-                kernel.network.tcp.reset(key, &mut kernel.outbox);
-            }
-        });
     }
 }
 

@@ -1,68 +1,85 @@
 //! The socket of UDP.
 
 use std::future::poll_fn;
-use std::io::{self, ErrorKind};
-use std::net::SocketAddr;
-use std::sync::Mutex;
-use std::task::{Context, Poll, Waker, ready};
+use std::io;
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::task::{Context, Poll};
 
-use orrery::sim::NodeId;
-use tokio::io::ReadBuf;
+use tokio::io::{Interest, ReadBuf};
 
-use super::stream::at_once;
-use super::{ToSocketAddrs, address, ip};
-use crate::kernel::{self, Effect, Kernel};
-use crate::wire::{Bytes, Packet};
+use super::ToSocketAddrs;
+use super::socket::{first, options, readiness};
+use crate::kernel::{Kernel, Owned};
 
-/// The most bytes in a datagram over IPv4.
-const LARGEST: usize = 65_507;
-
-pub(super) struct Datagram {
-    pub(super) from: (NodeId, u16),
-    pub(super) bytes: Vec<u8>,
-}
-
-/// Like `tokio::net::UdpSocket`, without broadcast and multicast.
+/// Like `tokio::net::UdpSocket`. All nodes are in one local network, so broadcast and multicast reach them.
 #[derive(Debug)]
 pub struct UdpSocket {
-    address: SocketAddr,
-    peer: Mutex<Option<(NodeId, u16)>>,
+    socket: Owned,
 }
 
 impl UdpSocket {
     /// Opens a socket at this address. Other nodes cannot reach a loopback address.
     pub async fn bind(address: impl ToSocketAddrs) -> io::Result<Self> {
-        let address = address::local(&address)?;
-        let address = kernel::with(|kernel| kernel.network.udp.bind(address))?;
-        Ok(Self { address, peer: Mutex::new(None) })
+        Ok(Self { socket: Owned::bound(true, &address)? })
+    }
+
+    /// Takes a socket that this node has opened. This needs Linux with glibc.
+    pub fn from_std(socket: std::net::UdpSocket) -> io::Result<Self> {
+        Ok(Self { socket: Owned::from_std(socket)? })
     }
 
     /// Sets the address to which [`send`](Self::send) sends. Datagrams from others are discarded.
     pub async fn connect(&self, address: impl ToSocketAddrs) -> io::Result<()> {
-        let address = address.resolve()?;
-        let peer = (address::node_at(address.ip())?, address.port());
-        *self.peer.lock().expect("nothing panics with the lock") = Some(peer);
-        Ok(())
+        first(&address, |address| self.socket.call(|kernel, fd| kernel.connect(fd, address)))
     }
 
-    /// The address to which it is bound.
-    pub const fn local_addr(&self) -> io::Result<SocketAddr> {
-        Ok(self.address)
+    readiness!();
+
+    options! {
+        broadcast set_broadcast Broadcast bool, "Allows sending to 255.255.255.255.";
+        multicast_loop_v4 set_multicast_loop_v4 MulticastLoopV4 bool, "Whether its multicast over IPv4 also reaches this node.";
+        multicast_loop_v6 set_multicast_loop_v6 MulticastLoopV6 bool, "Whether its multicast over IPv6 also reaches this node.";
+        ttl set_ttl Ttl u32, "Has no effect.";
     }
 
-    /// The address to which it is connected.
-    pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        let (node, port) = self.peer().ok_or(ErrorKind::NotConnected)?;
-        Ok(SocketAddr::new(ip(node), port))
+    /// Receives what is sent to `group`.
+    pub fn join_multicast_v4(&self, group: Ipv4Addr, _interface: Ipv4Addr) -> io::Result<()> {
+        self.socket.call(|kernel, fd| kernel.set_member(fd, group.into(), true))
     }
 
-    fn peer(&self) -> Option<(NodeId, u16)> {
-        *self.peer.lock().expect("nothing panics with the lock")
+    /// Receives what is sent to `group`.
+    pub fn join_multicast_v6(&self, group: &Ipv6Addr, _interface: u32) -> io::Result<()> {
+        self.socket.call(|kernel, fd| kernel.set_member(fd, (*group).into(), true))
+    }
+
+    /// No longer receives what is sent to `group`.
+    pub fn leave_multicast_v4(&self, group: Ipv4Addr, _interface: Ipv4Addr) -> io::Result<()> {
+        self.socket.call(|kernel, fd| kernel.set_member(fd, group.into(), false))
+    }
+
+    /// No longer receives what is sent to `group`.
+    pub fn leave_multicast_v6(&self, group: &Ipv6Addr, _interface: u32) -> io::Result<()> {
+        self.socket.call(|kernel, fd| kernel.set_member(fd, (*group).into(), false))
+    }
+
+    /// Removes the error that the next call would return.
+    pub fn take_error(&self) -> io::Result<Option<io::Error>> {
+        self.socket.call(Kernel::take_error)
     }
 
     /// Sends a datagram to the address to which it is connected.
     pub async fn send(&self, bytes: &[u8]) -> io::Result<usize> {
-        self.send_to(bytes, self.peer_addr()?).await
+        poll_fn(|cx| self.poll_send(cx, bytes)).await
+    }
+
+    /// Polls for [`send`](Self::send).
+    pub fn poll_send(&self, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        self.socket.poll(cx, |kernel, fd| kernel.send(fd, bytes, None))
+    }
+
+    /// Like [`send`](Self::send), without waiting.
+    pub fn try_send(&self, bytes: &[u8]) -> io::Result<usize> {
+        self.socket.call(|kernel, fd| kernel.send(fd, bytes, None))
     }
 
     /// Sends a datagram.
@@ -84,14 +101,17 @@ impl UdpSocket {
 
     /// Sends a datagram without waiting.
     pub fn try_send_to(&self, bytes: &[u8], to: SocketAddr) -> io::Result<usize> {
-        if LARGEST < bytes.len() {
-            let problem = format!("a datagram has at most {LARGEST} bytes, not {}", bytes.len());
-            return Err(io::Error::new(ErrorKind::InvalidInput, problem));
-        }
-        let (node, from) = (address::node_at(to.ip())?, self.address.port());
-        let packet = Packet::Datagram { from, to: to.port(), bytes: Bytes(bytes.to_vec()) };
-        kernel::with(|kernel| kernel.outbox.push(Effect::Send(node, packet)));
-        Ok(bytes.len())
+        self.socket.call(|kernel, fd| kernel.send(fd, bytes, Some(to)))
+    }
+
+    /// Polls for [`writable`](Self::writable).
+    pub fn poll_send_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.socket.poll_ready(cx, Interest::WRITABLE).map_ok(drop)
+    }
+
+    /// Polls for [`readable`](Self::readable).
+    pub fn poll_recv_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.socket.poll_ready(cx, Interest::READABLE).map_ok(drop)
     }
 
     /// Receives a datagram. Bytes that do not fit are lost.
@@ -99,11 +119,28 @@ impl UdpSocket {
         Ok(self.recv_from(buffer).await?.0)
     }
 
+    /// Polls for [`recv`](Self::recv).
+    pub fn poll_recv(
+        &self,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        self.poll_recv_from(cx, buffer).map_ok(drop)
+    }
+
+    /// Like [`recv`](Self::recv), without waiting.
+    pub fn try_recv(&self, buffer: &mut [u8]) -> io::Result<usize> {
+        Ok(self.try_recv_from(buffer)?.0)
+    }
+
     /// Like [`recv`](Self::recv), with the address of the sender.
     pub async fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        let mut buffer = ReadBuf::new(buffer);
-        let from = poll_fn(|cx| self.poll_recv_from(cx, &mut buffer)).await?;
-        Ok((buffer.filled().len(), from))
+        self.socket.receive(buffer, false).await
+    }
+
+    /// Like [`recv_from`](Self::recv_from), but the datagram stays.
+    pub async fn peek_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
+        self.socket.receive(buffer, true).await
     }
 
     /// Polls for [`recv_from`](Self::recv_from).
@@ -112,49 +149,11 @@ impl UdpSocket {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<SocketAddr>> {
-        kernel::poll(cx, |kernel, waker| self.receive_in(kernel, waker, buffer))
+        self.socket.poll_receive(cx, buffer, false)
     }
 
     /// Receives a datagram without waiting.
     pub fn try_recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        let mut buffer = ReadBuf::new(buffer);
-        let from =
-            at_once(kernel::with(|kernel| self.receive_in(kernel, Waker::noop(), &mut buffer)))?;
-        Ok((buffer.filled().len(), from))
-    }
-
-    /// Waits until a datagram has arrived.
-    pub async fn readable(&self) -> io::Result<()> {
-        let port = self.address.port();
-        poll_fn(|cx| {
-            kernel::poll(cx, |kernel, waker| {
-                kernel.network.udp.poll_queue(port, waker).map(|_| Ok(()))
-            })
-        })
-        .await
-    }
-
-    fn receive_in(
-        &self,
-        kernel: &mut Kernel,
-        waker: &Waker,
-        buffer: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<SocketAddr>> {
-        let is_wanted = |datagram: &Datagram| self.peer().is_none_or(|peer| peer == datagram.from);
-        loop {
-            let queue = ready!(kernel.network.udp.poll_queue(self.address.port(), waker));
-            if let Some(Datagram { from: (node, port), bytes }) =
-                queue.pop_front().filter(is_wanted)
-            {
-                buffer.put_slice(&bytes[..bytes.len().min(buffer.remaining())]);
-                return Poll::Ready(Ok(SocketAddr::new(ip(node), port)));
-            }
-        }
-    }
-}
-
-impl Drop for UdpSocket {
-    fn drop(&mut self) {
-        kernel::try_with(|kernel| kernel.network.udp.unbind(self.address.port()));
+        self.socket.try_receive(buffer)
     }
 }

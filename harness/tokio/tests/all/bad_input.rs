@@ -1,15 +1,10 @@
 //! Programs that cannot be simulated get a message with the node and the remedy.
 
-use std::io::ErrorKind;
-use std::sync::{LazyLock, mpsc};
+use std::sync::mpsc;
 
 use orrery_tokio::prelude::*;
 
-use crate::support::{N1, Program, assert_has, calm, program, sleep};
-
-fn failure(program: Program) -> String {
-    calm(program).find(0..1).unwrap().expect("the run fails").summary()
-}
+use crate::support::{N1, assert_has, calm, failure, message, program, sleep};
 
 #[test]
 fn a_task_that_never_waits_is_named() {
@@ -74,31 +69,24 @@ fn an_error_of_main_fails_the_run() {
     });
     assert_has(
         &failure(program),
-        &["n1", "`main` returned an error: /settings.toml: entity not found"],
+        &["n1", "`main` returned an error: ", "`settings.toml` is not on the node's disk"],
     );
 }
 
 #[test]
-fn a_real_socket_is_refused_before_it_connects() {
-    static LISTENER: LazyLock<std::net::TcpListener> =
-        LazyLock::new(|| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
-    LISTENER.set_nonblocking(true).unwrap();
-    let programs = [
-        program!(|_| {
-            let _ = tokio::net::TcpStream::connect(LISTENER.local_addr()?).await;
-        }),
-        program!(|_| {
-            let _ =
-                tokio::net::TcpStream::connect(("localhost", LISTENER.local_addr()?.port())).await;
-        }),
-        program!(|_| {
-            let _ = std::net::TcpStream::connect(LISTENER.local_addr()?);
-        }),
-    ];
-    for program in programs {
-        assert_has(&failure(program), &["n1", "a real socket", "Import `orrery_tokio::net`"]);
-    }
-    assert_eq!(LISTENER.accept().unwrap_err().kind(), ErrorKind::WouldBlock);
+fn a_test_in_which_no_operation_succeeds_fails_with_the_errors() {
+    let program = program!(|host| {
+        let _listener = orrery_tokio::net::TcpListener::bind("127.0.0.1:80").await?;
+        host.answer(async |_| Ok(orrery_tokio::net::TcpStream::connect("n1:80").await?.ttl()?))
+            .await?;
+    });
+    let test = || calm(program).clients(2, Just(0));
+    assert_has(
+        &message(|| test().run(0..2)),
+        &["no operation succeeded", "refused", "bind it to 0.0.0.0:80"],
+    );
+    let served = test().after_heal("served", secs(1), |w| w.history().ok_since_heal(0) > 0);
+    assert_has(&served.find(0..1).unwrap().unwrap().to_string(), &["served", "refused"]);
 }
 
 #[test]

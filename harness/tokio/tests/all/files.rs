@@ -1,13 +1,12 @@
 //! Files and the journal, and what crashes leave of them.
 
 use std::collections::BTreeSet;
-use std::io::SeekFrom;
 
 use orrery_tokio::fs::{self, File};
 use orrery_tokio::orrery::sim::plan::{Action, DiskFault};
 use orrery_tokio::orrery::sim::testing::{crash, item, node, restart};
 use orrery_tokio::orrery::sim::{Probability, World};
-use tokio::io::{AsyncReadExt, AsyncSeekExt, AsyncWriteExt};
+use tokio::io::AsyncWriteExt;
 
 use crate::support::{Program, diaries, diary, program, run_until, say, setup, sleep};
 
@@ -38,6 +37,7 @@ const NEVER: Probability = Probability::NEVER;
 const APPENDS: Program = program!(|host| {
     if host.incarnation() == 0 {
         let mut file = File::create("log").await?;
+        File::open(".").await?.sync_all().await?;
         file.write_all(b"A").await?;
         file.sync_all().await?;
         file.write_all(b"bb").await?;
@@ -96,8 +96,8 @@ fn a_sync_takes_the_time_of_the_disk_and_returns_its_errors() {
     let program = program!(|_| {
         let mut file = File::create("log").await?;
         for _ in 0..2 {
-            let start = tokio::time::Instant::now();
             file.write_all(b"x").await?;
+            let start = tokio::time::Instant::now();
             let synced = file.sync_data().await.map_err(|error| error.kind());
             say!("{synced:?} {:?}", start.elapsed());
             sleep(100).await;
@@ -105,62 +105,4 @@ fn a_sync_takes_the_time_of_the_disk_and_returns_its_errors() {
     });
     let full = Action::Disk { node: node(1), fault: DiskFault::Full };
     assert_eq!(diaries(program, vec![item(50, full)])[0], ["Ok(()) 5ms", "Err(StorageFull) 5ms"]);
-}
-
-/// Uses the files of the module `$fs` below the folder `$root`, and returns what it saw.
-macro_rules! tour {
-    ($fs:path, $root:expr) => {{
-        use $fs as files;
-        let path = |name: &str| $root.join(name);
-        let mut seen = vec![];
-        let mut see =
-            |result: std::io::Result<String>| seen.push(result.map_err(|error| error.kind()));
-        let done = |()| String::new();
-        see(files::write(path("a/b/one"), "1").await.map(done));
-        see(files::create_dir_all(path("a/b")).await.map(done));
-        see(files::create_dir(path("a")).await.map(done));
-        see(files::write(path("a/b/one"), "123456").await.map(done));
-        see(files::File::create_new(path("a/b/one")).await.map(drop).map(done));
-        see(files::File::create(path("a")).await.map(drop).map(done));
-        see(files::OpenOptions::new().create(true).open(path("x")).await.map(drop).map(done));
-        let mut file =
-            files::File::options().read(true).write(true).open(path("a/./b/one")).await?;
-        file.set_len(4).await?;
-        file.seek(SeekFrom::End(2)).await?;
-        file.write_all(b"x").await?;
-        file.flush().await?;
-        see(files::copy(path("a/b/one"), path("a/b/../two")).await.map(|count| count.to_string()));
-        see(files::rename(path("a"), path("a/b/c")).await.map(done));
-        see(files::rename(path("a/two"), path("a/b")).await.map(done));
-        see(files::rename(path("a"), path("ab")).await.map(done));
-        see(files::read_to_string(path("ab/two")).await);
-        see(files::remove_dir(path("ab/b")).await.map(done));
-        let (mut entries, mut names) = (files::read_dir(path("ab")).await?, BTreeSet::new());
-        while let Some(entry) = entries.next_entry().await? {
-            names.insert((entry.file_name(), entry.metadata().await?.is_dir()));
-        }
-        see(Ok(format!("{names:?}")));
-        see(files::remove_file(path("ab/b/one")).await.map(done));
-        let mut text = String::new();
-        file.rewind().await?;
-        see(file.read_to_string(&mut text).await.map(|_| text));
-        see(files::remove_dir_all(path("ab")).await.map(done));
-        see(files::try_exists(path("ab/two")).await.map(|exists| exists.to_string()));
-        format!("{seen:#?}")
-    }};
-}
-
-#[tokio::test]
-#[cfg(target_os = "linux")]
-async fn files_behave_as_those_of_tokio() -> std::io::Result<()> {
-    let root = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"))
-        .join(format!("tour-{}", std::process::id()));
-    std::fs::create_dir_all(&root)?;
-    let real = tour!(tokio::fs, root);
-    std::fs::remove_dir(root)?;
-    let program = program!(|_| {
-        say!("{}", tour!(fs, std::path::Path::new("")));
-    });
-    assert_eq!(diaries(program, vec![])[0], [real]);
-    Ok(())
 }

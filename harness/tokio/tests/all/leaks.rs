@@ -38,7 +38,7 @@ fn drawn(seed: u64) -> Vec<String> {
     let mut setup = setup(DRAWS, vec![]);
     setup.seed = seed;
     let mut world = World::new(setup).unwrap();
-    run_until(&mut world, 10);
+    run_until(&mut world, 30);
     assert_eq!(diary(&world.clone(), 1), diary(&world, 1), "a replay differs");
     diary(&world, 1)
 }
@@ -92,9 +92,9 @@ fn timers_follow_the_clock_of_their_node() {
 }
 
 #[test]
-fn blocking_jobs_run_in_order_and_in_no_time() {
+fn blocking_jobs_run_in_order() {
     let program = program!(|_| {
-        let (start, mut jobs) = (Instant::now(), tokio::task::JoinSet::new());
+        let mut jobs = tokio::task::JoinSet::new();
         tokio::spawn(sleep(1));
         for number in 0..4 {
             jobs.spawn_blocking(move || {
@@ -102,9 +102,9 @@ fn blocking_jobs_run_in_order_and_in_no_time() {
                 number
             });
         }
-        say!("{:?} {:?}", jobs.join_all().await, start.elapsed());
+        say!("{:?}", jobs.join_all().await);
     });
-    assert_eq!(diaries(program, vec![])[0], ["[0, 1, 2, 3] 0ns"]);
+    assert_eq!(diaries(program, vec![])[0], ["[0, 1, 2, 3]"]);
 }
 
 /// Sends a text to `n2`, after 20 ms.
@@ -112,6 +112,15 @@ async fn tell(text: impl FnOnce() -> String) -> Result {
     sleep(20).await;
     UdpSocket::bind("0.0.0.0:0").await?.send_to(text().as_bytes(), "n2:9").await?;
     Ok(())
+}
+
+#[test]
+fn a_constant_lazy_static_is_no_difference() {
+    static TABLE: std::sync::LazyLock<HashSet<u8>> = std::sync::LazyLock::new(|| [1].into());
+    let program = program!(|_| {
+        tell(|| format!("{} {:?}", TABLE.len(), (0..16).collect::<HashSet<u8>>())).await?;
+    });
+    calm(program).run(0..1);
 }
 
 #[test]

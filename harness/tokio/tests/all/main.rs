@@ -1,9 +1,15 @@
 //! All tests of the crate, as one program: each further one would link Orrery again.
 
 mod bad_input;
+#[cfg(sealed)]
+mod escapes;
 mod files;
 mod leaks;
 mod manual;
+#[cfg(sealed)]
+mod mistakes;
+#[cfg(sealed)]
+mod parity;
 mod sockets;
 mod support;
 mod tools;

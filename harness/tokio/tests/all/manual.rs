@@ -12,7 +12,7 @@ fn each_excerpt_is_in_an_example() {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
     let read = |path: &str| std::fs::read_to_string(here.join(path)).unwrap();
     let sources = [
-        "examples/axum/src/lib.rs",
+        "examples/sqlite/tests/faults.rs",
         "examples/axum/tests/faults.rs",
         "examples/turmoil/tests/with_orrery.rs",
         "examples/turmoil/tests/with_turmoil.rs",

@@ -1,6 +1,7 @@
 //! An app whose program is a function of the test, and which keeps a diary.
 
 use std::cell::RefCell;
+use std::path::PathBuf;
 use std::pin::Pin;
 use std::time::Duration;
 
@@ -58,6 +59,29 @@ pub(crate) fn add(line: String) {
     DIARY.with_borrow_mut(|diary| diary.push(line));
 }
 
+/// What this thread has said, if it is no node.
+pub(crate) fn take_diary() -> Vec<String> {
+    DIARY.take()
+}
+
+/// A real folder, which is removed when it is dropped.
+pub(crate) struct Folder(pub(crate) PathBuf);
+
+impl Folder {
+    pub(crate) fn new(name: &str) -> Self {
+        let path =
+            PathBuf::from(format!("{}/{name}-{}", env!("CARGO_TARGET_TMPDIR"), std::process::id()));
+        std::fs::create_dir_all(&path).unwrap();
+        Self(path)
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_dir_all(&self.0);
+    }
+}
+
 pub(crate) struct Script;
 
 impl App for Script {
@@ -66,6 +90,9 @@ impl App for Script {
     type Output = u32;
     type View = Vec<String>;
 
+    const HOSTS: &[(&str, NodeId)] = &[("server.test", N1)];
+    const REAL_FILES: &[&str] = &["tests/all"];
+    const POLLS: usize = 10_000;
     const HANDLES_DISK_ERRORS: bool = true;
 
     async fn main(host: Host<Self>) -> Result {
@@ -109,6 +136,11 @@ pub(crate) fn diaries(program: Program, plan: Vec<Item<u32>>) -> [Vec<String>; 2
 /// A property test of two nodes without faults.
 pub(crate) fn calm(program: Program) -> PropertyTest<Hosted<Script>> {
     orrery_tokio::sweep::<Script>(program).nodes(2).faults(faults::none()).faults_for(ms(100))
+}
+
+/// Why a run without faults fails.
+pub(crate) fn failure(program: Program) -> String {
+    calm(program).find(0..1).unwrap().expect("the run fails").summary()
 }
 
 /// The message with which a test fails.

@@ -7,8 +7,9 @@ use http_body_util::BodyExt;
 use hyper::client::conn::{http1, http2};
 use hyper::{Method, Request};
 use hyper_util::rt::{TokioExecutor, TokioIo};
+use tokio::net;
 
-use crate::{Result, net};
+use crate::Result;
 
 const ATTEMPTS: u32 = 3;
 const TIMEOUT: Duration = Duration::from_millis(250);

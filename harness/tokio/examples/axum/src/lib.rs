@@ -1,13 +1,8 @@
-//! A counter behind HTTP, and a client that retries. This is production code: only the import below knows of Orrery.
+//! A counter behind HTTP, and a client that retries. This is production code, which knows nothing of Orrery.
 //!
 //! A request whose answer is lost is sent again. The server recognizes it by its idempotency key, and counts it once.
 //! `tests/faults.rs` shows what happens if the client draws a new key for each attempt.
 #![expect(clippy::missing_errors_doc, reason = "all errors are those of I/O")]
-
-#[cfg(feature = "orrery")]
-use orrery_tokio::{fs, net};
-#[cfg(not(feature = "orrery"))]
-use tokio::{fs, net};
 
 mod client;
 mod server;

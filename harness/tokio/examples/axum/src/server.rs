@@ -10,8 +10,7 @@ use axum::http::StatusCode;
 use axum::routing::{get, post};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::Mutex;
-
-use crate::{fs, net};
+use tokio::{fs, net};
 
 /// The keys that were counted. The file has one in each line.
 struct Counter {
@@ -33,6 +32,8 @@ impl Counter {
         }
         file.set_len(whole).await?;
         file.sync_all().await?;
+        // The name of a new file is durable only after a sync of its folder.
+        fs::File::open(fs::canonicalize(path).await?.with_file_name("")).await?.sync_all().await?;
         Ok(Self { keys, file })
     }
 

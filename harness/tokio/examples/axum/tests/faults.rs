@@ -58,10 +58,15 @@ fn each_request_counts_once_over_http2() {
     under_faults(Config { uses_http2: true, keeps_key: true }).run(0..10);
 }
 
+/// Random loss hits a message by its number, so a run that needs it also needs the operations before that message.
+fn with_new_keys() -> PropertyTest<Hosted<Counter>> {
+    under_faults(Config { keeps_key: false, uses_http2: false })
+        .faults(faults::all().except(Message))
+}
+
 #[test]
 fn a_retry_with_a_new_key_counts_twice() {
-    let test = under_faults(Config { uses_http2: false, keeps_key: false });
-    let failing = test.find(0..100).unwrap().expect("this client is wrong");
+    let failing = with_new_keys().find(0..100).unwrap().expect("this client is wrong");
     assert!(failing.summary().starts_with("linearizab"), "{failing}");
     assert!(failing.size[1].operations <= 3, "{failing}");
     println!("{failing}");
@@ -71,5 +76,5 @@ fn a_retry_with_a_new_key_counts_twice() {
 #[test]
 #[ignore = "it fails on purpose"]
 fn new_keys() {
-    under_faults(Config { uses_http2: false, keeps_key: false }).run(0..100);
+    with_new_keys().run(0..100);
 }

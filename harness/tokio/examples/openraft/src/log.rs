@@ -63,6 +63,8 @@ impl Log {
         }
         file.set_len(whole).await?;
         file.sync_all().await?;
+        // The name of a new file is durable only after a sync of its folder.
+        File::open(".").await?.sync_all().await?;
         Ok(Self { reader, file, syncs })
     }
 

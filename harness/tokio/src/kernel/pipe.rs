@@ -37,6 +37,10 @@ impl Pipe {
         self.end = Some(offset);
     }
 
+    pub(super) const fn end_here(&mut self) {
+        self.end_at(self.arrived);
+    }
+
     /// Whether nothing more will arrive.
     pub(super) fn is_complete(&self) -> bool {
         self.end == Some(self.arrived)

@@ -1,14 +1,15 @@
 //! What a starting node finds on its disk.
 //!
 //! The engine has decided which unsynced records survive the crash, and which are torn or missing. But its sync covers all
-//! records, and that of a file covers only this file. So more of a file's unsynced changes may be lost here.
+//! records, and that of a file covers only this file. So more of a file's unsynced changes may be lost here. So may
+//! changes of names whose folder was not synced.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery::sim::JournalRef;
 use orrery::sim::journal::Damage;
 
-use super::Tree;
+use super::tree::{Move, Tree};
 use crate::wire::{Bytes, Record};
 
 pub(crate) struct Recovered {
@@ -31,17 +32,24 @@ pub(crate) fn recover(
         .take_while(|(record, damage)| damage.is_none() || matches!(record, Record::Write { .. }))
         .collect();
     let unsynced = unsynced(records.iter().map(|(record, _)| *record));
-    let mut lost = BTreeSet::<usize>::new();
-    for places in unsynced.values() {
-        if below(2) == 0 {
-            lost.extend(&places[below(places.len() as u64) as usize..]);
-        }
-    }
+    let lost: BTreeSet<usize> =
+        unsynced.values().flat_map(|places| lost_end(places, below)).copied().collect();
     let (mut entries, mut tree) = (vec![], Tree::default());
+    // All changes of names, and the places of those among them that no sync has covered.
+    let (mut moves, mut loose) = (Vec::<Move>::new(), Vec::<usize>::new());
     for (_, record) in records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place)) {
         match record {
             (Record::Entry(bytes), _) => entries.push(bytes.0.clone()),
-            (record, None) => tree.apply(record),
+            (Record::Flush { file }, _) if file.number.is_none() => {
+                let folder = tree.entry(&file.path);
+                loose.retain(|place| !folder.is_some_and(|folder| moves[*place].is_in(folder)));
+            }
+            (record, None) => {
+                if let Some(change) = tree.apply(record) {
+                    loose.push(moves.len());
+                    moves.push(change);
+                }
+            }
             (Record::Write { file, offset, bytes }, Some(Damage::Torn)) => {
                 let part = bytes.0[..below(bytes.0.len().max(1) as u64) as usize].to_vec();
                 tree.apply(&Record::Write {
@@ -53,16 +61,32 @@ pub(crate) fn recover(
             (_, Some(_)) => {}
         }
     }
-    let image = (journal.is_damaged() || !unsynced.is_empty()).then(|| {
-        let entries = entries.iter().map(|entry| Record::Entry(Bytes(entry.clone())));
-        entries.chain(tree.image()).collect()
-    });
-    Recovered { entries, tree, image }
+    if !journal.is_damaged() && unsynced.is_empty() && loose.is_empty() {
+        return Recovered { entries, tree, image: None };
+    }
+    let lost = lost_end(&loose, below);
+    let kept =
+        moves.into_iter().enumerate().filter(|(place, _)| lost.binary_search(place).is_err());
+    let mut image = std::mem::take(&mut tree).image(kept.map(|(_, change)| change));
+    for record in &image {
+        tree.apply(record);
+    }
+    image.extend(entries.iter().map(|entry| Record::Entry(Bytes(entry.clone()))));
+    Recovered { entries, tree, image: Some(image) }
+}
+
+/// Half of the time none of these places, and else those from a random one on.
+fn lost_end<'a>(places: &'a [usize], below: &mut dyn FnMut(u64) -> u64) -> &'a [usize] {
+    if places.is_empty() || below(2) != 0 {
+        &[]
+    } else {
+        &places[below(places.len() as u64) as usize..]
+    }
 }
 
 /// For each file that has any, the places of the changes after its last sync.
-fn unsynced<'a>(records: impl Iterator<Item = &'a Record>) -> BTreeMap<u64, Vec<usize>> {
-    let mut unsynced = BTreeMap::<u64, Vec<usize>>::new();
+fn unsynced<'a>(records: impl Iterator<Item = &'a Record>) -> BTreeMap<Option<u64>, Vec<usize>> {
+    let mut unsynced = BTreeMap::<_, Vec<usize>>::new();
     for (place, record) in records.enumerate() {
         match record {
             Record::Write { file, .. } | Record::Resize { file, .. } => {

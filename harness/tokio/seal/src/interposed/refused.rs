@@ -1,0 +1,50 @@
+//! Functions that would reach the machine, and are not simulated.
+
+use libc::*;
+
+use super::convert::*;
+use crate::system::Refused;
+
+/// An argument that is only passed on: a pointer or an integer, in its register.
+type Word = *mut c_void;
+
+/// Refuses functions with up to six such arguments.
+macro_rules! refuse {
+    ($what:ident -> $result:ty: $($name:ident)+) => {
+        replace! {$(
+            fn $name(first: Word, second: Word, third: Word, fourth: Word, fifth: Word, sixth: Word) -> $result {
+                |os| true => Err(os.refuse(stringify!($name), Refused::$what)),
+            }
+        )+}
+    };
+}
+
+refuse!(Process -> c_int: fork system execv execve execvp kill killpg);
+refuse!(Process -> Word: popen);
+refuse!(Call -> c_int: symlink symlinkat truncate truncate64 chdir fchdir chroot mkfifo mkfifoat getifaddrs getnameinfo);
+refuse!(Call -> c_int: mkstemp mkstemp64 mkostemp mkostemp64 shm_open setxattr lsetxattr fsetxattr removexattr);
+refuse!(Call -> c_int: gethostbyname_r inotify_add_watch);
+refuse!(Call -> Word: mkdtemp tmpfile tmpfile64 freopen freopen64 gethostbyname);
+
+replace! {
+    // These return their error.
+    fn pthread_create(thread: Word, settings: Word, start: Word, argument: Word) -> c_int {
+        |os| true => Ok(os.errno(&os.refuse("pthread_create", Refused::Thread))),
+    }
+    fn posix_spawn | posix_spawnp(id: Word, path: Word, actions: Word, settings: Word, arguments: Word, variables: Word) -> c_int {
+        |os| true => Ok(os.errno(&os.refuse("posix_spawn", Refused::Process))),
+    }
+    // A `FILE` makes its system calls inside the C library.
+    fn fopen | fopen64(path: Text, mode: Text) -> Word {
+        |os| text(mode).to_string_lossy().contains(['w', 'a', '+']) || !os.is_real(place(AT_FDCWD, path)) => {
+            Err(os.refuse("fopen", Refused::Call))
+        },
+    }
+    // It cannot return, and its status must not look like that of tests which have passed.
+    fn exit(status: c_int) -> () {
+        |os| true => {
+            os.refuse("exit", Refused::Exit);
+            _exit(101)
+        },
+    }
+}

@@ -1,0 +1,243 @@
+//! What an operating system would keep for a node. It lives on the node's thread, and sockets and files are keys into it.
+//!
+//! `net`, `fs` and `posix` are three ways to call it.
+#![cfg_attr(
+    not(sealed),
+    allow(dead_code, unused_imports, reason = "only `posix` makes some calls")
+)]
+
+mod datagrams;
+mod descriptors;
+mod errno;
+mod files;
+mod hosts;
+mod pipe;
+mod recovery;
+mod sockets;
+mod streams;
+mod time;
+mod tree;
+
+use std::any::Any;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::rc::Rc;
+use std::task::Waker;
+use std::time::Duration;
+
+use orrery::sim::erased::AnyData;
+use orrery::sim::journal::DiskError;
+use orrery::sim::{Ending, NodeId, OperationId, Position};
+use tokio::sync::mpsc::UnboundedSender;
+
+use crate::App;
+use crate::journal::Disk;
+use crate::wire::{Packet, Record, Scope};
+use descriptors::Table;
+use streams::Streams;
+
+pub(crate) use descriptors::{Fd, Owned};
+pub(crate) use errno::Errno;
+pub(crate) use files::{At, Flags, Lock};
+pub(crate) use hosts::Hosts;
+pub use hosts::ip;
+pub(crate) use recovery::recover;
+pub(crate) use sockets::{Setting, State};
+pub(crate) use time::{Delay, draw_delay, one_in};
+pub(crate) use tree::{Entry, ROOT, Tree};
+
+/// The descriptors up to this one are those of the runtime and of devices.
+pub(crate) const RESERVED: Fd = orrery_seal::system::RUNTIME + 8;
+
+thread_local! {
+    static KERNEL: RefCell<Option<Kernel>> = const { RefCell::new(None) };
+}
+
+/// An event, as the node's thread gets it.
+pub(crate) enum Input {
+    /// Nothing but the time.
+    Time,
+    Packet(NodeId, Packet),
+    Connected(NodeId),
+    Disconnected(NodeId),
+    Synced(Position, Result<(), DiskError>),
+    Operation(OperationId, AnyData),
+}
+
+/// Something that the engine is to do for the node.
+pub(crate) enum Effect {
+    Send(NodeId, Packet),
+    Append(Record),
+    Checkpoint(Vec<Record>),
+    Sync,
+    /// A sync up to this position that blocks the thread, and so the whole node.
+    BlockingSync(Position),
+    Answer(OperationId, Ending<AnyData>),
+    Stop,
+}
+
+/// An [`App::View`](crate::App::View).
+pub(crate) type View = Box<dyn Any + Send>;
+
+pub(crate) struct Kernel {
+    pub(crate) hosts: Hosts,
+    uses_tcp: bool,
+    pub(crate) real_files: &'static [&'static str],
+    /// The monotonic clock.
+    now: Duration,
+    alarms: BTreeMap<Duration, Waiters>,
+    last_descriptor: Fd,
+    last_port: usize,
+    pub(crate) sockets: Table<sockets::Socket>,
+    streams: Streams,
+    pub(crate) files: Table<files::OpenFile>,
+    pub(crate) disk: Disk,
+    /// Whether this turn has made a blocking sync.
+    pub(crate) is_blocked: bool,
+    pub(crate) tree: Tree,
+    /// The effects of this event, in order.
+    pub(crate) outbox: Vec<Effect>,
+    pub(crate) view: Option<Rc<dyn Fn() -> View>>,
+    pub(crate) operations: Option<UnboundedSender<(OperationId, AnyData)>>,
+}
+
+impl Kernel {
+    pub(crate) fn new<A: App>(hosts: Hosts, incarnation: u32, disk: Disk, tree: Tree) -> Self {
+        Self {
+            hosts,
+            uses_tcp: A::USES_TCP,
+            real_files: A::REAL_FILES,
+            now: Duration::ZERO,
+            alarms: BTreeMap::new(),
+            last_descriptor: RESERVED,
+            // A new process seldom gets the ports of the last one.
+            last_port: incarnation as usize * 1_000,
+            sockets: Table::new(),
+            streams: Streams::new(incarnation),
+            files: Table::new(),
+            disk,
+            is_blocked: false,
+            tree,
+            outbox: Vec::new(),
+            view: None,
+            operations: None,
+        }
+    }
+
+    /// When something is due next, by the monotonic clock.
+    pub(crate) fn deadline(&self) -> Option<Duration> {
+        self.alarms.keys().next().copied().into_iter().chain(self.streams.deadline()).min()
+    }
+
+    /// Takes the time and an input, and wakes the tasks that wait for them.
+    pub(crate) fn deliver(&mut self, now: Duration, input: Input) {
+        (self.now, self.is_blocked) = (now, false);
+        self.streams.advance(now);
+        while let Some(alarm) = self.alarms.first_entry().filter(|alarm| *alarm.key() <= now) {
+            alarm.remove().wake();
+        }
+        match input {
+            Input::Time => {}
+            Input::Packet(from, packet) => self.arrive(from, packet),
+            Input::Connected(peer) => {
+                self.streams.connected(peer, &mut self.outbox);
+                self.probe(peer);
+            }
+            Input::Disconnected(peer) => {
+                self.streams.disconnected(peer);
+                self.probe(peer);
+            }
+            Input::Synced(through, result) => self.disk.synced(through, result),
+            Input::Operation(id, operation) => {
+                if self.operations.as_ref().is_none_or(|to| to.send((id, operation)).is_err()) {
+                    self.outbox.push(Effect::Answer(id, Ending::Elsewhere(None)));
+                }
+            }
+        }
+    }
+
+    fn arrive(&mut self, peer: NodeId, packet: Packet) {
+        let own = ip(self.hosts.own);
+        let there = |port| SocketAddr::new(ip(peer), port);
+        match packet {
+            Packet::Connect { flow } => {
+                self.offer(peer, flow, [(own, flow.port).into(), there(flow.client_port)]);
+            }
+            Packet::Reset { flow: Scope::Process } => self.streams.killed(peer),
+            Packet::Reset { flow: Scope::Interrupted } => self.streams.interrupted(peer),
+            Packet::Reset { flow: Scope::Port { closed, sender } } => {
+                self.refuse_datagram(sender, there(closed));
+            }
+            Packet::Datagram { from, to, bytes } => {
+                let here = (bytes.group().unwrap_or(own), to).into();
+                if !self.take_datagram(there(from), here, bytes.bytes()) {
+                    let flow = Scope::Port { closed: to, sender: from };
+                    self.outbox.push(Effect::Send(peer, Packet::Reset { flow }));
+                }
+            }
+            Packet::Accept { flow }
+            | Packet::Data { flow, .. }
+            | Packet::Window { flow, .. }
+            | Packet::Close { flow, .. }
+            | Packet::Reset { flow: Scope::Stream(flow) } => {
+                self.streams.receive((peer, flow.reversed()), packet, &mut self.outbox);
+            }
+        }
+    }
+
+    /// Delivers what the node has just sent to itself, without the engine.
+    fn loop_back(&mut self) {
+        let local = self.hosts.own;
+        let is_local = |effect: &mut Effect| matches!(effect, Effect::Send(to, _) if *to == local);
+        let mut looped = vec![];
+        loop {
+            while let Some(Effect::Send(_, packet)) = self.outbox.pop_if(is_local) {
+                looped.push(packet);
+            }
+            let Some(packet) = looped.pop() else { return };
+            self.arrive(local, packet);
+        }
+    }
+}
+
+pub(crate) fn install(kernel: Kernel) {
+    KERNEL.set(Some(kernel));
+}
+
+/// Makes a system call. `call` must not run code of the program, which could make another one.
+#[track_caller]
+pub(crate) fn with<T>(call: impl FnOnce(&mut Kernel) -> T) -> T {
+    try_with(call).expect(
+        "the sockets and files of orrery-tokio work only on a node: \
+        use them in `App::main`, in its tasks or in `spawn_blocking`, and not on a thread of your own",
+    )
+}
+
+/// [`with`] for destructors, which may run after the node has ended.
+pub(crate) fn try_with<T>(call: impl FnOnce(&mut Kernel) -> T) -> Option<T> {
+    let called = KERNEL.try_with(|kernel| {
+        let mut kernel = kernel.try_borrow_mut().ok()?;
+        let kernel = kernel.as_mut()?;
+        let result = call(kernel);
+        kernel.loop_back();
+        Some(result)
+    });
+    called.ok().flatten()
+}
+
+/// The tasks that wait for something.
+#[derive(Default)]
+pub(crate) struct Waiters(Vec<Waker>);
+
+impl Waiters {
+    pub(crate) fn add(&mut self, waker: &Waker) {
+        if !self.0.iter().any(|known| known.will_wake(waker)) {
+            self.0.push(waker.clone());
+        }
+    }
+
+    pub(crate) fn wake(&mut self) {
+        self.0.drain(..).for_each(Waker::wake);
+    }
+}

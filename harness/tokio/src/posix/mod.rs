@@ -1,0 +1,326 @@
+//! Answers the C library's calls from the node's kernel, so that `std`, tokio and libraries in C run unchanged.
+
+mod epoll;
+mod files;
+mod options;
+mod refusal;
+
+use std::io::{Error, ErrorKind, Result, SeekFrom};
+use std::net::{IpAddr, Ipv4Addr, Shutdown, SocketAddr};
+use std::os::fd::AsRawFd;
+use std::task::Waker;
+
+use orrery_seal::system::{Place, RUNTIME, Refused, Status, System};
+
+use crate::failure;
+use crate::kernel::{self, Errno, Fd, Kernel, Lock};
+use refusal::refuse;
+
+pub(crate) use epoll::has_events;
+
+pub(crate) fn install() {
+    std::sync::LazyLock::force(&files::PROGRAM);
+    orrery_seal::system::install(&Posix);
+    if !std::fs::File::open("/dev/null").is_ok_and(|file| RUNTIME < file.as_raw_fd()) {
+        failure::report(String::from(
+            "orrery-seal cannot replace `open` in this program: link the C library dynamically",
+        ));
+    }
+}
+
+struct Posix;
+
+/// Makes a system call. It fails once the node has ended.
+fn call<T>(call: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
+    kernel::try_with(call).unwrap_or_else(|| Errno::BadDescriptor.fail())
+}
+
+/// A [`call`] with a descriptor, which must not be a real one.
+fn on<T>(fd: Fd, with: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
+    if (0..RUNTIME).contains(&fd) {
+        return Err(refuse("used a real socket, file or pipe", refusal::REAL));
+    }
+    call(with)
+}
+
+/// A call [`on`] a socket, which must not block the thread.
+fn at_once<T>(fd: Fd, flags: i32, with: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
+    on(fd, |kernel| match with(kernel) {
+        Err(error)
+            if error.kind() == ErrorKind::WouldBlock
+                && flags & libc::MSG_DONTWAIT == 0
+                && kernel.sockets.get(fd)?.is_blocking =>
+        {
+            Err(refuse("would wait on a blocking socket", refusal::WAIT))
+        }
+        result => result,
+    })
+}
+
+fn is_socket(fd: Fd) -> bool {
+    call(|kernel| kernel.sockets.get(fd).map(drop)).is_ok()
+}
+
+fn set_flags(kernel: &mut Kernel, socket: Fd, flags: i32) -> Result<Fd> {
+    kernel.sockets.get(socket)?.is_blocking = flags & libc::O_NONBLOCK == 0;
+    Ok(socket)
+}
+
+impl System for Posix {
+    fn refuse(&self, function: &str, what: Refused) -> Error {
+        refusal::of_function(function, what)
+    }
+
+    fn errno(&self, error: &Error) -> i32 {
+        error.raw_os_error().unwrap_or_else(|| {
+            failure::note(error.to_string());
+            match error.kind() {
+                ErrorKind::AddrNotAvailable => libc::EADDRNOTAVAIL,
+                ErrorKind::HostUnreachable => libc::EHOSTUNREACH,
+                _ => libc::EIO,
+            }
+        })
+    }
+
+    fn close(&self, fd: Fd) {
+        epoll::watch(fd, None);
+        kernel::try_with(|kernel| kernel.close(fd));
+    }
+
+    fn control(&self, fd: Fd, command: i32, argument: i32) -> Result<i32> {
+        let is_socket = is_socket(fd);
+        call(|kernel| match command {
+            libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => kernel.duplicate(fd),
+            libc::F_GETFL if !is_socket => Ok(files::bits(kernel.files.get(fd)?.flags)),
+            libc::F_GETFL if kernel.sockets.get(fd)?.is_blocking => Ok(libc::O_RDWR),
+            libc::F_GETFL => Ok(libc::O_RDWR | libc::O_NONBLOCK),
+            libc::F_SETFL if is_socket => set_flags(kernel, fd, argument).map(|_| 0),
+            libc::F_SETFL => {
+                kernel.files.get(fd)?.flags.append = argument & libc::O_APPEND != 0;
+                Ok(0)
+            }
+            // Locks of ranges keep other processes out, and a node has none.
+            libc::F_SETFD
+            | libc::F_SETLK
+            | libc::F_SETLKW
+            | libc::F_OFD_SETLK
+            | libc::F_OFD_SETLKW => Ok(0),
+            _ => Errno::Invalid.fail(),
+        })
+    }
+
+    fn read(&self, fd: Fd, most: usize, at: Option<u64>) -> Result<Vec<u8>> {
+        if is_socket(fd) { Ok(self.receive(fd, most, 0)?.0) } else { files::read(fd, most, at) }
+    }
+
+    fn write(&self, fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
+        if is_socket(fd) { self.send(fd, bytes, 0, None) } else { files::write(fd, bytes, at) }
+    }
+
+    fn watch(&self, fd: Fd, token: Option<u64>) -> Result<()> {
+        on(fd, |kernel| kernel.sockets.get(fd).map(|_| epoll::watch(fd, token)))
+    }
+
+    fn next_event(&self) -> Option<(u64, u32)> {
+        epoll::next_event()
+    }
+
+    fn socket(&self, domain: i32, flags: i32) -> Result<Fd> {
+        let kind = flags & !(libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC);
+        let (libc::AF_INET | libc::AF_INET6, libc::SOCK_STREAM | libc::SOCK_DGRAM) = (domain, kind)
+        else {
+            return Err(refuse("opened a socket that is neither TCP nor UDP", refusal::SOCKET));
+        };
+        call(|kernel| {
+            let fd = kernel.socket(kind == libc::SOCK_DGRAM, domain == libc::AF_INET6);
+            set_flags(kernel, fd, flags)
+        })
+    }
+
+    fn pair(&self, flags: i32) -> Result<[Fd; 2]> {
+        if flags & !(libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC) != libc::SOCK_STREAM {
+            return Err(self.refuse("socketpair", Refused::Call));
+        }
+        call(|kernel| {
+            let [listener, near] = [(); 2].map(|()| kernel.socket(false, false));
+            kernel.listen(listener)?;
+            let port = kernel.address(listener, false)?.port();
+            kernel.connect(near, (Ipv4Addr::LOCALHOST, port).into())?;
+            let (far, _) = kernel.accept(listener)?;
+            kernel.close(listener);
+            Ok([set_flags(kernel, near, flags)?, set_flags(kernel, far, flags)?])
+        })
+    }
+
+    fn bind(&self, fd: Fd, address: SocketAddr) -> Result<()> {
+        on(fd, |kernel| kernel.bind(fd, address))
+    }
+
+    fn listen(&self, fd: Fd) -> Result<()> {
+        on(fd, |kernel| kernel.listen(fd))
+    }
+
+    fn accept(&self, fd: Fd, flags: i32) -> Result<(Fd, SocketAddr)> {
+        at_once(fd, 0, |kernel| {
+            let (stream, peer) = kernel.accept(fd)?;
+            Ok((set_flags(kernel, stream, flags)?, peer))
+        })
+    }
+
+    fn connect(&self, fd: Fd, address: SocketAddr) -> Result<()> {
+        on(fd, |kernel| kernel.connect(fd, address))?;
+        call(|kernel| {
+            let socket = kernel.sockets.get(fd)?;
+            if !socket.is_blocking && !socket.is_udp() {
+                return Err(Error::from_raw_os_error(libc::EINPROGRESS));
+            }
+            if !kernel.readiness(fd, Waker::noop())?.is_writable() {
+                return Err(refuse(
+                    &format!("connected a blocking socket to {address}"),
+                    refusal::WAIT,
+                ));
+            }
+            kernel.take_error(fd)?.map_or(Ok(()), Err)
+        })
+    }
+
+    fn address(&self, fd: Fd, of_peer: bool) -> Result<SocketAddr> {
+        call(|kernel| kernel.address(fd, of_peer))
+    }
+
+    fn option(&self, fd: Fd, level: i32, name: i32) -> Result<Vec<u8>> {
+        call(|kernel| options::get(kernel, fd, (level, name)))
+    }
+
+    fn set_option(&self, fd: Fd, level: i32, name: i32, value: &[u8]) -> Result<()> {
+        call(|kernel| options::set(kernel, fd, (level, name), value))
+    }
+
+    fn shut_down(&self, fd: Fd, how: i32) -> Result<()> {
+        let how = match how {
+            libc::SHUT_RD => Shutdown::Read,
+            libc::SHUT_WR => Shutdown::Write,
+            _ => Shutdown::Both,
+        };
+        on(fd, |kernel| kernel.shut_down(fd, how))
+    }
+
+    fn receive(&self, fd: Fd, most: usize, flags: i32) -> Result<(Vec<u8>, SocketAddr)> {
+        if flags & (libc::MSG_ERRQUEUE | libc::MSG_OOB) != 0 {
+            return Errno::WouldBlock.fail();
+        }
+        at_once(fd, flags, |kernel| kernel.receive(fd, most, flags & libc::MSG_PEEK != 0))
+    }
+
+    fn send(&self, fd: Fd, bytes: &[u8], flags: i32, to: Option<SocketAddr>) -> Result<usize> {
+        at_once(fd, flags, |kernel| kernel.send(fd, bytes, to))
+    }
+
+    fn resolve(&self, name: &str) -> Option<IpAddr> {
+        call(|kernel| kernel.hosts.resolve(name)).map_err(|it| failure::note(it.to_string())).ok()
+    }
+
+    fn host_name(&self) -> String {
+        kernel::try_with(|kernel| kernel.hosts.own.to_string()).unwrap_or_default()
+    }
+
+    fn is_real(&self, place: Place<'_>) -> bool {
+        files::is_real(place)
+    }
+
+    fn open(&self, place: Place<'_>, flags: i32) -> Result<Fd> {
+        files::open(place, flags)
+    }
+
+    fn status(&self, place: Place<'_>) -> Result<Status> {
+        files::status(place)
+    }
+
+    fn canonical(&self, place: Place<'_>) -> Result<String> {
+        let found = files::at(place, |kernel, at| kernel.find(at))?;
+        found.existing().map(|_| found.path)
+    }
+
+    fn list(&self, fd: Fd) -> Result<Vec<(String, Status)>> {
+        call(|kernel| {
+            let folder = kernel.files.get(fd)?.entry;
+            let entries = kernel.list(folder)?.into_iter();
+            Ok(entries.map(|(name, entry)| (name, files::status_of(kernel, entry))).collect())
+        })
+    }
+
+    fn create_folder(&self, place: Place<'_>) -> Result<()> {
+        files::at(place, Kernel::create_folder)
+    }
+
+    fn remove(&self, place: Place<'_>, is_folder: bool) -> Result<()> {
+        files::at(place, |kernel, at| kernel.remove(at, is_folder))
+    }
+
+    fn rename(&self, from: Place<'_>, to: Place<'_>, flags: u32) -> Result<()> {
+        let to = files::at(to, |_, at| Ok(at))?;
+        files::at(from, |kernel, from| match flags {
+            libc::RENAME_NOREPLACE if kernel.find(to)?.entry.is_some() => Errno::Exists.fail(),
+            0 | libc::RENAME_NOREPLACE => kernel.rename(from, to),
+            _ => Errno::Invalid.fail(),
+        })
+    }
+
+    fn link(&self, from: Place<'_>, to: Place<'_>) -> Result<()> {
+        let to = files::at(to, |_, at| Ok(at))?;
+        files::at(from, |kernel, from| kernel.link(from, to))
+    }
+
+    fn seek(&self, fd: Fd, by: i64, from: i32) -> Result<u64> {
+        let to = match from {
+            libc::SEEK_SET => SeekFrom::Start(by.cast_unsigned()),
+            libc::SEEK_CUR => SeekFrom::Current(by),
+            libc::SEEK_END => SeekFrom::End(by),
+            _ => return Errno::Invalid.fail(),
+        };
+        call(|kernel| kernel.seek(fd, to))
+    }
+
+    fn resize(&self, fd: Fd, length: u64) -> Result<()> {
+        on(fd, |kernel| kernel.resize(fd, length))
+    }
+
+    fn allocate(&self, fd: Fd, mode: i32, end: u64) -> Result<()> {
+        let (.., length) = self.status((fd, "".as_ref()))?;
+        match mode {
+            0 if length < end => self.resize(fd, end),
+            0 | libc::FALLOC_FL_KEEP_SIZE => Ok(()),
+            _ => Err(Error::from_raw_os_error(libc::EOPNOTSUPP)),
+        }
+    }
+
+    fn sync(&self, fd: Fd) -> Result<()> {
+        call(|kernel| files::sync(kernel, fd))
+    }
+
+    fn lock(&self, fd: Fd, how: i32) -> Result<()> {
+        let lock = match how & !libc::LOCK_NB {
+            libc::LOCK_SH => Some(Lock::Shared),
+            libc::LOCK_EX => Some(Lock::Exclusive),
+            _ => None,
+        };
+        match on(fd, |kernel| kernel.lock(fd, lock)) {
+            Err(error) if error.kind() == ErrorKind::WouldBlock && how & libc::LOCK_NB == 0 => {
+                Err(refuse(
+                    "would wait for the lock of a file",
+                    "Call `try_lock`, and sleep between attempts",
+                ))
+            }
+            result => result,
+        }
+    }
+
+    fn map(&self, fd: Fd) -> Result<()> {
+        let path = on(fd, |kernel| Ok(kernel.files.get(fd)?.path.clone()))?;
+        // SQLite uses this file only as memory that processes share, and the first process empties it.
+        if path.ends_with("-shm") {
+            return Ok(());
+        }
+        Err(refuse(&format!("mapped the file {path} into memory"), refusal::MAP))
+    }
+}

@@ -1,0 +1,78 @@
+//! Fails a run whose program does what cannot be simulated, with the caller and a remedy.
+
+use std::backtrace::Backtrace;
+use std::io::{self, Write as _};
+
+use orrery_seal::system::Refused;
+
+use crate::failure;
+use crate::kernel::Errno;
+
+pub(super) const REAL: &str =
+    "Open sockets and files in `App::main`, where they are simulated, and use a channel for a pipe";
+pub(super) const WAIT: &str = "No message arrives while a node's thread waits: use `tokio::net` or the library's async client, on the node's own runtime";
+pub(super) const SOCKET: &str = "In place of a Unix socket, use TCP on `localhost`";
+pub(super) const MAP: &str = "Read and write the file instead. Many stores have a setting for that, such as SQLite's `mmap_size = 0`";
+const THREAD: &str = "A node has one thread: use `tokio::spawn` or `spawn_blocking`. If a library starts the thread, switch that off in its settings, or replace the library in the test";
+const PROCESS: &str = "A node has one process: run the other program's code as a task or as another node, or replace it in the test";
+const EXIT: &str = "That ends all tests: return an error from `main`, or call `Host::stop`";
+const OTHER: &str = "That is not simulated: leave the call out in the test, or make it before the test and pass its result in the `Config`";
+
+/// The crates between a program and the seal.
+const BETWEEN: [&str; 10] = [
+    "alloc",
+    "core",
+    "libc",
+    "mio",
+    "orrery_seal",
+    "orrery_tokio",
+    "rustix",
+    "socket2",
+    "std",
+    "tokio",
+];
+/// How many of the calling functions are named.
+const CALLERS: usize = 2;
+
+pub(super) fn of_function(function: &str, what: Refused) -> io::Error {
+    let called = &format!("called `{function}`");
+    match what {
+        Refused::Thread => refuse("started a thread", THREAD),
+        Refused::Process => refuse(called, PROCESS),
+        Refused::Wait => refuse(called, WAIT),
+        Refused::Exit => {
+            // The test runner would keep back what `eprintln!` prints.
+            let _ = writeln!(io::stderr(), "a node {called}{}. {EXIT}", callers());
+            Errno::NotPermitted.into()
+        }
+        _ => refuse(called, OTHER),
+    }
+}
+
+/// The run fails even if the program handles the error.
+pub(super) fn refuse(deed: &str, remedy: &str) -> io::Error {
+    if !failure::has_happened() {
+        failure::report(format!("it {deed}{}. {remedy}", callers()));
+    }
+    Errno::NotPermitted.into()
+}
+
+/// The innermost functions of the program and its libraries.
+fn callers() -> String {
+    let trace = Backtrace::force_capture().to_string();
+    let functions = trace.lines().filter_map(|line| Some(line.split_once(": ")?.1));
+    let is_own = |function: &&str| {
+        let path = function.split_once("::").map(|(first, _)| first);
+        path.and_then(|it| it.rsplit(['<', '&', ' ']).next())
+            .is_some_and(|it| !BETWEEN.contains(&it))
+    };
+    let mut names: Vec<_> =
+        functions.filter(is_own).map(|it| it.replace("::{{closure}}", "")).collect();
+    names.dedup();
+    names.truncate(CALLERS);
+    if names.is_empty() {
+        String::new()
+    } else {
+        format!(", in `{}`", names.join("`, called by `"))
+    }
+}
