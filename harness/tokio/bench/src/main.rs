@@ -1,5 +1,7 @@
 //! Compares the processor time that turmoil and Orrery need for the same programs: `cargo run --release -p beside-turmoil`.
+#![allow(clippy::duplicate_mod, reason = "all run the same source")]
 
+mod unchanged;
 mod with_orrery;
 mod with_turmoil;
 

@@ -1,21 +1,13 @@
 //! Runs a workload on Orrery's engine. Nodes are sealed, and record their calls for stepping back.
-#![allow(clippy::duplicate_mod, reason = "all run the same source")]
 
 use orrery_tokio::net;
 use orrery_tokio::orrery::sim::{Law, Order, Setup, World, testing};
 use orrery_tokio::prelude::*;
 
-use crate::{Program, Workload};
+use crate::{Program, Workload, unchanged};
 
 #[path = "programs.rs"]
 mod programs;
-
-#[path = "."]
-mod unchanged {
-    use tokio::net;
-
-    pub(super) mod programs;
-}
 
 struct Benchmark<const USES_TCP: bool, const IS_UNCHANGED: bool>;
 
