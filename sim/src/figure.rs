@@ -199,6 +199,14 @@ pub struct Sketch {
     pub path: Option<Path>,
     /// Its words for the stages of boxes.
     pub legend: Vec<(Stage, &'static str)>,
+    /// The rank and the name of its tier.
+    pub tier: Option<(usize, String)>,
+    /// The votes that it has, and those that it seeks.
+    pub votes: Option<(usize, usize)>,
+    /// The length of its queue.
+    pub queue: u64,
+    /// The boxes of other nodes that it points at: the pointer's name, the node, and the number of the box.
+    pub pointers: Vec<(&'static str, NodeId, u64)>,
 }
 
 fn angle(position: u64, size: u128) -> u32 {
@@ -276,6 +284,35 @@ impl Sketch {
     pub fn edges(mut self, label: impl Into<Cell>, to: impl IntoIterator<Item = NodeId>) -> Self {
         let label = label.into();
         self.edges.extend(to.into_iter().map(|to| (to, label.clone())));
+        self
+    }
+
+    /// Puts the node into a tier. The lab in a browser draws tiers side by side, the lowest `rank` first.
+    pub fn tier(mut self, rank: usize, name: impl Display) -> Self {
+        self.tier = Some((rank, name.to_string()));
+        self
+    }
+
+    /// Shows at the node, in a browser, that it has `won` so many of the votes that are `sought`.
+    pub const fn votes(mut self, won: usize, sought: usize) -> Self {
+        self.votes = Some((won, sought));
+        self
+    }
+
+    /// Draws a queue in front of the node, in a browser.
+    pub const fn queue(mut self, length: u64) -> Self {
+        self.queue = length;
+        self
+    }
+
+    /// Points at a box in the first strip of each of these nodes. A browser draws the pointers of the node with the
+    /// highest epoch.
+    pub fn pointers(
+        mut self,
+        name: &'static str,
+        boxes: impl IntoIterator<Item = (NodeId, u64)>,
+    ) -> Self {
+        self.pointers.extend(boxes.into_iter().take(MOST).map(|(node, at)| (name, node, at)));
         self
     }
 

@@ -29,6 +29,9 @@ pub(super) fn sketch(process: &Process) -> Sketch {
         sketch = sketch
             .column("proposal", Cell::or_dash(attempt(proposer)))
             .column("progress", progress(process, proposer));
+        if let Phase::Preparing { promises, .. } = &proposer.phase {
+            sketch = sketch.votes(promises.len(), process.quorum());
+        }
     }
     sketch.curve("nodes that learned", Combine::Sum, process.learned().is_some())
 }

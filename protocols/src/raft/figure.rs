@@ -20,7 +20,7 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     if log.base_index() < server.configuration_index() {
         sketch = sketch.column("voters", members(server.configuration()));
     }
-    sketch
+    with_role(sketch, server)
         .strip("log", log.base_index().0 + 1..log.last_index().0 + 1, |index| {
             let entry = log.get(Index(index))?;
             let text = format!("{}{}", entry.term.0, when(entry.configuration().is_some(), "c"));
@@ -30,6 +30,23 @@ pub(super) fn sketch(server: &Server) -> Sketch {
         .curve("term", Combine::Highest, current_term.0)
         .curve("committed", Combine::Highest, commit_index.0)
         .curve("leaders", Combine::Sum, server.is_leader())
+}
+
+/// Adds a candidate's votes, or what a leader knows of the other logs.
+fn with_role(sketch: Sketch, server: &Server) -> Sketch {
+    let voters = server.configuration().voters();
+    match &server.role {
+        Role::Candidate { votes_granted: votes } | Role::PreCandidate { would_vote: votes } => {
+            sketch.votes(votes.len(), voters.len())
+        }
+        Role::Leader(leader) => [("next", &leader.next_index), ("match", &leader.match_index)]
+            .into_iter()
+            .fold(sketch, |sketch, (name, indices)| {
+                sketch
+                    .pointers(name, voters.iter().filter_map(|&id| Some((id, indices.get(id)?.0))))
+            }),
+        Role::Follower { .. } => sketch,
+    }
 }
 
 /// The server's vote. A candidate adds how many of the voters it has won.

@@ -30,6 +30,8 @@ pub(super) fn sketch(member: &Member, row: Row) -> Sketch {
     let Row { busy, limit, queue, state } = row;
     let counted = |count: u64, tone: Tone| if count == 0 { Tone::Faint } else { tone }.on(count);
     let mut sketch = Sketch::new()
+        .tier(member.part.0.address.index, &member.part.0.address.name)
+        .queue(queue.unwrap_or(0))
         .column("part", &member.part.0.address.name)
         .column(
             "busy",

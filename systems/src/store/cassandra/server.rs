@@ -16,6 +16,9 @@ const COLUMNS: usize = 12;
 pub struct Server {
     #[serde(skip)]
     pub(super) parameters: Parameters,
+    /// Its place on the ring, and the number of places.
+    #[serde(skip)]
+    place: (u32, u32),
     pub(super) keys: BTreeMap<String, Version>,
     /// For each replica, the newest versions that it has missed.
     pub(super) hints: BTreeMap<NodeId, BTreeMap<String, Version>>,
@@ -28,7 +31,8 @@ impl Node for Server {
     type Protocol = Cassandra;
 
     fn on_start(start: Start<'_, Cassandra>, ctx: &mut Ctx<'_>) -> Self {
-        let mut server = Self { parameters: *start.config, ..Self::default() };
+        let place = (start.id.0 - 1, ctx.node_count());
+        let mut server = Self { parameters: *start.config, place, ..Self::default() };
         start.journal.records().for_each(|record| server.apply(record.clone()));
         ctx.set_timer(Timer::Handoff, server.parameters.handoff);
         ctx.set_timer(Timer::AntiEntropy, server.parameters.anti_entropy);
@@ -80,7 +84,14 @@ impl Node for Server {
             Some(via) => Tone::Good.on(format!("updated by {via}")),
         };
         let hints: usize = self.hints.values().map(BTreeMap::len).sum();
+        // A key lies on the arc before its first replica.
+        let (place, nodes) = self.place;
+        let is_first = |key: &&String| self.parameters.replicas(key, nodes)[0] == NodeId(place + 1);
+        let marks = self.keys.keys().filter(is_first).zip([2, 3, 1]);
+        let marks = marks.map(|(key, back)| (u64::from(4 * (place + nodes) - back), key.into()));
         let sketch = Sketch::new()
+            .on_ring(place.into(), nodes.into())
+            .marks(u128::from(4 * nodes), marks)
             .dot(state)
             .curve("missed writes", Combine::Sum, hints)
             .column("answers", Cell::or_dash(self.requests.iter().find_map(Request::progress)))
