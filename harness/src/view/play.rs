@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_sim::SimTime;
+use orrery_sim::{NodeId, SimTime};
 
 use crate::run::case::Case;
 
@@ -15,6 +15,8 @@ const NEVER: SimTime = SimTime::from_nanos(100 * 365 * 86_400 * 1_000_000_000);
 pub struct FreePlay {
     /// The requests to choose from.
     pub requests: Vec<Request>,
+    /// The requests [about](Request::about) a node, such as its removal. They are written for `n1`.
+    pub node_requests: Vec<Request>,
     /// A sentence that says which nodes the protocol needs. Without it, only a waiting client shows a lack of progress.
     pub needs: Option<String>,
     /// The model for which the history must be linearizable. A run without requests could not pass that check.
@@ -35,6 +37,14 @@ impl Request {
     /// A request with this label.
     pub fn new(label: impl Into<String>, operation: Json) -> Self {
         Self { label: label.into(), operation }
+    }
+
+    /// The request with `node` in place of each text `n1` in its operation.
+    #[must_use]
+    pub fn about(&self, node: NodeId) -> Self {
+        let text = self.operation.to_string().replace("\"n1\"", &format!("\"{node}\""));
+        let operation = serde_json::from_str(&text);
+        Self::new(&self.label, operation.unwrap_or_else(|_| self.operation.clone()))
     }
 
     /// The request with `number` in place of each `{n}` in its texts.

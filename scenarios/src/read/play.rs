@@ -28,10 +28,12 @@ pub(super) fn play(
         super::checks::linearizable_model(tree, around.subject, problems);
         play.linearizable = tree.as_text().map(String::from);
     }
-    if let Some(tree) = fields.get("requests") {
-        let trees = list(tree, "`requests`", problems).iter();
-        play.requests = trees.filter_map(|tree| request(tree, around, problems)).collect();
-        if around.clients == 0 && !play.requests.is_empty() {
+    let lists = [("requests", &mut play.requests), ("node_requests", &mut play.node_requests)];
+    for (key, requests) in lists {
+        let Some(tree) = fields.get(key) else { continue };
+        let trees = list(tree, &format!("`{key}`"), problems).iter();
+        *requests = trees.filter_map(|tree| request(tree, around, problems)).collect();
+        if around.clients == 0 && !requests.is_empty() {
             let help = "write `clients = { count = 1 }`";
             problems.push(tree.problem("these requests have no client").help(help));
         }

@@ -257,10 +257,12 @@ fn play() -> Json {
         "label": text("Its name in the menu."),
         "operation": { "description": "The operation. In its texts and in the label, `{n}` is the number of the request." },
     });
+    let request = table("A request.", &["label", "operation"], request);
     let keys = json!({
         "linearizable": text("The model for which the requests must be linearizable, such as `kv`."),
         "needs": text("A sentence that says which nodes the protocol needs to make progress."),
-        "requests": list(table("A request.", &["label", "operation"], request), "The requests to choose from."),
+        "requests": list(request.clone(), "The requests to choose from."),
+        "node_requests": list(request, "The requests on a node's card in a browser. That node takes the place of `n1`."),
     });
     table("Free play: in the debugger, the run has no end and its notes repeat.", &[], keys)
 }
