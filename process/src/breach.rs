@@ -68,7 +68,12 @@ impl Breach {
         let breach = match silence {
             Silence::Timeout { partial } => Self::new(
                 format!("did not answer within {limit} of real time"),
-                format!("`{awaited}` with a line break, and standard output flushed"),
+                // In a page, only the library writes the answer.
+                if cfg!(target_family = "wasm") {
+                    String::from("a handler that returns")
+                } else {
+                    format!("`{awaited}` with a line break, and standard output flushed")
+                },
             )
             .quoting(PARTIAL, partial),
             Silence::Ended { how, partial } => Self::ended(how).quoting(PARTIAL, partial),

@@ -1,5 +1,6 @@
 //! What the lab in a browser shows of the moment at the cursor.
 
+use orrery_harness::figure::{Chart, Figure};
 use ratatui::buffer::Buffer;
 
 use super::asciicast;
@@ -21,4 +22,9 @@ pub fn figures(model: &Model) -> Vec<String> {
 /// The last narration up to the cursor.
 pub fn narration(model: &Model) -> Option<String> {
     model.narration().map(|(_, text)| text)
+}
+
+/// The curve up to the cursor, where the world has this figure.
+pub fn chart<'a>(model: &'a Model, figure: &Figure) -> Option<Chart<'a>> {
+    model.chart(figure)
 }

@@ -155,7 +155,7 @@ impl LessonApp {
     }
 
     /// Goes to the step `place`.
-    fn enter(&mut self, place: usize) {
+    pub(super) fn enter(&mut self, place: usize) {
         (self.step, self.top, self.open) = (place, 0, None);
         self.return_to_run();
         (self.attempt, self.model.is_solved) = (None, false);
@@ -250,7 +250,7 @@ impl LessonApp {
     }
 
     /// Accepts an answer and shows the correct one.
-    fn settle(&mut self, given: Given) {
+    pub(super) fn settle(&mut self, given: Given) {
         let Some(shown) = self.told().map(|(_, stop)| stop.shown) else { return };
         self.open = None;
         if let Some(place) = self.given.get_mut(self.step) {
@@ -303,7 +303,7 @@ impl LessonApp {
     }
 
     /// Checks whether the task is complete, if there were new interventions.
-    fn try_task(&mut self) {
+    pub(super) fn try_task(&mut self) {
         let done = self.model.session().case().map(|case| case.interventions.clone());
         let Some(done) = done.filter(|_| self.told().is_none()) else { return };
         if done == self.tried {

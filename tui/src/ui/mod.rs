@@ -46,6 +46,8 @@ pub mod landmarks;
 pub mod layout;
 #[doc(hidden)]
 pub mod lesson;
+#[cfg(target_family = "wasm")]
+mod lesson_data;
 mod lesson_pane;
 mod limited_session;
 #[doc(hidden)]
@@ -63,6 +65,8 @@ pub mod place;
 mod predict;
 #[doc(hidden)]
 pub mod prompt;
+#[cfg(target_family = "wasm")]
+mod revision;
 #[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub mod screen;

@@ -2,7 +2,7 @@
 
 import { indentWithTab } from "@codemirror/commands";
 import { python } from "@codemirror/lang-python";
-import { indentUnit } from "@codemirror/language";
+import { defaultHighlightStyle, HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
 import { EditorState, Prec } from "@codemirror/state";
 import { keymap } from "@codemirror/view";
 import { basicSetup, EditorView } from "codemirror";
@@ -18,6 +18,13 @@ const view = new EditorView({ parent: byId("code") });
 const file = byId<HTMLSelectElement>("file");
 const [testButton, downloadButton] = [byId<HTMLButtonElement>("test"), byId<HTMLButtonElement>("hand-in")];
 const [status, results] = [byId("status"), byId("results")];
+/** The usual colours, with enough contrast on a light and on a dark page. */
+const colours = HighlightStyle.define(
+  defaultHighlightStyle.specs.map((spec) => ({
+    ...spec,
+    color: `color-mix(in srgb, ${spec.color ?? "currentColor"} var(--syntax), var(--ink))`,
+  })),
+);
 let current: Work | undefined;
 
 export function openEditor(name: string, assignment: Assignment, player: Player): void {
@@ -25,6 +32,7 @@ export function openEditor(name: string, assignment: Assignment, player: Player)
   current = work;
   // The handout is a part of the module, so no link can supply it.
   byId("handout").innerHTML = marked.parse(assignment.handout, { async: false });
+  for (const block of byId("handout").querySelectorAll("pre")) block.tabIndex = 0;
   file.replaceChildren(
     ...Object.keys(work.files).map((path) => html("option", { value: path }, path)),
     ...Object.keys(assignment.library).map((path) => html("option", { value: path }, `${path} (read only)`)),
@@ -58,11 +66,12 @@ function edit(work: Work, assignment: Assignment): void {
   };
   const extensions = [
     basicSetup,
+    syntaxHighlighting(colours),
     path.endsWith(".py") ? python() : [],
     indentUnit.of("    "),
     Prec.high(keymap.of([{ key: "Mod-Enter", run: runTests }, indentWithTab])),
     EditorState.readOnly.of(!(path in work.files)),
-    EditorView.contentAttributes.of({ "aria-label": path }),
+    EditorView.contentAttributes.of({ "aria-label": path, tabindex: "0" }),
     EditorView.updateListener.of(({ docChanged, state }) => {
       if (!docChanged) return;
       work.files[path] = state.doc.toString().toWellFormed();
@@ -123,8 +132,9 @@ async function debug(work: Work, { saved, token }: Failure, player: Player): Pro
     player.close();
     view.focus();
   };
-  player.open({ moved() {}, closed }, false);
-  byId("run").scrollIntoView();
+  player.open(() => {}, false);
+  byId("leave").onclick = closed;
+  byId("run").scrollIntoView({ block: "nearest" });
 }
 
 async function handIn(work: Work): Promise<void> {

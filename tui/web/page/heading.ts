@@ -1,42 +1,57 @@
-// The title of what is open, and the settings of a run.
+// The title of what is open, and the dialog with its description and its rarer options.
 
-import { fragment } from "./address";
-import { byId, html, notify, write } from "./dom";
+import { modes } from "./address";
+import { button, byId, form, html, notify, prose, write } from "./dom";
 import type { About, Link, Settings } from "./protocol";
-
-const PART = "compare=";
-const seed = byId<HTMLInputElement>("seed");
-const [bug, part] = [byId<HTMLSelectElement>("bug"), byId<HTMLSelectElement>("part")];
+import { type Change, changer, showSettings, withOverrides } from "./settings";
 
 /** The settings can be changed if the run has a `link`. */
 export function showHeading({ title, about, notice, settings }: About, link?: Link): void {
   document.title = `${title} - Orrery`;
-  write(byId("title"), title);
-  write(byId("about"), about);
-  byId("more").hidden = about === "";
+  for (const id of ["title", "whole-title"]) write(byId(id), title);
   notify(notice ?? "");
-  byId("settings").hidden = !link;
-  if (link && settings) showSettings(settings, link);
+  const change = link && settings && changer(settings, link);
+  // An option of the command line becomes a button.
+  const code = (text: string) => {
+    const values = (option: string) =>
+      [...text.matchAll(new RegExp(`${option}\\s+(\\S+)`, "g"))].map(([, value]) => value ?? "");
+    if (!change || !/^(--(set|bug)\s+[^\s'"]+\s*)+$/.test(text)) return html("code", {}, text);
+    const [set, bug] = [values("--set"), values("--bug")];
+    const apply = () => change({ set: withOverrides(settings.set, set), bug: bug.length > 0 ? bug : settings.bugs });
+    return button([...set, ...bug.map((id) => `bug ${id}`)].join(", "), apply, { class: "tag" });
+  };
+  byId("about").replaceChildren(...about.split("\n\n").map((text) => html("p", {}, ...prose(text, code))));
+  for (const id of ["options", "settings", "numbers"]) byId(id).replaceChildren();
+  if (!change) return;
+  byId("options").append(options(settings, change));
+  showSettings(settings, change);
 }
 
-function showSettings(settings: Settings, link: Link): void {
-  const option = (value: string, text: string) => html("option", { value }, text);
-  const bugs = settings.offeredBugs.map(([id, summary]) => option(id, `${id}: ${summary}`));
-  const planted = settings.bugs.join(",");
-  if (planted && !bugs.some(({ value }) => value === planted)) bugs.unshift(option(planted, planted));
-  seed.value = settings.seed;
-  bug.replaceChildren(option("", "none"), ...bugs);
-  bug.value = planted;
-  part.replaceChildren(...settings.parts.map((name) => option(name, name)));
-  part.value = settings.set.findLast((text) => text.startsWith(PART))?.slice(PART.length) ?? settings.parts[0] ?? "";
-  byId("part-label").hidden = settings.parts.length === 0;
-  const form = byId("settings");
-  form.onsubmit = (event) => event.preventDefault();
-  form.onchange = ({ target }) => {
-    const set = settings.set.filter((text) => !text.startsWith(PART));
-    if (part.value) set.push(PART + part.value);
-    // Another part may be another protocol, with other bugs.
-    const bugs = bug.value && target !== part ? bug.value.split(",") : [];
-    location.hash = fragment({ run: settings.name, seed: seed.value.trim(), set, bug: bugs, scenario: link.scenario });
+function options(settings: Settings, change: Change): Element {
+  const apply = (data: FormData) => {
+    const set = String(data.get("set"))
+      .split("\n")
+      .map((line) => line.trim())
+      .filter(Boolean);
+    change({ seed: String(data.get("seed")).trim(), set, predict: data.has("predict") });
   };
+  const predict = html("input", { type: "checkbox", name: "predict" });
+  predict.checked = modes().predict;
+  const set = html(
+    "textarea",
+    { name: "set", rows: settings.set.length + 1, placeholder: "link.loss=10%" },
+    settings.set.join("\n"),
+  );
+  return form(
+    "Run",
+    apply,
+    html(
+      "label",
+      {},
+      "seed",
+      html("input", { name: "seed", value: settings.seed, size: 6, pattern: "\\d+", title: "a whole number" }),
+    ),
+    html("label", {}, "settings", set),
+    html("label", {}, predict, "hide the future"),
+  );
 }

@@ -1,16 +1,21 @@
-// Opens what the address names.
+// Opens what the address names, and keeps the address current.
 
-import "./style.css";
-import { type Address, fragment, read } from "./address";
-import { choose, loadEntries } from "./chooser";
-import { byId, notify, write } from "./dom";
+import "@xterm/xterm/css/xterm.css";
+import "./style/base.css";
+import "./style/run.css";
+import "./style/figures.css";
+import "./style/work.css";
+import { type Address, type Fields, fragment, modes, read } from "./address";
+import { choose } from "./chooser";
+import { byId, html, notify, write } from "./dom";
 import { isBusy, request, Stopped, stop } from "./engine";
 import { showHeading } from "./heading";
+import { listenToKeys } from "./keys";
 import { Player } from "./player";
 import type { Link } from "./protocol";
+import { showNumbers } from "./settings";
 
-/** A first visit shows Raft with a leader, ready to be crashed. */
-const FIRST: Link = { run: "raft/leader-crash", at: "400ms", set: [], bug: [] };
+const FIRST: Link = { run: "raft/play", set: [], bug: [] };
 /** The milliseconds between two changes of the address. Browsers limit their rate. */
 const PAUSE = 400;
 /** The milliseconds that the work for the last address may delay the next. */
@@ -19,16 +24,28 @@ const PATIENCE = 1000;
 const player = new Player();
 /** Counts the addresses that were opened. Work for an earlier one must not show. */
 let visit = 0;
-let latest: string | undefined;
+let latest: Fields | undefined;
+let mode = modes();
 /** The address of what is open. Another one in the location bar waits for its `hashchange`, and must stay. */
 let opened = location.hash;
 
-function updateAddress(): void {
-  if (latest && latest !== opened && opened === location.hash) {
-    history.replaceState(null, "", latest);
-    opened = location.hash;
-  }
-  latest = undefined;
+function updateAddress(how: "replaceState" | "pushState" = "replaceState"): void {
+  const address = latest && fragment({ ...latest, ...mode });
+  if (!address || address === opened || opened !== location.hash) return;
+  history[how](null, "", address);
+  opened = location.hash;
+}
+
+/** An intervention and a step of a lesson get an entry in the browser's history. */
+function moved(fields: Fields): void {
+  const isNew = latest && (latest.plan !== fields.plan || latest.step !== fields.step);
+  if (isNew) updateAddress();
+  latest = fields;
+  if (isNew) updateAddress("pushState");
+}
+
+function showMode(): void {
+  byId("present").ariaPressed = String(document.documentElement.classList.toggle("present", mode.view === "present"));
 }
 
 async function open(address: Address, isCurrent: () => boolean): Promise<void> {
@@ -37,28 +54,27 @@ async function open(address: Address, isCurrent: () => boolean): Promise<void> {
     const [{ openEditor }, assignment] = await Promise.all([import("./editor"), request("assignment", { name })]);
     if (!isCurrent()) return;
     showHeading({ title: assignment.title, about: "" });
-    openEditor(name, assignment, player);
-  } else if ("lesson" in address) {
-    const about = await request("lesson", { name: address.lesson });
+    return openEditor(name, assignment, player);
+  }
+  if ("lesson" in address) {
+    const about = await request("lesson", { name: address.lesson, step: address.step });
     if (!isCurrent()) return;
     showHeading(about);
-    player.open({ moved() {}, closed: () => choose("lesson").catch(notify) }, false);
+    player.open(({ lesson }) => moved({ lesson: address.lesson, step: String((lesson?.step ?? 0) + 1) }), false);
   } else {
     const { link } = address;
-    const about = await request("run", link);
+    let about = await request("run", { ...link, predict: mode.predict });
     if (!isCurrent()) return;
     showHeading(about, link);
-    const isWanted = link === FIRST || link.at === undefined;
-    player.open(
-      {
-        moved({ cursor, plan }) {
-          latest = fragment({ run: about.settings?.token, at: String(cursor), plan, scenario: link.scenario });
-        },
-        closed: () => choose("run").catch(notify),
-      },
-      isWanted && !matchMedia("(prefers-reduced-motion: reduce)").matches,
-    );
+    const isStill = link.at !== undefined || mode.predict || matchMedia("(prefers-reduced-motion: reduce)").matches;
+    player.open(({ cursor, plan, outcome, about: changed }) => {
+      if (changed) showHeading(changed, link);
+      about = changed ?? about;
+      moved({ run: about.settings?.token, at: String(cursor), plan, scenario: link.scenario });
+      showNumbers(outcome);
+    }, !isStill);
   }
+  byId("tools").hidden = false;
 }
 
 /** Gives the worker a moment to finish, and stops it otherwise. */
@@ -68,37 +84,54 @@ async function freeWorker(): Promise<void> {
   if (isBusy()) stop();
 }
 
+/** A link to the bare scenario, if the address asks for more. */
+function anyway({ run, scenario }: Link): Element | false {
+  const href = fragment({ run: run.split("@")[0], scenario });
+  return href !== location.hash && !scenario && html("a", { href }, "Open anyway, with the scenario's own settings");
+}
+
 async function follow(): Promise<void> {
   const [number, address] = [++visit, read() ?? { link: FIRST }];
-  latest = undefined;
-  opened = location.hash;
+  [latest, opened, mode] = [undefined, location.hash, modes()];
+  showMode();
   player.close();
-  byId("run").classList.toggle("lesson", "lesson" in address);
-  for (const id of ["work", "settings", "more"]) byId(id).hidden = true;
+  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+  for (const id of ["work", "tools"]) byId(id).hidden = true;
   write(byId("title"), "Loading ...");
   try {
-    await loadEntries();
     await freeWorker();
     if (number === visit) await open(address, () => number === visit);
   } catch (error) {
     if (number !== visit || error instanceof Stopped) return;
     write(byId("title"), "This does not open");
-    notify(error);
+    notify(error, "link" in address && anyway(address.link));
   }
 }
 
 for (const kind of ["run", "lesson", "assignment"] as const) {
   byId(`choose-${kind}`).onclick = () => choose(kind).catch(notify);
 }
+for (const dialog of document.querySelectorAll("dialog")) {
+  dialog.onclick = ({ target }) => {
+    if (target === dialog || (target instanceof Element && target.closest("a"))) dialog.close();
+  };
+}
+byId("explain").onclick = () => byId<HTMLDialogElement>("more").showModal();
+byId("present").onclick = () => {
+  mode.view = mode.view === "present" ? null : "present";
+  showMode();
+  updateAddress();
+};
 byId("copy").onclick = async () => {
   updateAddress();
   try {
     await navigator.clipboard.writeText(location.href);
-    notify("The link is copied. It opens this run at this event.");
+    notify("The link is copied. It opens this moment.");
   } catch {
-    notify("Copy the address of this page. It opens this run at this event.");
+    notify("Copy the address of this page. It opens this moment.");
   }
 };
+listenToKeys(player);
 addEventListener("hashchange", follow);
-setInterval(updateAddress, PAUSE);
+setInterval(() => updateAddress(), PAUSE);
 void follow();

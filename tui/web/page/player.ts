@@ -1,30 +1,34 @@
-// An open run on the page: the terminal, the picture, and the controls that they share.
+// An open run on the page: it sends the user's input to the module, and hands each frame to the parts that show it.
 
+import { Card, type Selection } from "./card";
 import { Clock } from "./clock";
-import { byId, html, notify, write } from "./dom";
+import { showControls } from "./controls";
+import { byId, duration, notify, write } from "./dom";
 import { request, Stopped } from "./engine";
-import { Picture } from "./picture";
+import { showLesson } from "./lesson";
 import type { Frame, Input } from "./protocol";
-import { Screen } from "./terminal";
+import { showDiagram } from "./stage/diagram";
+import { Picture } from "./stage/picture";
+import { showSide } from "./stage/table";
+import type { Screen } from "./terminal";
 
-/** The milliseconds between two ticks of the debugger. */
+/** The milliseconds between two ticks of the debugger, and those for which playing rests at a new sentence. */
 const TICK = 33;
+const READING = 1100;
 
-export interface Listener {
-  /** The run or its cursor may have changed. */
-  moved(frame: Frame): void;
-  /** The user has quit the debugger. */
-  closed(): void;
-}
+/** Is called when the run or its cursor may have changed. */
+type Listener = (frame: Frame) => void;
 
 export class Player {
-  private readonly screen = new Screen(byId("terminal"), (...inputs) => this.takeOver(inputs));
-  private readonly operation = byId<HTMLInputElement>("operation");
-  private readonly scrubber = byId<HTMLInputElement>("scrubber");
   private readonly picture = new Picture(
     (input) => this.send(input),
-    (node) => this.send({ do: "ask", node, operation: this.operation.value }),
+    (selection) => this.select(selection),
   );
+  private readonly card = new Card(
+    (input) => this.send(input),
+    (selection) => this.select(selection),
+  );
+  private screen: Screen | undefined;
   private clock = new Clock();
   private listener: Listener | undefined;
   private frame: Frame | undefined;
@@ -36,20 +40,15 @@ export class Player {
   private lastPaint = 0;
 
   constructor() {
-    const go = (to: number) => this.takeOver([{ do: "go", to: String(to) }]);
+    const scrubber = byId<HTMLInputElement>("scrubber");
+    scrubber.oninput = () => this.takeOver({ do: "go", to: scrubber.value });
     byId("play").onclick = () => this.play(!this.isPlaying);
-    byId("rewind").onclick = () => go(0);
-    byId("back").onclick = () => go(Math.max(0, (this.frame?.cursor ?? 0) - 1));
-    byId("forward").onclick = () => this.takeOver([{ do: "play", nanos: 0 }]);
-    byId("undo").onclick = () => this.send({ do: "undo" });
-    this.scrubber.oninput = () => go(this.scrubber.valueAsNumber);
-    for (const key of byId("keys").querySelectorAll("button")) {
-      key.onclick = () => this.takeOver([{ do: "key", key: key.textContent ?? "" }]);
-    }
-    // After a click, keys belong to the debugger again. `detail` is 0 if a key has pressed the button.
-    byId("stage").onclick = ({ target, detail }) => {
-      if (detail > 0 && target instanceof Element && !target.closest("label, select")) this.screen.focus();
-    };
+    byId("back").onclick = () => this.takeOver({ do: "landmark", forward: false });
+    byId("next").onclick = () => this.takeOver({ do: "landmark", forward: true });
+    byId("verdict").onclick = () => this.select({ kind: "standing" });
+    byId("show-diagram").onclick = () => this.toggle("diagram");
+    byId("show-debugger").onclick = () => this.toggleDebugger().catch(notify);
+    new ResizeObserver(() => this.send()).observe(byId("drawing"));
     const animate = (now: number) => {
       this.animate(now);
       requestAnimationFrame(animate);
@@ -60,11 +59,9 @@ export class Player {
   /** Shows what the worker has just opened. */
   open(listener: Listener, isPlaying: boolean): void {
     [this.listener, this.frame, this.inputs, this.clock] = [listener, undefined, [], new Clock()];
-    this.operation.value = "";
     this.picture.reset();
-    byId("run").hidden = false;
+    this.card.select(null);
     this.play(isPlaying);
-    this.screen.focus();
     this.send();
   }
 
@@ -73,19 +70,51 @@ export class Player {
     byId("run").hidden = true;
   }
 
-  private play(isOn: boolean): void {
-    const { frame } = this;
-    if (isOn && frame?.outcome && frame.next === null) this.send({ do: "go", to: "start" });
-    this.isStale ||= isOn !== this.isPlaying;
-    this.isPlaying = isOn;
-    write(byId("play"), isOn ? "Pause" : "Play");
+  /** Opens a card, or closes it. If a lesson asks for a node, a node is the answer. */
+  select(selection: Selection | null): void {
+    const question = this.frame?.lesson?.question;
+    if (selection?.kind === "node" && question?.kind === "node" && !question.result) {
+      this.takeOver({ do: "answer", given: { node: selection.id } });
+      return;
+    }
+    if (selection?.kind === "message" || selection?.kind === "menu") this.play(false);
+    if (this.card.selection?.kind === "menu") this.send({ do: "choose", entry: null });
+    this.card.select(selection);
+    this.send(...(selection?.kind === "menu" ? [{ do: "menu", node: selection.id } as const] : []));
+  }
+
+  openMenu(node: number | null): void {
+    this.select({ kind: "menu", id: node ?? this.card.node });
   }
 
   /** Input that moves the cursor ends playing. */
-  private takeOver(inputs: Input[]): void {
+  takeOver(...inputs: Input[]): void {
     const isPause = this.isPlaying && inputs.some((input) => input.do === "key" && input.key === "Space");
     if (inputs.length > 0) this.play(false);
     this.send(...(isPause ? [] : inputs));
+  }
+
+  /** Returns whether the drawer is open now. */
+  private toggle(drawer: "diagram" | "debugger"): boolean {
+    const isOpen = !byId(drawer).toggleAttribute("hidden");
+    byId(`show-${drawer}`).ariaPressed = String(isOpen);
+    this.send();
+    return isOpen;
+  }
+
+  private async toggleDebugger(): Promise<void> {
+    const { Screen } = await import("./terminal");
+    if (!this.toggle("debugger")) return byId("show-debugger").focus();
+    this.screen ??= new Screen(byId("terminal"), (...inputs) => this.takeOver(...inputs));
+    this.screen.focus();
+    byId("debugger").scrollIntoView({ block: "nearest" });
+  }
+
+  private play(isOn: boolean): void {
+    if (isOn && this.frame?.isAtEnd && !this.frame.isEndless) this.send({ do: "go", to: "start" });
+    this.isStale ||= isOn !== this.isPlaying;
+    [this.isPlaying, this.clock.rest] = [isOn, 0];
+    write(byId("play"), isOn ? "Pause" : "Play");
   }
 
   private send(...inputs: Input[]): void {
@@ -99,88 +128,79 @@ export class Player {
 
   /** One request is open at a time. Input waits for the next. */
   private async exchange(): Promise<void> {
-    const { listener } = this;
+    const { listener, isPlaying } = this;
     if (this.isWaiting || !this.isStale || !listener) return;
     const inputs = this.inputs.splice(0);
     [this.isWaiting, this.isStale] = [true, false];
+    const size = byId("debugger").hidden ? null : (this.screen?.size ?? null);
+    byId("run").toggleAttribute("data-waiting", true);
     try {
-      const frame = await request("show", { inputs, size: this.screen.size, isPlaying: this.isPlaying });
+      const frame = await request("show", {
+        inputs,
+        size,
+        isPlaying,
+        node: this.card.node,
+        hasDiagram: !byId("diagram").hidden,
+      });
       if (listener === this.listener) this.show(frame, inputs, listener);
     } catch (error) {
       if (listener === this.listener) this.close();
       if (!(error instanceof Stopped)) notify(error);
     }
-    this.isWaiting = false;
+    this.isWaiting = byId("run").toggleAttribute("data-waiting", false);
     void this.exchange();
   }
 
   private animate(now: number): void {
     const millis = Math.min(100, now - this.lastPaint);
-    this.lastPaint = now;
     const { frame, clock } = this;
     if (!frame || !this.listener || this.isWaiting) return;
+    this.lastPaint = now;
     const due: Input[] = [];
     if (frame.needsTicks && now - this.lastTick >= TICK) {
       this.lastTick = now;
       due.push({ do: "tick" });
     }
     if (this.isPlaying && frame.next !== null) {
-      const speed = Number(byId<HTMLSelectElement>("speed").value);
-      clock.advance(millis * speed, frame.picture?.messages ?? [], frame.next - frame.time);
-      if (clock.time >= frame.next) due.push({ do: "play", nanos: Math.ceil(Math.min(clock.time, 2 ** 63)) });
+      clock.advance(millis * Number(byId<HTMLSelectElement>("speed").value), frame);
+      if (clock.time >= frame.next && clock.rest <= 0)
+        due.push({ do: "play", nanos: Math.ceil(Math.min(clock.time, 2 ** 63)) });
       else this.showTime();
-    } else if (this.isPlaying && !frame.needsTicks) this.play(false);
+    } else if (this.isPlaying && frame.isAtEnd && !frame.isEndless) this.play(false);
     if (due.length > 0 || this.isStale) this.send(...due);
   }
 
   private showTime(): void {
     this.picture.move(this.clock.time);
-    const seconds = (this.clock.time / 1e9).toFixed(4);
-    write(byId("where"), `event ${this.frame?.cursor} of ${this.frame?.last}, ${seconds} s`);
+    write(byId("where"), duration(this.clock.time));
   }
 
   private show(frame: Frame, inputs: Input[], listener: Listener): void {
-    const { picture: world } = frame;
-    const hasMoved = frame.cursor !== this.frame?.cursor || frame.plan !== this.frame.plan;
-    const hasPlayed = this.isPlaying && inputs.some((input) => input.do === "play") && !frame.hasStopped;
-    if (hasMoved) this.clock.time = hasPlayed ? Math.max(frame.time, this.clock.time) : frame.time;
+    if (frame.cursor !== this.frame?.cursor || frame.plan !== this.frame.plan) {
+      const isTold = frame.narration?.event === frame.cursor;
+      const hasPlayed = this.isPlaying && inputs.at(-1)?.do === "play" && !frame.hasStopped && !isTold;
+      this.clock.time = hasPlayed ? Math.max(frame.time, Math.min(this.clock.time, frame.next ?? 0)) : frame.time;
+      // The same sentence about another node needs no time to read.
+      const [now, before] = [frame, this.frame].map((one) => one?.narration?.text.replace(/\d+/g, ""));
+      if (isTold && now !== before) this.clock.rest = READING;
+    }
     this.frame = frame;
     if (frame.hasStopped) this.play(false);
-    this.screen.show(frame.screen, frame.hasMouse);
-    byId("drawing").hidden = !world;
-    byId("crowd").hidden = !!world;
-    if (world) this.picture.show(world, frame.time);
+    // The figures come last, because they fill the room that is left.
+    byId("run").hidden = false;
+    listener(frame);
+    showLesson(frame, (input) => this.takeOver(input));
+    showControls(frame, (input) => this.send(input));
+    byId("scene").className = frame.picture.layout;
+    if (frame.diagram) showDiagram(frame.diagram, frame.picture.nodes.length, (input) => this.takeOver(input));
+    else showSide(frame);
+    // A frame that was asked for before the last input does not have the card's content yet.
+    if (!this.isStale) this.card.show(frame);
+    this.picture.show(frame, this.card.selection);
     this.showTime();
-    this.showOperations(world?.operations ?? null);
-    showFigures(frame.figures);
-    write(byId("story"), frame.violation ? `Broken: ${frame.violation}` : (frame.narration ?? ""));
-    byId("story").className = frame.violation ? "fail" : "";
-    write(byId("verdict"), frame.outcome ? `The run ends: ${frame.outcome.verdict}` : "");
-    Object.assign(byId("verdict"), { className: frame.outcome?.verdict, title: `digest ${frame.outcome?.digest}` });
-    Object.assign(this.scrubber, { max: frame.last, value: frame.cursor });
-    byId<HTMLButtonElement>("undo").disabled = !frame.canUndo;
+    if (frame.screen) this.screen?.show(frame.screen, frame.hasMouse);
     if (frame.problem) notify(frame.problem);
     if (frame.copied) navigator.clipboard?.writeText(frame.copied).catch(() => notify(frame.copied));
-    listener.moved(frame);
-    if (frame.isClosed) listener.closed();
-  }
-
-  private showOperations(operations: string[] | null): void {
-    const offers = byId("operations");
-    byId("request").hidden = !operations;
-    if (!operations?.[0] || this.operation.value !== "" || document.activeElement === this.operation) return;
-    this.operation.value = operations[0];
-    offers.replaceChildren(...operations.map((value) => html("option", { value })));
-  }
-}
-
-/** A figure has text from the scenario. As an image, it can run nothing. */
-function showFigures(figures: string[]): void {
-  const holder = byId("figures");
-  while (holder.children.length > figures.length) holder.lastChild?.remove();
-  for (const [place, figure] of figures.entries()) {
-    const image = holder.children[place] ?? holder.appendChild(html("img", { alt: "The state of each node" }));
-    const source = `data:image/svg+xml,${encodeURIComponent(figure)}`;
-    if (image.getAttribute("src") !== source) image.setAttribute("src", source);
+    if (frame.isClosed && frame.screen) byId("show-debugger").click();
   }
 }

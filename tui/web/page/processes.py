@@ -137,12 +137,14 @@ def exchange(number: int, lines: str) -> int | None:
             process.handle(json.loads(line))
     except SystemExit as ending:
         return ending.code if isinstance(ending.code, int) else int(ending.code is not None)
-    except KeyboardInterrupt:
-        return None  # Its time is over, and the missing answer says so.
     except BaseException as error:
         frames = error.__traceback__
         while frames and frames.tb_frame.f_code.co_filename == "<processes>":
             frames = frames.tb_next
+        if isinstance(error, KeyboardInterrupt):
+            # Its time is over, and the missing answer says so. The trace shows where it was.
+            traceback.print_exception(TimeoutError, TimeoutError("the handler was still running"), frames)
+            return None
         traceback.print_exception(type(error), error, frames)
         return 1
     finally:

@@ -9,12 +9,26 @@ export interface Link {
   set: string[];
   bug: string[];
   at?: string | undefined;
+  predict?: boolean;
 }
 
 export interface Entry {
-  kind: "run" | "lesson" | "assignment";
+  kind: "lesson" | "play" | "story" | "more" | "assignment";
   name: string;
   title: string;
+}
+
+export interface Topic {
+  title: string;
+  summary: string;
+  entries: Entry[];
+}
+
+export interface Setting {
+  key: string;
+  label: string;
+  choices: { label: string; overrides: string[] }[];
+  current: number;
 }
 
 export interface Settings {
@@ -25,6 +39,7 @@ export interface Settings {
   bugs: string[];
   offeredBugs: [id: string, summary: string][];
   parts: string[];
+  named: Setting[];
 }
 
 /** A run or lesson that has been opened. */
@@ -35,62 +50,214 @@ export interface About {
   settings?: Settings;
 }
 
+export type Answer = { node: number } | { choice: number } | { number: number };
+
 export type Input =
   | { do: "key"; key: string }
   | { do: "paste"; text: string }
   | { do: "mouse"; x: number; y: number; button: number }
-  | { do: "tick" | "undo" | "heal" }
+  | { do: "tick" | "undo" | "hint" }
   | { do: "go"; to: string }
   | { do: "play"; nanos: number }
-  | { do: "crash" | "restart"; node: number }
+  | { do: "landmark" | "event"; forward: boolean }
+  | { do: "crash" | "restart" | "pause" | "resume" | "isolate"; node: number }
+  | { do: "fire"; node: number; timer: string }
+  | { do: "partition"; side: number[] }
   | { do: "cut"; one: number; other: number }
-  | { do: "drop"; message: string }
-  | { do: "ask"; node: number; operation: string };
+  | { do: "heal"; cut: number | null }
+  | { do: "drop" | "delay" | "duplicate" | "deliver"; message: string }
+  | { do: "ask"; node: number | null; operation: string }
+  | { do: "menu"; node: number | null }
+  | { do: "choose"; entry: number | null }
+  | { do: "step"; to: number }
+  | { do: "answer"; given: Answer | null };
+
+export type Send = (input: Input) => void;
+/** A tone is a class of `style/base.css`. */
+export type Cell = [text: string, tone: string];
+export type Pair = [from: number, to: number];
 
 export interface SimNode {
   id: number;
-  isUp: boolean;
+  isDown: boolean;
   isPaused: boolean;
-  leads: boolean;
   role: string;
-  epoch: string;
-  timers: [name: string, due: number][];
+  /** What the node counts as in a crowd. */
+  state: string;
+  tone: string;
+  timers: [kind: string, due: number][];
+  /** Its place on the ring, clockwise from the top, from 0 to 1. */
+  position: number | null;
+  tier: [rank: number, name: string] | null;
+  votes: [won: number, sought: number] | null;
+  queue: number;
 }
 
 export interface Message {
   address: string;
   from: number;
   to: number;
-  kind: string;
+  label: string;
   payload: string;
+  tone: string;
+  isResponse: boolean;
   sent: number;
   /** Null while the message is held. */
   arrives: number | null;
 }
 
+export interface Client {
+  name: string;
+  request: string | null;
+  response: string | null;
+  /** The node that it waits for. */
+  node: number | null;
+}
+
+export interface Cut {
+  /** Its place among the interventions. Null for all other cuts together. */
+  id: number | null;
+  pairs: Pair[];
+}
+
 /** The world at the cursor. Times are nanoseconds. */
 export interface World {
+  layout: "circle" | "ring" | "tiers" | "grid";
   nodes: SimNode[];
+  /** The number of nodes that are not drawn. */
+  omitted: number;
+  leader: number | null;
   messages: Message[];
-  cuts: [from: number, to: number][];
-  /** Requests that clients have made in this run. Null if it has no clients. */
-  operations: string[] | null;
+  clients: Client[];
+  links: Pair[];
+  cuts: Cut[];
+  edges: [...Pair, Cell][];
+  hops: [...Pair, Cell][];
+  caption: string | null;
+  marks: [position: number, Cell][];
+}
+
+export interface Strip {
+  name: string;
+  first: number;
+  slots: ([...Cell, stage: string] | null)[];
+}
+
+export interface TableRow {
+  id: number;
+  isDown: boolean;
+  columns: [heading: string, Cell][];
+  beliefs: [node: string, Cell][];
+  strips: Strip[];
+}
+
+export interface Table {
+  rows: TableRow[];
+  /** The heading of the rows' beliefs. */
+  beliefs: string | null;
+  pointers: [name: string, node: number, box: number][];
+  legend: [stage: string, words: string][];
+}
+
+export interface Chart {
+  title: string;
+  /** The heights up to the cursor, from 0 to 100. The axis has room for 100 of them. */
+  heights: number[];
+  end: string;
+}
+
+export interface DiagramEvent {
+  number: number;
+  node: number | null;
+  text: string;
+  /** A word for a fault, a new role or a request. */
+  label: Cell | null;
+  arrow: { from: number; sentAt: number; kind: string; tone: string; isResponse: boolean; isLost: boolean } | null;
+  /** The receivers of the messages that were lost at once. */
+  lost: number[];
+  down: number[];
+}
+
+export interface Lesson {
+  step: number;
+  steps: number;
+  text: string[];
+  points: string[];
+  pane: string | null;
+  question: {
+    kind: "thought" | "node" | "number" | "choice";
+    ask: string[];
+    choices: string[];
+    result: {
+      isRight: boolean | null;
+      given: string | null;
+      answer: string | null;
+      why: string[];
+      source: string;
+    } | null;
+  } | null;
+  task: {
+    score: [right: number, all: number];
+    hints: string[];
+    hasHint: boolean;
+    notYet: string | null;
+    done: { event: number | null; why: string[]; source: string } | null;
+  } | null;
+}
+
+export interface Standing {
+  kind: "open" | "safe" | "stalled" | "violated" | "unknown";
+  title: string;
+  why: string[];
+}
+
+export interface Outcome {
+  verdict: string;
+  digest: string;
+  standing: Standing;
+  numbers: { label: string; text: string }[];
+}
+
+export type Offer = [label: string, operation: string];
+
+/** The optional parts of a frame that the page has open. */
+export interface Wanted {
+  /** The columns and lines of the terminal. */
+  size: [number, number] | null;
+  node: number | null;
+  hasDiagram: boolean;
+  isPlaying: boolean;
 }
 
 /** All that the page shows of an open run. */
 export interface Frame {
-  screen: string;
-  /** Null if there are too many nodes. */
-  picture: World | null;
-  figures: string[];
-  narration: string | null;
-  violation: string | null;
+  /** Only after the debugger has changed a setting. */
+  about: About | null;
+  screen: string | null;
+  picture: World;
+  table: Table;
+  chart: Chart | null;
+  diagram: DiagramEvent[] | null;
+  card: { row: TableRow; state: [field: string, value: string][]; requests: Offer[] } | null;
+  menu: { title: string; entries: [place: number, text: string][] } | null;
+  lesson: Lesson | null;
+  history: string[];
+  /** Null if the run has no clients. */
+  requests: Offer[] | null;
+  narration: { event: number | null; text: string; isOld: boolean } | null;
+  standing: Standing;
+  landmarks: [event: number, tone: string][];
   cursor: number;
   time: number;
   last: number;
   /** The time of the next event, if it has been made. */
   next: number | null;
-  outcome: { verdict: string; digest: string } | null;
+  /** The time of the next event that changes the picture. */
+  wake: number | null;
+  isAtEnd: boolean;
+  isEndless: boolean;
+  hasLeaders: boolean;
+  outcome: Outcome | null;
   plan: string | null;
   canUndo: boolean;
   needsTicks: boolean;
@@ -135,6 +302,8 @@ export interface Requirement {
   };
   tried: string;
   isSlip: boolean;
+  /** The last lines that the nodes printed in the failing run. */
+  printed: string[];
 }
 
 export interface Results {
@@ -145,10 +314,12 @@ export interface Results {
 
 /** Each request with its arguments and its reply. */
 export interface Requests {
-  list: [object, Entry[]];
+  list: [object, { topics: Topic[]; assignments: Entry[] }];
+  search: [{ query: string }, Entry[]];
+  measure: [object, Outcome | null];
   run: [Link, About];
-  lesson: [{ name: string }, About];
-  show: [{ inputs: Input[]; size: [number, number]; isPlaying: boolean }, Frame];
+  lesson: [{ name: string; step: number }, About];
+  show: [{ inputs: Input[] } & Wanted, Frame];
   assignment: [{ name: string }, Assignment];
   test: [Work, Results];
   debug: [{ work: Work; token: string; saved: [path: string, text: string] | null }, About];

@@ -17,18 +17,20 @@ export function showResults(holder: HTMLElement, { requirements }: Results, acti
 }
 
 function row({ outcome: { verdict, name, title, points, possible }, tried }: Requirement): Element {
-  const cells = [name, `${points}/${possible}`, verdict === "skipped" ? title : `${title}: ${tried}`];
+  const cells = [name, `${points}/${possible}`, tried === "" ? title : `${title}: ${tried}`];
   return html("tr", {}, html("td", { class: verdict }, verdict), ...cells.map((text) => html("td", {}, text)));
 }
 
-function explain({ outcome, isSlip }: Requirement, failure: Failure, actions: Actions): Element {
+function explain({ outcome, isSlip, printed }: Requirement, failure: Failure, actions: Actions): Element {
   const details = [...failure.facts, "", ...failure.story].join("\n").replace(/^\n+|\n+$/g, "");
   const buttons = html("p", { class: "bar" });
   const whole = html("div", { class: "failure" }, html("h2", {}, `${outcome.name}: ${outcome.title}`));
   whole.append(html("p", { class: "fail" }, failure.sentence), buttons);
-  if (details) whole.append(html("pre", {}, details));
+  if (details) whole.append(html("pre", { tabindex: 0 }, details));
+  if (printed.length > 0)
+    whole.append(html("p", {}, "Printed in this run:"), html("pre", { tabindex: 0 }, printed.join("\n")));
   if (outcome.next) whole.append(html("p", {}, outcome.next));
-  if (failure.saved || failure.token) buttons.append(button("Open in the debugger", () => actions.debug(failure)));
+  if (failure.saved || failure.token) buttons.append(button("Show the run", () => actions.debug(failure)));
   // The hints are about other mistakes than a crash or a usual slip.
   if (isSlip) return whole;
   const list = html("ol", {});

@@ -1,6 +1,5 @@
 // Shows the debugger's screen, and turns what the terminal reports into input.
 
-import "@xterm/xterm/css/xterm.css";
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
 import type { Input } from "./protocol";
@@ -44,6 +43,7 @@ export class Screen {
   private readonly terminal = new Terminal({
     fontFamily: 'ui-monospace, Menlo, "Cascadia Mono", Consolas, "DejaVu Sans Mono", monospace',
     scrollback: 0,
+    minimumContrastRatio: 4.5,
     theme: { background: "#14171c" },
   });
   private readonly fit = new FitAddon();

@@ -1,7 +1,10 @@
 //! Answers the requests of the page.
 
+use std::cell::LazyCell;
+
 use orrery::harness::Registry;
 use orrery::scenarios::lesson::Lesson;
+use orrery::scenarios::topics::{Entry, Index};
 use orrery::scenarios::{Catalogue, registry};
 use orrery::ui::Place;
 use orrery_course::Assignment;
@@ -9,7 +12,8 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::link::Link;
-use crate::viewer::{Input, Viewer};
+use crate::travel::go_to;
+use crate::viewer::{Viewer, Wanted};
 use crate::work::Work;
 
 #[derive(Deserialize)]
@@ -21,13 +25,15 @@ pub(crate) enum Request {
     Run(Link),
     Lesson {
         name: String,
+        #[serde(default)]
+        step: usize,
     },
-    /// Passes input to the open run, and draws it on a screen of this size.
-    Show {
-        inputs: Vec<Input>,
-        size: (u16, u16),
-        #[serde(default, rename = "isPlaying")]
-        is_playing: bool,
+    /// Passes input to the open run, and describes it.
+    Show(Wanted),
+    /// Gives the outcome of the open scenario without interventions.
+    Measure,
+    Search {
+        query: String,
     },
     /// Describes an assignment, with the files that a student starts from.
     Assignment {
@@ -45,24 +51,34 @@ pub(crate) enum Request {
 
 pub(crate) struct Lab {
     registry: Registry,
+    index: LazyCell<Index>,
     viewer: Option<Viewer>,
 }
 
 impl Lab {
     pub(crate) fn new() -> Self {
-        Self { registry: registry(), viewer: None }
+        Self {
+            registry: registry(),
+            index: LazyCell::new(|| Index::of(&Catalogue::builtin())),
+            viewer: None,
+        }
     }
 
     pub(crate) fn answer(&mut self, request: Request) -> Result<Json, String> {
         let registry = &self.registry;
         let (viewer, about) = match request {
-            Request::List => return list(),
+            Request::List => return list(&self.index),
             Request::Assignment { name } => return Work::describe(&name),
             Request::HandIn(work) => return work.hand_in(),
-            Request::Show { inputs, size, is_playing } => {
-                let viewer = self.viewer.as_mut().ok_or("no run is open")?;
-                viewer.model().follows_picture = is_playing;
-                return viewer.show(inputs, size);
+            Request::Search { query } => {
+                return Ok(self.index.search(&query).into_iter().map(entry).collect());
+            }
+            Request::Show(wanted) => {
+                return self.viewer.as_mut().ok_or("no run is open")?.show(wanted, registry);
+            }
+            Request::Measure => {
+                let run = self.viewer.as_ref().and_then(|viewer| viewer.run.as_ref());
+                return run.ok_or("no run is open")?.measure();
             }
             Request::Test(work) => {
                 // The test replaces the files that an open run of older code would need.
@@ -71,19 +87,27 @@ impl Lab {
             }
             Request::Run(link) => {
                 let run = link.resolve(registry)?;
-                (Viewer::of_run(&run, link.place()?)?, run.describe())
+                let (about, is_old) = (run.describe(), run.notice.is_some());
+                let mut viewer = Viewer::of_run(run, registry, link.predict)?;
+                match link.place()?.map(|place| go_to(viewer.model(), place)) {
+                    // The run of a corrected protocol may end earlier.
+                    Some(Err(_)) if is_old => go_to(viewer.model(), Place::End)?,
+                    arrived => arrived.unwrap_or(Ok(()))?,
+                }
+                (viewer, about)
             }
             Request::Debug { work, token, saved } => {
                 let run = work.resolve(registry, &token, saved)?;
-                let mut viewer = Viewer::of_run(&run, Place::Start)?;
-                viewer.go_to(Place::Violation).or_else(|_| viewer.go_to(Place::End))?;
-                (viewer, run.describe())
+                let (about, mut viewer) = (run.describe(), Viewer::of_run(run, registry, false)?);
+                let model = viewer.model();
+                go_to(model, Place::Violation).or_else(|_| go_to(model, Place::End))?;
+                (viewer, about)
             }
-            Request::Lesson { name } => {
+            Request::Lesson { name, step } => {
                 let lesson = Lesson::load(&name).map_err(|errors| errors.plain())?;
                 let about = json!({"title": lesson.title, "about": lesson.idea});
                 let lesson = lesson.prepare(registry, &Catalogue::builtin());
-                (Viewer::of_lesson(lesson.map_err(|errors| errors.plain())?)?, about)
+                (Viewer::of_lesson(lesson.map_err(|errors| errors.plain())?, step)?, about)
             }
         };
         self.viewer = Some(viewer);
@@ -91,21 +115,19 @@ impl Lab {
     }
 }
 
-fn list() -> Result<Json, String> {
-    let entry = |kind, name: &str, title: &str| json!({"kind": kind, "name": name, "title": title});
-    let catalogue = Catalogue::builtin();
-    let mut entries: Vec<Json> =
-        catalogue.list().map(|scenario| entry("run", scenario.name(), scenario.title())).collect();
-    for name in Lesson::names() {
-        entries.push(entry(
-            "lesson",
-            name,
-            &Lesson::load(name).map_err(|errors| errors.plain())?.title,
-        ));
-    }
+fn entry(entry: &Entry) -> Json {
+    json!({"kind": entry.kind, "name": entry.name, "title": entry.title})
+}
+
+fn list(index: &Index) -> Result<Json, String> {
+    let topics = index.topics().iter().map(|topic| {
+        let entries: Json = topic.entries.iter().map(entry).collect();
+        json!({"title": topic.title, "summary": topic.summary, "entries": entries})
+    });
+    let mut assignments = vec![];
     for name in Assignment::builtin_names() {
-        let assignment = Assignment::load(name).map_err(|error| error.to_string())?;
-        entries.push(entry("assignment", name, &assignment.title));
+        let title = Assignment::load(name).map_err(|error| error.to_string())?.title;
+        assignments.push(json!({"kind": "assignment", "name": name, "title": title}));
     }
-    Ok(entries.into())
+    Ok(json!({"topics": topics.collect::<Json>(), "assignments": assignments}))
 }

@@ -6,9 +6,14 @@
 #![expect(clippy::disallowed_macros, reason = "the lab lasts from one request to the next")]
 
 mod boundary;
+mod input;
 mod lab;
 mod link;
+mod panels;
 mod picture;
 mod python;
+mod tones;
+mod traffic;
+mod travel;
 mod viewer;
 mod work;

@@ -1,15 +1,22 @@
 //! Finds the run that an address names.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
-use orrery::harness::{Case, Registry, Subject};
-use orrery::scenarios::{Catalogue, Override, PlanFile, Resolved, Scenario, Token};
+use orrery::harness::standing::Standing;
+use orrery::harness::{Case, Registry, Session, Subject};
+use orrery::scenarios::lesson::Lesson;
+use orrery::scenarios::{Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError};
 use orrery::ui::Place;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 /// The name of a plan that has no file.
 pub(crate) const PLAN: &str = "link.plan.toml";
+
+/// The scenarios of the lessons.
+static TAUGHT: LazyLock<Vec<String>> = LazyLock::new(|| {
+    Lesson::names().flat_map(Lesson::load).map(|lesson| lesson.scenario_name().into()).collect()
+});
 
 /// The parameters of an address. `docs/learn/browser.md` lists them.
 #[derive(Deserialize)]
@@ -24,11 +31,13 @@ pub(crate) struct Link {
     set: Vec<String>,
     bug: Vec<String>,
     at: Option<String>,
+    #[serde(default)]
+    pub(crate) predict: bool,
 }
 
 impl Link {
-    pub(crate) fn place(&self) -> Result<Place, String> {
-        self.at.as_deref().map_or(Ok(Place::Start), str::parse)
+    pub(crate) fn place(&self) -> Result<Option<Place>, String> {
+        self.at.as_deref().map(str::parse).transpose()
     }
 
     pub(crate) fn resolve(&self, registry: &Registry) -> Result<Run, String> {
@@ -41,11 +50,18 @@ impl Link {
             catalogue = catalogue.with(name.clone(), text.clone());
         }
         let scenario = catalogue.load(name).map_err(|errors| errors.plain())?;
-        let (scenario, mut seed, mut overrides, mut bugs) = match &token {
-            Some(token) => token.resolve(&catalogue).map_err(|error| error.to_string())?,
-            None => (scenario.clone(), scenario.default_seed(), vec![], vec![]),
+        let notice = match token.as_ref().map(|token| (token, token.resolve(&catalogue))) {
+            None => None,
+            Some((token, Ok(_))) => token.revised(&scenario).map(|revised| revised.to_string()),
+            Some((_, Err(TokenError::Mismatch { by, .. }))) => {
+                Some(format!("This link was made {by}, so its run may differ."))
+            }
+            Some((_, Err(error))) => return Err(error.to_string()),
         };
-        let revised = token.and_then(|token| token.revised(&scenario));
+        let (mut seed, mut overrides, mut bugs) = match token {
+            Some(token) => (token.seed, token.overrides, token.bugs),
+            None => (scenario.default_seed(), vec![], vec![]),
+        };
         if let Some(text) = &self.seed {
             seed = text
                 .parse()
@@ -62,7 +78,7 @@ impl Link {
                 "the nodes of this scenario are programs, and a link runs no code",
             ));
         }
-        Ok(Run { notice: revised.map(|revised| revised.to_string()), ..run })
+        Ok(Run { notice, ..run })
     }
 }
 
@@ -73,7 +89,7 @@ pub(crate) struct Run {
     /// The run without its plan file.
     pub(crate) unplanned: Resolved,
     /// What has changed since the token was made.
-    notice: Option<String>,
+    pub(crate) notice: Option<String>,
 }
 
 impl Run {
@@ -92,10 +108,39 @@ impl Run {
         Ok(Self { subject, case, unplanned, notice: None })
     }
 
+    /// How a complete session of this scenario has ended.
+    pub(crate) fn outcome(&self, session: &dyn Session) -> Json {
+        let report = session.report();
+        json!({
+            "verdict": report.verdict.to_string(),
+            "digest": report.digest,
+            "standing": crate::panels::standing(&Standing::of(session)),
+            "numbers": self.unplanned.0.numbers(&*self.subject, &self.case, report),
+        })
+    }
+
+    /// The outcome without interventions. Free play has none.
+    pub(crate) fn measure(&self) -> Result<Json, String> {
+        let (scenario, _, overrides, _) = &self.unplanned;
+        if scenario.play(overrides).is_some() {
+            return Ok(Json::Null);
+        }
+        let case = Case { interventions: vec![], only_interventions: false, ..self.case.clone() };
+        let mut session = self.subject.begin(&case).map_err(|error| error.to_string())?;
+        session.complete();
+        Ok(self.outcome(&*session))
+    }
+
     /// The texts and the settings that the page shows above the run.
     pub(crate) fn describe(&self) -> Json {
         let (scenario, seed, overrides, bugs) = &self.unplanned;
-        let offered = self.subject.bugs().iter().map(|bug| [bug.id, bug.summary]);
+        // In free play, the user makes the schedule. A lesson shows one that exposes these bugs.
+        let is_free = scenario.play(overrides).is_some();
+        let offered = self.subject.bugs().iter().filter(|bug| {
+            let is_taught = || bug.found_by.iter().any(|name| TAUGHT.iter().any(|it| it == name));
+            bug.found_by.contains(&scenario.name()) || is_free && is_taught()
+        });
+        let offered = offered.map(|bug| [bug.id, bug.summary]);
         json!({
             "title": self.case.title,
             "about": scenario.about(),
@@ -108,6 +153,7 @@ impl Run {
                 "bugs": bugs,
                 "offeredBugs": offered.collect::<Vec<_>>(),
                 "parts": scenario.compared(),
+                "named": scenario.settings(overrides),
             },
         })
     }

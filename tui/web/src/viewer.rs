@@ -4,77 +4,47 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use orrery::export::page;
-use orrery::harness::Case;
+use orrery::harness::{Case, MarkKind, Registry};
 use orrery::scenarios::lesson::Prepared;
 use orrery::scenarios::{PlanFile, Token};
-use orrery::sim::plan::{Action as Intervention, Cut, Target};
-use orrery::sim::{ClientId, NodeId, SimTime};
+use orrery::sim::plan::Action as Intervention;
+use orrery::sim::{NodeId, SimTime};
 use orrery::ui::action::Action;
 use orrery::ui::app::{App, press};
-use orrery::ui::index::last_by;
 use orrery::ui::lesson::LessonApp;
-use orrery::ui::model::{Model, Settings};
+use orrery::ui::model::{Model, Settings, Weight};
 use orrery::ui::mouse::{Gesture, Mouse};
-use orrery::ui::prompt::Question;
 use orrery::ui::update::Command;
-use orrery::ui::{Files, Place, Saved};
+use orrery::ui::{Files, Saved};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::boundary::{now, tell};
+use crate::input::Input;
 use crate::link::{PLAN, Run, planned};
-use crate::picture::Picture;
+use crate::traffic::Traffic;
+use crate::{panels, picture, travel};
 
-/// The number of events to make at a time before a place is reached.
-const BIT: u64 = 4_096;
 /// How long a tick may make and search events.
 const WORKING: Duration = Duration::from_millis(20);
+/// The number of events that a frame searches for requests to offer.
+const SURVEY: u64 = 2_000;
+/// The time line of free play grows by this many events.
+const GROWTH: u64 = 200;
 
-/// What the user did in the terminal or in the picture. Nodes are numbers from 1.
-#[derive(Deserialize)]
-#[serde(tag = "do", rename_all = "kebab-case")]
-pub(crate) enum Input {
-    Key {
-        key: String,
-    },
-    Paste {
-        text: String,
-    },
-    /// `button` is its number in the mouse reports of xterm.
-    Mouse {
-        x: u16,
-        y: u16,
-        button: u8,
-    },
-    Tick,
-    Go {
-        to: String,
-    },
-    /// Plays on to this time.
-    Play {
-        nanos: u64,
-    },
-    Undo,
-    Crash {
-        node: u32,
-    },
-    Restart {
-        node: u32,
-    },
-    Cut {
-        one: u32,
-        other: u32,
-    },
-    Heal,
-    Drop {
-        message: String,
-    },
-    Ask {
-        node: u32,
-        operation: String,
-    },
+/// The user's input, and the optional parts of a frame that the page has open.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(crate) struct Wanted {
+    inputs: Vec<Input>,
+    /// The size of the terminal.
+    size: Option<(u16, u16)>,
+    /// The node of the card.
+    node: Option<u32>,
+    has_diagram: bool,
+    is_playing: bool,
 }
 
 enum Screen {
@@ -84,13 +54,19 @@ enum Screen {
 
 pub(crate) struct Viewer {
     screen: Screen,
-    picture: Picture,
+    /// `None` for a lesson.
+    pub(crate) run: Option<Run>,
+    traffic: Traffic,
+    /// The furthest event that the cursor has reached.
+    reach: u64,
+    /// The plan file of a branch. Writing it takes too long for each frame.
+    plan: Option<(u32, Option<String>)>,
     /// Whether playing has reached a violation or a breakpoint since the last reply.
     has_stopped: bool,
 }
 
 impl Viewer {
-    pub(crate) fn of_run(run: &Run, place: Place) -> Result<Self, String> {
+    pub(crate) fn of_run(run: Run, registry: &Registry, predicts: bool) -> Result<Self, String> {
         let session = run.subject.begin(&run.case).map_err(|error| error.to_string())?;
         let (scenario, seed, overrides, bugs) = run.unplanned.clone();
         let saver = move |case: &Case| {
@@ -99,20 +75,25 @@ impl Viewer {
                 Token::of(&planned(&scenario, Some((PLAN, &text)))?, seed, &overrides, &bugs);
             Ok(Saved { path: download(PLAN, &text), token: token.to_string() })
         };
-        let model =
+        let mut model =
             Model::new(session, settings()).with_files(files()).saving(Some(Rc::new(saver)));
-        let mut viewer = Self::of(Screen::Run(Box::new(model)));
-        viewer.go_to(place)?;
-        Ok(viewer)
+        if predicts {
+            model.predict();
+        }
+        let (scenario, _, overrides, bugs) = run.unplanned.clone();
+        model.set_scenario(scenario, overrides, bugs, registry.clone());
+        model.go_to_started();
+        Ok(Self::of(Screen::Run(Box::new(model)), Some(run)))
     }
 
-    pub(crate) fn of_lesson(lesson: Prepared) -> Result<Self, String> {
-        let app = LessonApp::new(lesson, settings(), |model| model.with_files(files()))?;
-        Ok(Self::of(Screen::Lesson(Box::new(app))))
+    pub(crate) fn of_lesson(lesson: Prepared, step: usize) -> Result<Self, String> {
+        let mut app = LessonApp::new(lesson, settings(), |model| model.with_files(files()))?;
+        app.go_to_step(step);
+        Ok(Self::of(Screen::Lesson(Box::new(app)), None))
     }
 
-    fn of(screen: Screen) -> Self {
-        Self { screen, picture: Picture::default(), has_stopped: false }
+    fn of(screen: Screen, run: Option<Run>) -> Self {
+        Self { screen, run, traffic: Traffic::default(), reach: 0, plan: None, has_stopped: false }
     }
 
     fn app(&mut self) -> &mut dyn App {
@@ -126,11 +107,21 @@ impl Viewer {
         self.screen.model()
     }
 
+    fn lesson(&mut self) -> Result<&mut LessonApp, &'static str> {
+        match &mut self.screen {
+            Screen::Lesson(lesson) => Ok(lesson),
+            Screen::Run(_) => Err("no lesson is open"),
+        }
+    }
+
     /// Handles the inputs, and describes all that the page shows.
-    pub(crate) fn show(&mut self, inputs: Vec<Input>, size: (u16, u16)) -> Result<Json, String> {
-        self.app().act(Action::Resize(size.0, size.1));
+    pub(crate) fn show(&mut self, mut wanted: Wanted, registry: &Registry) -> Result<Json, String> {
+        self.model().follows_picture = wanted.is_playing;
+        if let Some((width, height)) = wanted.size {
+            self.app().act(Action::Resize(width, height));
+        }
         let (mut is_closed, mut copied, mut problem) = (false, None, None);
-        for input in inputs {
+        for input in std::mem::take(&mut wanted.inputs) {
             match self.handle(input) {
                 Ok(Some(Command::Close | Command::Leave)) => is_closed = true,
                 Ok(Some(Command::Copy(text))) => copied = Some(text),
@@ -138,39 +129,97 @@ impl Viewer {
                 Err(why) => problem = Some(why),
             }
         }
-        let area = Rect::new(0, 0, size.0, size.1);
-        let mut buffer = Buffer::empty(area);
-        self.app().paint(area, &mut buffer);
+        let about = self.follow_settings(registry)?;
+        self.catch_up()?;
+        let mut frame = self.describe(&wanted);
+        frame["about"] = about.into();
+        frame["lesson"] = self.lesson().ok().map(LessonApp::describe).into();
+        frame["screen"] = wanted.size.map(|size| self.paint(size)).into();
+        frame["isClosed"] = is_closed.into();
+        frame["copied"] = copied.into();
+        frame["problem"] = problem.into();
+        Ok(frame)
+    }
+
+    /// Describes the run again if the debugger has changed its settings.
+    fn follow_settings(&mut self, registry: &Registry) -> Result<Option<Json>, String> {
+        let overrides = self.screen.model().overrides();
+        let Some(run) = self.run.as_mut().filter(|run| run.unplanned.2 != overrides) else {
+            return Ok(None);
+        };
+        let (scenario, seed, _, bugs) = run.unplanned.clone();
+        *run = Run::new(registry, (scenario, seed, overrides.to_vec(), bugs), None)?;
+        Ok(Some(run.describe()))
+    }
+
+    /// Brings what is kept between frames to the cursor.
+    fn catch_up(&mut self) -> Result<(), String> {
         let model = self.screen.model();
-        let picture = self.picture.describe(model);
-        let (session, next) = (model.session(), model.mark(model.cursor() + 1));
-        let changed =
-            session.case().filter(|case| case.only_interventions || !case.interventions.is_empty());
-        let outcome = (session.is_complete() && !model.is_held).then(|| session.report());
-        Ok(json!({
-            "screen": page::screen(&buffer),
-            "picture": picture,
-            "figures": page::figures(model),
-            "narration": page::narration(model),
-            "violation": model.here().and_then(|row| row.violation.clone()),
-            "cursor": model.cursor(),
+        if model.follows_picture && model.cursor() == model.last() {
+            model.make(1);
+        }
+        let needs_requests = 0 < model.session().header().clients && !model.is_free_play();
+        if needs_requests && model.watches.words().operations.is_empty() {
+            model.survey();
+            model.look_on(SURVEY);
+        }
+        let branch = model.branches.here().id();
+        if self.plan.as_ref().is_none_or(|(known, _)| *known != branch) {
+            let case = model.session().case();
+            let changed =
+                case.filter(|case| case.only_interventions || !case.interventions.is_empty());
+            (self.plan, self.reach) = (Some((branch, changed.map(plan_of).transpose()?)), 0);
+        }
+        self.reach = self.reach.max(model.cursor());
+        self.traffic.follow(model);
+        Ok(())
+    }
+
+    fn describe(&mut self, wanted: &Wanted) -> Json {
+        let model = &*self.screen.model();
+        let (session, figure) = (model.session(), model.session().figure());
+        let (here, is_endless) = (model.cursor(), model.is_free_play());
+        let horizon = if is_endless { (self.reach + 1).next_multiple_of(GROWTH) } else { u64::MAX };
+        let last = model.last().min(horizon);
+        let time = |event| model.mark(event).map(|mark| mark.time.as_nanos());
+        let ended = self.run.as_ref().filter(|_| session.is_complete() && !is_endless);
+        json!({
+            "picture": picture::describe(model, &figure, &self.traffic),
+            "table": picture::table(model, &figure),
+            "chart": panels::chart(model, &figure),
+            "diagram": wanted.has_diagram.then(|| self.traffic.diagram(model)),
+            "card": wanted.node.and_then(|node| panels::card(model, &figure, NodeId(node))),
+            "menu": panels::menu(model),
+            "history": panels::history(model),
+            "requests": panels::requests(model),
+            "narration": panels::narration(model),
+            "standing": panels::standing_here(model),
+            "landmarks": panels::landmarks(model, last),
+            "cursor": here,
             "time": session.view().time.as_nanos(),
-            "last": model.last(),
-            "next": next.map(|mark| mark.time.as_nanos()),
-            "outcome": outcome.map(|report| json!({"verdict": report.verdict.to_string(), "digest": report.digest})),
-            "plan": changed.map(plan_of).transpose()?,
-            "canUndo": model.branches.here().origin.is_some(),
+            "last": last,
+            "next": time(here + 1),
+            "wake": travel::wake(model).and_then(time),
+            "isAtEnd": session.is_complete() && here == model.last(),
+            "isEndless": is_endless,
+            "hasLeaders": session.vocabulary().is_some_and(|words| words.roles.contains(&"leader")),
+            "outcome": ended.map(|run| run.outcome(session)),
+            "plan": self.plan.as_ref().map(|(_, plan)| plan),
+            "canUndo": model.branches.here().origin.is_some() || self.run.is_some() && !model.interventions().is_empty(),
             "needsTicks": model.is_playing(),
             "hasMouse": model.settings.has_mouse,
             "hasStopped": std::mem::take(&mut self.has_stopped),
-            "isClosed": is_closed,
-            "copied": copied,
-            "problem": problem,
-        }))
+        })
+    }
+
+    fn paint(&mut self, (width, height): (u16, u16)) -> String {
+        let area = Rect::new(0, 0, width, height);
+        let mut buffer = Buffer::empty(area);
+        self.app().paint(area, &mut buffer);
+        page::screen(&buffer)
     }
 
     fn handle(&mut self, input: Input) -> Result<Option<Command>, String> {
-        let target = |node| Target::Node(NodeId(node));
         match input {
             Input::Key { key } => return Ok(press(self.app(), key.parse()?)),
             Input::Mouse { x, y, button } => {
@@ -179,23 +228,29 @@ impl Viewer {
             }
             Input::Paste { text } => self.app().paste(&text.trim().replace(char::is_control, " ")),
             Input::Tick => self.tick(),
-            Input::Go { to } => self.go_to(to.parse()?)?,
-            Input::Play { nanos } => self.play_to(SimTime::from_nanos(nanos)),
-            Input::Undo => self.model().undo(),
-            Input::Crash { node } => {
-                self.intervene(&Intervention::Crash { node: target(node), after_effects: None })?;
+            Input::Go { to } => travel::go_to(self.model(), to.parse()?)?,
+            Input::Play { nanos } => {
+                self.has_stopped |= travel::play_to(self.model(), SimTime::from_nanos(nanos));
             }
-            Input::Restart { node } => self.intervene(&Intervention::Restart(target(node)))?,
-            Input::Cut { one, other } => {
-                let cut = Cut::Between(vec![target(one)], vec![target(other)]);
-                self.intervene(&Intervention::Cut(cut))?;
+            Input::Landmark { forward } => travel::leap(self.model(), forward),
+            Input::Event { forward } => travel::step(self.model(), forward),
+            Input::Undo => self.model().take_back()?,
+            Input::Heal { cut: Some(place) } => self.model().heal_one(place)?,
+            Input::Heal { cut: None } => self.model().try_intervene(&Intervention::Heal(None))?,
+            Input::Change(change) => {
+                let action = change.action(self.model())?;
+                intervene(self.model(), &action)?;
             }
-            Input::Heal => self.intervene(&Intervention::Heal(None))?,
-            Input::Drop { message } => {
-                let address = message.parse().map_err(|_| format!("`{message}` is no message"))?;
-                self.intervene(&Intervention::Drop(address))?;
+            Input::Menu { node } => {
+                let model = self.model();
+                (model.selected, model.is_pinned) =
+                    (node.map_or(model.selected, NodeId), node.is_some());
+                model.open_menu();
             }
-            Input::Ask { node, operation } => self.ask(NodeId(node), operation)?,
+            Input::Choose { entry } => choose(self.model(), entry)?,
+            Input::Step { to } => self.lesson()?.go_to_step(to),
+            Input::Answer { given } => self.lesson()?.give(given.map(Into::into)),
+            Input::Hint => self.lesson()?.hint(),
         }
         Ok(None)
     }
@@ -208,57 +263,34 @@ impl Viewer {
             self.app().act(Action::Tick);
         }
     }
+}
 
-    pub(crate) fn go_to(&mut self, place: Place) -> Result<(), String> {
-        let model = self.model();
-        while !model.has_made(place) {
-            let made = model.last();
-            model.make(BIT);
-            // A lesson holds its run at a question.
-            if model.last() == made {
-                break;
-            }
-        }
-        let event = model.resolve(place)?;
-        (model.play.is_on, model.status) = (false, None);
-        model.go(event);
-        Ok(())
+/// A request and a timeout show only in the event that follows, so the cursor goes on to that.
+fn intervene(model: &mut Model, action: &Intervention<Json>) -> Result<(), String> {
+    model.try_intervene(action)?;
+    let effect = match action {
+        Intervention::Request { .. } => MarkKind::Ask,
+        Intervention::Fire { .. } => MarkKind::Timer,
+        _ => return Ok(()),
+    };
+    model.make(1);
+    let (next, now) = (model.cursor() + 1, model.session().view().time);
+    if model.mark(next).is_some_and(|mark| mark.kind == effect && mark.time == now) {
+        model.go(next);
     }
+    Ok(())
+}
 
-    /// Goes forward by one event at least. Stops at a violation and at a breakpoint.
-    fn play_to(&mut self, time: SimTime) {
-        let model = self.model();
-        let here = model.cursor();
-        let target = last_by(model.session().marks(), time).max(here + 1);
-        let target = target.min(model.watches.known_to().max(here));
-        let broken = model.index().violation().filter(|event| (here + 1..=target).contains(event));
-        let breakpoint = model.watches.stop_within(here, broken.unwrap_or(target));
-        let stop = breakpoint.map(|(event, _)| event).or(broken);
-        model.play.is_on = false;
-        model.go(stop.unwrap_or(target));
-        self.has_stopped |= stop.is_some();
-    }
-
-    fn intervene(&mut self, intervention: &Intervention<Json>) -> Result<(), String> {
-        self.model().try_intervene(intervention)?;
-        self.tick();
-        Ok(())
-    }
-
-    /// Lets a client ask `node`. A client without an open operation is preferred, because it asks at once.
-    fn ask(&mut self, node: NodeId, operation: String) -> Result<(), String> {
-        let model = self.model();
-        let operations = &model.session().view().operations;
-        let is_free = |client: &ClientId| {
-            operations.iter().all(|asked| asked.client != *client || asked.ended.is_some())
-        };
-        let client = (1..=model.session().header().clients).map(ClientId).find(is_free);
-        model.ask(Question::Operation(client.unwrap_or(ClientId(1)), Some(node)), operation);
-        model.in_prompt(&Action::Accept);
-        let problem = model.prompt.take().and_then(|prompt| prompt.problem);
-        self.tick();
-        problem.map_or(Ok(()), Err)
-    }
+/// Executes an entry of the open list, or closes all lists.
+fn choose(model: &mut Model, entry: Option<usize>) -> Result<(), String> {
+    let Some((menu, entry)) = model.menus.last_mut().zip(entry) else {
+        model.menus.clear();
+        return Ok(());
+    };
+    menu.chosen = entry;
+    model.act(Action::Accept);
+    let problem = model.status.take().filter(|status| status.weight == Weight::Problem);
+    problem.map_or(Ok(()), |status| Err(status.text))
 }
 
 impl Screen {

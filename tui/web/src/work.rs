@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use orrery::harness::Registry;
+use orrery::harness::session::EffectKind;
 use orrery::scenarios::{Catalogue, Token};
 use orrery_course::files::Files;
 use orrery_course::{
@@ -17,6 +18,9 @@ use serde_json::{Value as Json, json};
 use crate::boundary::tell;
 use crate::link::Run;
 use crate::python::{Python, texts};
+
+/// The most printed lines that a failure shows.
+const PRINTED: usize = 30;
 
 #[derive(Deserialize)]
 pub(crate) struct Work {
@@ -63,13 +67,36 @@ impl Work {
         let results = results.map_err(|error| error.to_string())?;
         let line = |outcome: &Outcome| {
             let is_slip = outcome.failure.as_ref().is_some_and(Failure::is_slip);
-            json!({"outcome": outcome, "tried": outcome.counts.to_string(), "isSlip": is_slip})
+            // The facts of a slip already quote what was printed.
+            let failure = outcome.failure.as_ref().filter(|_| !is_slip);
+            json!({
+                "outcome": outcome,
+                "tried": tried(outcome),
+                "isSlip": is_slip,
+                "printed": failure.and_then(|it| self.printed(registry, it)).unwrap_or_default(),
+            })
         };
         Ok(json!({
             "points": results.points(),
             "possible": results.possible(),
             "requirements": results.requirements.iter().map(line).collect::<Vec<_>>(),
         }))
+    }
+
+    /// The last lines that the nodes print in the run of a failure.
+    fn printed(&self, registry: &Registry, failure: &Failure) -> Option<Vec<String>> {
+        let saved = failure.saved.as_ref();
+        let token = saved.map(|saved| &saved.token).or(failure.token.as_ref())?;
+        let file = saved.map(|saved| (saved.path.clone(), saved.text.clone()));
+        let run = self.resolve(registry, token, file).ok()?;
+        let mut session = run.subject.begin(&run.case).ok()?;
+        session.complete();
+        let mut lines = vec![];
+        for row in session.rows() {
+            let Some(node) = row.node else { continue };
+            lines.extend(row.effects_of(EffectKind::Print).map(|text| format!("{node}: {text}")));
+        }
+        Some(lines.split_off(lines.len().saturating_sub(PRINTED)))
     }
 
     /// The run of a token that a test has given.
@@ -111,6 +138,13 @@ impl Work {
         folder.extend(self.files.iter().map(|(path, text)| (path.clone(), text.clone().into())));
         Ok((assignment, folder))
     }
+}
+
+/// What was tried for a requirement, without the counts that are zero.
+fn tried(Outcome { counts, .. }: &Outcome) -> String {
+    let all = [(counts.runs, "run"), (counts.states, "state"), (counts.unknown, "unknown verdict")];
+    let words = |(count, noun)| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
+    all.into_iter().filter(|(count, _)| 0 < *count).map(words).collect::<Vec<_>>().join(", ")
 }
 
 fn load(name: &str) -> Result<Assignment, String> {

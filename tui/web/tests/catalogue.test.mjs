@@ -25,24 +25,28 @@ test("every scenario has its golden digest in the debugger", async (t) => {
   for (const line of lines) {
     const [, run, part, expected] = /^([^+ ]+)(?:\+(.+))? \d+ ([0-9a-f]{32} \d+ \w+) \w+$/.exec(line);
     const link = { do: "run", run, set: part ? [`compare=${part}`] : [], bug: [], at: "end" };
-    const { outcome, last } = await page.evaluate((request) => ask(request).then(() => show()), link);
-    assert.equal(`${outcome.digest} ${last} ${outcome.verdict}`, expected, line);
+    const { outcome, last, isEndless } = await page.evaluate((request) => ask(request).then(() => show()), link);
+    // Free play has no end here, and so no digest.
+    assert.equal(isEndless, run.endsWith("/play"), line);
+    if (!isEndless) assert.equal(`${outcome.digest} ${last} ${outcome.verdict}`, expected, line);
   }
   t.diagnostic(`${lines.length} digests`);
 });
 
 test("every lesson reaches its task, and every assignment opens", async (t) => {
   const page = await asking(t);
-  const entries = await page.evaluate(() => ask({ do: "list" }));
-  for (const { kind, name } of entries.filter(({ kind }) => kind !== "run")) {
+  const { topics, assignments } = await page.evaluate(() => ask({ do: "list" }));
+  const lessons = topics.flatMap(({ entries }) => entries).filter(({ kind }) => kind === "lesson");
+  for (const { kind, name } of [...lessons, ...assignments]) {
     const opened = await page.evaluate((request) => ask(request), { do: kind, name });
     if (kind === "assignment") {
       assert.ok(opened.handout && Object.keys(opened.files).length > 0, name);
       continue;
     }
     const enters = Array(120).fill({ do: "key", key: "Enter" });
-    const { screen } = await page.evaluate((inputs) => show(...inputs), enters);
+    const { screen, lesson } = await page.evaluate((inputs) => show(...inputs), enters);
     assert.match(screen, /that was the last hint/, name);
+    assert.ok(lesson.task.hints.length > 0, name);
   }
 });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { enter, orrery, scratch, shows, terminalShows, tested, visit } from "./support.mjs";
+import { assertAccessible, enter, orrery, scratch, shows, tested, visit } from "./support.mjs";
 
 const node = (id, first = "pass") => `from uuid import uuid4
 from orrery import Node, run
@@ -22,13 +22,15 @@ test("a student fails, debugs, earns the points of echo, and hands in", async (t
   const page = await visit(t, "#assignment=echo");
   await page.click("#test");
   await shows(page, "#status", "0 of 100 points");
-  await tested(page, node("self.id"));
+  await tested(page, node("self.id", 'print("asked for", request.type)'));
   await shows(page, "#status", "20 of 100 points");
   await page.click("text=Hint 1 of 4");
   await shows(page, ".failure li", "symptom");
-  await page.click("text=Open in the debugger");
-  await terminalShows(page, "fail");
-  await page.keyboard.press("k");
+  await shows(page, ".failure pre", /n\d: asked for generate/);
+  await assertAccessible(page);
+  await page.click("text=Show the run");
+  await shows(page, "#verdict", "Violated");
+  assert.deepEqual([await page.isVisible("#handout"), await page.isVisible("#code")], [false, true]);
   await tested(page, node("str(uuid4())"));
   await shows(page, "#status", "100 of 100 points");
 
@@ -53,7 +55,7 @@ test("mistakes in Python are shown at their line", async (t) => {
 test("a handler that loops fails, and one that resists can be stopped", async (t) => {
   const page = await visit(t, "#assignment=echo");
   await tested(page, node("1", "while True: pass"));
-  await shows(page, ".failure", "did not answer within");
+  await shows(page, ".failure", /did not answer within.*a handler that returns.*"node.py", line 6/s);
   await enter(page, node("1", "sum(__import__('itertools').repeat(0))"));
   await page.click("#test");
   await shows(page, "#status", "Testing echo");

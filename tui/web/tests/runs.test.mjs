@@ -2,102 +2,245 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { digest, orrery, root, scratch, sent, shows, site, terminalShows, visit } from "./support.mjs";
+import {
+  addressHas,
+  assertAccessible,
+  centres,
+  click,
+  digest,
+  orrery,
+  pressUntil,
+  root,
+  scratch,
+  sent,
+  settled,
+  shows,
+  site,
+  terminalShows,
+  visit,
+} from "./support.mjs";
 
 const LEADER = "#run=raft/leader-crash&at=400ms";
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+/** The first page then waits for input. */
+const STILL = { reducedMotion: "reduce" };
 
-/** Waits until the address has these words, which are part of a plan file. */
-const planned = (page, words) =>
-  page.waitForFunction((text) => decodeURIComponent(location.hash).includes(text), words);
+const count = (page, selector) => page.locator(selector).count();
 
-test("a first visit plays Raft, and a click crashes its leader", async (t) => {
-  const page = await visit(t, "");
-  await terminalShows(page, "raft/leader-crash");
+/** The visible words, the smallest font in pixels, and the number of elements that scroll. Runs in the page. */
+function measure() {
+  const shown = [...document.querySelectorAll("html, body *")].filter((one) => one.getBoundingClientRect().width > 0);
+  const own = (one) => one.selectedOptions?.[0].text ?? [...one.childNodes].map(({ data }) => data).join(" ");
+  const size = (one) => Number.parseFloat(getComputedStyle(one).fontSize) * (one.getScreenCTM?.().a ?? 1);
+  const boxes = shown.filter((one) => one.matches("html") || getComputedStyle(one).overflow === "auto");
+  return {
+    words: shown.flatMap((one) => own(one).split(/\s+/)).filter((word) => /\p{L}/u.test(word)).length,
+    font: Math.min(...shown.filter((one) => own(one).trim()).map((one) => Number(size(one).toFixed(1)))),
+    scrolling: boxes.filter((one) => one.scrollHeight > one.clientHeight || one.scrollWidth > one.clientWidth).length,
+  };
+}
+
+test("the first view is small, legible and accessible", async (t) => {
+  const page = await visit(t, "", STILL);
+  for (const moment of [".node", ".vote", ".leader", ".applied"]) {
+    await pressUntil(page, "ArrowRight", moment);
+    const { words, font, scrolling } = await page.evaluate(measure);
+    t.diagnostic(`${words} words, ${font} px, ${scrolling} scrolling`);
+    assert.ok(words < 80 && font >= 16 && scrolling === 0);
+  }
   const bytes = [...sent.values()].reduce((sum, size) => sum + size(), 0);
   t.diagnostic(`${bytes} bytes after gzip`);
   if (process.env.ORRERY_SITE_UNOPTIMISED) t.diagnostic("skipped: the limit on the size, which .ci/release checks");
   else assert.ok(bytes <= 6_000_000);
-  assert.ok(![...sent.keys()].some((path) => /pyodide|editor/.test(path)));
-  const name = await page.textContent(".leader .name");
+  assert.ok(![...sent.keys()].some((path) => /pyodide|editor|terminal/.test(path)));
+  await assertAccessible(page);
+  await page.emulateMedia({ colorScheme: "dark" });
+  assert.equal(await page.$eval("html", (root) => getComputedStyle(root).backgroundColor), "rgb(20, 23, 28)");
   await page.click(".leader");
-  await shows(page, ".down", name);
+  await settled(page);
+  await assertAccessible(page);
+});
+
+test("a first visit plays Raft, and elects again after a crash", async (t) => {
+  const page = await visit(t, "");
   await page.selectOption("#speed", "5");
+  const name = await page.textContent(".leader .name");
+  await page.click("#crash");
+  await shows(page, ".down", name);
   await page.locator(".leader", { hasNotText: name }).waitFor();
 });
 
-test("clicks cut, heal, drop and ask, and the address repeats the run", async (t) => {
+test("a lecture needs only the keyboard", async (t) => {
+  const page = await visit(t, "", STILL);
+  const use = async (selector, key = "Enter") => {
+    await pressUntil(page, "Tab", `${selector}:focus`);
+    await page.keyboard.press(key);
+  };
+  await pressUntil(page, "PageDown", ".leader");
+  await use("#request");
+  await pressUntil(page, "PageDown", '.client:has-text("→")');
+  await use(".leader", "Space");
+  await use('summary:text("Cut off together")');
+  await use("[name=side]", "Space");
+  await use('button:text("Partition")');
+  await pressUntil(page, "PageDown", ".leader ~ .leader");
+  assert.equal(await count(page, ".leader:focus"), 1);
+  await use(".cut .pill");
+  await pressUntil(page, "PageDown", "#picture:not(:has(.leader ~ .leader))");
+  await pressUntil(page, "ArrowDown", ".message");
+  await use(".message");
+  await use('button:text("Drop")');
+  await addressHas(page, "drop");
+  for (let crashes = 0; crashes < 3; crashes++) {
+    await pressUntil(page, "l", ".node:not(.down):focus");
+    await page.keyboard.press("Enter");
+    await use('#card button:text("Crash")');
+  }
+  await use("#verdict.stalled");
+  await shows(page, "#card", /no progress.*majority/);
+  await use("#present");
+  await addressHas(page, "view=present");
+});
+
+test("clicks change the run, and the address repeats it", async (t) => {
   const page = await visit(t, LEADER);
   const unchanged = await digest(page);
-  await page.click('[aria-label="cut n1 from n2"]');
-  await page.click(".link.cut");
-  await planned(page, "heal");
-  await page.click('[aria-label="let a client ask n2"]');
-  await planned(page, "request");
-  while ((await page.locator(".message").count()) === 0) await page.click("#forward");
+  const [[x, top], [, middle], [, bottom]] = await centres(page);
+  for (const y of [(top + middle) / 2, (middle + bottom) / 2]) {
+    await page.mouse.move(x - 220, y);
+    await page.mouse.down();
+    await page.mouse.move(x + 220, y);
+    await page.mouse.up();
+    await settled(page);
+  }
+  assert.equal(await count(page, ".cut"), 2);
+  await click(page, "Heal");
+  assert.equal(await count(page, ".cut"), 1);
+  await page.click('[data-node="2"]');
+  await click(page, "Time out");
+  await pressUntil(page, "j", ".message");
   await page.locator(".message").last().dispatchEvent("pointerdown", { button: 0 });
-  await planned(page, "drop");
-  const changed = await digest(page);
+  await click(page, "Delay");
+  await addressHas(page, "delay");
+  const [changed, address] = [await digest(page), page.url()];
   assert.notEqual(changed, unchanged);
-  const other = await visit(t, page.url());
+  const other = await visit(t, address);
   assert.equal(await digest(other), changed);
-  assert.equal(await other.inputValue("#scrubber"), await page.inputValue("#scrubber"));
+  const messages = (one) => one.$$eval(".message", (all) => all.map(({ classList }) => classList.value));
+  assert.deepEqual(await messages(other), await messages(page));
+  await click(other, "Undo");
+  await page.goBack();
+  await page.locator(`#verdict[data-digest="${await digest(other)}"]`).waitFor();
 
-  const fields = new URLSearchParams(new URL(page.url()).hash.slice(1));
-  writeFileSync(join(scratch, "clicks.toml"), fields.get("plan"));
-  assert.equal(
-    await digest(await visit(t, orrery("link", "raft/leader-crash", "--plan", "clicks.toml", "--site", site))),
-    changed,
-  );
+  writeFileSync(join(scratch, "clicks.toml"), new URLSearchParams(new URL(address).hash.slice(1)).get("plan"));
+  const link = orrery("link", "raft/leader-crash", "--plan", "clicks.toml", "--site", site);
+  assert.equal(await digest(await visit(t, link)), changed);
   const report = orrery("run", "raft/leader-crash", "--plan", "clicks.toml", "--json");
   assert.equal(JSON.parse(report).digest, changed);
 });
 
-test("a run with too many nodes for the picture plays too", async (t) => {
-  const page = await visit(t, "#run=service/balance&at=300");
-  await page.locator("#crowd").waitFor();
-  await page.selectOption("#speed", "40");
-  await page.click("#play");
-  await shows(page, "#where", /event (3[2-9]\d|[4-9]\d\d) of/);
+test("each kind of system has its layout", async (t) => {
+  const page = await visit(t, "#run=peers/chord&at=131");
+  const places = await centres(page);
+  const ids = await page.$$eval("#side tbody td:first-of-type", (all) => all.map((cell) => Number(cell.textContent)));
+  const ring = await page.locator(".orbit").boundingBox();
+  const angle = ([x, y]) => Math.atan2(y - ring.y - ring.height / 2, x - ring.x - ring.width / 2);
+  const order = [...ids.keys()]
+    .sort((one, other) => angle(places[one]) - angle(places[other]))
+    .map((node) => ids[node]);
+  assert.equal(order.filter((id, place) => id < order.at(place - 1)).length, 1, "the ids wrap around once");
+
+  await page.goto(`${site}#run=learning/all-reduce&at=end`);
+  await page.locator("#picture.circle").waitFor();
+  assert.equal(await count(page, ".link"), await count(page, ".node"));
+  await page.goto(`${site}#run=gossip/simple&set=nodes=64&at=250`);
+  await page.locator("#picture.grid .node.warning").first().waitFor();
+  await shows(page, ".counts", /infective.*susceptible/);
+  await page.goto(`${site}#run=service/edge&at=300`);
+  await page.locator("#picture.tiers").waitFor();
+  assert.deepEqual(await page.locator(".tier").allTextContents(), ["users", "site", "cloud"]);
 });
 
-test("a request that the protocol refuses is explained", async (t) => {
-  const page = await visit(t, LEADER);
-  await page.fill("#operation", '{"fly": 1}');
-  await page.click('[aria-label="let a client ask n2"]');
+test("a setting shows its effect", async (t) => {
+  const page = await visit(t, "#run=store/last-write&at=0");
+  await page.selectOption('#settings select:has(option:text-is("off"))', "off");
+  await addressHas(page, "last_write_wins=false");
+  await shows(page, "#numbers", /on → now.*Safe → /);
+});
+
+test("a card sends requests, and explains one that the protocol refuses", async (t) => {
+  const page = await visit(t, "#run=raft/play&at=500ms");
+  await page.click(".node:not(.leader)");
+  await click(page, "remove");
+  await pressUntil(page, "ArrowRight", 'th:text("voters")');
+  await page.click(".leader");
+  await page.click("text=Another request");
+  await page.fill("[name=operation]", '{"fly": 1}');
+  await click(page, "Send");
   await shows(page, "#notice", "fly");
 });
 
-test("the debugger obeys keys and the mouse, and the picture follows", async (t) => {
+test("the drawers share the picture's cursor", async (t) => {
   const page = await visit(t, "#run=raft/figure-8&at=20");
-  await shows(page, "#where", "event 20 of");
+  await click(page, "Messages");
+  await shows(page, "#diagram .legend", "RequestVote");
+  await click(page, "Debugger");
+  await terminalShows(page, "raft/figure-8");
   await page.keyboard.type("jjk");
-  await shows(page, "#where", "event 21 of");
-  await page.click("#back");
+  await addressHas(page, "at=21");
+  await page.keyboard.press("Shift+Tab");
+  await page.keyboard.press("ArrowUp");
   await terminalShows(page, "event 20/");
   const box = await page.locator(".xterm-rows > div", { hasText: "0s" }).last().boundingBox();
   await page.mouse.click(box.x + box.width * 0.8, box.y + box.height / 2);
-  await shows(page, "#where", /event \d{3} of/);
+  await page.waitForURL(/at=\d{3}/);
   await page.keyboard.press("q");
-  await page.fill("#search", "ping hello");
+  await page.locator("#debugger").waitFor({ state: "hidden" });
+  await page.click("#choose-run");
+  await shows(page, ".topic", "Raft");
+  await page.fill("#search", "2pc");
   await page.keyboard.press("Enter");
-  await terminalShows(page, "ping/hello");
+  await addressHas(page, "commit/");
 });
 
-test("the link of a failure opens at the violation", async (t) => {
+test("the link of a failure opens at the violation, also an old one", async (t) => {
   const page = await visit(t, orrery("link", "raft/figure-8", "--bug", "R1", "--site", site));
-  await shows(page, "#story", "Broken: Leader Completeness");
-  await page.selectOption("#bug", "");
-  await shows(page, "#verdict", "pass");
+  await shows(page, "#story", "Violated: Leader Completeness");
+  await page.selectOption("#bug", "none");
+  await shows(page, "#numbers", "→ Safe");
+  for (const [digits, words] of [
+    ["a54ee2e6", "learner"],
+    ["00000000", "This link was made"],
+  ]) {
+    await page.goto(`${site}#run=raft/figure-8@8+bug=R1~${digits}&at=99999`);
+    await shows(page, "#notice", words);
+    await shows(page, "#story", "Violated: Leader Completeness");
+  }
+  await page.goto(`${site}#run=raft/figure-8&bug=R1&predict`);
+  await shows(page, "#verdict", "No violation");
+  assert.equal(await page.getAttribute("#scrubber", "max"), await page.inputValue("#scrubber"));
+  await pressUntil(page, "PageDown", "#verdict.violated");
 });
 
-test("a lesson goes on with Enter", async (t) => {
-  const page = await visit(t, "");
-  await page.click("#choose-lesson");
-  await page.locator("#entries a").first().click();
-  await terminalShows(page, /[┌┏]1 of \d/);
-  for (let press = 0; press < 4; press++) await page.keyboard.press("Enter");
-  await terminalShows(page, /[┌┏][2-5] of \d/);
+test("a lesson is answered by clicks, and a reload keeps its step", async (t) => {
+  const page = await visit(t, "#lesson=raft/first-election");
+  await click(page, "Continue");
+  const arcs = await page.$$eval(".timer", (all) =>
+    all.map((arc) => Number.parseFloat(arc.getAttribute("stroke-dasharray"))),
+  );
+  assert.equal(new Set(arcs).size, 5);
+  await page.click(`[data-node="${arcs.indexOf(Math.min(...arcs)) + 1}"]`);
+  await shows(page, ".result", "Right");
+  await click(page, "Continue");
+  await page.reload();
+  await click(page, "the votes of all five");
+  await shows(page, "#lesson", /3 of 6.*The answer: three votes.*one crashed server/);
+  await assertAccessible(page);
+  await pressUntil(page, "PageDown", "#lesson h2");
+  await pressUntil(page, "ArrowRight", ".leader");
+  await page.click(".leader");
+  await click(page, "Isolate");
+  await shows(page, ".result", "Done");
 });
 
 test("a scenario from a link stays text", async (t) => {
@@ -117,22 +260,24 @@ test("a link that is wrong or names a program says so", async (t) => {
   const program = 'format = 1\ntitle = "t"\nprotocol = "process"\nnodes = 1\nstop_at = "1s"\ncommand = "python3 -c 1"';
   for (const [fragment, words] of [
     ["run=raft/figure8", "did you mean `raft/figure-8`"],
-    ["run=raft/figure-8@1~00000000", "the token was made"],
     ["run=raft/figure-8&at=99999", "there is no event 99999"],
-    ["run=raft/figure-8&seed=x", "is not a seed"],
     ["run=mine&scenario=format = 1%0Atitle = ", "mine:2:"],
     ["assignment=eco", "echo"],
     [`run=mine&scenario=${encodeURIComponent(program)}`, "a link runs no code"],
+    ["run=raft/figure-8&seed=x", "is not a seed"],
   ]) {
     await page.goto(`${site}#${fragment}`);
     await shows(page, "#notice", words);
   }
+  await page.click("text=Open anyway");
+  await addressHas(page, "raft/figure-8@");
   assert.throws(() => orrery("link", "raft/figure-8", "--site", "lab.example"), /begin it with https/);
 });
 
-test("a phone shows the picture at its width, and a tap crashes", async (t) => {
+test("a phone shows the picture at its width, and two taps crash", async (t) => {
   const page = await visit(t, LEADER, PHONE);
   await page.tap(".leader");
+  await page.tap("#card >> text=Crash");
   await page.locator(".down").waitFor();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
 });

@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
 import { after, before } from "node:test";
 import { gzipSync } from "node:zlib";
+import axe from "axe-core";
 import { chromium } from "playwright-core";
 
 export const root = join(import.meta.dirname, "../../..");
@@ -15,6 +16,13 @@ export const scratch = mkdtempSync(join(tmpdir(), "orrery-site-"));
 const folder = resolve(process.env.ORRERY_SITE_FOLDER ?? join(root, "dist/site"));
 const program = resolve(process.env.ORRERY ?? join(root, "target/debug/orrery"));
 const TYPES = { ".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".mjs": "text/javascript" };
+const FLAGS = [
+  "--disable-gpu",
+  "--disable-quic",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+];
 /** The site is not at the root of its server, and the server sends no special headers. */
 const BASE = "/course/lab/";
 
@@ -39,7 +47,7 @@ before(async () => {
   await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
   site = `http://127.0.0.1:${server.address().port}${BASE}`;
   const executablePath = execFileSync("sh", ["-c", "command -v chromium chromium-browser google-chrome | head -1"]);
-  browser = await chromium.launch({ executablePath: String(executablePath).trim(), args: ["--disable-gpu"] });
+  browser = await chromium.launch({ executablePath: String(executablePath).trim(), args: FLAGS });
 });
 
 after(async () => {
@@ -50,7 +58,7 @@ after(async () => {
 
 /** Opens an address for one test. The test fails if the page throws, or asks any other server. */
 export async function visit(test, address, options = {}) {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options });
   const [page, problems] = [await context.newPage(), []];
   page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => problems.push(error.message));
@@ -83,8 +91,51 @@ export function orrery(...words) {
 
 /** The digest of the open run, when it has been made to its end. */
 export async function digest(page) {
-  await shows(page, "#verdict", "The run ends");
-  return (await page.getAttribute("#verdict", "title")).replace("digest ", "");
+  return await page.getAttribute('#verdict[data-digest]:not([data-digest=""])', "data-digest");
+}
+
+/** Waits until a paused run shows the effect of all input. */
+export function settled(page) {
+  return page.locator("#run:not([data-waiting])").waitFor();
+}
+
+export async function click(page, name) {
+  await page.getByRole("button", { name, exact: true }).first().click();
+  await settled(page);
+}
+
+/** Presses a key until an element is there. The number of presses does not depend on the machine. */
+export async function pressUntil(page, key, selector) {
+  for (let presses = 0; presses < 200; presses++) {
+    await settled(page);
+    if ((await page.locator(selector).count()) > 0) return;
+    await page.keyboard.press(key);
+  }
+  assert.fail(`${key} does not lead to ${selector}`);
+}
+
+/** Waits until the address has these words. */
+export function addressHas(page, words) {
+  return page.waitForFunction((text) => decodeURIComponent(location.hash).includes(text), words);
+}
+
+/** The centres of the nodes, `n1` first. */
+export async function centres(page) {
+  await settled(page);
+  return page.$$eval(".node .body", (all) =>
+    all.map((body) => body.getBoundingClientRect()).map(({ x, y, width }) => [x + width / 2, y + width / 2]),
+  );
+}
+
+export async function assertAccessible(page) {
+  await page.evaluate(axe.source);
+  const rules = { "label-content-name-mismatch": { enabled: true } };
+  const { violations } = await page.evaluate((rules) => window.axe.run({ rules, resultTypes: ["violations"] }), rules);
+  const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
+  assert.deepEqual(
+    serious.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
+    [],
+  );
 }
 
 /** Replaces the text in the editor. */

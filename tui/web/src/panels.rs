@@ -1,0 +1,172 @@
+//! Describes what stands around the picture: sentence, standing, time line, curve, card and menu.
+
+use std::collections::BTreeMap;
+
+use orrery::export::page;
+use orrery::harness::MarkKind;
+use orrery::harness::figure::Figure;
+use orrery::harness::figure::chart::{scaled, seconds};
+use orrery::harness::marks::FaultWord;
+use orrery::harness::play::Request;
+use orrery::harness::session::OperationView;
+use orrery::harness::standing::Standing;
+use orrery::sim::plan::{ActionKind, Item};
+use orrery::sim::{NodeId, Value};
+use orrery::ui::menu::Then;
+use orrery::ui::model::Model;
+use serde_json::{Value as Json, json};
+
+use crate::{picture, tones};
+
+/// The number of slices of a curve, and of the time line.
+const SLICES: u16 = 100;
+/// The most requests that are offered, and the most operations that are listed.
+const FEW: usize = 4;
+/// The number of events after which a sentence is dimmed.
+const FRESH: u64 = 50;
+
+/// The last narration. A later fault or change of role takes its place, because it may have made it false.
+pub(crate) fn narration(model: &Model) -> Option<Json> {
+    let event = model.index().landmark_before(model.cursor() + 1)?;
+    let told = model.index().narrated_by(model.cursor());
+    let fault = if let MarkKind::Fault(word) = model.mark(event)?.kind { Some(word) } else { None };
+    let is_news = fault.is_some_and(|word| word.traits().is_told)
+        || !model.interventions().is_empty()
+        || event == model.cursor() && !model.follows_picture;
+    let row = model.row(told.filter(|_| !is_news).unwrap_or(event))?;
+    let is_told = !row.narration.is_empty();
+    let text = match (fault.and_then(FaultWord::kind), row.node, &row.new_role) {
+        _ if is_told => row.narration.join("; "),
+        (Some(ActionKind::Request), ..) => "A client has a new request".into(),
+        (Some(ActionKind::Fire), Some(node), _) => format!("A timer of {node} fires early"),
+        (Some(ActionKind::Heal), ..) => format!("Repair: {}", row.title),
+        (Some(_), ..) if model.is_by_hand(event) => format!("Your change: {}", row.title),
+        (Some(_), ..) => format!("The scenario's plan: {}", row.title),
+        (None, Some(node), Some(role)) => format!("{node} is now {role}"),
+        _ => row.title.clone(),
+    };
+    let is_stale = row.number < event || row.number + FRESH < model.cursor();
+    Some(json!({"event": is_told.then_some(row.number), "text": text, "isOld": is_stale}))
+}
+
+/// The standing at the cursor. The end of a run shows only once it is reached, or if an intervention has stalled it.
+pub(crate) fn standing_here(model: &Model) -> Json {
+    let (whole, here) = (model.standing(), model.cursor());
+    let is_over = model.session().is_complete() && !model.is_hiding() && here == model.last();
+    let is_reached = match &whole {
+        Standing::Violated(failure) => (1..=here).contains(&failure.event),
+        Standing::Stalled(_) => {
+            model.interventions().last().and_then(Item::behind).is_some_and(|last| last < here)
+        }
+        _ => false,
+    };
+    if model.is_free_play() || is_over || is_reached {
+        return standing(&whole);
+    }
+    json!({"kind": "open", "title": "No violation found", "why": ["The verdict comes at the end of the run."]})
+}
+
+pub(crate) fn standing(standing: &Standing) -> Json {
+    let why = match standing {
+        Standing::Violated(failure) => {
+            [&failure.facts[..], std::slice::from_ref(&failure.source)].concat()
+        }
+        Standing::Safe => vec!["No checked property is violated.".into()],
+        Standing::Unknown => {
+            vec!["A check or a part of the plan did not finish. The debugger says which.".into()]
+        }
+        other => vec![other.reason()],
+    };
+    json!({"kind": standing.word(), "title": standing.headline(), "why": why})
+}
+
+/// At most one landmark for each slice of the events up to `last`.
+pub(crate) fn landmarks(model: &Model, last: u64) -> Vec<(u64, &'static str)> {
+    let all = model.index().landmarks();
+    let mut slices = BTreeMap::new();
+    for event in all.iter().step_by(all.len() / 2_000 + 1).take_while(|event| **event <= last) {
+        let Some(tone) = model.mark(*event).map(tones::of_event) else { continue };
+        let kept = slices.entry(event * u64::from(SLICES) / last).or_insert((*event, tone));
+        if kept.1 == "faint" {
+            *kept = (*event, tone);
+        }
+    }
+    slices.into_values().collect()
+}
+
+pub(crate) fn chart(model: &Model, figure: &Figure) -> Option<Json> {
+    let chart = page::chart(model, figure)?;
+    let (values, range) = chart.slices(SLICES.into());
+    let heights: Vec<_> =
+        values.iter().map(|value| value.map_or(0, |value| scaled(value, range, 100))).collect();
+    Some(json!({"title": chart.title(), "heights": heights, "end": seconds(chart.end())}))
+}
+
+pub(crate) fn card(model: &Model, figure: &Figure, id: NodeId) -> Option<Json> {
+    let state = match &model.session().view().nodes.get(id.index())?.state {
+        Value::Null => vec![],
+        Value::Struct(_, fields) => {
+            fields.iter().map(|(name, value)| (*name, value.to_string())).collect()
+        }
+        other => vec![("state", other.to_string())],
+    };
+    let requests = model.session().free_play().into_iter().flat_map(|play| &play.node_requests);
+    let requests: Vec<_> = requests.map(|request| offer(&request.about(id))).collect();
+    Some(
+        json!({"row": picture::row(figure.nodes.get(id.index())?), "state": state, "requests": requests}),
+    )
+}
+
+/// The debugger's open list. The card has its own form for requests.
+pub(crate) fn menu(model: &Model) -> Option<Json> {
+    let menu = model.menus.last()?;
+    let asks = |then: &Then| match then {
+        Then::Choose(inner) => {
+            inner.entries.iter().any(|entry| matches!(entry.then, Then::Ask(..)))
+        }
+        _ => false,
+    };
+    let entries = menu.entries.iter().enumerate().filter(|(_, entry)| !asks(&entry.then));
+    let entries: Vec<_> = entries.map(|(place, entry)| (place, &entry.text)).collect();
+    Some(json!({"title": menu.title, "entries": entries}))
+}
+
+pub(crate) fn history(model: &Model) -> Vec<String> {
+    let all = &model.session().view().operations;
+    let line = |one: &OperationView| {
+        format!("{}: {} → {}", one.client, one.asked, one.ending.as_deref().unwrap_or("?"))
+    };
+    all[all.len().saturating_sub(FEW)..].iter().map(line).collect()
+}
+
+fn offer(request: &Request) -> [String; 2] {
+    [request.label.clone(), request.operation.to_string()]
+}
+
+/// The requests of free play, or else one of each kind that the clients have made.
+pub(crate) fn requests(model: &Model) -> Option<Vec<[String; 2]>> {
+    let mut offers: Vec<_> = model.requests().iter().map(offer).collect();
+    for operation in model.watches.words().operations.iter().filter(|_| !model.is_free_play()) {
+        let label = words(operation, true);
+        let is_new =
+            offers.iter().all(|[other, _]| other.split(' ').next() != label.split(' ').next());
+        if is_new && offers.len() < FEW {
+            offers.push([label, operation.to_string()]);
+        }
+    }
+    (0 < model.session().header().clients).then_some(offers)
+}
+
+/// An operation's kind and its values: `Put x 3`.
+fn words(value: &Json, is_whole: bool) -> String {
+    let parts: Vec<String> = match value {
+        Json::String(text) => return text.clone(),
+        Json::Array(items) => items.iter().map(|item| words(item, false)).collect(),
+        Json::Object(fields) => {
+            let kind = fields.keys().filter(|_| is_whole && fields.len() == 1).cloned();
+            kind.chain(fields.values().map(|field| words(field, false))).collect()
+        }
+        other => return other.to_string(),
+    };
+    parts.join(" ")
+}
