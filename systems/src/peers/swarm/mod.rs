@@ -71,7 +71,7 @@ pub struct Parameters {
     rechoke: Duration,
     /// The number of addresses that a new peer wants from the tracker.
     neighbours: u32,
-    /// The number of peers that never upload. They are the last nodes.
+    /// The number of peers that never upload. They are the last nodes, or all peers of a smaller swarm.
     free_riders: u32,
     /// How many times as fast as a peer `n1` uploads. If it is the bottleneck, all peers wait for the same pieces.
     seed_speed: u32,
@@ -112,7 +112,8 @@ impl Parameters {
     }
 
     fn is_free_rider(&self, id: NodeId, nodes: u32) -> bool {
-        self.strategy == Strategy::Bittorrent && nodes - self.free_riders < id.0
+        self.strategy == Strategy::Bittorrent
+            && nodes.saturating_sub(self.free_riders).max(1) < id.0
     }
 }
 
@@ -164,9 +165,6 @@ impl Registration for Swarm {
         check_range("slots", parameters.slots, 1..=256)?;
         check_range("rechoke", parameters.rechoke, UPLOAD..=*TIMER.end())?;
         check_range("neighbours", parameters.neighbours, 1..=256)?;
-        if parameters.strategy == Strategy::Bittorrent {
-            check_range("free_riders", parameters.free_riders, 0..=nodes - 1)?;
-        }
         Ok(plan::of(*parameters, nodes).into_iter().map(|uploads| (*parameters, uploads)).collect())
     }
 
