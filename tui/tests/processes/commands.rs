@@ -174,6 +174,7 @@ run(Shop)"
     folder.run("orrery run found.toml", 0, &["no longer fail"]);
     write("['purchase']", 1);
     folder.run("orrery run found.toml", 3, &["does not fit", "order", "hunt found.toml"]);
+    folder.run("orrery sweep found.toml --seeds 0..2", 3, &["does not fit"]);
     folder.run("sed s/label/lable/ found.toml > bad.toml; orrery run bad.toml", 2, &["`label`"]);
 }
 

@@ -8,6 +8,7 @@ mod surroundings;
 
 use indicatif::ProgressBar;
 use orrery_harness::Verdict;
+use orrery_harness::saved::Fit;
 use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepReport};
 use orrery_scenarios::{Scenario, Token};
 
@@ -88,6 +89,10 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         output.flush()?;
         Output::aside(&report::pace(&report, before));
         note_one_seed(&resolved.scenario);
+    }
+    if report.as_expected && matches!(resolved.fit, Some(Fit::DoesNotFit(_))) {
+        Output::aside("no verdict: the saved failure does not fit, so these runs do not test it");
+        return Ok(Exit::Unknown);
     }
     Ok(exit(&report))
 }
