@@ -50,17 +50,19 @@ impl Link {
             catalogue = catalogue.with(name.clone(), text.clone());
         }
         let scenario = catalogue.load(name).map_err(|errors| errors.plain())?;
-        let notice = match token.as_ref().map(|token| (token, token.resolve(&catalogue))) {
-            None => None,
-            Some((token, Ok(_))) => token.revised(&scenario).map(|revised| revised.to_string()),
-            Some((_, Err(TokenError::Mismatch { by, .. }))) => {
-                Some(format!("This link was made {by}, so its run may differ."))
-            }
-            Some((_, Err(error))) => return Err(error.to_string()),
-        };
-        let (mut seed, mut overrides, mut bugs) = match token {
-            Some(token) => (token.seed, token.overrides, token.bugs),
-            None => (scenario.default_seed(), vec![], vec![]),
+        let (notice, mut seed, mut overrides, mut bugs) = match token {
+            None => (None, scenario.default_seed(), vec![], vec![]),
+            Some(token) => match token.resolve(&catalogue) {
+                // These overrides also restore the defaults that the scenario had for this token.
+                Ok((_, seed, overrides, bugs)) => {
+                    (token.revised(&scenario).map(|it| it.to_string()), seed, overrides, bugs)
+                }
+                Err(TokenError::Mismatch { by, .. }) => {
+                    let notice = format!("This link was made {by}, so its run may differ.");
+                    (Some(notice), token.seed, token.overrides, token.bugs)
+                }
+                Err(error) => return Err(error.to_string()),
+            },
         };
         if let Some(text) = &self.seed {
             seed = text

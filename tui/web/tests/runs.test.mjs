@@ -299,3 +299,8 @@ test("a diagram of the manual opens its run", async (t) => {
   const { hash } = new URL(orrery("link", "raft/figure-8", "--bug", "R1"));
   await page.waitForURL((address) => address.hash === hash);
 });
+
+test("an old link repeats its run after the scenario's defaults have changed", async (t) => {
+  const page = await visit(t, "#run=peers/swarm@5~83d9d2e6&at=1");
+  assert.equal(await digest(page), "95910fb37b52e5f15d8322333b9f211c");
+});
