@@ -149,10 +149,7 @@ impl<N: Node> World<N> {
                 return self.do_restart(item, id).map(Some);
             }
             Action::Pause(node) => self.resolve(node).map(|id| self.do_pause(item, id)),
-            Action::Resume(node) => match self.resolve(node) {
-                Some(id) => Some(self.do_resume(id)?),
-                None => None,
-            },
+            Action::Resume(node) => self.resolve(node).map(|id| self.do_resume(id)).transpose()?,
             Action::Cut(cut) => self.do_cut(item, cut),
             Action::Heal(name) => Some(self.do_heal(name.as_deref())?),
             Action::Hold(filter) => self.do_hold(item, filter),
