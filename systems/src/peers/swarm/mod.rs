@@ -165,6 +165,8 @@ impl Registration for Swarm {
         check_range("slots", parameters.slots, 1..=256)?;
         check_range("rechoke", parameters.rechoke, UPLOAD..=*TIMER.end())?;
         check_range("neighbours", parameters.neighbours, 1..=256)?;
+        // `peers/swarm` has four free riders, and must also run with fewer peers.
+        check_range("free_riders", parameters.free_riders, 0..=(nodes - 1).max(4))?;
         Ok(plan::of(*parameters, nodes).into_iter().map(|uploads| (*parameters, uploads)).collect())
     }
 
