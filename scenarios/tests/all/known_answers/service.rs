@@ -65,7 +65,7 @@ fn statistics_agree_with_their_formulas_and_not_with_wrong_ones() {
             che(300, 40.0),
             che(300, 60.0),
         ),
-        ("edge", "sites=1 keep=2 outage=0s", "offloaded", 1.0 / 7.0, 0.25),
+        ("edge", "sites=1 keep=2 outage=0s utilisation=0.5", "offloaded", 1.0 / 7.0, 0.25),
         ("capacity", "rate=120", "db.utilisation", 0.3, 0.6),
         ("hedge", "after=0.6", "latency", 1.0 - exp(-0.6) / 2.0, 1.0 - exp(-0.6)),
         ("fan-out", "calls=7 slow=5%", "slow_share", 1.0 - 0.95_f64.powi(7), 0.05),
