@@ -109,7 +109,7 @@ fn under_faults(works_around: bool) -> PropertyTest<Hosted<Replica>> {
 
 #[test]
 fn a_crash_after_a_snapshot_leaves_conflicting_entries() {
-    assert_eq!(finds(|| under_faults(true), 0..600, "a recovered log"), !is_fixed());
+    assert_eq!(finds(|| under_faults(true), 0..1_200, "a recovered log"), !is_fixed());
 }
 
 /// 0.7.3 has this bug too. A starting node that has applied nothing looks for its membership from index 1 on, but the first one
