@@ -216,7 +216,7 @@ pub struct Failure {
     pub mishap: Option<Mishap>,
     /// The seed of the run.
     pub seed: Option<u64>,
-    /// The token that repeats the run in the student's working folder. A failure of an exploration or a hunt has only `saved`.
+    /// The token that reproduces the run in the student's working folder. A failure of an exploration or a hunt has only `saved`.
     pub token: Option<String>,
     /// The shrunk, explored or hunted run. If there is one, the sentence, the facts and the story are about it.
     pub saved: Option<SavedRun>,

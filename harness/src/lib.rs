@@ -1,5 +1,5 @@
 //! Property tests for distributed protocols. [`sweep()`] runs your nodes under many seeds and random faults, and
-//! checks what you claim about them. If a claim fails, the test panics with the smallest run that breaks it.
+//! checks their properties. If a property is violated, the test panics with the smallest counterexample.
 //!
 //! ```
 //! use std::collections::BTreeSet;
@@ -79,7 +79,7 @@
 //! }
 //! ```
 //!
-//! [`property`] has all claims, faults and environments. The other modules run, judge, shrink, record and replay any
+//! [`property`] has all properties, faults and environments. The other modules run, judge, shrink, record and replay any
 //! [`Node`](orrery_sim::Node).
 
 #![forbid(unsafe_code)]

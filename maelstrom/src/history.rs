@@ -66,7 +66,7 @@ impl Operation {
 /// How an operation ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The node gave this reply. It may be an error that [is an answer](crate::Test::is_answer).
+    /// The node gave this reply. It may be an error that [is a response](crate::Test::is_answer).
     Ok(Arc<Json>),
     /// The operation did not take effect and never will.
     Fail,

@@ -1,6 +1,6 @@
 //! Programs in any language as nodes: the protocol `process` of scenario files.
 //!
-//! A program reads and writes Maelstrom's JSON lines. If it takes turns, its runs repeat from their seeds. Otherwise it
+//! A program reads and writes Maelstrom's JSON lines. If it takes turns, a seed reproduces its run. Otherwise it
 //! runs in real time.
 //!
 //! An event reaches a program in this order:

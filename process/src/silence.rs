@@ -1,4 +1,4 @@
-//! Finds a program that hangs in real time. It may ignore a request, so silence breaks no rule. But a run in which a node
+//! Finds a program that hangs in real time. It may ignore a request, so silence violates no rule. But a run in which a node
 //! has stopped working must not pass.
 
 use orrery_harness::host::Observed;

@@ -21,8 +21,8 @@
 //! # Ours
 //!
 //! - The paper says that a server *is guaranteed* to have the version that the tail names. This is wrong if an
-//!   acknowledgement overtakes the tail's answer and the version is freed. So here a version is kept while a query
-//!   waits for the tail's answer about its key. *protocol-bugs-list* also notes that the paper's rule is not
+//!   acknowledgement overtakes the tail's response and the version is freed. So here a version is kept while a query
+//!   waits for the tail's response about its key. *protocol-bugs-list* also notes that the paper's rule is not
 //!   sufficient. [`Q12`] is the mistake.
 //! - A version is identified by the place in `Hist` of the update that created it.
 //! - A server returns the version that the tail names only while it is in the chain and has its lease. A removed head may
@@ -53,7 +53,7 @@ use crate::kv::{self, Operation, Output, Reply, Store};
 pub struct Versions {
     /// The versions of each key, the oldest first. A key that was never written has none.
     keys: BTreeMap<String, Vec<Version>>,
-    /// The queries that wait for the tail's answer.
+    /// The queries that wait for the tail's response.
     asked: BTreeMap<OperationId, Query>,
 }
 
@@ -109,7 +109,7 @@ impl Versions {
         Some(Output::Value(found.value.clone()))
     }
 
-    /// Whether a query waits for the tail's answer about `key`.
+    /// Whether a query waits for the tail's response about `key`.
     fn is_awaited(&self, key: &str) -> bool {
         self.asked.values().any(|query| key_of(&query.operation) == key)
     }

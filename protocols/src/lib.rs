@@ -8,7 +8,7 @@
 //! - [`flp`]: consensus under a scheduler that prevents a decision for as long as it likes.
 //! - [`multi_paxos`]: a sequence of commands, each chosen by an instance of Paxos.
 //! - [`abd`]: a register that is replicated on a majority, with one or several writers.
-//! - [`primary_backup`]: a primary executes operations, and its backups store them before the client gets an answer.
+//! - [`primary_backup`]: a primary executes operations, and its backups store them before the client gets a response.
 //! - [`chain`]: chain replication, and [`craq`] with reads at every server.
 //! - [`viewstamped`]: consensus by a primary and views, without a disk.
 //! - [`gossip`]: epidemic protocols, in which sites tell random others what they know.

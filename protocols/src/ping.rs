@@ -70,7 +70,7 @@ pub struct Resend;
 /// The notes that nodes report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Note {
-    /// `n1` counted an answer.
+    /// `n1` counted a response.
     Answered {
         /// Whose.
         by: NodeId,
@@ -84,7 +84,7 @@ pub enum Note {
     },
 }
 
-/// What a client asks of `n1`.
+/// What a client requests of `n1`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {
@@ -194,7 +194,7 @@ impl Peer {
         ctx.set_timer(Resend, self.resend);
     }
 
-    /// Records an answer, once for each node. A pong may arrive twice, because links duplicate messages and because
+    /// Records a response, once for each node. A pong may arrive twice, because links duplicate messages and because
     /// nodes are pinged again.
     fn count_answer(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<'_, Ping>) {
         let Some(greeting) = self.greetings.get_mut(&id) else {

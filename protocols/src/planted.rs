@@ -2,7 +2,7 @@
 
 /// Runs a statement only if the run has this planted bug.
 ///
-/// It follows the rule that it breaks, and deleting it leaves correct code:
+/// It follows the rule that it violates, and deleting it leaves correct code:
 ///
 /// ```text
 /// let mut log_ok = is_up_to_date(candidate, own);

@@ -163,12 +163,12 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.next_time())
     }
 
-    /// The number of messages in transit.
+    /// The number of messages in flight.
     pub fn in_flight(self) -> usize {
         either!(self.world, world => world.in_flight().len())
     }
 
-    /// The number of messages that a hold or a clog keeps back.
+    /// The number of messages that a hold or a clog delays.
     pub fn kept_back(self) -> usize {
         either!(self.world, world => world.kept_back().count())
     }

@@ -43,9 +43,9 @@ pub struct Bug {
     pub id: &'static str,
     /// What the wrong code does, in one sentence.
     pub summary: &'static str,
-    /// The invariants, checks or goals that it breaks.
+    /// The invariants, checks or goals that it violates.
     pub breaks: &'static [&'static str],
-    /// The source of the rule that it breaks, or of a report of this bug in practice.
+    /// The source of the rule that it violates, or of a report of this bug in practice.
     pub source: &'static str,
     /// How hard it is to find.
     pub difficulty: Difficulty,

@@ -57,7 +57,7 @@ impl<P: Protocol> fmt::Debug for Completion<P> {
     }
 }
 
-/// The behaviour that all clients of a run share. A client has one open operation at a time. Calls and answers travel
+/// The behaviour that all clients of a run share. A client has one open operation at a time. Calls and responses travel
 /// between a client and its node without delay, because client latency would hide anomalies.
 #[derive(Clone)]
 pub struct ClientSetup<P: Protocol> {
@@ -65,9 +65,9 @@ pub struct ClientSetup<P: Protocol> {
     pub count: u32,
     /// Generates the operations that clients invoke on their own. Without it, they invoke only what the plan requests.
     pub generator: Option<Generator<P::Operation>>,
-    /// How long a client waits before its first operation, and between an answer and the next operation.
+    /// How long a client waits before its first operation, and between a response and the next operation.
     pub think: Law,
-    /// How long a client waits for an answer before it sends the same operation to the next entry node.
+    /// How long a client waits for a response before it sends the same operation to the next entry node.
     pub timeout: Duration,
     /// How long after its invocation a client gives up an operation, whose outcome is then unknown.
     pub patience: Duration,
@@ -106,7 +106,7 @@ impl<P: Protocol> fmt::Debug for ClientSetup<P> {
     }
 }
 
-/// An operation that is waiting for its answer.
+/// An operation that is waiting for its response.
 #[derive(Clone, Debug)]
 pub(crate) struct Open<P: Protocol> {
     pub id: OperationId,

@@ -49,7 +49,7 @@ pub enum Effect<P: Protocol> {
     },
     /// Report a note.
     Note(P::Note),
-    /// Answer a client.
+    /// Respond to a client.
     Complete {
         /// The operation.
         operation: OperationId,
@@ -72,7 +72,7 @@ impl<P: Protocol> Effect<P> {
     }
 }
 
-/// How a node answered an operation.
+/// How a node responded to an operation.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Ending<O> {
     /// It took effect, with this output.
@@ -81,9 +81,9 @@ pub enum Ending<O> {
     Fail,
     /// It may or may not have taken effect, now or later.
     Unknown,
-    /// This node did nothing with the operation. The client asks the named node next, or the next one in its list.
+    /// This node did nothing with the operation. The client tries the named node next, or the next one in its list.
     Elsewhere(Option<NodeId>),
-    /// This node no longer handles the operation, but it may still take effect. The client asks the named node next, or
+    /// This node no longer handles the operation, but it may still take effect. The client tries the named node next, or
     /// the next one in its list.
     HandedOver(Option<NodeId>),
 }
@@ -363,17 +363,17 @@ impl<P: Protocol> Context<'_, P> {
         self.effects.note(note);
     }
 
-    /// Answers an operation: it took effect, with this output.
+    /// Responds to an operation: it took effect, with this output.
     pub fn complete(&mut self, operation: OperationId, output: P::Output) {
         self.effects.push(Effect::Complete { operation, ending: Ending::Ok(output) });
     }
 
-    /// Answers an operation: it did not take effect and never will.
+    /// Responds to an operation: it did not take effect and never will.
     pub fn fail(&mut self, operation: OperationId) {
         self.effects.push(Effect::Complete { operation, ending: Ending::Fail });
     }
 
-    /// Answers an operation: it may or may not take effect.
+    /// Responds to an operation: it may or may not take effect.
     pub fn give_up(&mut self, operation: OperationId) {
         self.effects.push(Effect::Complete { operation, ending: Ending::Unknown });
     }

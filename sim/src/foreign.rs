@@ -169,7 +169,7 @@ impl<R> Writes<R> {
         std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Appends all records to the journal and syncs them, if there are any. Messages and answers that the node sends
+    /// Appends all records to the journal and syncs them, if there are any. Messages and responses that the node sends
     /// after this wait until the records are durable.
     pub fn save<P: Protocol<Record = R>>(&self, ctx: &mut Context<'_, P>)
     where

@@ -95,7 +95,7 @@ pub mod probability;
 #[doc(hidden)]
 pub mod queue;
 pub mod random;
-/// What the crate `orrery-real` needs to run a node on a real machine, and to repeat that run in a world.
+/// What the crate `orrery-real` needs to run a node on a real machine, and to reproduce that run in a world.
 #[doc(hidden)]
 pub mod real {
     pub use crate::alone::driver::{Driver, Readings};

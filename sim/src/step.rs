@@ -68,7 +68,7 @@ pub enum Event<P: Protocol> {
         node: NodeId,
         /// Everything up to here is durable.
         through: Position,
-        /// Whether the node is paused or slow, so that the answer waits.
+        /// Whether the node is paused or slow, so that the response waits.
         is_waiting: bool,
     },
     /// A sync failed. Records that no other sync covers are not durable.
@@ -220,7 +220,7 @@ pub enum Outcome<P: Protocol> {
         operation: OperationId,
         /// Its result.
         ending: Ending<P::Output>,
-        /// Whether the client was still waiting for the answer.
+        /// Whether the client was still waiting for the response.
         was_awaited: bool,
     },
     /// The effect waits until the disk answers an earlier sync.
@@ -253,7 +253,7 @@ pub enum Passage {
     QueueFull,
     /// It is lost, because the topology has no such link.
     NoLink,
-    /// It is kept back until the plan releases it.
+    /// It is held back until the plan releases it.
     Held,
 }
 
@@ -266,7 +266,7 @@ impl Passage {
         }
     }
 
-    /// When it first arrives; `None` if it is lost or kept back.
+    /// When it first arrives; `None` if it is lost or held back.
     pub const fn arrival(&self) -> Option<SimTime> {
         match self {
             Self::Arrives { at, .. } | Self::Damaged { at, .. } => Some(*at),

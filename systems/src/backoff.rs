@@ -7,7 +7,7 @@ const PATIENCE: u32 = 200;
 /// The interval then doubles after so many, so a receiver that returns waits for a small part of its outage.
 const DOUBLING: u32 = 8;
 
-/// The repetitions since the last answer. It decides only how long a timer is, so it is no part of a node's visible state.
+/// The repetitions since the last response. It decides only how long a timer is, so it is no part of a node's visible state.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Backoff(u32);
 

@@ -1,6 +1,6 @@
 //! Property tests for distributed protocols, with a debugger. [`sweep()`] runs your nodes under many seeds and random
-//! faults, and checks what you claim about them. If a claim fails, the test panics with the smallest run that breaks
-//! it, and `ORRERY_TUI=1` opens that run in the debugger.
+//! faults, and checks their properties. If a property is violated, the test panics with the smallest counterexample,
+//! and `ORRERY_TUI=1` opens that run in the debugger.
 //!
 //! ```
 //! use std::collections::BTreeSet;
@@ -80,7 +80,7 @@
 //! }
 //! ```
 //!
-//! [`harness::property`] has all claims, faults and environments. [`Cli::with`] adds your protocol to Orrery's command
+//! [`harness::property`] has all properties, faults and environments. [`Cli::with`] adds your protocol to Orrery's command
 //! line and debugger.
 //!
 //! # Features

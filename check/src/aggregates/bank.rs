@@ -101,7 +101,7 @@ impl Vocabulary for Words {
             return Ok(Answer::Is(Output::Done));
         }
         let Value::Map(entries) = &record.value else {
-            return Err("a read answers with a map from accounts to balances".to_owned());
+            return Err("a read returns a map from accounts to balances".to_owned());
         };
         let balances =
             entries.iter().map(|(account, balance)| (account.to_string(), balance.int()));

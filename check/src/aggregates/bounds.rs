@@ -73,7 +73,7 @@ impl Vocabulary for Words {
             (Input::Add(_), _) => Ok(Answer::Is(None)),
             (Input::Read, Some(sum)) => Ok(Answer::Is(Some(sum))),
             (Input::Read, None) => {
-                Err(format!("a read answers with a whole number, not `{}`", record.value))
+                Err(format!("a read returns a whole number, not `{}`", record.value))
             }
         }
     }
@@ -191,9 +191,9 @@ fn out_of_bounds<'a>(
     window.push(read);
     let show = shown(read, describe(&read.input, read.output()));
     let why = if is_low {
-        format!("the sum was at least {low} when it was asked for")
+        format!("the sum was at least {low} when it was invoked")
     } else {
-        format!("no more than {high} can have been added when it was answered")
+        format!("no more than {high} can have been added when it returned")
     };
     let left_out =
         if is_shown { String::new() } else { format!(" ({count} additions, not shown)") };

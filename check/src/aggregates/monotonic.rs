@@ -186,7 +186,7 @@ fn went_back<'a>(read: &'a Op, known: &'a Op) -> Contradiction<'a, Input, Output
 /// The checker of this workload.
 pub const SUBJECT: Checker = Checker {
     name: "monotonic",
-    summary: "numbers that only grow: `read` and `inc` answer with the value, `write` N; `key` optional",
+    summary: "numbers that only grow: `read` and `inc` return the value, `write` N; `key` optional",
     consistencies: &["real-time", "session"],
     judge,
     live: None,

@@ -75,9 +75,7 @@ impl Vocabulary for Words {
         match (input, record.value.list()) {
             (Input::Add(_), _) => Ok(Answer::Is(Output::Added)),
             (Input::Read, Some(list)) => Ok(Answer::Is(Output::Elements(list.to_vec()))),
-            (Input::Read, None) => {
-                Err(format!("a read answers with a list, not `{}`", record.value))
-            }
+            (Input::Read, None) => Err(format!("a read returns a list, not `{}`", record.value)),
         }
     }
 }

@@ -194,7 +194,7 @@ fn tell<M: Model>(
             .extend(confused(model, part, stuck, &states).map(|confused| format!(" {confused}")));
     }
     if is_partial {
-        sentence.push_str(" In answers, `..` stands for what operations not shown here wrote.");
+        sentence.push_str(" In responses, `..` stands for what operations not shown here wrote.");
     }
     sentence.extend(left_out(model, earlier));
     Explanation {
@@ -387,9 +387,9 @@ fn sentence<M: Model>(
         }
         Pattern::FutureRead => format!("shows the effect of {other}, which was invoked later"),
         Pattern::OutOfThinAir => {
-            format!("has an answer that no operation there can have led to; {left}")
+            format!("has a response that no operation there can have led to; {left}")
         }
-        Pattern::Stale => format!("was asked after {other} had returned, when {left}"),
+        Pattern::Stale => format!("was invoked after {other} had returned, when {left}"),
         Pattern::Conflict => {
             let order = match consistency {
                 Consistency::Linearizable => "respects real time",

@@ -14,7 +14,7 @@ pub(super) fn confused(answer: &str, others: impl Iterator<Item = String>) -> Op
             };
             let (text, bare) = (format!("the text \"{value}\""), format!("{kind} {value}"));
             let (here, there) = if is_text { (bare, text) } else { (text, bare) };
-            format!("The answer has {here}, where others have {there}.")
+            format!("The response has {here}, where others have {there}.")
         })
     })
 }
@@ -45,11 +45,11 @@ mod tests {
         let confused = |answer: &str, other: &str| confused(answer, [other.to_owned()].into_iter());
         assert_eq!(
             confused("read -> \"1\"", "write(1) -> ok").as_deref(),
-            Some("The answer has the text \"1\", where others have the number 1.")
+            Some("The response has the text \"1\", where others have the number 1.")
         );
         assert_eq!(
             confused("dequeue -> -7", "enqueue(\"-7\") -> ok").as_deref(),
-            Some("The answer has the number -7, where others have the text \"-7\".")
+            Some("The response has the number -7, where others have the text \"-7\".")
         );
         assert_eq!(confused("read -> 1", "write(1) -> ok"), None);
         assert_eq!(confused("read -> \"1\"", "write(11) -> ok"), None);

@@ -83,7 +83,7 @@ const CHECKERS: [Checker; 11] = [
     },
     Checker {
         name: "mutex",
-        summary: "a lock: acquire, release; an acquire may answer {token N}, which must grow",
+        summary: "a lock: acquire, release; an acquire may return {token N}, which must grow",
         consistencies: CONSISTENCIES,
         judge: |records, options| keyed(records, options, mutex(options)?),
         live: Some(|options| Ok(follow(mutex(options)?))),

@@ -30,7 +30,7 @@ fn pair(value: &Value, of: &str) -> Result<(Token, Token), String> {
 }
 
 fn list<'a>(value: &'a Value, of: &str) -> Result<&'a [Value], String> {
-    value.list().ok_or_else(|| format!("the answer of `{of}` is a list, not `{value}`"))
+    value.list().ok_or_else(|| format!("the response of `{of}` is a list, not `{value}`"))
 }
 
 fn argument(record: &Record) -> Result<Token, String> {
@@ -374,7 +374,7 @@ impl Vocabulary for Set {
             }
             (set::Input::Add(_) | set::Input::Remove(_), _) => set::Output::Done,
             (set::Input::Contains(_), other) => {
-                return Err(format!("the answer of `contains` is true or false, not `{other}`"));
+                return Err(format!("the response of `contains` is true or false, not `{other}`"));
             }
         }))
     }
@@ -411,7 +411,7 @@ impl Vocabulary for Counter {
             (counter::Input::Read, Value::Nil) => Answer::Failed,
             (counter::Input::Read, value) => {
                 let sum = value.int().ok_or_else(|| {
-                    format!("the answer of `read` is a whole number, not `{value}`")
+                    format!("the response of `read` is a whole number, not `{value}`")
                 })?;
                 Answer::Is(counter::Output::Value(sum))
             }

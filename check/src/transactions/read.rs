@@ -268,7 +268,7 @@ impl Reader {
             return Ok(());
         }
         Err(format!(
-            "the answer `{}` does not match the request `{}`: it must have the same steps",
+            "the response `{}` does not match the request `{}`: it must have the same steps",
             self.history.describe(answered),
             self.history.describe(asked)
         ))

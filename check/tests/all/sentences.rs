@@ -45,7 +45,7 @@ fn text_is_told_from_numbers() {
     ] {
         let (sentence, window) = explained(model, &[written, read]);
         assert!(window.iter().any(|operation| operation.contains("\"1\"")), "{window:?}");
-        let told = "The answer has the text \"1\", where others have the number 1.";
+        let told = "The response has the text \"1\", where others have the number 1.";
         assert!(sentence.ends_with(told), "{model}: {sentence}");
     }
     let (sentence, _) = explained("register", &["write \"1\"", "read null 1"]);
@@ -91,7 +91,7 @@ fn a_stale_read_names_what_overwrote_its_value() {
             let (sentence, window) = explained(model, &lines);
             assert_eq!(window.len(), 3, "{model}, {count}: {window:?}");
             assert!(
-                sentence.contains(&format!("was asked after p{count} ")),
+                sentence.contains(&format!("was invoked after p{count} ")),
                 "{model}: {sentence}"
             );
         }
@@ -174,7 +174,7 @@ fn detours_to_a_state_are_left_out() {
             let lines = long(first, count, each, last);
             let (sentence, window) = explained_long(model, &lines);
             assert_eq!(window.len(), shown, "{model}, {count}: {window:?}");
-            let overwriter = format!("was asked after p{} ", lines.len() - 2);
+            let overwriter = format!("was invoked after p{} ", lines.len() - 2);
             assert!(sentence.contains(&overwriter), "{model}, {count}: {sentence}");
         }
     }
@@ -206,6 +206,6 @@ fn appends_that_were_replaced_are_not_told_as_unwritten() {
         let last = [replace, &format!("get null \"{text}\"")];
         let lines = long(&[], 30, |at| format!("append \"{at};\""), &last);
         let (sentence, window) = explained_long("kv", &lines);
-        assert!(window.len() == 2 && sentence.contains("was asked after p30 "), "{sentence}");
+        assert!(window.len() == 2 && sentence.contains("was invoked after p30 "), "{sentence}");
     }
 }

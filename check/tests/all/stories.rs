@@ -106,7 +106,7 @@ fn a_stale_read_names_the_write_it_missed() {
     assert_eq!((first.process, second.process), (ProcessId(2), ProcessId(1)));
     assert_eq!(
         explanation.sentence,
-        "The history is not linearizable on key x: p2 get(x) -> 1 (50ns to 60ns) was asked after \
+        "The history is not linearizable on key x: p2 get(x) -> 1 (50ns to 60ns) was invoked after \
          p1 put(x, 2) -> ok (30ns to 40ns) had returned, when the operations shown can \
          only have left 2."
     );

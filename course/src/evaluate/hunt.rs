@@ -68,7 +68,9 @@ fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Fail
     let Ok((case, report)) = found.run() else {
         let seen = found.failure().map(|failure| explain::of_rule(&failure.rule, &failure.facts));
         let mut failure = seen.unwrap_or_default();
-        failure.facts.push(String::from("the run does not repeat: the node is not deterministic"));
+        failure
+            .facts
+            .push(String::from("the run is not reproducible: the node is not deterministic"));
         return Failure { mishap: Some(Mishap::NotDeterministic), ..failure };
     };
     let whole = of_run(&case, &report);

@@ -30,7 +30,7 @@ impl<'a> Trial<'a> {
         let case = bench.case(recipe)?;
         if bench.subject(&case).hosting(&case)?.is_some_and(|hosting| hosting.is_real_time) {
             return Err(Error::Submission(String::from(
-                "the node does not take turns, so its runs do not repeat: use the library of the skeleton",
+                "the node does not take turns, so its runs are not reproducible: use the library of the skeleton",
             )));
         }
         let report = bench.subject(&case).run(&case, &RunOptions::default())?;

@@ -2,7 +2,7 @@
 //! There are three servers, each of which proposes, accepts and learns. Each client puts a value at one server and then
 //! reads the chosen value from the next one.
 //!
-//! A message that its receiver would ignore stays in transit, where the receiver may need it later.
+//! A message that its receiver would ignore stays in flight, where the receiver may need it later.
 
 use std::hash::{Hash, Hasher};
 
@@ -96,7 +96,7 @@ struct Client {
 pub struct PaxosState {
     servers: [Server; SERVERS],
     clients: [Client; CLIENTS],
-    /// The messages in transit, sorted, because the order of sending does not matter.
+    /// The messages in flight, sorted, because the order of sending does not matter.
     wire: Vec<Letter>,
 }
 

@@ -18,7 +18,7 @@ pub struct TwoPhaseNodesState {
     done: u16,
     /// Two bits for each resource manager: the number of messages that it has handled.
     stages: u32,
-    /// Four bits for each resource manager: the messages to it or from it that are in transit.
+    /// Four bits for each resource manager: the messages to it or from it that are in flight.
     wire: u64,
 }
 

@@ -165,7 +165,7 @@ impl Client {
         Ok(socket)
     }
 
-    /// Asks the current node. A request that was not sent ends as `Elsewhere`, and one without an answer as `HandedOver`.
+    /// Asks the current node. A request that was not sent ends as `Elsewhere`, and one without a response as `HandedOver`.
     fn exchange(&mut self, request: &Request) -> Result<Response, Error> {
         let address = self.peers[self.node.0];
         let socket = match self.node.1.take().map_or_else(|| self.connect(address), Ok) {

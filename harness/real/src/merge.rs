@@ -28,7 +28,7 @@ pub struct Merged {
     pub runner: Runner,
     /// For each message, the time from the handler that sent it to the handler that received it.
     pub latencies: Vec<Duration>,
-    /// For each sync, the time to its answer.
+    /// For each sync, the time to its response.
     pub syncs: Vec<Duration>,
 }
 

@@ -31,9 +31,9 @@ pub const PURITY: &str = "purity";
 /// The words before the name of a missed goal.
 pub const GOAL_NOT_REACHED: &str = "goal not reached: ";
 
-/// A failure's [title](Failure::title) as a statement: the rule is broken, or the goal is not reached.
+/// A failure's [title](Failure::title) as a statement: the rule is violated, or the goal is not reached.
 pub fn statement(title: &str) -> String {
-    if title.starts_with(GOAL_NOT_REACHED) { title.into() } else { format!("{title} is broken") }
+    if title.starts_with(GOAL_NOT_REACHED) { title.into() } else { format!("{title} is violated") }
 }
 
 /// A failure's [title](Failure::title) without the source of its rule.

@@ -31,7 +31,7 @@ pub enum Event<P: Protocol> {
         /// The content.
         message: P::Message,
     },
-    /// A message arrives, and a duplicate of it stays in transit: a fault.
+    /// A message arrives, and a duplicate of it stays in flight: a fault.
     Duplicate {
         /// The sender.
         from: NodeId,

@@ -102,7 +102,7 @@ impl Runs<'_> {
         self.nodes.has_read_clock.get() && self.calm.definition().host().is_none()
     }
 
-    /// Whether the protocol may take a timer as proof that no message is on its way.
+    /// Whether the protocol may take a timer as proof that no message is in flight.
     fn relies_on_time(&self) -> bool {
         let definition = self.calm.definition();
         let model = definition.fault_model(self.calm.case().nodes);

@@ -1,7 +1,7 @@
 //! Explores every possible behaviour of a few nodes, with the same node code that the simulator runs.
 //!
 //! [`Nodes`] is a [`Model`]. Its states consist of the nodes with their disks and armed timers, the messages in
-//! transit, the operations of clients and their answers, and the faults that may still occur. There is no time: any
+//! transit, the operations of clients and their responses, and the faults that may still occur. There is no time: any
 //! armed timer may fire next, any message may arrive, and a disk may answer at any moment. This allows more behaviours
 //! than runs with clocks do. So what holds here holds in every run, but a violation found here may need a delay that a
 //! bound on latency would exclude.
@@ -140,7 +140,7 @@ struct Task<P: Protocol> {
 /// A few nodes, the operations of clients, and the faults that may occur.
 pub struct Nodes<N: Node + Clone> {
     sites: Vec<Rc<Placed<N>>>,
-    /// The messages that are in transit at the start.
+    /// The messages that are in flight at the start.
     letters: Vec<Rc<Letter<N::Protocol>>>,
     /// Whether the nodes have started.
     is_under_way: bool,
@@ -219,7 +219,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         }
     }
 
-    /// The nodes of `world` in their current state, with their disks and timers, the messages in transit, and the open
+    /// The nodes of `world` in their current state, with their disks and timers, the messages in flight, and the open
     /// operations of clients. Clocks stop at their current readings. `monitors` check every state and keep the memory
     /// that they have now.
     ///
@@ -254,7 +254,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         self
     }
 
-    /// Adds a client that invokes one operation at `node`, once, at any time. The [`View`] shows the answer, if there
+    /// Adds a client that invokes one operation at `node`, once, at any time. The [`View`] shows the response, if there
     /// is one.
     #[must_use]
     pub fn operation(

@@ -157,7 +157,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
     }
 }
 
-/// The answers to operations, by index.
+/// The responses to operations, by index.
 type Answers<P> = Vec<(usize, Ending<<P as Protocol>::Output>)>;
 
 impl<N: Node + Clone + 'static> Nodes<N> {
@@ -175,7 +175,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         }
     }
 
-    /// The actions on messages in transit.
+    /// The actions on messages in flight.
     pub(super) fn on_the_wire(
         &self,
         state: &NodesState<N>,
@@ -274,7 +274,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         !state.asked[number] && self.tasks[number].after.is_none_or(has_ended)
     }
 
-    /// The answers that a client waits for. After a redirect, the client still waits.
+    /// The responses that a client waits for. After a redirect, the client still waits.
     fn awaited(
         &self,
         state: &NodesState<N>,

@@ -34,7 +34,7 @@ pub(super) struct Done<N: Node> {
     pub notes: Vec<<N::Protocol as Protocol>::Note>,
     pub answers: Vec<(OperationId, Ending<<N::Protocol as Protocol>::Output>)>,
     /// Identifies what checks can see of the step: the input, the draws, the digests of the node before and after
-    /// them, the notes and the answers.
+    /// them, the notes and the responses.
     pub visible: Fingerprint,
 }
 
@@ -93,7 +93,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         Some(Outcome { drawn, done })
     }
 
-    /// A message in transit. Equal ones share their memory, so that they stay in the processor's cache.
+    /// A message in flight. Equal ones share their memory, so that they stay in the processor's cache.
     fn letter(
         &self,
         from: NodeId,

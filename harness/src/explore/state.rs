@@ -14,7 +14,7 @@ use super::judge::Broken;
 use super::memory::Judged;
 use super::{Faults, Wire};
 
-/// A message in transit.
+/// A message in flight.
 pub(super) struct Letter<P: Protocol> {
     pub to: NodeId,
     pub from: NodeId,
@@ -74,7 +74,7 @@ impl<N: Node> Hash for Placed<N> {
     }
 }
 
-/// An answer to a client.
+/// A response to a client.
 #[derive(Debug)]
 pub(super) struct Answer<P: Protocol> {
     pub ending: Ending<P::Output>,
@@ -103,7 +103,7 @@ impl<P: Protocol> Answer<P> {
         }
     }
 
-    /// Whether this is the last answer that the client waits for.
+    /// Whether this is the last response that the client waits for.
     pub(super) const fn is_last(&self) -> bool {
         !matches!(self.ending, Ending::Elsewhere(_) | Ending::HandedOver(_))
     }
@@ -152,7 +152,7 @@ impl<N: Node> NodesState<N> {
         self.wire.insert(place, letter);
     }
 
-    /// Removes a message in transit.
+    /// Removes a message in flight.
     pub(super) fn remove(
         &mut self,
         to: NodeId,

@@ -12,7 +12,7 @@ pub(super) struct Told<P: Protocol> {
     /// Whether a handler of the node ran.
     pub is_handled: bool,
     pub notes: Vec<P::Note>,
-    /// What clients invoked at the node, and then its answers.
+    /// What clients invoked at the node, and then its responses.
     pub asked_and_got: Vec<(OperationId, ProcessId, HistoryKind<P>)>,
 }
 

@@ -27,7 +27,7 @@ impl<'a, N: Node> View<'a, N> {
         self.state.site(id).journal()
     }
 
-    /// The answer to the operation with this index, counted from 0 in the order in which they were given to
+    /// The response to the operation with this index, counted from 0 in the order in which they were given to
     /// [`Nodes`](super::Nodes).
     pub fn answer(
         &self,
@@ -36,7 +36,7 @@ impl<'a, N: Node> View<'a, N> {
         self.state.answers[operation].as_ref().map(|answer| &answer.ending)
     }
 
-    /// The messages in transit: sender, receiver and content.
+    /// The messages in flight: sender, receiver and content.
     pub fn wire(
         &self,
     ) -> impl Iterator<Item = (NodeId, NodeId, &'a <N::Protocol as Protocol>::Message)> + use<'a, N>

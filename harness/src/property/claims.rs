@@ -36,13 +36,13 @@ pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;
 type Operations<N> = Arc<dyn Fn(&mut Draw<'_>) -> OperationOf<N> + Send + Sync>;
 /// Changes the configuration of a node.
 pub(super) type Configure<N> = Arc<dyn Fn(NodeId, &mut ConfigOf<N>) + Send + Sync>;
-/// A claim about a run.
+/// A property of a run.
 pub(super) type Holds<N, H> = Arc<dyn Fn(&Seen<'_, N>) -> H + Send + Sync>;
 
 /// The first stream for draws of strategies. The swarm uses the streams before it.
 const STREAMS: u32 = 1 << 10;
 
-/// The claims about nodes of type `N`.
+/// The properties of nodes of type `N`.
 pub(super) struct Claims<N: Testable> {
     name: &'static str,
     config: ConfigOf<N>,
@@ -55,7 +55,7 @@ pub(super) struct Claims<N: Testable> {
     pub drawn: Vec<Drawn>,
     pub monitors: Vec<Arc<dyn Monitor<N> + Sync>>,
     pub model: Option<Arc<dyn Judge<N::Protocol>>>,
-    /// The claims that must become true, in every run or in one.
+    /// The properties that must become true, in every run or in one.
     pub sometimes: Vec<(&'static str, Holds<N, bool>)>,
     pub watchdog: Option<Arc<Watchdog>>,
 }
@@ -150,7 +150,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         definition::read(written)
     }
     fn generator(&self, _: &Workload) -> Result<Generator<OperationOf<N>>, String> {
-        let operations = self.operations.clone().ok_or("nothing says what clients ask")?;
+        let operations = self.operations.clone().ok_or("nothing says what clients request")?;
         Ok(Arc::new(move |_, _, draw| Some(operations(draw))))
     }
     fn completion(&self) -> Option<Completion<N::Protocol>> {
@@ -197,11 +197,11 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     }
 }
 
-/// Watches for a claim to become true.
+/// Watches for a property to become true.
 struct ClaimWatch<N: Testable> {
     name: &'static str,
     holds: Holds<N, bool>,
-    /// The nodes that the claim does not see.
+    /// The nodes that the property does not see.
     outside: Vec<NodeId>,
 }
 
@@ -262,7 +262,7 @@ impl<N: Testable> MonitorState<N> for Watched<N> {
     }
 }
 
-/// Checks a claim after each event. It has no memory.
+/// Checks a property after each event. It has no memory.
 #[derive(Serialize)]
 #[serde(bound = "")]
 pub(super) struct Always<N: Testable> {

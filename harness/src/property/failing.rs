@@ -16,12 +16,12 @@ const TOKEN_DIGITS: usize = 8;
 /// The smallest useful limit on runs: shrinking needs about this many before it can remove anything.
 const FEWEST_RUNS: u64 = 12;
 
-/// The smallest run found that violates a claim.
+/// The smallest run found that violates a property.
 #[derive(Clone, Debug)]
 pub struct Failing {
-    /// The seed with which the claim first failed.
+    /// The seed with which the property first failed.
     pub seed: u64,
-    /// The token of that run, such as `17~f3a862e6`. With the same code, `ORRERY_SEED` repeats it.
+    /// The token of that run, such as `17~f3a862e6`. With the same code, `ORRERY_SEED` reproduces it.
     pub token: String,
     /// The case of the smallest run, with everything that happens in it.
     pub case: Case,
@@ -98,7 +98,7 @@ impl fmt::Display for Failing {
                 let names: Vec<String> = outside.iter().map(NodeId::to_string).collect();
                 writeln!(
                     f,
-                    "  outside of the healed core, and hidden from the claim: {}",
+                    "  outside of the healed core, and hidden from the property: {}",
                     names.join(", ")
                 )?;
             }

@@ -1,4 +1,4 @@
-//! Hunts for a run that breaks a claim of a property test.
+//! Hunts for a counterexample to a property test.
 
 use std::ops::ControlFlow;
 
@@ -13,7 +13,7 @@ use crate::find::shrink::Deadline;
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 
-/// Searches the world of `case`. Returns a message if a claim fails.
+/// Searches the world of `case`. Returns a message if a property is violated.
 pub(super) fn hunt(
     subject: &dyn Subject,
     case: &Case,

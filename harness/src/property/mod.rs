@@ -1,4 +1,4 @@
-//! Property tests for any [`Node`](orrery_sim::Node). They check its claims with many seeds, under the faults that it
+//! Property tests for any [`Node`](orrery_sim::Node). They check its properties with many seeds, under the faults that it
 //! claims to tolerate.
 //!
 //! ```text
@@ -91,12 +91,12 @@ const STORM: Duration = Duration::from_secs(5);
 const OUTAGES_IN_STORM: u64 = 5;
 /// How long a run continues after the faults, unless a goal needs more time.
 const REST: Duration = Duration::from_secs(1);
-/// A claim that must last is checked for this many times its bound.
+/// A property that must last is checked for this many times its bound.
 const LASTING: u64 = 3;
 /// The largest number of events in a run, for each [`STORM`] that its faults last. A run with more is assumed to be endless.
 const EVENTS: u64 = 1_000_000;
 
-/// A property test of nodes of type `N`: their claims, and how to test them. Created by [`sweep`].
+/// A property test of nodes of type `N`: their properties, and how to test them. Created by [`sweep`].
 pub struct PropertyTest<N: Testable> {
     claims: Claims<N>,
     case: Case,
@@ -194,14 +194,14 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Lets clients wait this long for an answer, and then give up. They do not ask again in between, as they do by default.
+    /// Lets clients wait this long for a response, and then give up. They do not ask again in between, as they do by default.
     pub const fn patience(mut self, limit: Duration) -> Self {
         self.case.clients.timeout = limit;
         self.case.clients.patience = limit;
         self
     }
 
-    /// Completes each operation by the answers that its client has received, just before the client invokes it. So a lock
+    /// Completes each operation by the responses that its client has received, just before the client invokes it. So a lock
     /// can be released with the token that came with it.
     ///
     /// ```text
@@ -256,7 +256,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Sets the real time after which the test fails if a handler or a claim has not returned. The default is ten
+    /// Sets the real time after which the test fails if a handler or a property has not returned. The default is ten
     /// seconds, and zero is no limit. `ORRERY_HANG=60` overrides it, in seconds.
     pub const fn hangs_after(mut self, limit: Duration) -> Self {
         self.hang_limit = limit;
@@ -293,7 +293,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// After the faults, keeps as many nodes down or partitioned for good as the fault model allows.
-    /// The claims of [`after_heal`](Self::after_heal) then see only the others, the [core](Seen::core).
+    /// The properties of [`after_heal`](Self::after_heal) then see only the others, the [core](Seen::core).
     pub fn heals_only_a_core(mut self) -> Self {
         self.case.liveness = Some(Liveness { at: SimTime::ZERO, is_harsh: false });
         self
@@ -375,7 +375,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Claims that this holds after every event. The closure returns a `bool`, or an `Err` that says what is wrong. It
+    /// Asserts that this holds after every event. The closure returns a `bool`, or an `Err` that says what is wrong. It
     /// is called often, so it should be fast.
     pub fn always<H: Held>(
         self,
@@ -386,7 +386,7 @@ impl<N: Testable> PropertyTest<N> {
         self.monitor(Always::new(name, holds))
     }
 
-    /// Claims that this monitor finds no violation after any event. A monitor has memory, unlike
+    /// Asserts that this monitor finds no violation after any event. A monitor has memory, unlike
     /// [`always`](Self::always).
     pub fn monitor(mut self, monitor: impl Monitor<N> + Sync + 'static) -> Self {
         self.claims.monitors.push(Arc::new(monitor));
@@ -409,14 +409,14 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Claims that the clients' history is linearizable for `model`.
+    /// Asserts that the clients' history is linearizable for `model`.
     pub fn linearizable(mut self, model: impl Judge<N::Protocol> + 'static) -> Self {
         self.case.checks.linearizable = Some(model.name());
         self.claims.model = Some(Arc::new(model));
         self
     }
 
-    /// Claims that this becomes true in at least one run. This checks that the test covers what it is meant to.
+    /// Asserts that this becomes true in at least one run. This checks that the test covers what it is meant to.
     pub fn sometimes(
         mut self,
         name: &'static str,
@@ -427,7 +427,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Claims that this becomes true in every run, within this time after the last fault has ended.
+    /// Asserts that this becomes true in every run, within this time after the last fault has ended.
     pub fn after_heal(
         mut self,
         name: &'static str,
@@ -456,8 +456,8 @@ impl<N: Testable> PropertyTest<N> {
         self.after_heal(name, within, holds)
     }
 
-    /// Like [`after_heal`](Self::after_heal), but it must become true again and again, each time within this time. The claim
-    /// sees only the answers since it was last true.
+    /// Like [`after_heal`](Self::after_heal), but it must become true again and again, each time within this time. The property
+    /// sees only the responses since it was last true.
     pub fn recurs_after_heal(
         mut self,
         name: &'static str,
@@ -493,7 +493,7 @@ impl<N: Testable> PropertyTest<N> {
     /// file. `ORRERY_SEED=17` runs only one seed, `ORRERY_RUNS=100000` sets the number of runs, and
     /// `ORRERY_SHRINK=20000` the largest number of runs for finding the smallest failing one.
     ///
-    /// Panics if a claim fails, with the smallest run that violates it. Also panics if a handler
+    /// Panics if a property is violated, with the smallest run that violates it. Also panics if a handler
     /// [does not return](Self::hangs_after).
     #[track_caller]
     pub fn run(self, seeds: Range<u64>) -> SweepReport {
@@ -508,11 +508,11 @@ impl<N: Testable> PropertyTest<N> {
         }
     }
 
-    /// Lets an [adversary](crate::hunt) search for a run that violates a claim, for this many events. It finds rare orders
+    /// Lets an [adversary](crate::hunt) search for a run that violates a property, for this many events. It finds rare orders
     /// of messages much sooner than [`run`](Self::run), but does not check [`sometimes`](Self::sometimes). The result is the same
     /// on any number of cores. `ORRERY_HUNT=100_000_000` sets the number of events, and `ORRERY_SEED` selects another search.
     ///
-    /// Panics if a claim fails, with the story of the smallest run that violates it.
+    /// Panics if a property is violated, with the story of the smallest run that violates it.
     #[track_caller]
     pub fn hunt(self, events: u64) -> Coverage {
         let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
@@ -524,7 +524,7 @@ impl<N: Testable> PropertyTest<N> {
         }
     }
 
-    /// The smallest run that violates a claim, if any of `seeds` does. It is meant for testing tests, and neither reads
+    /// The smallest run that violates a property, if any of `seeds` does. It is meant for testing tests, and neither reads
     /// nor writes the files of past failures.
     ///
     /// # Errors

@@ -41,7 +41,7 @@ impl<'a> Progress<'a> {
     }
 }
 
-/// Measures one run. If all of them will take long and most of the time goes into one claim, says so.
+/// Measures one run. If all of them will take long and most of the time goes into one property, says so.
 pub(super) fn name_slow_claim(subject: &dyn Subject, case: &Case, name: &str, runs: u64) {
     let time = |checks: Checks| {
         let case = Case { checks, ..case.clone() };
@@ -61,12 +61,12 @@ pub(super) fn name_slow_claim(subject: &dyn Subject, case: &Case, name: &str, ru
         let without = time(checks);
         if without * 2 < whole {
             let share = 100 - 100 * without.as_micros() / whole.as_micros().max(1);
-            tell(&format!("{name}: {share} % of the time goes into the claim `{claim}`"));
+            tell(&format!("{name}: {share} % of the time goes into the property `{claim}`"));
         }
     }
 }
 
-/// Writes a line to the terminal at once. The test runner would keep back what is printed until the test ends.
+/// Writes a line to the terminal at once. The test runner would hold back what is printed until the test ends.
 pub(super) fn tell(line: &str) {
     let _ = writeln!(std::io::stderr().lock(), "{line}");
 }

@@ -35,7 +35,7 @@ pub(super) fn name_of(case: &Case) -> &str {
 }
 
 /// The message about a call that did not return within `limit`, in the test of `case`. With a `place`, it keeps the seed
-/// for the tests in that file, and says how to repeat the run.
+/// for the tests in that file, and says how to reproduce the run.
 pub(super) fn hung(
     case: &Case,
     call: &Call,
@@ -70,7 +70,7 @@ pub(super) struct Test<'a> {
     pub store: Option<Store>,
 }
 
-/// Runs `case` with each of `seeds` and with those that failed in the past. Returns a message if a claim fails.
+/// Runs `case` with each of `seeds` and with those that failed in the past. Returns a message if a property is violated.
 pub(super) fn run(
     subject: &dyn Subject,
     case: &Case,
@@ -148,7 +148,7 @@ impl Test<'_> {
             sometimes.iter().filter(is_missed).map(|name| format!("`{name}`")).collect();
         if !missed.is_empty() {
             return Err(format!(
-                "no claim is broken in {runs} runs, but they test less than they should: {} never came true",
+                "no property is violated in {runs} runs, but they test less than they should: {} never came true",
                 missed.join(", ")
             ));
         }
@@ -260,7 +260,7 @@ impl Test<'_> {
     }
 
     /// Ends the message about the failing run of `case` with what to do next, or shows the run if that was requested.
-    /// `again` is the command that repeats the failure.
+    /// `again` is the command that reproduces the failure.
     pub(super) fn with_next_steps(
         &self,
         mut parts: Vec<String>,

@@ -107,7 +107,7 @@ impl Test<'_> {
         })
     }
 
-    /// The case of a file, with the test's present claims.
+    /// The case of a file, with the test's present properties.
     fn completed(&self, mut case: Case, saved: &SavedFailure) -> Result<Case, CaseError> {
         let settings =
             saved.test.as_ref().filter(|it| it.conditions == self.conditions(&saved.rule));

@@ -1,4 +1,4 @@
-//! The part of a run that claims can read.
+//! The part of a run that properties can read.
 
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::HistoryKind;
@@ -6,7 +6,7 @@ use orrery_sim::{ClientId, Node, NodeId, OperationId, Protocol, SimTime, WorldRe
 
 /// A run at one moment.
 ///
-/// After [`heals_only_a_core`](super::PropertyTest::heals_only_a_core), a claim of
+/// After [`heals_only_a_core`](super::PropertyTest::heals_only_a_core), a property of
 /// [`after_heal`](super::PropertyTest::after_heal) sees only the nodes of the [`core`](Self::core). The others look as if
 /// they were down, except in [`world`](Self::world).
 pub struct Seen<'a, N: Node> {
@@ -32,7 +32,7 @@ impl<'a, N: Node> Seen<'a, N> {
         self.world.node(NodeId(number)).filter(|_| !self.outside.contains(&NodeId(number)))
     }
 
-    /// The nodes that were healed, in a claim of [`after_heal`](super::PropertyTest::after_heal). Other claims get all
+    /// The nodes that were healed, in a property of [`after_heal`](super::PropertyTest::after_heal). Other properties get all
     /// nodes.
     pub fn core(&self) -> impl Iterator<Item = NodeId> + use<'a, N> {
         let outside = self.outside;
@@ -44,7 +44,7 @@ impl<'a, N: Node> Seen<'a, N> {
         Answers { entries: self.world.history(), since: self.since, client: None }
     }
 
-    /// Whether nothing is pending: no message in flight or kept back, and no effect that waits for a disk.
+    /// Whether nothing is pending: no message in flight or held back, and no effect that waits for a disk.
     pub fn is_quiet(&self) -> bool {
         let waits = self.core().any(|id| self.world.waits_for_disk(id));
         self.world.in_flight() == 0 && self.world.kept_back() == 0 && !waits
@@ -67,15 +67,15 @@ pub struct Answers<'a, P: Protocol> {
 /// An operation that took effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answered<P: Protocol> {
-    /// Who asked.
+    /// The client.
     pub client: ClientId,
-    /// What was asked.
+    /// What was requested.
     pub operation: P::Operation,
-    /// The answer.
+    /// The response.
     pub output: P::Output,
-    /// When it was asked.
+    /// When it was invoked.
     pub invoked: SimTime,
-    /// When it was answered.
+    /// When it returned.
     pub answered: SimTime,
 }
 
@@ -96,7 +96,7 @@ impl<'a, P: Protocol> Answers<'a, P> {
         self.answered_since_heal().filter(|answer| answer.operation == operation).count()
     }
 
-    /// All operations that took effect, in the order of their answers.
+    /// All operations that took effect, in the order of their responses.
     pub fn answered(&self) -> impl Iterator<Item = Answered<P>> + use<'a, P> {
         self.since(SimTime::ZERO)
     }
@@ -147,12 +147,12 @@ impl<'a, P: Protocol> Answers<'a, P> {
     }
 }
 
-/// The result of a claim: a `bool`, or a message that says what is wrong.
+/// The result of a property: a `bool`, or a message that says what is wrong.
 pub trait Held {
     /// Converts the result. An empty message means that nothing more is known.
     ///
     /// # Errors
-    /// If the claim is violated.
+    /// If the property is violated.
     fn held(self) -> Result<(), String>;
 }
 

@@ -1,4 +1,4 @@
-//! Names a handler or a claim that never returns.
+//! Names a handler or a property that never returns.
 //!
 //! No thread can be stopped from outside. So a test does its work on another thread, and its own thread watches. Each
 //! thread that makes runs notes which call it is in. No run can read these notes.
@@ -23,7 +23,7 @@ const NOTICE: Duration = Duration::from_secs(2);
 const LOOK: Duration = Duration::from_millis(100);
 
 std::thread_local! {
-    /// The notes of this thread, and who watches them. A claim gets no world that could carry them.
+    /// The notes of this thread, and who watches them. A property gets no world that could carry them.
     static NOTES: RefCell<Option<(Arc<Watchdog>, Arc<Notes>)>> = const { RefCell::new(None) };
     /// The seed whose failure this thread is shrinking.
     static SHRINKING: Cell<Option<u64>> = const { Cell::new(None) };
@@ -60,7 +60,7 @@ pub(super) struct Call {
     pub seed: u64,
     /// Whether its run is a smaller form of the seed's run.
     is_shrunk: bool,
-    /// The handler, or the last one before the claim.
+    /// The handler, or the last one before the property.
     handling: Handling,
     claim: Option<&'static str>,
 }
@@ -70,7 +70,7 @@ impl Call {
     pub(super) fn told(&self, lasted: Duration) -> String {
         let Handling { node, handler, event, time, .. } = self.handling;
         let (what, when) = match self.claim {
-            Some(claim) => (format!("the claim `{claim}`"), "after"),
+            Some(claim) => (format!("the property `{claim}`"), "after"),
             None => (format!("`{handler}` of {node}"), "in"),
         };
         let run = if self.is_shrunk { ", in a smaller run that shrinking tried" } else { "" };
@@ -112,7 +112,7 @@ impl CallWatcher for RunWatcher {
     }
 }
 
-/// Evaluates the claim with this name.
+/// Evaluates the property with this name.
 pub(super) fn claim<T>(name: &'static str, evaluate: impl FnOnce() -> T) -> T {
     NOTES.with_borrow(|slot| {
         let _turn = slot.as_ref().map(|(_, notes)| {

@@ -18,7 +18,7 @@ enum Way {
     New,
     /// Incrementally, entry by entry.
     Live(Box<dyn Live>),
-    /// As a whole after each answer. This is necessary if the protocol has a model of its own, or if an answer came too
+    /// As a whole after each answer. This is necessary if the protocol has a model of its own, or if a response came too
     /// late for the incremental checker.
     Whole,
     /// Only at the end of the run, because earlier checks take too long.

@@ -65,7 +65,7 @@ pub struct Case {
     pub expect: Verdict,
     /// The sentences that are shown to people when certain things happen.
     pub narration: Vec<Narration>,
-    /// The token that repeats this run: scenario, seed, overrides and fingerprint.
+    /// The token that reproduces this run: scenario, seed, overrides and fingerprint.
     pub token: String,
 }
 
@@ -78,7 +78,7 @@ pub struct Clients {
     pub workload: Option<Workload>,
     /// The pause before each operation.
     pub think: Law,
-    /// How long they wait for an answer before they send the operation to the next node.
+    /// How long they wait for a response before they send the operation to the next node.
     pub timeout: Duration,
     /// How long after its invocation they give up an operation.
     pub patience: Duration,

@@ -132,12 +132,12 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     /// # Errors
     /// If the workload names an operation that the protocol does not have.
     fn generator(&self, workload: &Workload) -> Result<Generator<OperationOf<N>>, String>;
-    /// What completes operations by earlier answers, if they depend on them.
+    /// What completes operations by earlier responses, if they depend on them.
     fn completion(&self) -> Option<Completion<N::Protocol>> {
         None
     }
     /// Whether it is a property test. One of its runs may then check nothing, because the test requires that some run
-    /// checks each claim.
+    /// checks each property.
     #[doc(hidden)]
     fn is_property_test(&self) -> bool {
         false

@@ -167,7 +167,7 @@ pub(crate) fn of_case(definition: &dyn Definition, case: &Case) -> Result<Vec<Re
 /// The history in the file format that `orrery check` reads, without operations whose kinds are in `administrative`.
 ///
 /// An operation such as `Put { key, value }` becomes the function `put` with that key and value. An operation with more
-/// fields has them in a map, except for a comparison, which has `[expected new]`. An answer such as `Value(v)` becomes
+/// fields has them in a map, except for a comparison, which has `[expected new]`. A response such as `Value(v)` becomes
 /// `v`, and one without content becomes nothing.
 pub fn records<P: Protocol>(
     history: &Sequence<HistoryEntry<P>>,
@@ -306,13 +306,13 @@ fn convert<P: Protocol>(
     History::from_entries(entries).map_err(|error| error.to_string())
 }
 
-/// Assigns times to the entries of a history. An operation that was invoked after the answer to another one gets a
+/// Assigns times to the entries of a history. An operation that was invoked after the response to another one gets a
 /// later time, even if no time passed in between. Otherwise the checker would consider the two concurrent.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct InOrder {
     /// The time of the last entry.
     last: u64,
-    /// The time of the last answer.
+    /// The time of the last response.
     answered: Option<u64>,
 }
 

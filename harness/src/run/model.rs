@@ -18,11 +18,11 @@ pub trait Judge<P: Protocol>: Send + Sync {
     /// checked elsewhere.
     ///
     /// # Errors
-    /// If the model does not know an operation or an answer.
+    /// If the model does not know an operation or a response.
     fn judge(&self, history: HistoryRef<'_, P>) -> Option<Result<Judgement, String>>;
 }
 
-/// A model that [`orrery_check`] provides. It recognizes operations and answers by their names, as `orrery check` does
+/// A model that [`orrery_check`] provides. It recognizes operations and responses by their names, as `orrery check` does
 /// for files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Known(&'static str);
@@ -64,7 +64,7 @@ pub struct Own<P, M, I, O> {
     protocol: PhantomData<fn() -> P>,
 }
 
-/// A model that a test defines. `input` and `output` convert operations and answers for it.
+/// A model that a test defines. `input` and `output` convert operations and responses for it.
 pub const fn own<P, M, I, O>(name: &'static str, model: M, input: I, output: O) -> Own<P, M, I, O>
 where
     P: Protocol,

@@ -21,7 +21,7 @@ pub use crate::compat::failure::{GOAL_NOT_REACHED, HISTORY, PURITY, statement};
 pub enum Verdict {
     /// Everything that was judged holds, and every goal was reached.
     Pass,
-    /// A rule was broken, a goal missed, or a node panicked.
+    /// A rule was violated, a goal missed, or a node panicked.
     Fail,
     /// The run reached no verdict: a spent budget, a trigger that never fired, an undecided check.
     Unknown,
@@ -70,13 +70,13 @@ pub struct Failure {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FailureKind {
-    /// An invariant or a conformance rule is broken.
+    /// An invariant or a conformance rule is violated.
     Invariant,
     /// A goal was missed.
     Goal,
     /// The clients' history is not linearizable.
     Linearizability,
-    /// The clients' history breaks another rule.
+    /// The clients' history violates another rule.
     History,
     /// A node is not deterministic.
     Purity,
@@ -143,7 +143,7 @@ pub struct Report {
     pub expected: Verdict,
     /// Whether the two verdicts are equal.
     pub as_expected: bool,
-    /// The token that repeats this run.
+    /// The token that reproduces this run.
     pub token: String,
     /// The digest of the run, in hexadecimal.
     pub digest: String,

@@ -74,7 +74,7 @@ pub trait Session {
     /// Moves the cursor to `event`, or to the last event if there are fewer.
     ///
     /// # Errors
-    /// If the run cannot be repeated up to there.
+    /// If the run cannot be reproduced up to there.
     fn seek(&mut self, event: u64) -> Result<(), SessionError>;
 
     /// The world at the cursor.
@@ -85,7 +85,7 @@ pub trait Session {
         Figure::of_view(self.view())
     }
 
-    /// Makes rows, messages in transit and operations show the protocol's labels, or whole values as they do at first.
+    /// Makes rows, messages in flight and operations show the protocol's labels, or whole values as they do at first.
     fn use_labels(&mut self, _has_labels: bool) {}
 
     /// The counts over time of the events made so far. The protocol's own come first.
@@ -137,7 +137,7 @@ pub trait Session {
     /// takes its place.
     ///
     /// # Errors
-    /// If such a run cannot be repeated, or if its nodes cannot be explored.
+    /// If such a run cannot be reproduced, or if its nodes cannot be explored.
     fn explore(&self, _options: &ExploreOptions<'_>) -> Result<Exploration, SessionError> {
         Err(SessionError(String::from(
             "this run is read-only: rerun its scenario to explore what else could happen",
@@ -147,7 +147,7 @@ pub trait Session {
     /// Another run of the same protocol, with no events made yet. The cursor is before its first event.
     ///
     /// # Errors
-    /// If such a run cannot be repeated, or if the case cannot be run.
+    /// If such a run cannot be reproduced, or if the case cannot be run.
     fn reopen(&self, _case: &Case) -> Result<Box<dyn Session>, SessionError> {
         Err(SessionError(String::from("this run is read-only, so no other run can branch from it")))
     }
@@ -241,7 +241,7 @@ pub struct Header {
     pub clients: u32,
     /// The planted bugs, by id.
     pub bugs: Vec<String>,
-    /// The token that repeats the run. If there are interventions, it repeats the run in which they were made.
+    /// The token that reproduces the run. If there are interventions, it repeats the run in which they were made.
     pub token: String,
     /// The interventions of people, each in a few words.
     pub interventions: Vec<String>,
@@ -382,7 +382,7 @@ pub struct WorldView {
     pub event: u64,
     /// The nodes, `n1` first.
     pub nodes: Vec<NodeView>,
-    /// The messages in transit, in the order of arrival.
+    /// The messages in flight, in the order of arrival.
     pub in_flight: Vec<FlightView>,
     /// The messages that a hold keeps back.
     pub kept_back: Vec<FlightView>,
@@ -438,7 +438,7 @@ pub struct NodeView {
     pub waiting: Vec<String>,
 }
 
-/// One message in transit at one moment.
+/// One message in flight at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FlightView {
     /// Its address.

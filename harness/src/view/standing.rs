@@ -99,7 +99,7 @@ pub enum Obstacle {
     FaultyDisk(Vec<NodeId>),
     /// The running nodes form these groups, between which messages pass in one direction at most.
     Partition(Vec<Vec<NodeId>>),
-    /// A hold keeps back this many messages.
+    /// A hold delays this many messages.
     Held(usize),
     /// No group has the nodes that the protocol needs. The scenario may have a sentence that says which.
     TooFew(Option<String>),

@@ -23,7 +23,7 @@ pub enum Workload {
     /// itself.
     Ring,
     /// Each of fifty nodes sends a request to a random other one every millisecond and gets an answer. About 5 000
-    /// messages are in transit. This measures the cost of the queue.
+    /// messages are in flight. This measures the cost of the queue.
     Flood,
     /// Each of a hundred nodes sends a heartbeat to all others every 50 ms, and re-arms its election timer whenever one
     /// arrives. This measures the cost of timers and of 9 900 links.

@@ -87,7 +87,7 @@ fn a_restart_a_claim_or_a_smaller_run_that_hangs_is_named() {
     let restart = error(peers(Flaw::HangsInRestart));
     assert!(restart.contains("`on_start` of n"), "{restart}");
     let claim = error(peers(Flaw::None).always("endless", |w| hang_if(w.world().events() == 50)));
-    assert!(claim.contains("the claim `endless` has not returned for 1s"), "{claim}");
+    assert!(claim.contains("the property `endless` has not returned for 1s"), "{claim}");
     let test = peers(Flaw::None).faults(faults::none());
     let smaller = error(test.always("young", |w| {
         hang_if(w.world().node_count() < 3) && w.up().all(|peer| peer.ticks < 3)

@@ -154,7 +154,7 @@ pub struct Versioned {
     pub value: Option<String>,
 }
 
-/// The messages in the order of an operation. An answer names its operation, so that late answers can be recognized
+/// The messages in the order of an operation. A response names its operation, so that late responses can be recognized
 /// (ABD, section 3).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
 pub enum Message {
@@ -165,7 +165,7 @@ pub enum Message {
         /// The key.
         key: String,
     },
-    /// The answer: the replica's copy, which is durable.
+    /// The response: the replica's copy, which is durable.
     Report {
         /// The operation of the question.
         operation: OperationId,
@@ -181,7 +181,7 @@ pub enum Message {
         /// What to keep.
         copy: Versioned,
     },
-    /// The answer: this copy or a newer one is durable.
+    /// The response: this copy or a newer one is durable.
     Ack {
         /// The operation of the request.
         operation: OperationId,
@@ -243,7 +243,7 @@ pub enum Note {
         /// Who answered.
         by: Vec<NodeId>,
     },
-    /// The operation is complete, and the client gets its answer.
+    /// The operation is complete, and the client gets its response.
     Completed {
         /// The operation.
         operation: OperationId,

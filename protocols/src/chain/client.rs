@@ -19,7 +19,7 @@ use super::{Chain, MASTER, Settings};
 pub struct Client {
     /// The chain, as far as it knows.
     pub(super) configuration: Configuration,
-    /// The operations without an answer.
+    /// The operations without a response.
     pending: BTreeMap<OperationId, kv::Request>,
     /// CRAQ: the number of queries sent, which distributes them over the servers in turn.
     queries: u64,

@@ -50,7 +50,7 @@ pub enum Message {
         /// The key.
         key: String,
     },
-    /// CRAQ: the tail's answer.
+    /// CRAQ: the tail's response.
     VersionReply {
         /// For this query.
         id: OperationId,

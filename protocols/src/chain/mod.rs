@@ -231,7 +231,7 @@ pub enum Note {
         /// Up to here it only has the resulting state.
         through: Place,
     },
-    /// A client got the answer to its update.
+    /// A client got the response to its update.
     Replied {
         /// The update's place in `Hist`.
         place: Place,

@@ -87,7 +87,7 @@ impl Server {
         self.send_forward(place, ctx);
     }
 
-    /// At the end of the chain, an update is complete when it is durable. The client gets its answer, and the earlier
+    /// At the end of the chain, an update is complete when it is durable. The client gets its response, and the earlier
     /// servers are informed (§2).
     pub(super) fn end_of_chain(&mut self, ctx: &mut Context<'_, Chain>) {
         let from = self.acknowledged;

@@ -400,7 +400,7 @@ impl Coordinator {
         ctx.set_timer(Timer::Resend(tx), ctx.settings.resend);
     }
 
-    /// An uncertain participant asks. For a forgotten transaction, the answer is the presumed outcome (§3, §4).
+    /// An uncertain participant asks. For a forgotten transaction, the response is the presumed outcome (§3, §4).
     pub(super) fn inquiry(&mut self, from: NodeId, tx: TxId, ctx: &mut Ctx<'_, '_>) {
         let form = ctx.settings.protocol;
         let mut presumed = form.presumption();

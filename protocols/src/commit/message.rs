@@ -104,7 +104,7 @@ pub enum Message {
     Vote {
         /// The transaction.
         tx: TxId,
-        /// The answer.
+        /// The response.
         vote: Vote,
     },
     /// Three-phase commit: all participants voted yes.
@@ -147,7 +147,7 @@ pub enum Message {
         /// The client's operation.
         operation: OperationId,
     },
-    /// The answer.
+    /// The response.
     DecisionReply {
         /// The transaction.
         tx: TxId,
@@ -161,7 +161,7 @@ pub enum Message {
         /// The client's operation.
         operation: OperationId,
     },
-    /// The answer.
+    /// The response.
     StateReport {
         /// The transaction.
         tx: TxId,

@@ -368,7 +368,7 @@ impl Leader {
 }
 
 impl Coordinator {
-    /// The outcome is known, and the client gets its answer.
+    /// The outcome is known, and the client gets its response.
     pub(super) fn learned(&mut self, tx: TxId, outcome: Outcome, ctx: &mut Ctx<'_, '_>) {
         let Some(open) = self.open.get(&tx) else { return };
         if !matches!(open.phase, Phase::Waiting) {

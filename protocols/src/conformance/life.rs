@@ -26,7 +26,7 @@ pub(super) struct Life<N: Conforming> {
     waiting: usize,
     timers: BTreeSet<TimerOf<N>>,
     unanswered: BTreeSet<OperationId>,
-    /// For each operation, the number of requests less the number of answers.
+    /// For each operation, the number of requests less the number of responses.
     requests: BTreeMap<OperationId, u32>,
 }
 

@@ -1,7 +1,7 @@
 //! Conformance rules: what a node must do, and must not do, in answer to one input.
 //!
 //! An invariant says that nothing bad happens in the whole system. It misses a mistake that another mechanism makes up
-//! for, such as a lost answer that a timeout replaces. A conformance rule looks at one [`Turn`] of one node, so it
+//! for, such as a lost response that a timeout replaces. A conformance rule looks at one [`Turn`] of one node, so it
 //! fails at the event in which the node leaves its paper, and names the rule.
 //!
 //! The rules read payloads and outcomes, which a world records only while it [traces](World::set_tracing). So only

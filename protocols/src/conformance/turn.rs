@@ -74,7 +74,7 @@ pub struct Turn<'a, N: Conforming> {
     pub sent: Vec<Sent<'a, MessageOf<N>>>,
     /// Its writes.
     pub written: Vec<Written<RecordOf<N>>>,
-    /// Its answers to clients.
+    /// Its responses to clients.
     pub answers: Vec<(OperationId, Ending<&'a OutputOf<N>>)>,
     /// The timers that it set, each with its delay. The delay is absent if the node's clock drifts.
     pub timers_set: Vec<(&'a TimerOf<N>, Option<Duration>)>,
@@ -86,7 +86,7 @@ pub struct Turn<'a, N: Conforming> {
     pub journal: &'a [RecordOf<N>],
     /// The timers that are armed after the call.
     pub timers: &'a BTreeSet<TimerOf<N>>,
-    /// The operations whose last request at this node has no answer yet.
+    /// The operations whose last request at this node has no response yet.
     pub unanswered: &'a BTreeSet<OperationId>,
     /// Whether it answered an operation more often than it was asked.
     pub answers_unasked: bool,
@@ -154,7 +154,7 @@ impl<'a, N: Conforming> Turn<'a, N> {
         self.written.iter().any(|written| matches!(written.change, Change::Checkpoint(_)))
     }
 
-    /// The handler's answer to an operation.
+    /// The handler's response to an operation.
     pub fn answer(&self, id: OperationId) -> Option<&Ending<&'a OutputOf<N>>> {
         self.answers.iter().find(|(answered, _)| *answered == id).map(|(_, ending)| ending)
     }

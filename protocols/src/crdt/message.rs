@@ -10,7 +10,7 @@ use orrery_sim::OperationId;
 use super::dot::{Dot, ReplicaId, Versions};
 use super::state::State;
 
-/// What a client asks. In a scenario: `{ Add = { element = "x" } }`.
+/// What a client requests. In a scenario: `{ Add = { element = "x" } }`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {

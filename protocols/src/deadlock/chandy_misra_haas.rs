@@ -50,7 +50,7 @@ pub struct Process {
     random_waits: u32,
     /// The number of its latest wait.
     wait: u64,
-    /// Its outgoing edges. A reply may already be in transit.
+    /// Its outgoing edges. A reply may already be in flight.
     waits_for: BTreeSet<NodeId>,
     /// Its incoming edges: the processes whose requests it has not answered.
     pub(super) unanswered: BTreeSet<NodeId>,

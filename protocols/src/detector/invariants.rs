@@ -26,7 +26,7 @@ use super::process::{Detector, Kind, Note, Peer, Process, Record, Settings, Time
 /// The monitor rounds to nanoseconds at other places than the processes. Smaller differences are ignored.
 const NOTHING: Duration = Duration::from_micros(1);
 
-/// The rule that is broken, and how.
+/// The rule that is violated, and how.
 type Finding = (&'static str, String);
 
 /// All monitors, for a run of `nodes` processes.

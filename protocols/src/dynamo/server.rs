@@ -98,7 +98,7 @@ pub enum Note {
     },
 }
 
-/// What a client asks.
+/// What a client requests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {

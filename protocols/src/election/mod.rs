@@ -69,7 +69,7 @@ pub struct Parameters {
     pub ids: Vec<u64>,
     /// The processes that start an election. If empty, all do.
     pub initiators: Vec<NodeId>,
-    /// How long the bully algorithm waits for an answer.
+    /// How long the bully algorithm waits for a response.
     pub timeout: Duration,
     /// The time between two heartbeats of its leader.
     pub heartbeat: Duration,

@@ -34,7 +34,7 @@ pub enum Message {
 /// The timers of the bully algorithm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// The answer, announcement or heartbeat that the process waits for is overdue.
+    /// The response, announcement or heartbeat that the process waits for is overdue.
     Timeout,
     Heartbeat,
 }

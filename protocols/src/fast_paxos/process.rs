@@ -29,7 +29,7 @@ impl Protocol for FastPaxos {
     type Output = Output;
 }
 
-/// What a client asks. In a scenario: `{ Propose = { value = "red" } }`.
+/// What a client requests. In a scenario: `{ Propose = { value = "red" } }`.
 #[derive(
     Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema, strum::VariantNames,
 )]
@@ -281,7 +281,7 @@ impl Process {
         }
     }
 
-    /// Sends an answer once everything written so far is durable. An answer to its own process takes effect at the same
+    /// Sends a response once everything written so far is durable. A response to its own process takes effect at the same
     /// time, without a message.
     pub(super) fn answer(
         &mut self,

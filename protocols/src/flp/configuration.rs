@@ -1,4 +1,4 @@
-//! Configurations (FLP, §2): the states of all processes and the messages in transit. Also finds out which values can
+//! Configurations (FLP, §2): the states of all processes and the messages in flight. Also finds out which values can
 //! still be decided.
 
 use std::collections::BTreeSet;
@@ -12,7 +12,7 @@ use super::consensus::{Content, PROCESSES, Process};
 /// The number of steps after which a schedule counts as undecided.
 const MOST: usize = 60;
 
-/// A message in transit.
+/// A message in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Envelope {
     /// For whom.

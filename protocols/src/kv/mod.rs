@@ -3,12 +3,12 @@
 //!
 //! | file | what |
 //! |---|---|
-//! | `mod.rs` | what clients ask and get |
+//! | `mod.rs` | what clients request and get |
 //! | [`administered`] | the same beside requests of an administrator |
 //! | [`command`] | what a log carries: operations, and decisions about sessions |
 //! | [`store`] | the state machine, which executes commands |
 //! | [`service`] | how well its clients were served |
-//! | `workload.rs` | what clients ask of their own accord |
+//! | `workload.rs` | what clients request of their own accord |
 
 pub mod administered;
 pub mod command;
@@ -25,7 +25,7 @@ pub use command::{Command, Request};
 pub use store::{Execution, Piece, Reply, Store};
 pub use workload::generator;
 
-/// What a client asks. In a scenario: `{ Put = { key = "x", value = "1" } }`.
+/// What a client requests. In a scenario: `{ Put = { key = "x", value = "1" } }`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::VariantNames)]
 #[serde(deny_unknown_fields)]
 pub enum Operation {

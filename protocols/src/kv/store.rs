@@ -90,7 +90,7 @@ impl Reply {
 /// The result of executing a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Execution {
-    /// The answer to the client, if there is one.
+    /// The response to the client, if there is one.
     pub reply: Option<Reply>,
     /// Whether a client's operation took effect. A retry of an executed one does not.
     pub took_effect: bool,

@@ -359,7 +359,7 @@ impl Server {
         }
     }
 
-    /// Whether an answer to a request at `ballot`, by an acceptor that has promised `promised`, is one to our present
+    /// Whether a response to a request at `ballot`, by an acceptor that has promised `promised`, is one to our present
     /// ballot and no refusal. A refusal of an older ballot of ours may name the present one as promised: it is no
     /// promise.
     pub(super) fn is_yes(

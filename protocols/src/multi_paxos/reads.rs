@@ -78,7 +78,7 @@ impl Server {
         }
     }
 
-    /// The answer to a heartbeat.
+    /// The response to a heartbeat.
     pub(super) fn hear_heartbeat_ack(
         &mut self,
         from: NodeId,

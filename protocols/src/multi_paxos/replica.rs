@@ -121,7 +121,7 @@ impl Server {
         self.park_reads_again(first, ctx);
     }
 
-    /// A leader can learn of a decision by another ballot, from a late answer. It proposes nothing in that slot any more.
+    /// A leader can learn of a decision by another ballot, from a late response. It proposes nothing in that slot any more.
     /// If it has proposed another command there, it steps down: replicas would take that command for the chosen one
     /// when it announces the slot.
     fn yield_slot(&mut self, slot: Slot, chosen: &Command, ctx: &mut Context<'_, MultiPaxos>) {

@@ -511,7 +511,7 @@ impl Server {
         }
     }
 
-    /// Answers as an acceptor. What the answer promises is on disk before it leaves.
+    /// Answers as an acceptor. What the response promises is on disk before it leaves.
     pub(super) fn answer(
         &mut self,
         to: NodeId,

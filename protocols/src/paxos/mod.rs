@@ -15,7 +15,7 @@
 //! *numbered*, and the rules ensure that once a value is chosen, every higher-numbered proposal has that value:
 //!
 //! - **Phase 1.** A proposer asks the acceptors to promise that they will ignore proposals with lower numbers, and to
-//!   report what they have accepted. With the answers of a majority, it knows every value that has been chosen, or may
+//!   report what they have accepted. With the responses of a majority, it knows every value that has been chosen, or may
 //!   still be chosen, with a lower number.
 //! - **Phase 2.** It asks them to accept the value of the *highest-numbered* reported proposal, or its own value if
 //!   none was reported. An acceptor accepts unless it has promised a higher number since.

@@ -33,7 +33,7 @@ impl Protocol for Paxos {
     type Output = Output;
 }
 
-/// What a client asks. In a scenario: `{ Propose = { value = "red" } }`.
+/// What a client requests. In a scenario: `{ Propose = { value = "red" } }`.
 #[derive(
     Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema, strum::VariantNames,
 )]
@@ -346,7 +346,7 @@ impl Process {
         }
     }
 
-    /// Answers once everything written so far is on disk. An answer to an agent of this very process
+    /// Answers once everything written so far is on disk. A response to an agent of this very process
     /// is no message, and counts at the same moment.
     pub(super) fn answer(&mut self, to: NodeId, message: Message, ctx: &mut Context<'_, Paxos>) {
         self.sync(ctx);

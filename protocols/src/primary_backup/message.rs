@@ -41,7 +41,7 @@ pub enum Message {
     Elsewhere(View),
     /// From a server to the view service: a heartbeat.
     Alive(Alive),
-    /// The answer. If the receiver is this view's primary, it is not replaced before its lease expires.
+    /// The response. If the receiver is this view's primary, it is not replaced before its lease expires.
     Lease {
         /// The view.
         view: View,

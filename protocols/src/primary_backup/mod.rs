@@ -25,7 +25,7 @@
 //!   acknowledgements. Queries involve no other server, so they need a *lease*: the view service appoints a new primary
 //!   only after the lease must have expired.
 //! - A new primary first makes the logs of all its backups equal to its own. It keeps entries in its log that no client
-//!   was told of, because an update without an answer may take effect.
+//!   was told of, because an update without a response may take effect.
 //!
 //! # Where to read what
 //!

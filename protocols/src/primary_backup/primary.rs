@@ -115,7 +115,7 @@ impl Server {
     }
 }
 
-/// What clients ask.
+/// What clients request.
 impl Server {
     /// A client's request. A server that is not the primary refuses it (Pb3).
     pub(super) fn serve(

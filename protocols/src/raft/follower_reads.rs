@@ -47,7 +47,7 @@ impl Server {
         ctx.send(leader, Message::ReadIndex(request));
     }
 
-    /// The leader has answered. An answer to an earlier question about the same read will do: the client had asked
+    /// The leader has answered. A response to an earlier question about the same read will do: the client had asked
     /// before that.
     pub(super) fn handle_read_index_response(
         &mut self,

@@ -60,7 +60,7 @@ fn grant_anyway(response: &RequestVoteResponse) -> Option<RequestVoteResponse> {
     (!response.vote_granted).then(|| RequestVoteResponse { vote_granted: true, ..response.clone() })
 }
 
-/// A leader gives about half of its followers entries that do nothing in place of what clients asked: same index, same
+/// A leader gives about half of its followers entries that do nothing in place of what clients requested: same index, same
 /// term, another log (§5.3).
 fn change_entries(request: &AppendEntries, draw: &mut Draw<'_>) -> Option<AppendEntries> {
     if request.entries.is_empty() || draw.below(2) == 0 {

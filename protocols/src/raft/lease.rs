@@ -7,7 +7,7 @@
 //! lease, a read needs no messages. Otherwise, `ReadIndex` is used.
 //!
 //! A lease is only safe under its assumptions: clocks stay within the bound, voters stick to their leader even across a
-//! restart, and no `TimeoutNow` is in transit.
+//! restart, and no `TimeoutNow` is in flight.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -33,7 +33,7 @@ pub struct Lease {
     pub begun: VecDeque<(Round, LocalTime)>,
     /// The start of the latest round that a quorum has answered.
     pub start: Option<LocalTime>,
-    /// Whether `TimeoutNow` may be in transit. Another leader may then be elected at any time during the rest of the
+    /// Whether `TimeoutNow` may be in flight. Another leader may then be elected at any time during the rest of the
     /// term.
     pub is_void: bool,
 }
@@ -56,7 +56,7 @@ impl Server {
         }
     }
 
-    /// A quorum may have answered another round: the lease counts from its start, and never from its answers.
+    /// A quorum may have answered another round: the lease counts from its start, and never from its responses.
     pub(super) fn renew_lease(&mut self, ctx: &Context<'_, Raft>) {
         if self.settings.reads != Reads::Lease {
             return;

@@ -31,7 +31,7 @@ pub enum Message {
     InstallSnapshotResponse(InstallSnapshotResponse),
     /// From a server that wants to start an election: asks for pre-votes.
     PreVote(PreVote),
-    /// The answer to that.
+    /// The response to that.
     PreVoteResponse(PreVoteResponse),
     /// From a leader: stand for election, now.
     TimeoutNow(TimeoutNow),
@@ -180,13 +180,13 @@ pub struct PreVote {
     pub last_log_term: Term,
 }
 
-/// The answer to a pre-vote request. It is not binding.
+/// The response to a pre-vote request. It is not binding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PreVoteResponse {
-    /// The voter's term. If it is not below that of the request, the answer is no, and the asking server continues from
+    /// The voter's term. If it is not below that of the request, the response is no, and the asking server continues from
     /// this term.
     pub term: Term,
-    /// The term of the question, so that an answer to an older one is known as such.
+    /// The term of the question, so that a response to an older one is known as such.
     pub asked_for: Term,
     /// Whether the voter would vote for the asking server in that term.
     pub would_vote: bool,

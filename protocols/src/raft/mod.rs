@@ -95,7 +95,7 @@
 //!   table makes the retries harmless.
 //! - Messages have no `candidateId` or `leaderId`, because the network names the sender.
 //! - The first operation of a client opens its session. Servers remember the last number of an expired session, so a
-//!   retry of it ends without an answer, and never takes effect twice.
+//!   retry of it ends without a response, and never takes effect twice.
 //! - A new server is admitted after the first round of catching up that takes less than an election timeout, within ten
 //!   rounds. Further rounds would show the same.
 //! - A leader checks its quorum at each heartbeat, and needs no timer for it.

@@ -36,7 +36,7 @@ impl Server {
     }
 
     /// Answers whether this server would vote, with its current term. It would not vote while it hears from a leader,
-    /// or for a log that is less up to date (§5.4.1). The answer is not binding.
+    /// or for a log that is less up to date (§5.4.1). The response is not binding.
     pub(super) fn handle_pre_vote_request(
         &mut self,
         from: NodeId,
@@ -65,7 +65,7 @@ impl Server {
         ctx.send(from, Message::PreVoteResponse(response));
     }
 
-    /// Counts an answer to the question that is open. A newer term in it was taken over before.
+    /// Counts a response to the question that is open. A newer term in it was taken over before.
     pub(super) fn handle_pre_vote_response(
         &mut self,
         from: NodeId,

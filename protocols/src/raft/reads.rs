@@ -142,7 +142,7 @@ impl Server {
         }
     }
 
-    /// A client gets its answer; a follower learns how far it must have applied to answer its own.
+    /// A client gets its response; a follower learns how far it must have applied to answer its own.
     fn finish_read(
         &self,
         id: OperationId,

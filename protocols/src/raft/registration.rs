@@ -79,7 +79,7 @@ pub struct Parameters {
     /// The maximum number of snapshot items (values and sessions) in one `InstallSnapshot`.
     pub snapshot_chunk: u32,
     /// A leader ends a client's session after this long without an operation; never if absent. It should be
-    /// much longer than clients wait for an answer, or their retries fail because the session has expired.
+    /// much longer than clients wait for a response, or their retries fail because the session has expired.
     pub session_timeout: Option<Duration>,
     /// Whether a server asks whether it would win before it stands for election (dissertation, §9.6).
     pub pre_vote: bool,

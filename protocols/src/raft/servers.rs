@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::NodeId;
 
 /// Some servers, each once, in order. A cluster has few, so that a row of them is looked through faster than a tree;
-/// leaders do it at every answer.
+/// leaders do it at every response.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Servers(Vec<NodeId>);

@@ -142,9 +142,9 @@ impl Server {
         }
     }
 
-    /// Answers another server. What the answer promises is on disk before it leaves. A leader
+    /// Answers another server. What the response promises is on disk before it leaves. A leader
     /// promises nothing to others but what it had on disk when it was elected, so that its own
-    /// writes hold up no answer.
+    /// writes hold up no response.
     pub(super) fn respond(&mut self, to: NodeId, message: Message, ctx: &mut Context<'_, Raft>) {
         if !self.is_leader() {
             self.sync(ctx);

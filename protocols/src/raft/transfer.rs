@@ -6,7 +6,7 @@
 //!    requested it, so they vote although they have just heard from that leader. The higher term deposes the leader.
 //! 4. If the transfer has not succeeded within an election timeout, the leader accepts writes again.
 //!
-//! Giving up does not cancel the transfer. `TimeoutNow` may still be in transit, and the target may be elected without
+//! Giving up does not cancel the transfer. `TimeoutNow` may still be in flight, and the target may be elected without
 //! the leader's knowledge. After `TimeoutNow` has been sent, this leader's leases are no longer valid (see `lease.rs`).
 
 use serde::Serialize;
@@ -19,7 +19,7 @@ use super::message::TimeoutNow;
 use super::{Message, Note, Payload, Raft, Role, Server, Timer};
 
 /// A transfer in progress at the leader that started it. It remains after the leadership ends, until the administrator
-/// has an answer.
+/// has a response.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Transfer {
     /// The administrator's request.

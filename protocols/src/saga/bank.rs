@@ -52,7 +52,7 @@ impl Bank {
         self.steps.insert(step, (progress, change));
     }
 
-    /// Records what happened to a step. The record is durable before the answer is sent.
+    /// Records what happened to a step. The record is durable before the response is sent.
     fn write(
         &mut self,
         step: StepId,

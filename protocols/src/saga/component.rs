@@ -143,7 +143,7 @@ impl Component {
         }
     }
 
-    /// There was no answer in time, and a step may or may not have been executed. So the saga is reversed. An
+    /// There was no response in time, and a step may or may not have been executed. So the saga is reversed. An
     /// unanswered compensation is requested again.
     pub(super) fn timeout(&mut self, saga: TxId, ctx: &mut Context<'_, Saga>) {
         match self.open.get(&saga).map(|open| open.way) {

@@ -111,7 +111,7 @@ pub enum Message {
         /// What it does.
         posting: Posting,
     },
-    /// The answer.
+    /// The response.
     Done {
         /// The step.
         step: StepId,
@@ -125,7 +125,7 @@ pub enum Message {
         /// What the step did.
         posting: Posting,
     },
-    /// The answer.
+    /// The response.
     Compensated {
         /// The step.
         step: StepId,
@@ -135,7 +135,7 @@ pub enum Message {
 /// The timers of the component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
 pub enum Timer {
-    /// An answer of a bank.
+    /// A response of a bank.
     Answer(TxId),
 }
 

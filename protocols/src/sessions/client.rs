@@ -29,7 +29,7 @@ pub struct Client {
     /// Reads so far.
     reads: u64,
     open: Open,
-    /// The latest time that it has received in an answer.
+    /// The latest time that it has received in a response.
     pub(super) token: Hybrid,
 }
 

@@ -114,7 +114,7 @@ impl Monitor<Process> for ClocksTellOrder {
     }
 }
 
-/// The answers that a session has received.
+/// The responses that a session has received.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct Told {
     written: u64,

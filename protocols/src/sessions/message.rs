@@ -59,7 +59,7 @@ pub enum Body {
     Read {
         /// Number of the read among the client's.
         read: u64,
-        /// The newest time that the client knows of. The answer must not be older.
+        /// The newest time that the client knows of. The response must not be older.
         token: Hybrid,
     },
     /// Back.

@@ -29,7 +29,7 @@ pub struct Parameters {
     pub think: Duration,
     /// How often the primary sends new entries to its followers. This determines their lag.
     pub replicate: Duration,
-    /// How long a client waits for an answer before it asks again.
+    /// How long a client waits for a response before it asks again.
     pub retry: Duration,
 }
 

@@ -52,7 +52,7 @@ pub fn confirmation_bound(settings: &Settings, members: u32) -> Duration {
 
 /// The time within which a live member is trusted again, if messages arrive. If the suspicion does not reach it in
 /// time, it is considered failed. It is then one of at most n − 1 members of which one is pinged every `reconnect`
-/// periods, and denies its failure. One more period is added for its answer.
+/// periods, and denies its failure. One more period is added for its response.
 pub fn denial_bound(settings: &Settings, members: u32) -> Duration {
     let periods = settings.reconnect * u64::from(members.saturating_sub(1)) + 1;
     let pings = settings.period * (periods * u64::from(settings.local_health + 1));

@@ -11,7 +11,7 @@ use super::lifeguard::rounds;
 use super::member::{Member, Note, Probe, Relay, Swim, Targets, Timer};
 use super::message::{Message, Opinion, Status, Update};
 
-/// The part of a ping's timeout after which a helper reports that it has no answer (Lifeguard, §IV.A).
+/// The part of a ping's timeout after which a helper reports that it has no response (Lifeguard, §IV.A).
 const NACK_AFTER: (u64, u64) = (4, 5);
 
 impl Member {
@@ -40,7 +40,7 @@ impl Member {
         ctx.set_timer(Timer::Timeout, self.health.scale(self.settings.timeout));
     }
 
-    /// The period has ended without an answer from its target.
+    /// The period has ended without a response from its target.
     fn end_period(&mut self, ctx: &mut Context<'_, Swim>) {
         let Some(probe) = self.probe.take() else { return };
         self.probes += 1;
@@ -119,7 +119,7 @@ impl Member {
         ctx.send(target, Message::Ping { sequence: self.sequence, updates });
     }
 
-    /// Answers a ping. If the ping says that this member is suspected, the answer contains its own statement.
+    /// Answers a ping. If the ping says that this member is suspected, the response contains its own statement.
     pub(super) fn on_ping(
         &mut self,
         from: NodeId,
@@ -206,7 +206,7 @@ impl Member {
         ctx.set_timer(Timer::Relay(sequence), patience.unwrap_or(self.settings.timeout));
     }
 
-    /// A ping on behalf of another member was not answered in time. An answer may still arrive, so the ping is
+    /// A ping on behalf of another member was not answered in time. A response may still arrive, so the ping is
     /// remembered until the end of the period.
     pub(super) fn give_up_relay(&mut self, sequence: u64, ctx: &mut Context<'_, Swim>) {
         let Some(relay) = self.relays.get(&sequence) else { return };

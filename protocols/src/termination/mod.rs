@@ -37,7 +37,7 @@ pub struct Termination;
 pub enum Algorithm {
     /// Every message is acknowledged, and the busy processes form a tree.
     DijkstraScholten,
-    /// A token on a ring counts the messages in transit.
+    /// A token on a ring counts the messages in flight.
     Safra,
 }
 
@@ -123,7 +123,7 @@ impl Registration for Termination {
     }
 }
 
-/// When termination is announced, no process is active and no work is in transit.
+/// When termination is announced, no process is active and no work is in flight.
 fn unfinished(step: &Step<Termination>, world: WorldRef<'_, Process>) -> Facts {
     if !step.notes.contains(&Note::Terminated) {
         return vec![];

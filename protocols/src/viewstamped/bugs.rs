@@ -2,7 +2,7 @@
 
 use orrery_sim::{Bug, Difficulty};
 
-/// A replica recovers without an answer from the primary.
+/// A replica recovers without a response from the primary.
 pub const Q16: Bug = Bug {
     id: "Q16",
     summary: "a replica recovers from any f + 1 answers, although none is from the primary of their view",

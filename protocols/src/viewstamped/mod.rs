@@ -50,7 +50,7 @@
 //! - `PrepareOk` acknowledges everything up to its op-number. A primary repeats its last Prepare until that is
 //!   committed.
 //! - A replica that finds itself in an old view keeps its log until it has received the new one. In the paper (§5.2),
-//!   it immediately deletes what is not committed. If another view change happens before the answer arrives, this may
+//!   it immediately deletes what is not committed. If another view change happens before the response arrives, this may
 //!   have been the last copy of a committed request.
 //! - A primary answers every client whose request it executes. All other replicas redirect clients to the primary.
 //!

@@ -12,7 +12,7 @@ use super::replica::{Note, Replica, Status, Timer, Vr};
 /// As the primary.
 impl Replica {
     /// Step 2: appends a client's request to the log and sends it to the backups. If the request was already executed,
-    /// the answer is repeated. All other replicas redirect the client to the primary.
+    /// the response is repeated. All other replicas redirect the client to the primary.
     pub(super) fn request(
         &mut self,
         id: OperationId,

@@ -9,7 +9,7 @@ use super::numbers::OpNumber;
 use super::replica::{Note, Replica, Status, Timer, Vr};
 
 impl Replica {
-    /// Step 1: a restarted replica has lost its state. The nonce is its restart count, so no answer
+    /// Step 1: a restarted replica has lost its state. The nonce is its restart count, so no response
     /// to an earlier request has it.
     pub(super) fn recover(&mut self, nonce: u32, ctx: &mut Context<'_, Vr>) {
         self.status = Status::Recovering;

@@ -131,7 +131,7 @@ pub struct Replica {
     pub(super) log: Sequence<Command>,
     /// The last request that it knows to be committed. It has executed them all.
     pub(super) commit_number: OpNumber,
-    /// The state that results from the committed requests, and the answers to clients.
+    /// The state that results from the committed requests, and the responses to clients.
     pub(super) state_machine: Store,
 
     /// The latest view in which its status was normal.
@@ -142,7 +142,7 @@ pub struct Replica {
     pub(super) start_view_changes: BTreeMap<NodeId, CrashVector>,
     /// As the next primary: the `DoViewChange` messages of the others.
     pub(super) do_view_changes: BTreeMap<NodeId, DoViewChange>,
-    /// While it recovers: the answers.
+    /// While it recovers: the responses.
     pub(super) responses: BTreeMap<NodeId, RecoveryResponse>,
     /// The restart counts that it knows.
     pub(super) crash_vector: CrashVector,

@@ -8,7 +8,7 @@ use super::replica::{Replica, Vr};
 
 impl Replica {
     /// Asks for the log after `op_number` in that view. In the paper, if the view is a later one, the replica now
-    /// deletes what is not committed. Here it keeps that until the answer arrives, because an earlier view change may
+    /// deletes what is not committed. Here it keeps that until the response arrives, because an earlier view change may
     /// need it.
     pub(super) fn get_state(
         from: NodeId,

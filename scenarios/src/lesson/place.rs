@@ -234,7 +234,7 @@ impl<'s> Survey<'s> {
             At::Violation(written) => {
                 let violation = self.session.report().violation.as_ref();
                 violation.map(|failure| failure.event).ok_or_else(|| {
-                    let problem = written.tree.problem("no rule is broken in this run");
+                    let problem = written.tree.problem("no rule is violated in this run");
                     Box::new(problem.help("a planted bug breaks one: `bugs = [\"R1\"]`"))
                 })?
             }

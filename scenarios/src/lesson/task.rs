@@ -105,8 +105,10 @@ impl Conditions<'_> {
         let found = report.violation.as_ref().map(|failure| failure.found_by.as_str());
         if let Some(broken) = self.broken.filter(|broken| Some(*broken) != found) {
             let why = match found {
-                None => format!("nothing is broken in this run, but the task is to break {broken}"),
-                Some(other) => format!("what is broken is {other}, not {broken}"),
+                None => {
+                    format!("nothing is violated in this run, but the task is to violate {broken}")
+                }
+                Some(other) => format!("what is violated is {other}, not {broken}"),
             };
             return Ok(Attempt::NotYet(why));
         }

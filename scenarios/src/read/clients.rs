@@ -97,15 +97,15 @@ fn workload(
     let mix = fields.get("mix");
     let Some(mix) = mix else {
         if let Some(keys) = keys {
-            let help = "write what clients ask and how often, as in `mix = { put = 1, get = 2 }`";
+            let help =
+                "write what clients request and how often, as in `mix = { put = 1, get = 2 }`";
             problems.push(keys.problem("`keys` without `mix` is never used").help(help));
         }
         return None;
     };
     let keys = keys.map_or(Some(1), |keys| whole(keys, 1, problems));
     let Some(table) = mix.as_table() else {
-        let help =
-            "write `mix = { put = 1, get = 2 }`: how often each is asked, relative to the others";
+        let help = "write `mix = { put = 1, get = 2 }`: how often each is requested, relative to the others";
         problems.push(mix.problem(format!("`mix` is {}, not a table", mix.kind())).help(help));
         return None;
     };
@@ -118,7 +118,7 @@ fn workload(
     }
     if known == problems.len() && shares.values().all(|share| *share == 0) {
         let help = "give at least one operation a share, as in `mix = { put = 1 }`";
-        problems.push(mix.problem("the clients have nothing to ask").help(help));
+        problems.push(mix.problem("the clients have nothing to request").help(help));
     }
     let workload = Workload { keys: keys?, mix: shares };
     if let Some(Err(message)) = subject.map(|subject| subject.check_workload(&workload)) {

@@ -92,7 +92,7 @@ fn connection(tree: &Tree, problems: &mut Problems) -> Option<Order> {
         Value::Boolean(false) => Some(Order::Free),
         Value::Text(_) => super::fields::duration(tree, problems).map(Order::Connection),
         _ => {
-            let help = "write `connection = true`, or the time without an answer after which it breaks: \
+            let help = "write `connection = true`, or the time without a response after which it breaks: \
                 `connection = \"1s\"`";
             problems.push(tree.problem(format!("a connection is not {}", tree.kind())).help(help));
             None

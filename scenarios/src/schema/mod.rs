@@ -301,7 +301,7 @@ fn client_definitions() -> Map<String, Json> {
             "keys": whole("How many keys the operations spread over; 1 by default."),
             "think": described("law", "How long they pause before each operation."),
             "rate": { "type": ["number", "string"], "description": "In place of `think`: operations per second of all clients together." },
-            "timeout": described("duration", "How long they wait for an answer before they ask the next node."),
+            "timeout": described("duration", "How long they wait for a response before they try the next node."),
             "patience": described("duration", "How long after its invocation they give up on an operation."),
             "retry": described("duration", "How long they wait before they follow a redirect."),
             "entries": list(reference("node"), "The nodes that they ask; the protocol's own choice by default."),
@@ -364,7 +364,7 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
             "conformance": flag("Whether each call of a handler is checked against the protocol's conformance rules."),
             "history": table("The consistency that the clients' history must have.", &[], json!({
                 "linearizable": { "enum": models, "description": "Linearizable against this model." },
-                "at_once": flag("Whether a run ends at the event that breaks linearizability. Otherwise the history is checked at the end."),
+                "at_once": flag("Whether a run ends at the event that violates linearizability. Otherwise the history is checked at the end."),
                 "model": { "enum": history::all_models().collect::<Vec<_>>(), "description": "The model for a consistency other than linearizability." },
                 "consistency": text("The consistency, as `orrery check --model list` names it; the model's first by default."),
             })),

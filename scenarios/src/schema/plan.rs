@@ -76,8 +76,8 @@ fn part(part: Part<'_, Json>, about: &str) -> Json {
             &["cut", "on", "off", "until"],
             json!({
                 "cut": reference("cut"),
-                "on": described("range", "How long the cut lasts each time."),
-                "off": described("range", "How long the network is healed between cuts."),
+                "on": described("range", "How long the partition lasts each time."),
+                "off": described("range", "How long the network is healed between partitions."),
                 "until": described("duration", "The time from which it stays healed."),
             }),
         ),

@@ -97,7 +97,7 @@ fn links() -> Map<String, Json> {
         "fifo": flag("Whether messages arrive in the order in which they were sent."),
         "reorder": described("duration", "The longest time by which a message overtakes another."),
         "connection": {
-            "description": "The nodes have a connection: messages arrive in order and once, until it breaks. `true`, or the time without an answer after which it breaks.",
+            "description": "The nodes have a connection: messages arrive in order and once, until it breaks. `true`, or the time without a response after which it breaks.",
             "anyOf": [reference("flag"), reference("duration")],
         },
         "bandwidth": reference("bandwidth"),

@@ -35,7 +35,7 @@ const CODES: usize = 1 << 12;
 /// The edits of built-in scenarios since their release: `SCENARIO | RELEASED TEXT | CORRECTED TEXT`, with `\n` for a line break.
 const CORRECTIONS: &str = include_str!("corrections.txt");
 
-/// A token that repeats a run. It prints without characters that a shell would interpret.
+/// A token that reproduces a run. It prints without characters that a shell would interpret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
     /// The scenario's name, or the path of its file.
@@ -53,7 +53,7 @@ pub struct Token {
     pub fingerprint: String,
 }
 
-/// Why a token does not repeat a run.
+/// Why a token does not reproduce a run.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum TokenError {
     /// The text is not a valid token.

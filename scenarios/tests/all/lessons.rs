@@ -100,7 +100,7 @@ fn what_is_not_in_the_run_is_refused_where_it_stands() {
     for (step, line, problem) in [
         ("at = \"note Elected #9\"", 7, "this does not happen in the run"),
         ("at = \"note Electd\"", 7, "this protocol has no note `Electd`"),
-        ("at = \"violation\"", 7, "no rule is broken in this run"),
+        ("at = \"violation\"", 7, "no rule is violated in this run"),
         (
             "at = \"crash\"\nask = \"?\"\nwhy = \"w\"\nnode = \"note Elected\"",
             10,

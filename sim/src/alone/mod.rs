@@ -53,7 +53,7 @@ pub struct Outside<P: Protocol> {
     pub sent: Vec<(NodeId, P::Message)>,
     /// The notes, in order.
     pub notes: Vec<P::Note>,
-    /// The answers to clients, in order.
+    /// The responses to clients, in order.
     pub answers: Vec<(OperationId, Ending<P::Output>)>,
 }
 

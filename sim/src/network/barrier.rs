@@ -1,4 +1,4 @@
-//! The cuts and clogs in force, and the messages that were lost with their connection.
+//! The partitions and clogs in force, and the messages that were lost with their connection.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ struct Active {
     was_effective: bool,
 }
 
-/// All cuts and clogs in force.
+/// All partitions and clogs in force.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Barriers {
     active: Vec<Active>,
@@ -51,7 +51,7 @@ impl Barriers {
         }
     }
 
-    /// What stops a message from `from` to `to` now. If there are both a clog and a cut, the message waits at the clog
+    /// What stops a message from `from` to `to` now. If there are both a clog and a partition, the message waits at the clog
     /// first.
     pub(crate) fn between(&self, from: NodeId, to: NodeId) -> Option<Barrier> {
         if self.is_open(from, to) {
@@ -85,7 +85,7 @@ impl Barriers {
         self.refresh();
     }
 
-    /// Ends the cuts and clogs of `item`, or all of them if it is `None`. Returns whether there were any.
+    /// Ends the partitions and clogs of `item`, or all of them if it is `None`. Returns whether there were any.
     pub(crate) fn heal(&mut self, item: Option<usize>) -> bool {
         let before = self.active.len();
         self.active.retain(|active| item.is_some() && active.item != item);
@@ -93,7 +93,7 @@ impl Barriers {
         self.active.len() < before
     }
 
-    /// Records that a message from `from` to `to` was stopped. Returns how many cuts or clogs became effective by this.
+    /// Records that a message from `from` to `to` was stopped. Returns how many partitions or clogs became effective by this.
     pub(crate) fn note_stopped(&mut self, barrier: Barrier, from: NodeId, to: NodeId) -> u64 {
         let mut newly = 0;
         for active in self.active.iter_mut().filter(|active| active.barrier == barrier) {

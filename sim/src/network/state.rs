@@ -40,7 +40,7 @@ struct Rough {
     usage: LinkUsage,
     /// The latest arrival so far, if messages stay in order.
     last_arrival: SimTime,
-    /// The same for each stream that has a message in transit.
+    /// The same for each stream that has a message in flight.
     streams: Vec<(u64, SimTime)>,
     /// The order of the last of simultaneous arrivals, if messages stay in order and ties are shuffled.
     last_tie: Last,

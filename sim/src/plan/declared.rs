@@ -27,7 +27,7 @@ families! {
         takes_node_away: true;
     /// Messages between some nodes do not arrive.
     Partition = "partition", group: Some(Group::Partition), drawn: count("partitions", 8), strikes: Strikes::Later;
-    /// Some messages are kept back until released.
+    /// Some messages are held back until released.
     Hold = "hold", group: Some(Group::Message), strikes: Strikes::Later;
     /// The plan drops, duplicates or speeds up single messages, or fires timers.
     Intervention = "intervention";
@@ -94,7 +94,7 @@ const N1: Target = Target::Node(NodeId(1));
 const MESSAGE: MessageAddress = MessageAddress { from: NodeId(1), to: NodeId(2), number: 17 };
 
 actions! {
-    /// The node stops. Its memory, timers and unsynced writes are lost; messages in transit are not.
+    /// The node stops. Its memory, timers and unsynced writes are lost; messages in flight are not.
     "crash" Crash {
         /// Which node.
         node: Target as Node = N1,
@@ -170,7 +170,7 @@ actions! {
         links: Cut as Cut = Cut::Halves
     ) => Some(Family::Clog), event: Some(EventKind::Clog), ended_by: Some(ActionKind::Heal), closes_links: true;
 
-    /// Connections over these links break: messages in transit are lost, and both ends are notified.
+    /// Connections over these links break: messages in flight are lost, and both ends are notified.
     /// They are established again as soon as their ends can reach each other.
     "disconnect" Disconnect(
         /// Which links.
@@ -186,18 +186,18 @@ actions! {
         }
     ) => messages.fault.family(), event: Some(EventKind::Disturb), ended_by: Some(ActionKind::Heal), acts_later: true;
 
-    /// Ends the cut, flapping, clog, disturbance or buggified site of the item with this name. `all` ends every one.
+    /// Ends the partition, flapping, clog, disturbance or buggified site of the item with this name. `all` ends every one.
     "heal" Heal(
         /// The name of the item; `None`, in files `all`, for every item.
         item: Option<String> as Ended = None
     ) => None, event: Some(EventKind::Heal), letter: "H";
 
-    /// Ends every cut, flapping, clog, hold, disturbance and buggified site. Links no longer lose, damage or duplicate
+    /// Ends every partition, flapping, clog, hold, disturbance and buggified site. Links no longer lose, damage or duplicate
     /// messages, disks are repaired, and nodes are honest and as fast as before. Nodes that are down or paused stay so,
     /// and clocks keep their rates.
     "calm" Calm => None, event: Some(EventKind::Calm);
 
-    /// Messages that are sent from now on and match are kept back until the item is released.
+    /// Messages that are sent from now on and match are held back until the item is released.
     "hold" Hold(
         /// Which messages.
         messages: MessageFilter as Filter = MessageFilter {
@@ -206,25 +206,25 @@ actions! {
     ) => Some(Family::Hold), event: Some(EventKind::Hold), ended_by: Some(ActionKind::Release),
         acts_later: true, letter: "h";
 
-    /// The messages that the item with this name has kept back arrive now. `all` releases every hold.
+    /// The messages that the item with this name has held back arrive now. `all` releases every hold.
     "release" Release(
         /// The name of the item; `None`, in files `all`, for every item.
         item: Option<String> as Ended = None
     ) => None, event: Some(EventKind::Release), letter: "l";
 
-    /// A message on the wire or kept back is lost.
+    /// A message on the wire or held back is lost.
     "drop" Drop(
         /// Which message.
         message: MessageAddress as Message = MESSAGE
     ) => Some(Family::Intervention), event: Some(EventKind::Drop);
 
-    /// A copy of a message on the wire or kept back arrives now.
+    /// A copy of a message on the wire or held back arrives now.
     "duplicate" Duplicate(
         /// Which message.
         message: MessageAddress as Message = MESSAGE
     ) => Some(Family::Intervention);
 
-    /// A message on the wire or kept back arrives now.
+    /// A message on the wire or held back arrives now.
     "deliver" Deliver(
         /// Which message.
         message: MessageAddress as Message = MESSAGE

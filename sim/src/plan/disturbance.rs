@@ -23,7 +23,7 @@ pub struct MessageFilter {
 }
 
 impl MessageFilter {
-    /// The role of the scenario's clients. A hold with this `from_role` keeps back their requests.
+    /// The role of the scenario's clients. A hold with this `from_role` delays their requests.
     pub const CLIENTS: &str = "clients";
 
     /// Whether it names the [clients](Self::CLIENTS) as senders.

@@ -68,7 +68,7 @@ parts! {
     Jump: i64,
     /// A client.
     Client: ClientId,
-    /// What a client asks.
+    /// What a client requests.
     Operation: O,
     /// A seed.
     Seed: u64,

@@ -1,10 +1,10 @@
-//! Cuts: which nodes cannot reach each other.
+//! Partitions: which nodes cannot reach each other.
 
 use crate::time::{DurationRange, SimTime};
 
 use super::Target;
 
-/// The directed links that a cut closes. Some shapes do not name the nodes on each side. They are drawn when the cut
+/// The directed links that a partition closes. Some shapes do not name the nodes on each side. They are drawn when the partition
 /// happens, at the address of the plan's item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cut {
@@ -27,15 +27,15 @@ pub enum Cut {
     Ring,
 }
 
-/// A cut that is made and healed repeatedly. Both durations are drawn at the address of the plan's item. Neither is
+/// A partition that is made and healed repeatedly. Both durations are drawn at the address of the plan's item. Neither is
 /// shorter than the start of its range, so that each is long enough to matter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Flapping {
     /// What is cut each time. Random shapes are drawn again each time.
     pub cut: Cut,
-    /// How long the cut lasts each time.
+    /// How long the partition lasts each time.
     pub on: DurationRange,
-    /// How long the network is healed between two cuts.
+    /// How long the network is healed between two partitions.
     pub off: DurationRange,
     /// When the flapping ends.
     pub until: SimTime,

@@ -128,7 +128,7 @@ impl<R: Registration> Run<R> {
         self.notes.iter().filter(|entry| is_it(entry.node, &entry.note)).count()
     }
 
-    /// The answers that clients received, in order: the time in milliseconds, the client and the output.
+    /// The responses that clients received, in order: the time in milliseconds, the client and the output.
     pub fn answered(&self) -> impl Iterator<Item = (u64, ClientId, &OutputOf<R>)> {
         self.world.history().iter().filter_map(|entry| match &entry.what {
             HistoryKind::Ok(output) => Some((millis(entry.time), entry.operation.client, output)),
@@ -153,7 +153,7 @@ const fn millis(time: SimTime) -> u64 {
     time.as_nanos() / 1_000_000
 }
 
-/// Counts how often `bug` breaks each rule first, over these seeds. Panics if the bug breaks a rule that it does not
+/// Counts how often `bug` violates each rule first, over these seeds. Panics if the bug violates a rule that it does not
 /// list, or if a run without the bug breaks one.
 pub fn caught<R: Registration>(
     seeds: Range<u64>,

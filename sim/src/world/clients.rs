@@ -291,7 +291,7 @@ impl<N: Node> World<N> {
         self.push(at.min(end), what)
     }
 
-    /// Handles a node's answer to an operation.
+    /// Handles a node's response to an operation.
     pub(super) fn answered(
         &mut self,
         node: NodeId,

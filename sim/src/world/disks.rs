@@ -194,7 +194,7 @@ impl<N: Node> World<N> {
         Ok(true)
     }
 
-    /// Queues an answer for the end of the current nanosecond.
+    /// Queues a response for the end of the current nanosecond.
     fn answer_later(
         &mut self,
         node: NodeId,
@@ -206,7 +206,7 @@ impl<N: Node> World<N> {
         self.queue.push(self.now, order, Pending { cause, what })
     }
 
-    /// Handles the disk's answer to a sync. Whether it succeeds is decided when it is due. The node hears of it when it
+    /// Handles the disk's response to a sync. Whether it succeeds is decided when it is due. The node hears of it when it
     /// is running.
     pub(super) fn synced(
         &mut self,

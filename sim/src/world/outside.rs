@@ -13,7 +13,7 @@ impl<N: Node> World<N> {
         self.has_bound_clients = true;
     }
 
-    /// Declares the last `count` nodes to be services. Both sides of a cut reach them.
+    /// Declares the last `count` nodes to be services. Both sides of a partition reach them.
     pub const fn set_services(&mut self, count: u32) {
         self.services = count;
     }

@@ -33,7 +33,7 @@ pub struct ClientState {
     pub process: ProcessId,
     /// How many operations it has invoked.
     pub asked: u64,
-    /// The operation that waits for its answer.
+    /// The operation that waits for its response.
     pub open: Option<OperationId>,
 }
 

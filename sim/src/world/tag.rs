@@ -31,7 +31,7 @@ pub(super) const REPLAYED: u64 = 2;
 
 /// In place of the arrival time of a message that was sent: it is lost.
 pub(super) const LOST: u64 = u64::MAX;
-/// It is kept back.
+/// It is held back.
 pub(super) const HELD: u64 = u64::MAX - 1;
 /// There is no such link.
 pub(super) const NO_LINK: u64 = u64::MAX - 2;

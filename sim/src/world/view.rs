@@ -163,7 +163,7 @@ impl<N: Node> World<N> {
         self.shown(id).outbox.iter()
     }
 
-    /// The messages in transit with their arrival times, earliest first. This sorts all of them.
+    /// The messages in flight with their arrival times, earliest first. This sorts all of them.
     pub fn in_flight(&self) -> Vec<(SimTime, MessageAddress, &<N::Protocol as Protocol>::Message)> {
         self.stage_access.look_for("the messages on the wire");
         let messages = self.queue.entries().into_iter().filter_map(|(time, pending)| {
@@ -182,7 +182,7 @@ impl<N: Node> World<N> {
             && self.script.is_none()
     }
 
-    /// The messages that a hold or a clog keeps back, in the order in which it stopped them.
+    /// The messages that a hold or a clog delays, in the order in which it stopped them.
     pub fn kept_back(
         &self,
     ) -> impl Iterator<Item = (MessageAddress, &<N::Protocol as Protocol>::Message)> {

@@ -1,6 +1,6 @@
 //! A guard passes on the requests whose token is valid and whose nonce is new.
 //!
-//! **Sources:** RFC 7662 (asking about tokens, and caching the answers); RFC 4120, section 3.2.3 (timestamps and the
+//! **Sources:** RFC 7662 (asking about tokens, and caching the responses); RFC 4120, section 3.2.3 (timestamps and the
 //! replay cache). **Left out:** cryptography. Nobody forges a token or a timestamp.
 
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ const ASKING: u64 = 1;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Settings {
-    /// How long it trusts an answer of the authority.
+    /// How long it trusts a response of the authority.
     pub(super) remember: Duration,
     /// How far a timestamp may be from its own wall clock. Without it, replays pass.
     pub(super) skew: Option<Duration>,

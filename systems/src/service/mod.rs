@@ -2,7 +2,7 @@
 //!
 //! A part is a group of equal nodes of one kind, such as a source of requests, a balancer, a server or a cache. All parts
 //! exchange the same requests and replies, so any part can call any other. `compose.rs` reads the parts, each kind has a
-//! file, and `calls.rs` has what all callers share: timeouts, retries, hedging and fan-out. `details.md` has the
+//! file, and `calls.rs` has what all callers share: timeouts, retries, hedging and fan-out. `docs/reference/service-statistics.md` has the
 //! formulas and the invariants.
 //!
 //! **System model:** nodes crash and restart, and links lose, duplicate and reorder messages. Only stores, brokers,

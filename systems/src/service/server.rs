@@ -194,7 +194,7 @@ impl Server {
         self.free_worker(io);
     }
 
-    /// Ends a task. Without an answer, the caller hears nothing.
+    /// Ends a task. Without a response, the caller hears nothing.
     fn end(&mut self, number: u64, answer: Option<Answer>, io: &mut Io<'_, '_>) {
         let Some(Task { job, instance, is_cold, saw_stock }) = self.tasks.remove(number) else {
             return;

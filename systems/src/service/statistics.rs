@@ -76,7 +76,7 @@ fn sources(world: World<'_>) -> impl Iterator<Item = (NodeId, &Source)> {
     })
 }
 
-/// The requests of a source that have no answer when the run ends.
+/// The requests of a source that have no response when the run ends.
 struct Open {
     requests: u128,
     slow: u128,

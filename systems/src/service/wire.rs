@@ -75,7 +75,7 @@ pub struct Answer {
     pub(super) version: u64,
     /// When the store answered, by its wall clock.
     pub(super) date: WallTime,
-    /// How long the answer has been in caches.
+    /// How long the response has been in caches.
     pub(super) age: Duration,
     /// How long the request was at the first server on its way.
     pub(super) sojourn: Duration,

@@ -263,7 +263,7 @@ impl Registration for Durability {
     }
 }
 
-/// While no message is in transit, the master counts exactly the copies that exist.
+/// While no message is in flight, the master counts exactly the copies that exist.
 fn counted((): &mut (), step: &Step<Durability>, world: WorldRef<'_, Machine>) -> Option<Facts> {
     let has_messages = 0 < world.in_flight() + world.kept_back();
     let is_quiet = !has_messages && !world.up().any(|(id, _)| world.is_paused(id));

@@ -167,7 +167,7 @@ impl Replica {
         }
     }
 
-    /// Counts an answer. Returns whether it completes the quorum.
+    /// Counts a response. Returns whether it completes the quorum.
     fn is_last(&mut self, from: NodeId) -> bool {
         let Ok(place) = self.missing.binary_search(&from) else { return false };
         self.missing.remove(place);

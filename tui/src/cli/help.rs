@@ -25,12 +25,12 @@ type Examples = [(&'static str, &'static str); 3];
 const BUILTIN_EXAMPLES: Examples = [
     ("run raft/leader-crash", "run a scenario"),
     ("tui raft/figure-8 --bug R1", "step through a run that fails"),
-    ("hunt raft --bug R13", "search for a bug, and tell its story"),
+    ("hunt raft --bug R13", "search for a bug, and print a counterexample"),
 ];
 const FILE_EXAMPLES: Examples = [
     ("run FILE.toml", "run a scenario"),
     ("tui FILE.toml", "step through it"),
-    ("hunt FILE.toml", "search for a bug, and tell its story"),
+    ("hunt FILE.toml", "search for a bug, and print a counterexample"),
 ];
 
 /// The commands that need the built-in protocols.

@@ -68,7 +68,7 @@ fn as_in_maelstrom(option: Arg) -> Arg {
             .short('w')
             .long("workload")
             .value_name("NAME")
-            .help("What clients ask")
+            .help("What clients request")
             .display_order(0)
             .required(false)
             .default_value("lin-kv")

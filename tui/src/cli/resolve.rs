@@ -15,7 +15,7 @@ use super::{Cli, CliError, environment};
 
 /// What all output says about a run in real time.
 pub(super) const REAL_TIME: &str =
-    "the program runs in real time, so a run cannot be repeated from its seed";
+    "the program runs in real time, so a run cannot be reproduced from its seed";
 /// The way out of real time.
 pub(super) const TURNS: &str = "Add `--turns` for Python, Node.js or the folder of a Go program, or use a library: `orrery new node --help`";
 
@@ -41,7 +41,7 @@ impl Resolved {
     pub(super) fn repeatable(self) -> Result<Self, CliError> {
         if self.is_real_time() {
             return Err(CliError::Input(format!(
-                "this command needs a run that repeats, but {REAL_TIME}.\n{TURNS}"
+                "this command needs a reproducible run, but {REAL_TIME}.\n{TURNS}"
             )));
         }
         Ok(self)
@@ -72,7 +72,7 @@ impl Resolved {
         0..if self.scenario.is_about_one_seed() { 0 } else { 100 }
     }
 
-    /// The token that repeats the run of `seed`.
+    /// The token that reproduces the run of `seed`.
     pub(super) fn token(&self, seed: u64) -> String {
         Token::of(&self.scenario, seed, &self.overrides, &self.bugs).to_string()
     }
@@ -189,7 +189,7 @@ fn recorded_scenario(
     Ok((scenario, overrides?))
 }
 
-/// Opens a recording, with the protocol's labels and figure if its run can be repeated.
+/// Opens a recording, with the protocol's labels and figure if its run can be reproduced.
 pub(super) fn open_recording(cli: &Cli, path: &str) -> Result<RecordedSession, CliError> {
     let session = RecordedSession::begin(Path::new(path))?;
     let header = session.first_line();

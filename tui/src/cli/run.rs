@@ -36,7 +36,7 @@ struct Json<'a> {
     properties: &'a [PropertyResult],
     stats: std::collections::BTreeMap<&'a str, f64>,
     wall_ns: u64,
-    /// Whether the run cannot be repeated from its seed.
+    /// Whether the run cannot be reproduced from its seed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     real_time: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,7 @@ pub(super) fn run_resolved(
     let may_shrink = arguments.shrink && !resolved.is_real_time();
     if arguments.shrink && !may_shrink {
         Output::aside(&format!(
-            "note: `--shrink` is skipped, because it needs a run that repeats.\n{TURNS}"
+            "note: `--shrink` is skipped, because it needs a reproducible run.\n{TURNS}"
         ));
     }
     let exit = execute(cli, resolved, arguments, output)?;

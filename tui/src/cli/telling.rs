@@ -112,7 +112,7 @@ impl Telling<'_> {
         summary::heading(&Header { nodes, ..self.moments.header.clone() }, output)
     }
 
-    /// The checks, the settings with their effect, and how to repeat the run.
+    /// The checks, the settings with their effect, and how to reproduce the run.
     fn results(&self, output: &mut Output) -> io::Result<()> {
         let Self { resolved, report, run, .. } = self;
         summary::numbers(report, self.properties, resolved, output)?;

@@ -33,6 +33,14 @@ pub(super) const STYLE: &str = "\
 .fig .open{fill:#fff;stroke:currentColor;stroke-width:2;stroke-dasharray:5 3}\
 .fig .edge{fill:none;stroke:currentColor;stroke-width:1.5}.fig .new{fill:#ffe37a}";
 
+/// The colours of a figure in a dark scheme.
+const DARK: &str = "<style>@media(prefers-color-scheme:dark){\
+svg>rect,.fig .w,.fig .open{fill:#0d1117}.fig .new{fill:#4d3f08}[color='#222']{color:#e6edf3}\
+[color='#80868e']{color:#9ba4ae}[color='#c76a00']{color:#f0a04b}[color='#1b7a3d']{color:#56d364}\
+[color='#c4281f']{color:#ff7b72}[color='#0072b2']{color:#6cb6ff}[color='#a86400']{color:#e3b341}\
+[color='#007a5a']{color:#4fd1a5}[color='#a8487e']{color:#ff9bce}[color='#5b4bb7']{color:#c8a2ff}\
+[color='#c2410c']{color:#ffa06b}}</style>";
+
 /// SVG elements that can be drawn in any order.
 #[derive(Default)]
 pub(super) struct Picture {
@@ -92,6 +100,12 @@ pub(super) fn slide(model: &mut Model, event: u64) -> Picture {
         }
     }
     slide
+}
+
+/// A file with a slide alone. It follows the reader's colour scheme.
+pub(super) fn alone(mut slide: Picture) -> String {
+    slide.elements.push(DARK.into());
+    file(&slide, &Picture::default())
 }
 
 /// A file with a slide, and below it another picture.

@@ -56,13 +56,13 @@ pub enum Format {
     Perfetto,
     /// The happened-before graph, for Graphviz
     Dot,
-    /// What clients asked and got, in Jepsen's EDN, for checkers of histories
+    /// Clients' requests and responses, in Jepsen's EDN, for checkers of histories
     Edn,
     /// The debugger's screens as a recording for asciinema
     Asciicast,
     /// The debugger's screen after the last event, as text
     Screen,
-    /// A Rust test that repeats the run and asserts its result
+    /// A Rust test that reproduces the run and asserts its result
     Rust,
     /// One page that plays the figure and the diagram, for any browser
     Html,
@@ -107,12 +107,13 @@ impl Format {
             Self::Svg => ("svg", "The figure and the space-time diagram as a picture"),
             Self::Perfetto => ("perfetto", "A trace for Perfetto or chrome://tracing"),
             Self::Dot => ("dot", "The happened-before graph, for Graphviz"),
-            Self::Edn => {
-                ("edn", "What clients asked and got, in Jepsen's EDN, for checkers of histories")
-            }
+            Self::Edn => (
+                "edn",
+                "Clients' requests and responses, in Jepsen's EDN, for checkers of histories",
+            ),
             Self::Asciicast => ("asciicast", "The debugger's screens as a recording for asciinema"),
             Self::Screen => ("screen", "The debugger's screen after the last event, as text"),
-            Self::Rust => ("rust", "A Rust test that repeats the run and asserts its result"),
+            Self::Rust => ("rust", "A Rust test that reproduces the run and asserts its result"),
             Self::Html => {
                 ("html", "One page that plays the figure and the diagram, for any browser")
             }
@@ -201,7 +202,7 @@ pub enum ExportError {
         /// How many the run has.
         events: u64,
     },
-    /// The run cannot be repeated up to there.
+    /// The run cannot be reproduced up to there.
     #[error(transparent)]
     Session(#[from] SessionError),
     /// The run cannot be named in a test.
@@ -213,7 +214,7 @@ pub enum ExportError {
 /// position.
 ///
 /// # Errors
-/// If the range is empty or too large for the format, or if the run cannot be repeated.
+/// If the range is empty or too large for the format, or if the run cannot be reproduced.
 pub fn export(
     model: &mut Model,
     format: Format,
@@ -298,9 +299,7 @@ fn of(
             &figure::slide(model, *range.end()),
             &svg::diagram(model.session_mut(), range)?,
         ),
-        Format::Figure => {
-            figure::file(&figure::slide(model, *range.end()), &figure::Picture::default())
-        }
+        Format::Figure => figure::alone(figure::slide(model, *range.end())),
         Format::Perfetto => perfetto::export(model.session_mut(), range)?,
         Format::Dot => dot::export(model.session(), range),
         Format::Edn => edn::export(model.session(), range)?,

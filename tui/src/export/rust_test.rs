@@ -1,4 +1,4 @@
-//! A Rust test that repeats the run. If the run failed, the test requires that it passes, so the test fails until the
+//! A Rust test that reproduces the run. If the run failed, the test requires that it passes, so the test fails until the
 //! problem is fixed. If the run has a planted bug, the test requires that the bug is caught.
 
 use orrery_harness::Verdict;

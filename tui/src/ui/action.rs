@@ -14,7 +14,7 @@ pub enum Pane {
     SpaceTime,
     /// The state of the nodes at the cursor.
     Nodes,
-    /// The messages in transit and the pending timers.
+    /// The messages in flight and the pending timers.
     Pending,
     /// The event at the cursor, and the state of the selected node.
     Event,
@@ -170,7 +170,7 @@ pub enum Action {
     Other,
     /// Saves the interventions to a plan file.
     Save,
-    /// Shows the token that repeats the run, and copies it.
+    /// Shows the token that reproduces the run, and copies it.
     Copy,
     /// Switches to the next colour theme.
     Theme,

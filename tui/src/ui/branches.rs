@@ -37,7 +37,7 @@ pub struct Branch {
     pub index: Index,
     /// The events that the user marked, each with a note that may be empty.
     pub marks: BTreeMap<u64, String>,
-    /// The token that repeats the run, since its interventions were saved.
+    /// The token that reproduces the run, since its interventions were saved.
     pub saved: Option<String>,
     /// Its scenario, if that is known.
     pub(super) source: Option<Rc<Source>>,
@@ -383,7 +383,7 @@ impl Model {
         self.go(here);
     }
 
-    /// Saves the interventions to a plan file and shows the token that repeats the run. Returns the token if this
+    /// Saves the interventions to a plan file and shows the token that reproduces the run. Returns the token if this
     /// succeeded.
     pub fn save(&mut self) -> Option<String> {
         let case = self.session().case().filter(|case| !case.interventions.is_empty());
@@ -400,7 +400,7 @@ impl Model {
         };
         match saved {
             Ok(Saved { path, token }) => {
-                self.say(format!("written to {path}; this repeats the run: {token}"));
+                self.say(format!("written to {path}; this reproduces the run: {token}"));
                 self.branches.here_mut().saved = Some(token);
             }
             Err(problem) => self.problem(problem),
@@ -408,7 +408,7 @@ impl Model {
         self.branches.here().saved.clone()
     }
 
-    /// The token that repeats the run; `None` if it has unsaved interventions.
+    /// The token that reproduces the run; `None` if it has unsaved interventions.
     pub fn token(&self) -> Option<String> {
         let branch = self.branches.here();
         let original = || branch.session.header().token.clone();

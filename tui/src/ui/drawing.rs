@@ -114,7 +114,7 @@ impl Model {
         };
         let entries: Vec<Entry> = self.curves().map(entry).collect();
         if entries.is_empty() {
-            return self.problem("this run cannot be repeated, so it has no curves");
+            return self.problem("this run cannot be reproduced, so it has no curves");
         }
         self.menus = vec![Menu::new("the curve beside the time line", entries)];
     }

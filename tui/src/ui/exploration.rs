@@ -78,7 +78,7 @@ impl Model {
     /// Switches to the run that shows the violation.
     fn open_counterexample(&mut self, found: Counterexample) {
         let verb =
-            if found.failure().is_some_and(Failure::is_goal) { "is missed" } else { "breaks" };
+            if found.failure().is_some_and(Failure::is_goal) { "is missed" } else { "is violated" };
         let Counterexample { rule, steps, run, .. } = found;
         let here = self.cursor();
         let opened = run.map_err(|error| error.to_string()).and_then(|(case, _)| {
@@ -100,7 +100,7 @@ impl Model {
                 ));
             }
             Err(reason) => {
-                self.problem(format!("{rule} seems to break, but no run shows it: {reason}"));
+                self.problem(format!("{rule} seems to be violated, but no run shows it: {reason}"));
             }
         }
     }
@@ -116,11 +116,13 @@ fn told(found: &Exploration) -> String {
     let states = found.states;
     let reach = match (&found.bound, found.depth) {
         (None, _) if found.doubt.is_some() => format!("nothing was found in all {states} states"),
-        (None, _) => format!("whatever follows, no rule breaks: these are all {states} states"),
-        (Some(_), Some(depth)) => {
-            format!("no rule breaks within {depth} steps, whatever happens: {states} states")
+        (None, _) => {
+            format!("whatever follows, no rule is violated: these are all {states} states")
         }
-        (Some(bound), None) => format!("no rule breaks in {states} states: {bound}"),
+        (Some(_), Some(depth)) => {
+            format!("no rule is violated within {depth} steps, whatever happens: {states} states")
+        }
+        (Some(bound), None) => format!("no rule is violated in {states} states: {bound}"),
     };
     let open = found.goals.iter().filter(|goal| goal.finding != Finding::Holds);
     let open: Vec<&str> = open.map(|goal| goal.name.as_str()).collect();

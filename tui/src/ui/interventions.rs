@@ -53,13 +53,13 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
     }
     if 0 < clients {
         entries.push(choice(
-            String::from("a client asks ..."),
-            "who asks whom?",
+            String::from("send a request ..."),
+            "from which client to which node?",
             requests(clients, selected),
         ));
     }
     if 1 < view.nodes.len() {
-        let text = String::from("cut the network in two ...");
+        let text = String::from("partition the network ...");
         entries.push(Entry { text, then: Then::Sides(BTreeSet::from([selected]), None) });
         entries.push(choice(
             String::from("the network ..."),
@@ -68,7 +68,7 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
         ));
     }
     if !view.closed.is_empty() || !view.clogged.is_empty() {
-        entries.push(intervention("heal all cuts", Intervention::Heal(None)));
+        entries.push(intervention("heal all partitions", Intervention::Heal(None)));
     }
     if !view.kept_back.is_empty() {
         entries.push(intervention("release the held messages", Intervention::Release(None)));

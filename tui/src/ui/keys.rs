@@ -168,7 +168,7 @@ pub static KEYS: &[Binding] = &[
         &[Char(']')],
         A::NextLandmark,
         WithNext(1, "next/back"),
-        "the next landmark: a fault, a new role, a narration, a broken rule",
+        "the next landmark: a fault, a new role, a narration, a violated rule",
     ),
     bind(TIME, &[Char('[')], A::PreviousLandmark, Silent, "the landmark before"),
     bind(
@@ -316,14 +316,14 @@ pub static KEYS: &[Binding] = &[
         &[Char('E')],
         A::Explore,
         Silent,
-        "explore all that can follow here, in any order: does any of it break a rule?",
+        "explore all that can follow here, in any order: does any of it violate a rule?",
     ),
     bind(
         CHANGE,
         &[Char('i')],
         A::Intervene,
         Alone(3, "faults"),
-        "what if: crash, cut, drop, delay, fire, reseed ... at the cursor",
+        "what if: crash, partition, drop, delay, fire, reseed ... at the cursor",
     ),
     bind(
         CHANGE,
@@ -357,7 +357,13 @@ pub static KEYS: &[Binding] = &[
         "write the run as a picture, a page, a trace ...",
     ),
     bind(PROGRAM, &[Char('?')], A::Help, Alone(0, "help"), "show or hide this help"),
-    bind(PROGRAM, &[Char('y')], A::Copy, Silent, "show and copy the token that repeats this run"),
+    bind(
+        PROGRAM,
+        &[Char('y')],
+        A::Copy,
+        Silent,
+        "show and copy the token that reproduces this run",
+    ),
     bind(PROGRAM, &[Char('t')], A::Theme, Silent, "the next set of colours"),
     bind(
         PROGRAM,

@@ -27,11 +27,11 @@ pub enum Landmarks {
 impl Landmarks {
     /// All kinds with their words.
     const KINDS: [(Self, &'static str); 6] = [
-        (Self::All, "all: faults, new roles, narration, broken rules"),
+        (Self::All, "all: faults, new roles, narration, violated rules"),
         (Self::Faults, "faults and other interventions"),
         (Self::Roles, "changes of role"),
         (Self::Told, "the scenario's narration"),
-        (Self::Clients, "clients that ask or give up"),
+        (Self::Clients, "requests, and clients that give up"),
         (Self::Losses, "messages that are lost"),
     ];
 

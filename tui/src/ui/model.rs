@@ -92,7 +92,7 @@ pub type Exporter = Rc<dyn Fn(&str, &str, &str) -> Result<String, String>>;
 pub struct Saved {
     /// Its path.
     pub path: String,
-    /// The token that repeats the run.
+    /// The token that reproduces the run.
     pub token: String,
 }
 
@@ -415,7 +415,7 @@ impl Model {
                 .violation()
                 // A checker that can blame no single answer names event 0.
                 .map(|event| if event == 0 { self.last() } else { event })
-                .ok_or_else(|| String::from("no rule was broken in this run")),
+                .ok_or_else(|| String::from("no rule was violated in this run")),
             Place::Event(number) if number <= self.last() => Ok(number),
             Place::Event(number) => {
                 Err(format!("there is no event {number}: this run ends with event {}", self.last()))

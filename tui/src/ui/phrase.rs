@@ -32,7 +32,7 @@ impl Phrase {
             row_line(&row, session.header().nodes, &Theme::new(ThemeName::Mono, false), true);
         let line: String = line.pieces().iter().map(|(_, text)| text.as_str()).collect();
         let lost = row.sent.iter().filter(|sent| sent.is_lost);
-        let lost = lost.map(|sent| format!("{} lost on the way", sent.kind));
+        let lost = lost.map(|sent| format!("{} lost in flight", sent.kind));
         let is_on_node = row.node.is_some_and(|node| node.to_string() == self.words[0]);
         let wanted = &self.words[usize::from(is_on_node)..];
         let Some((last, others)) = wanted.split_last() else { return true };

@@ -1,4 +1,4 @@
-//! Places in a run that people can name: an event, a time, the start, the end, the broken rule.
+//! Places in a run that people can name: an event, a time, the start, the end, the violated rule.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,7 +12,7 @@ pub enum Place {
     Start,
     /// After the last event.
     End,
-    /// The event at which a rule was found broken.
+    /// The event at which a rule was found violated.
     Violation,
     /// The event of that number; 0 is the start.
     Event(u64),

@@ -18,7 +18,7 @@ impl Model {
     /// If there is no such intervention, or if the run cannot be changed.
     pub fn heal_one(&mut self, place: usize) -> Result<(), String> {
         let (mut items, here) = (self.interventions().to_vec(), self.cursor());
-        let cut = items.get_mut(place).ok_or("this cut is gone")?;
+        let cut = items.get_mut(place).ok_or("this partition is gone")?;
         let name = cut.name.get_or_insert_with(|| format!("cut_{}", place + 1)).clone();
         items.retain(|item| item.behind() < Some(here));
         let action = Intervention::Heal(Some(name.clone()));
@@ -31,7 +31,7 @@ impl Model {
     /// Takes back the last intervention, also one with which the run was opened.
     ///
     /// # Errors
-    /// If the run cannot be repeated.
+    /// If the run cannot be reproduced.
     pub fn take_back(&mut self) -> Result<(), String> {
         let is_opened = self.branches.here().origin.is_none();
         let Some((last, rest)) = self.interventions().split_last().filter(|_| is_opened) else {
@@ -47,7 +47,7 @@ impl Model {
 
     /// The run with other interventions, with its cursor at `event`.
     fn repeated(&self, items: Vec<Item<Json>>, event: u64) -> Result<Box<dyn Session>, String> {
-        let mut case = self.session().case().ok_or("this run cannot be repeated")?.clone();
+        let mut case = self.session().case().ok_or("this run cannot be reproduced")?.clone();
         case.interventions = items;
         let session = self.session().reopen(&case).map_err(|error| error.to_string())?;
         let play = self.session().free_play().cloned();

@@ -93,7 +93,7 @@ pub enum Tone {
     Changed,
     /// What the scenario did to the world.
     Fault,
-    /// A broken rule.
+    /// A violated rule.
     Violation,
     /// The arrow of a message.
     Message,

@@ -160,7 +160,7 @@ pub(super) fn in_run(model: &mut Model, action: Action) -> Option<Command> {
 fn copy_token(model: &mut Model) -> Option<Command> {
     let token = model.token();
     match &token {
-        Some(token) => model.say(format!("this repeats the run: {token}")),
+        Some(token) => model.say(format!("this reproduces the run: {token}")),
         None => model.problem("the interventions in this run are not saved: w saves them"),
     }
     token.map(Command::Copy)

@@ -78,7 +78,7 @@ fn unmodified_nodes_get_the_same_verdicts_in_real_time_and_in_turns() {
     {
         let options = "--node-count 2 --time-limit 1 --rate 60 --nemesis partition --set settle=2 --set lag_limit=60s";
         let run = format!("orrery run maelstrom/{workload} --bin 'python3 {node}.py' {options}");
-        folder.run(&run, code, &["cannot be repeated from its seed", ".orrery"]);
+        folder.run(&run, code, &["cannot be reproduced from its seed", ".orrery"]);
         folder.run(&format!("{run} --turns -q"), code, &[]);
     }
     let recording = "maelstrom-broadcast-1-1.orrery";

@@ -86,7 +86,7 @@ fn going_to_places() {
     let mut quiet = open(nothing());
     keys(&mut quiet, "gviolation<Enter>");
     let problem = quiet.prompt.and_then(|prompt| prompt.problem);
-    assert_eq!(problem.as_deref(), Some("no rule was broken in this run"));
+    assert_eq!(problem.as_deref(), Some("no rule was violated in this run"));
 }
 
 #[test]

@@ -131,7 +131,7 @@ fn what_could_follow_is_explored_and_opened_where_it_breaks_a_rule() {
     choose(&mut model, "nothing");
     assert!(status(&model).contains("exploring"), "{}", status(&model));
     make_all(&mut model);
-    assert!(status(&model).starts_with("linearizability breaks"), "{}", status(&model));
+    assert!(status(&model).starts_with("linearizability is violated"), "{}", status(&model));
     assert_ne!(model.branches.here().id(), run);
     assert_eq!(model.cursor(), event);
     assert!(model.index().violation().unwrap() < event + 10);

@@ -48,14 +48,14 @@ fn a_crash_is_no_restart() {
 }
 
 #[test]
-fn a_missed_goal_is_no_broken_rule() {
+fn a_missed_goal_is_no_violated_rule() {
     let mut model = made("raft/equal-timeouts", 1, &["R37"]);
     for text in ["Gz", "4", "5", "!"] {
         keys(&mut model, text);
         let shown = screen(&mut model, (120, 36));
         assert!(
             shown.to_lowercase().contains("goal not reached: a leader")
-                && !shown.contains("broken"),
+                && !shown.contains("violated"),
             "{shown}"
         );
     }
@@ -76,7 +76,7 @@ fn the_causes_include_the_wrong_commit_and_no_request_is_a_fault() {
 fn a_long_message_keeps_its_token() {
     let mut model = made("raft/figure-8", 8, &[]);
     let token = "raft/figure-8@8+plan=raft-figure-8-8-1.plan.toml~a54ee2e6";
-    model.say(format!("written to raft-figure-8-8-1.plan.toml; this repeats the run: {token}"));
+    model.say(format!("written to raft-figure-8-8-1.plan.toml; this reproduces the run: {token}"));
     for size in [(80, 24), (110, 34)] {
         assert!(screen(&mut model, size).contains(token));
     }

@@ -62,8 +62,8 @@ fn of_outcome(mark: &Mark<'_>, outcome: &Outcome, all: &[Outcome]) -> String {
     if let Some(failure) = cause(mark, outcome, all).and_then(|cause| cause.failure.as_ref()) {
         let at = if failure.rule.is_some() { " --at violation" } else { "" };
         lines.push(match &failure.token {
-            Some(token) => format!("repeat it: orrery tui {}{at}", shell_word(token)),
-            None => String::from("repeat it: orrery test --all"),
+            Some(token) => format!("reproduce it: orrery tui {}{at}", shell_word(token)),
+            None => String::from("reproduce it: orrery test --all"),
         });
     }
     if 0 < outcome.counts.runs {

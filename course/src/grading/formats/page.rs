@@ -8,7 +8,7 @@ use crate::grading::Marks;
 use crate::grading::marks::{Cell, Item, Mark, Score};
 
 const ADVICE: &str =
-    "To repeat a run, use its command in your working folder, with the code that you handed in.";
+    "To reproduce a run, use its command in your working folder, with the code that you handed in.";
 
 pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Cell<'a>]) -> String {
     let mut blocks = vec![format!("# Marks of {}", escaped(student))];

@@ -256,7 +256,7 @@ impl<'a> Follower<'a> {
         self.add(item);
     }
 
-    /// Makes way for `action` on links that keep the order. The plan does not know new messages, which are still kept back.
+    /// Makes way for `action` on links that keep the order. The plan does not know new messages, which are still held back.
     fn keep_order(&mut self, action: &Action<Json>) {
         let kept: Vec<MessageAddress> =
             self.world().kept_back().map(|(address, _)| address).collect();
@@ -338,7 +338,7 @@ impl<'a> Follower<'a> {
         name
     }
 
-    /// Whether the last event delivered a message that was kept back for too long, or took down one node too many.
+    /// Whether the last event delivered a message that was held back for too long, or took down one node too many.
     fn is_beyond_model(&self) -> bool {
         let (world, case, definition) =
             (self.world(), self.runner.case(), self.runner.definition());

@@ -130,7 +130,7 @@ pub(super) fn content(payload: &AnyMessage) -> String {
     format!("{}.. {:.8}", &text[..end], Digest::of(&text).unwrap_or_default().to_string())
 }
 
-/// The delays of the copies that arrive intact, the shortest first. `None` if the message is kept back.
+/// The delays of the copies that arrive intact, the shortest first. `None` if the message is held back.
 pub(super) fn delays(passage: Passage, now: SimTime) -> Option<Vec<Duration>> {
     let times = match passage {
         Passage::Held => return None,

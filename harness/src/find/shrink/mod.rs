@@ -147,7 +147,7 @@ pub fn shrink_until(
     let failure = match (&witness.report.violation, witness.report.verdict) {
         (Some(failure), _) if failure.kind() == FailureKind::Purity => {
             let facts = failure.facts.join("\n  ");
-            return Err(CaseError(format!("only a run that repeats can be shrunk:\n  {facts}")));
+            return Err(CaseError(format!("only a reproducible run can be shrunk:\n  {facts}")));
         }
         (Some(failure), Verdict::Fail) => failure.clone(),
         (_, verdict) => {

@@ -46,7 +46,7 @@ pub struct SweepOptions<'a> {
     pub progress: &'a (dyn Fn(u64, u64) + Sync),
 }
 
-/// Runs `case` with each of `seeds`. `token` returns the token that repeats the run of a seed.
+/// Runs `case` with each of `seeds`. `token` returns the token that reproduces the run of a seed.
 ///
 /// # Errors
 /// If the case cannot be run.
@@ -129,7 +129,7 @@ impl<'a> Sweep<'a> {
         self.totals.runs()
     }
 
-    /// Makes the remaining runs. `token` returns the token that repeats the run of a seed.
+    /// Makes the remaining runs. `token` returns the token that reproduces the run of a seed.
     ///
     /// # Errors
     /// If the case cannot be run, or if the progress file cannot be written.

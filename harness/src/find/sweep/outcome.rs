@@ -181,7 +181,7 @@ pub struct Outcome {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Unexpected {
-    /// The token that repeats it.
+    /// The token that reproduces it.
     pub token: String,
     /// What found the failure.
     pub found_by: String,

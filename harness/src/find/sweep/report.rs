@@ -20,7 +20,7 @@ const LEDGER_GATE: u64 = 200;
 pub struct FailedSeed {
     /// Its seed.
     pub seed: u64,
-    /// The token that repeats it.
+    /// The token that reproduces it.
     pub token: String,
     /// Its verdict.
     pub verdict: Verdict,

@@ -105,7 +105,7 @@ pub struct Observed {
 /// How the programs of a case run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hosting {
-    /// Whether they run in real time. The seed then does not repeat the run.
+    /// Whether they run in real time. The seed then does not reproduce the run.
     pub is_real_time: bool,
     /// The name of what the whole run is checked by, if anything.
     pub workload: Option<&'static str>,

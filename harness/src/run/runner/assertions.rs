@@ -1,5 +1,5 @@
 //! Assertions stop a run at a bug's first wrong step. A run with a planted bug, or with a
-//! disk or node that breaks the fault model, is meant to show the harm. It checks them only if the scenario names them.
+//! disk or node that violates the fault model, is meant to show the harm. It checks them only if the scenario names them.
 
 use orrery_sim::ledger::{Family, Group};
 

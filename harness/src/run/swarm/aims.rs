@@ -243,7 +243,7 @@ impl Faults<'_> {
         })
     }
 
-    /// Links of `node`. A cut or clog of them also stops the messages that are in transit.
+    /// Links of `node`. A partition or clog of them also stops the messages that are in flight.
     fn links(&self, tactic: &Tactic, node: Target, draw: &mut Draw<'_>) -> Cut {
         let Reach { sends, receives, is_whole } = tactic.reach;
         if tactic.victim == Victim::Leader || (sends && receives && is_whole) {

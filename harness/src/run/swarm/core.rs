@@ -56,7 +56,7 @@ pub(crate) fn outside(case: &Case) -> Vec<NodeId> {
     at_the_end.filter_map(|item| shut_out_by(&item.action)).collect()
 }
 
-/// The node that an action keeps out of a core, if it is a crash or the cut of one node in both directions.
+/// The node that an action keeps out of a core, if it is a crash or the partition of one node in both directions.
 pub(crate) fn shut_out_by(action: &Action<Json>) -> Option<NodeId> {
     let targets = match action {
         Action::Crash { node, .. } => std::slice::from_ref(node),

@@ -126,7 +126,7 @@ impl Faults<'_> {
     }
 
     /// Clogs the links of some nodes one node after the other, and frees them in a different order ("swizzle-clogging",
-    /// Zhou et al. 2021, section 4). The network thereby passes through many states that no single cut creates.
+    /// Zhou et al. 2021, section 4). The network thereby passes through many states that no single partition creates.
     pub(super) fn swizzles(&mut self) {
         let draw = &mut stream(self.randomness, purpose::SWIZZLES);
         let mut number = 0;
@@ -173,7 +173,7 @@ impl Faults<'_> {
         DurationRange::new(start, Duration::from_nanos(2 * start.as_nanos()))
     }
 
-    /// Draws a cut of a random shape.
+    /// Draws a partition of a random shape.
     fn cut(&self, draw: &mut Draw<'_>, node: Target) -> Cut {
         let shape = draw.below(8);
         let sides: Vec<u64> = (0..self.case.nodes).map(|_| draw.below(3)).collect();

@@ -298,7 +298,7 @@ impl Session for LiveSession {
         if std::mem::replace(&mut self.has_labels, has_labels) != has_labels {
             self.kept.get_mut().rows = Rows::default();
             self.memory = Memory::default();
-            // If the run cannot be repeated, the next move of the cursor says so.
+            // If the run cannot be reproduced, the next move of the cursor says so.
             let _ = self.travel(self.cursor());
         }
     }

@@ -16,10 +16,10 @@ use super::tree::Tree;
 pub(super) struct Change {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) nodes: Vec<NodeChange>,
-    /// Changes among the messages in transit.
+    /// Changes among the messages in flight.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) in_flight: Option<FlightsChange>,
-    /// Changes among the messages that a hold keeps back.
+    /// Changes among the messages that a hold delays.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) kept_back: Option<(usize, usize, Vec<FlightLine>)>,
     /// All directed links that are now cut.
@@ -108,7 +108,7 @@ pub(super) enum StateChange {
     Patch(Vec<Patch>),
 }
 
-/// The changes among the messages in transit.
+/// The changes among the messages in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct FlightsChange {
     /// The positions of the removed messages in the old list, in order.

@@ -43,7 +43,7 @@ pub struct RecordingHeader {
     pub overrides: Vec<String>,
     /// The protocol's parameters, defaults included.
     pub parameters: Json,
-    /// The token that repeats the run.
+    /// The token that reproduces the run.
     pub token: String,
     /// The verdict that the scenario expects.
     pub expected: Verdict,

@@ -73,7 +73,7 @@ impl RecordedSession {
         let reader = Reader::open(path)?;
         let recorded = reader.header().clone();
         let note = if recorded.parameters[crate::run::host::REAL_TIME] == true {
-            String::from("a recording of a run in real time: it cannot be repeated from its seed")
+            String::from("a recording of a run in real time: it cannot be reproduced from its seed")
         } else {
             format!("a recording, made by orrery {}: read-only", recorded.engine)
         };

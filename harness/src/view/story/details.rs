@@ -29,7 +29,7 @@ pub(super) struct Details {
     pub restarts: BTreeMap<u64, u64>,
     /// The writes and other effects that a crash destroyed, in or between events.
     pub losses: BTreeMap<u64, Vec<String>>,
-    /// The event in which a late request was kept back.
+    /// The event in which a late request was held back.
     pub late_requests: BTreeMap<u64, u64>,
     /// The events that wrote to a journal, or ended an operation.
     pub effective: BTreeSet<u64>,

@@ -100,7 +100,7 @@ fn action(row: &Row) -> Option<ActionKind> {
     }
 }
 
-/// Whether a timer fired or a node crashed or restarted while a message was on its way.
+/// Whether a timer fired or a node crashed or restarted while a message was in flight.
 fn is_overdue(sent: &Row, arrived: &Row, rows: &[Row]) -> bool {
     let between = &rows[sent.number as usize..arrived.number as usize];
     let is_fault = |row| {

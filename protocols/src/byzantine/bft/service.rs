@@ -101,7 +101,7 @@ impl Turn<'_, '_> {
         }
     }
 
-    /// Executes what the log lacks of a certified one. The two conflict only if agreement is broken.
+    /// Executes what the log lacks of a certified one. The two conflict only if agreement is violated.
     pub(super) fn catch_up(&mut self, certified: &[Command]) {
         let common = self.service.log.iter().zip(certified).take_while(|(a, b)| a == b).count();
         if common < certified.len() {

@@ -1,4 +1,4 @@
-//! Invariants about the answers to clients.
+//! Invariants about the responses to clients.
 
 use serde::Serialize;
 
@@ -88,7 +88,7 @@ impl Monitor<Station> for RepliedEverywhere {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct QueriesAtTail {
     ghost: Ghost,
-    /// The answer in the latest configuration.
+    /// The response in the latest configuration.
     latest: Option<(Epoch, NodeId, SimTime)>,
     furthest: Option<Replied>,
 }

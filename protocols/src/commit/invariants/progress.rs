@@ -55,7 +55,7 @@ impl Promise {
 }
 
 /// The time within which all nodes decide, counted from when they started to wait or from the last fault. A message and
-/// its answer must take less time than each of the timeouts. A quarter is added for clock drift.
+/// its response must take less time than each of the timeouts. A quarter is added for clock drift.
 pub fn decision_bound(settings: &Settings) -> Duration {
     let count = |nodes: &[NodeId]| nodes.len() as u64;
     let (participants, acceptors) = (count(&settings.participants), count(&settings.acceptors));

@@ -6,8 +6,8 @@
 //! waits like this.
 //!
 //! **Kept:** all requests are sent at the same time, over links with independent delays. **Ours:** a run has many
-//! rounds, each of which begins when the previous one has its quorum, while late answers are still in transit. **Left
-//! out:** the use of the answers.
+//! rounds, each of which begins when the previous one has its quorum, while late responses are still in flight. **Left
+//! out:** the use of the responses.
 //!
 //! **System model:** asynchronous; messages may be duplicated, delayed and overtaken; replicas may crash as long as a
 //! quorum is up. No message is sent twice, so a lost one may stop a round forever.
@@ -42,7 +42,7 @@ pub struct QuorumWait;
 pub struct Parameters {
     /// How many answers a round needs, the coordinator's own included.
     pub quorum: u32,
-    /// How many of these answers are the coordinator's own, given at once: 1 if it is also a replica, otherwise 0.
+    /// How many of these responses are the coordinator's own, given at once: 1 if it is also a replica, otherwise 0.
     pub own: u32,
     /// The number of rounds, which run one after the other.
     pub rounds: u64,
@@ -194,7 +194,7 @@ impl Coordinator {
         ctx.broadcast(&Message::Request { round: self.done + 1 });
     }
 
-    /// Counts an answer. One of an earlier round comes too late to count.
+    /// Counts a response. One of an earlier round comes too late to count.
     fn count(&mut self, from: NodeId, round: u64, ctx: &mut Context<'_, QuorumWait>) {
         if self.done == self.config.rounds {
             return;
@@ -220,7 +220,7 @@ impl Coordinator {
     }
 }
 
-/// An answer to an earlier round counts in the current one.
+/// A response to an earlier round counts in the current one.
 pub const W1: Bug = Bug {
     id: "W1",
     summary: "an answer of an earlier round counts in the round that is under way",

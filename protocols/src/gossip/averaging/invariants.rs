@@ -12,7 +12,7 @@ use super::parameters::{Method, Settings};
 use super::registration::Averaging;
 use super::site::{ONE, Site};
 
-/// Mass Conservation: the masses of all sites and those in transit add up exactly to the initial sum.
+/// Mass Conservation: the masses of all sites and those in flight add up exactly to the initial sum.
 #[derive(Clone, Debug, Serialize)]
 pub struct MassConservation {
     method: Method,

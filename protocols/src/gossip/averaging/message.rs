@@ -33,7 +33,7 @@ pub enum Message {
         /// The other part.
         value: u64,
     },
-    /// The sender waits for an answer itself.
+    /// The sender waits for a response itself.
     Busy {
         /// The exchange.
         number: u64,

@@ -5,7 +5,7 @@
 //! networks*, ACM TOCS 23(3), 2005, cited as "Jelasity": pairwise averaging.
 //!
 //! **System model:** sites have clocks that agree on the cycle. Messages may be delayed and overtaken, but none is lost
-//! or duplicated, and no site crashes, because the messages in transit contain a part of what is averaged.
+//! or duplicated, and no site crashes, because the messages in flight contain a part of what is averaged.
 //!
 //! # The idea
 //!
@@ -14,7 +14,7 @@
 //! approach the mean.
 //!
 //! *Pairwise:* a site asks a random other site, and both replace their values by the mean. This exchange must be
-//! atomic, so a site refuses other requests while it waits for an answer.
+//! atomic, so a site refuses other requests while it waits for a response.
 //!
 //! **Kept:** all of that; the orders of pairwise averaging that Jelasity compares: every site asks once per cycle, or
 //! at random times, or all are matched in pairs twice per cycle. **Ours:** integers, of which no unit is lost: what

@@ -29,7 +29,7 @@ pub struct Site {
     pub received: Mass,
     /// The total mass of the shares sent.
     pub sent: Mass,
-    /// The exchange whose answer it waits for.
+    /// The exchange whose response it waits for.
     pub open: Option<u64>,
     /// How many exchanges it began.
     pub exchanges: u64,
@@ -175,7 +175,7 @@ impl Site {
     }
 
     /// Pairwise averaging (Jelasity, figure 1, active thread): asks another site, a random one if none is named, unless
-    /// an answer is still awaited.
+    /// a response is still awaited.
     fn ask(&mut self, partner: Option<NodeId>, ctx: &mut Context<'_, Averaging>) {
         if self.open.is_some() {
             return ctx.probe("turn-passed");

@@ -142,7 +142,7 @@ impl Site {
         ctx.send(to, Message::Recent { entries, checksum, is_chooser });
     }
 
-    /// When the initiator gets the answer, both sites have sent their recent updates. If their
+    /// When the initiator gets the response, both sites have sent their recent updates. If their
     /// checksums still differ, they compare everything.
     pub(super) fn on_recent(
         &mut self,

@@ -21,7 +21,7 @@ pub enum Message {
         /// Key by key.
         entries: Entries,
     },
-    /// The answer: the receiver already had these updates.
+    /// The response: the receiver already had these updates.
     Needless {
         /// Which keys.
         keys: Vec<String>,

@@ -2,7 +2,7 @@
 
 use orrery_sim::{Bug, Difficulty};
 
-/// Pre-votes of an old term get no answer.
+/// Pre-votes of an old term get no response.
 pub const R35: Bug = Bug {
     id: "R35",
     summary: "a server does not answer a pre-vote of an old term, so the sender never learns of the newer one",

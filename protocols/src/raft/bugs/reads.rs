@@ -32,7 +32,7 @@ pub const R19: Bug = Bug {
     found_by: &["raft/late-acks"],
 };
 
-/// A lease starts when the answers arrive.
+/// A lease starts when the responses arrive.
 pub const R20: Bug = Bug {
     id: "R20",
     summary: "a leader counts its lease from the arrival of the answers, not from the start of the round",

@@ -85,7 +85,7 @@ fn cut_groups(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -
         let members = targets(group, around, problems);
         if let Some(twice) = members.iter().find(|member| seen.contains(member)) {
             let name = write::target(twice);
-            let help = "each node belongs to one side of a cut";
+            let help = "each node belongs to one side of a partition";
             problems.push(group.problem(format!("`{name}` is in two groups")).help(help));
         }
         seen.extend(members.iter().cloned());
@@ -103,7 +103,7 @@ fn cut_between(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) 
     let sides = list(tree, "`between`", problems);
     let [one, other] = sides else {
         if known == problems.len() {
-            let message = format!("a cut is between two sides, not {}", sides.len());
+            let message = format!("a partition is between two sides, not {}", sides.len());
             let help =
                 "write `{ between = [[\"n1\"], [\"n2\", \"n3\"]] }`; the others still reach both";
             problems.push(tree.problem(message).help(help));
@@ -113,7 +113,7 @@ fn cut_between(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) 
     let (left, right) = (targets(one, around, problems), targets(other, around, problems));
     if let Some(twice) = right.iter().find(|member| left.contains(member)) {
         let name = write::target(twice);
-        let help = "each node belongs to one side of a cut";
+        let help = "each node belongs to one side of a partition";
         problems.push(other.problem(format!("`{name}` is on both sides")).help(help));
     }
     Some(Cut::Between(left, right))
@@ -138,7 +138,7 @@ pub(super) fn flap(
         let range = span(tree, problems)?;
         if range.min.as_nanos() == 0 {
             let help = "write how long it lasts at least, as in `500ms..1s`";
-            problems.push(tree.problem("a cut of zero duration has no effect").help(help));
+            problems.push(tree.problem("a partition of zero duration has no effect").help(help));
         }
         Some(range)
     });

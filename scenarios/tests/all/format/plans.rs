@@ -191,7 +191,7 @@ fn wrong_actions_say_what_would_be_right() {
     );
     check(
         r#"{ at = "1s", clog = { between = ["n1"] } }"#,
-        "x.toml:6:41: a cut is between two sides, not 1\n  help: write `{ between = [[\"n1\"], [\"n2\", \"n3\"]] }`; the others still reach both",
+        "x.toml:6:41: a partition is between two sides, not 1\n  help: write `{ between = [[\"n1\"], [\"n2\", \"n3\"]] }`; the others still reach both",
     );
     check(
         r#"{ at = "1s", byzantine = { node = "n1", behaviour = "lie" } }"#,
@@ -215,7 +215,7 @@ fn wrong_actions_say_what_would_be_right() {
     );
     check(
         r#"{ at = "1s", flap = { cut = "halves", on = "0s..1s", off = "1s", until = "3s" } }"#,
-        "x.toml:6:52: a cut of zero duration has no effect\n  help: write how long it lasts at least, as in `500ms..1s`",
+        "x.toml:6:52: a partition of zero duration has no effect\n  help: write how long it lasts at least, as in `500ms..1s`",
     );
     check(
         r#"{ name = "x", at = "1s", cut = "halves" }, { after = "x", pause = "x.node" }"#,

@@ -212,7 +212,7 @@ impl<N: Node> World<N> {
         Ok(())
     }
 
-    /// Breaks a connection. Messages in transit are lost, and the ends that are up are told.
+    /// Breaks a connection. Messages in flight are lost, and the ends that are up are told.
     fn break_connection(&mut self, place: usize) -> Result<(), QueueError> {
         let connection = &mut self.connections.all[place];
         let (ends, crashes) = (connection.ends, connection.up.take());

@@ -1,4 +1,4 @@
-//! Cuts that are made and healed repeatedly.
+//! Partitions that are made and healed repeatedly.
 
 use crate::ledger::Family;
 use crate::network::Barrier;
@@ -59,7 +59,7 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// Starts or ends a cut of a flapping. Returns whether this was an event.
+    /// Starts or ends a partition of a flapping. Returns whether this was an event.
     pub(in crate::world) fn flap(&mut self, number: u64, cause: u64) -> Result<bool, QueueError> {
         let Some(place) = self.flaps.iter().position(|flap| flap.number == number) else {
             return Ok(false);
@@ -90,7 +90,7 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// The next phase of a flapping that is not cutting now. It makes no cut that would be shorter than the minimum.
+    /// The next phase of a flapping that is not cutting now. It makes no partition that would be shorter than the minimum.
     fn next_of(&self, flap: &Flap) -> Next {
         let Flapping { cut, on, until, .. } = &flap.flapping;
         let left = until.since(self.now);
@@ -124,7 +124,7 @@ impl<N: Node> World<N> {
         Ok(ActionOutcome { item, pairs, detail, ..outcome("flap", self.cut_node(&cut)) })
     }
 
-    /// Ends the current cut and schedules the next one.
+    /// Ends the current partition and schedules the next one.
     fn go(&mut self, place: usize) -> Result<ActionOutcome, QueueError> {
         let before = self.network.barriers.pairs(Barrier::Cut);
         let flap = &mut self.flaps[place];

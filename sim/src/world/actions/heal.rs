@@ -38,7 +38,7 @@ impl<N: Node> World<N> {
         Ok(ActionOutcome { pairs, changed, ..outcome("calm", None) })
     }
 
-    /// Ends the cuts, flappings, clogs, disturbances and buggified sites of `item`, or all of them. Returns whether
+    /// Ends the partitions, flappings, clogs, disturbances and buggified sites of `item`, or all of them. Returns whether
     /// there were any.
     fn end_lasting_faults(&mut self, item: Option<usize>) -> bool {
         let before = self.flaps.len() + self.disturbances.len();

@@ -1,4 +1,4 @@
-//! Actions on links: cuts, clogs and disturbances.
+//! Actions on links: partitions, clogs and disturbances.
 
 use std::collections::BTreeSet;
 

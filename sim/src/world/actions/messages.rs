@@ -30,7 +30,7 @@ pub(in crate::world) enum Keeper {
     Clog,
 }
 
-/// A message that is kept back. Copies of a world share it, because a hunt keeps hundreds.
+/// A message that is held back. Copies of a world share it, because a hunt keeps hundreds.
 #[derive(Clone, Debug)]
 pub(in crate::world) struct KeptBack<P: Protocol> {
     pub keeper: Keeper,
@@ -39,7 +39,7 @@ pub(in crate::world) struct KeptBack<P: Protocol> {
 }
 
 impl<N: Node> World<N> {
-    /// Removes the messages that are kept back and `are_free`, and returns them in order.
+    /// Removes the messages that are held back and `are_free`, and returns them in order.
     pub(in crate::world) fn take_kept(
         kept: &mut Vec<KeptBack<N::Protocol>>,
         are_free: impl Fn(Keeper, MessageAddress) -> bool,
@@ -102,7 +102,7 @@ impl<N: Node> World<N> {
         Ok(count)
     }
 
-    /// Removes a message from the queue or from those kept back.
+    /// Removes a message from the queue or from those held back.
     fn take_message(&mut self, address: MessageAddress) -> Option<Pending<N::Protocol>> {
         let is_it = |pending: &Pending<N::Protocol>| {
             pending.message().is_some_and(|(other, _)| other == address)
@@ -147,7 +147,7 @@ impl<N: Node> World<N> {
         })
     }
 
-    /// Delays the arrival of a message by `by`. This does not affect messages that are kept back.
+    /// Delays the arrival of a message by `by`. This does not affect messages that are held back.
     pub(in crate::world) fn do_delay(
         &mut self,
         address: MessageAddress,

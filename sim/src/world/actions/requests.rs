@@ -8,7 +8,7 @@ use crate::step::Arrival;
 use crate::world::{Pending, What, World};
 
 impl<N: Node> World<N> {
-    /// Keeps back an attempt of an operation if a hold selects it. Returns whether one does.
+    /// Holds back an attempt of an operation if a hold selects it. Returns whether one does.
     #[cold]
     pub(in crate::world) fn hold_request(
         &mut self,

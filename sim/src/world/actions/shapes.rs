@@ -1,4 +1,4 @@
-//! The directed pairs that each shape of cut closes, among the nodes `n1` to `n{count}`. Random shapes draw the nodes
+//! The directed pairs that each shape of partition closes, among the nodes `n1` to `n{count}`. Random shapes draw the nodes
 //! on each side.
 
 use crate::id::NodeId;

@@ -52,7 +52,7 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// The directed pairs that a cut closes, in order; `None` if no node has one of the roles. Random shapes use
+    /// The directed pairs that a partition closes, in order; `None` if no node has one of the roles. Random shapes use
     /// `draw`.
     pub(in crate::world) fn cut_pairs(&self, cut: &Cut, draw: &mut Draw<'_>) -> Option<Pairs> {
         let count = self.node_count().saturating_sub(self.services);

@@ -46,7 +46,7 @@ impl<T> Calls<T> {
         self.open.push(Call { attempts: call.attempts + 1, ..call });
     }
 
-    /// Ends a call, and returns its purpose. `None` if the answer is late or a duplicate.
+    /// Ends a call, and returns its purpose. `None` if the response is late or a duplicate.
     pub(super) fn answered(&mut self, number: u64, ctx: &mut Ctx<'_>) -> Option<T> {
         let place = self.open.iter().position(|call| call.number == number)?;
         ctx.cancel_timer(Timer::Call(number));

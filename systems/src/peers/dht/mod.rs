@@ -56,7 +56,7 @@ pub struct Parameters {
     joiners: u32,
     /// The time between two rounds in which a node repairs its tables.
     period: Duration,
-    /// How long a node waits for an answer.
+    /// How long a node waits for a response.
     timeout: Duration,
     /// Whether Chord's nodes have finger tables. Otherwise a look-up walks from successor to successor.
     fingers: bool,

@@ -9,7 +9,7 @@ use crate::store::bugs::Y54;
 
 type Answer = Option<Version>;
 
-/// A request. It is kept after its answer, for the replicas that are late.
+/// A request. It is kept after its response, for the replicas that are late.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Request {
     id: OperationId,

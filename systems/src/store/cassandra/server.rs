@@ -151,7 +151,7 @@ impl Server {
         }
     }
 
-    /// Later messages and answers wait until the change is durable.
+    /// Later messages and responses wait until the change is durable.
     pub(super) fn record(&mut self, record: Record, ctx: &mut Ctx<'_>) {
         self.apply(record.clone());
         ctx.append(record);

@@ -286,7 +286,7 @@ impl Server {
         }
     }
 
-    /// A write is done when `copies` servers have it, as owners or as stand-ins. An answer to an earlier write of the
+    /// A write is done when `copies` servers have it, as owners or as stand-ins. A response to an earlier write of the
     /// key does not count, because its disk may be lost by now.
     fn on_stored(
         &mut self,

@@ -23,7 +23,7 @@ pub enum Note {
     Group(oplog::Note),
 }
 
-/// An answer that waits until this many members have an entry.
+/// A response that waits until this many members have an entry.
 #[derive(Clone, Debug, Serialize)]
 struct Waiting {
     id: OperationId,

@@ -64,7 +64,7 @@ impl Server {
         if is_decided { self.finish(id, ctx) } else { self.retry(id, ctx) }
     }
 
-    /// Begins the next attempt, after aborting one that has had no answer.
+    /// Begins the next attempt, after aborting one that has had no response.
     pub(super) fn retry(&mut self, id: OperationId, ctx: &mut Ctx<'_>) {
         let Some(transaction) = self.leader.transactions.get_mut(&id) else { return };
         match &transaction.stage {

@@ -97,7 +97,7 @@ fn method() -> impl TypedValueParser<Value = Method> {
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 #[command(
-    after_help = "Exit codes: 0 no rule is broken within the bounds, 1 a rule is broken, 2 wrong usage or input, 3 there were more states than --states.\n\n\
+    after_help = "Exit codes: 0 no rule is violated within the bounds, 1 a rule is violated, 2 wrong usage or input, 3 there were more states than --states.\n\n\
     Example: orrery explore raft/election --set servers=3 --freeze-time --crashes 1 --timers 2 --bug R2"
 )]
 pub(in crate::cli) struct Explore {
@@ -124,7 +124,7 @@ pub(in crate::cli) struct Explore {
     /// How many timers may expire in total [default: any number]
     #[arg(long, value_name = "N")]
     pub timers: Option<u32>,
-    /// How many operations clients ask in total
+    /// How many operations clients request in total
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub operations: usize,
     /// Stop every clock; required by protocols that read clocks
@@ -136,7 +136,7 @@ pub(in crate::cli) struct Explore {
     /// Explore the newest state first, which needs less memory and finds longer sequences
     #[arg(long)]
     pub depth_first: bool,
-    /// The plan file for the run that breaks a rule [default: named after scenario and seed, in this folder]
+    /// The plan file for the counterexample [default: named after scenario and seed, in this folder]
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Print one JSON object
@@ -231,7 +231,7 @@ pub(in crate::cli) struct Merge {
 
 /// Which history is checked, and how.
 ///
-/// The answer is `holds`, `violated` with the few operations that contradict each other, or `unknown`.
+/// The result is `holds`, `violated` with the few operations that contradict each other, or `unknown`.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Exit codes: 0 as expected, 1 not as expected, 2 wrong usage or input, 3 unknown.\n\n\
@@ -255,10 +255,10 @@ pub(in crate::cli) struct Check {
     /// Another setting of the model (repeatable); `--model list` shows all settings
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = pair)]
     pub set: Vec<(String, String)>,
-    /// The answer that counts as success
+    /// The result that counts as success
     #[arg(long, value_enum, default_value_t = ExpectedFinding::Holds)]
     pub expect: ExpectedFinding,
-    /// Write the answer as a web page that needs no other file
+    /// Write the result as a web page that needs no other file
     #[arg(long, value_name = "FILE")]
     pub html: Option<PathBuf>,
     /// Print one JSON object
@@ -269,7 +269,7 @@ pub(in crate::cli) struct Check {
     pub quiet: bool,
 }
 
-/// The answer that a check is expected to give.
+/// The result that a check is expected to give.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(in crate::cli) enum ExpectedFinding {
     /// The history satisfies the model

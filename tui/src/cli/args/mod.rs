@@ -53,7 +53,7 @@ pub(super) enum Command {
     #[cfg(feature = "builtin")]
     #[command(subcommand)]
     Maelstrom(super::maelstrom::Command),
-    /// Repeat a run from its token, or from its recording to compare every event
+    /// Reproduce a run from its token, or from its recording to compare every event
     Replay(Replay),
     /// Run a scenario under many seeds, on all cores
     Sweep(Sweep),
@@ -62,11 +62,11 @@ pub(super) enum Command {
     #[cfg(feature = "real")]
     #[command(flatten)]
     Real(super::real::args::Command),
-    /// Make a failing run as small as possible, and write it as a scenario
+    /// Shrink a failing run to a small counterexample, and write it as a scenario
     Shrink(Shrink),
-    /// Search a protocol or a scenario for a bug, and tell its story
+    /// Search a protocol or a scenario for a bug, and print a counterexample
     Hunt(Hunt),
-    /// Check every state that the nodes of a scenario can reach, in any order of events
+    /// Model-check a scenario: visit every state that any order of events can reach
     Explore(Explore),
     /// Compare protocols with the same clients, links, seeds and faults
     Compare(Compare),

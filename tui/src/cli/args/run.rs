@@ -21,7 +21,7 @@ pub(in crate::cli) struct Run {
     /// On a terminal, print all that a pipe gets: the nodes, every check and statistic, the faults and the digest
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
-    /// Record the run in a file; `tui FILE` opens it, `replay FILE` repeats the run and compares
+    /// Record the run in a file; `tui FILE` opens it, `replay FILE` reproduces the run and compares
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,
     /// Write the clients' history to a file for `check`: Jepsen's EDN if the name ends in .edn, otherwise JSON Lines

@@ -17,7 +17,7 @@ macro_rules! shorthands {
             /// The program that each node runs, with its arguments; also a .wasm file, or the folder of a Go program
             #[arg(long, visible_alias = "bin", value_name = "COMMAND", help_heading = PROGRAM)]
             pub command: Option<String>,
-            /// Run an unmodified node for Maelstrom (Python, Node.js, Go) in simulated time, so that runs repeat and shrink
+            /// Run an unmodified node for Maelstrom (Python, Node.js, Go) in simulated time, so that runs are reproducible and shrink
             #[arg(long, help_heading = PROGRAM)]
             turns: bool,
             /// Judge, pace and measure the test as Maelstrom does

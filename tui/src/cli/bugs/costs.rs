@@ -28,7 +28,7 @@ const LEAST: u64 = 100;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Smallest {
-    /// The token that repeats the run.
+    /// The token that reproduces the run.
     pub token: String,
     /// The digest of the run. If it has changed, the other values are outdated.
     pub digest: String,

@@ -61,7 +61,7 @@ pub(super) fn bugs(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<E
         output.line(format!("{id} {}: {}", entry.protocol, entry.summary))?;
         let (breaks, found_by) = (entry.breaks.join(", "), entry.found_by.join(", "));
         let letter = entry.difficulty.letter();
-        output.line(format!("     {letter}: breaks {breaks}; found by {found_by}"))?;
+        output.line(format!("     {letter}: violates {breaks}; found by {found_by}"))?;
     }
     let command = environment::command();
     output.line("")?;

@@ -1,4 +1,4 @@
-//! `orrery bugs ID`: shows a planted bug beside the rule that it breaks.
+//! `orrery bugs ID`: shows a planted bug beside the rule that it violates.
 
 use orrery_scenarios::shell_word;
 use orrery_sim::Bug;
@@ -51,8 +51,8 @@ fn text(Details { entry, name, places, command }: &Details, output: &Output) -> 
     let title = output.paint(Tone::Strong, title.trim_end());
     let mut lines = vec![
         format!("{title} in {}: {}", entry.protocol, entry.summary),
-        format!("  breaks:  {}", entry.breaks.join(", ")),
-        format!("  source:  {}", entry.source),
+        format!("  violates:  {}", entry.breaks.join(", ")),
+        format!("  source:    {}", entry.source),
     ];
     for place in places {
         lines.push(format!("\n{}:{}", place.file, place.line));

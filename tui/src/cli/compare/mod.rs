@@ -26,7 +26,7 @@ struct Row {
     scenario: String,
     protocol: String,
     nodes: u32,
-    /// The token that repeats its first run.
+    /// The token that reproduces its first run.
     token: String,
     as_expected: bool,
     /// Runs by verdict.

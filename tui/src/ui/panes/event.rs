@@ -130,7 +130,7 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
                 Arrival::Handled => String::from("arrives"),
                 Arrival::Waits => format!("waits until {} resumes", message.to),
                 Arrival::Down => format!("is lost: {} is down", message.to),
-                Arrival::CutOff => String::from("is lost: the way is cut"),
+                Arrival::CutOff => String::from("is lost: the network is partitioned"),
                 Arrival::Clogged => String::from("waits: the way is clogged"),
                 Arrival::Damaged => String::from("is discarded: the link damaged it"),
             };
@@ -208,7 +208,7 @@ fn origin(model: &Model, row: &Row) -> Line {
             String::from(process_change(model, row).unwrap_or("the scenario's plan says so"))
         }
         (None, RowKind::Ask { .. }) => String::from("the client wants it"),
-        (None, RowKind::GiveUp { .. }) => String::from("no answer came in time"),
+        (None, RowKind::GiveUp { .. }) => String::from("no response came in time"),
         (None, RowKind::Timer) => String::from("its time has come"),
         (None, _) => String::from("not known"),
     };
@@ -218,7 +218,7 @@ fn origin(model: &Model, row: &Row) -> Line {
     let travelled = words::rounded(row.time.since(sent.time));
     let from =
         if row.cause == Some(*sent_at) { String::new() } else { format!(" from #{sent_at}") };
-    line.then(Tone::Faint, format!(", {travelled} on the way{from} as {message}"))
+    line.then(Tone::Faint, format!(", {travelled} in flight{from} as {message}"))
 }
 
 /// What the event changed in the node where it happened.

@@ -73,7 +73,7 @@ fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Vec<Line> {
     }
     let time =
         model.mark(failure.event).map(|mark| format!(" at {}", words::short_time(mark.time)));
-    let place = format!(" is broken by event {}{}", failure.event, time.unwrap_or_default());
+    let place = format!(" is violated by event {}{}", failure.event, time.unwrap_or_default());
     let mut lines = vec![
         Line::of(Tone::Violation, format!("{} {}", theme.signs.bad, failure.rule))
             .then(Tone::Plain, place),

@@ -201,7 +201,7 @@ fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
         }
         Question::NameOf(_) => ("name: ", "the new name of this run"),
         Question::NoteOn(_) => ("note: ", "a note on this event"),
-        Question::Operation(..) => ("ask: ", "choose one, or type your own"),
+        Question::Operation(..) => ("request: ", "choose one, or type your own"),
     };
     let line = Line::of(Tone::Key, format!(" {name}"))
         .then(Tone::Plain, prompt.text.clone())

@@ -121,7 +121,7 @@ pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
         .then(Tone::Plain, expected)
 }
 
-/// Which rule was broken, and where.
+/// Which rule was violated, and where.
 fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Line {
     let here = model.cursor();
     let place = match failure.event.abs_diff(here) {
@@ -177,7 +177,7 @@ fn operations(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         let words = if model.session().header().clients == 0 {
             "no clients take part in this run"
         } else {
-            "no client has asked anything yet"
+            "no client has sent a request yet"
         };
         return vec![Line::of(Tone::Faint, words)];
     }

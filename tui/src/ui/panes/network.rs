@@ -48,7 +48,7 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     draw_lines(&mut Pen::new(buffer, below, theme), &foot, 0);
 }
 
-/// What cannot be drawn: the partitions, and the number of messages in transit.
+/// What cannot be drawn: the partitions, and the number of messages in flight.
 fn foot(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let view = model.session().view();
     let mut lines = vec![];
@@ -59,9 +59,9 @@ fn foot(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     let held = match view.kept_back.len() {
         0 => String::new(),
-        count => format!(", {count} kept back"),
+        count => format!(", {count} held back"),
     };
-    lines.push(Line::of(Tone::Faint, format!("{} on the way{held}", view.in_flight.len())));
+    lines.push(Line::of(Tone::Faint, format!("{} in flight{held}", view.in_flight.len())));
     lines
 }
 

@@ -1,4 +1,4 @@
-//! The future events at the cursor: messages in transit, held messages, and timers.
+//! The future events at the cursor: messages in flight, held messages, and timers.
 
 use orrery_harness::session::{FlightView, NodeView, WorldView};
 use orrery_sim::{NodeId, SimTime};

@@ -278,9 +278,9 @@ fn lost_line(row: &Row) -> Line {
         row.sent.iter().filter(|sent| sent.is_lost).map(|sent| sent.kind.as_str()).collect();
     let kind = lost.first().copied().unwrap_or_default();
     let words = if lost.len() == 1 {
-        format!("{kind} lost on the way")
+        format!("{kind} lost in flight")
     } else {
-        format!("{} {kind} lost on the way", lost.len())
+        format!("{} {kind} lost in flight", lost.len())
     };
     Line::of(Tone::Lost, words)
 }

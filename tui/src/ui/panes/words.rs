@@ -126,7 +126,7 @@ const fn fate_words(fate: Arrival) -> &'static str {
         Arrival::Handled => "",
         Arrival::Waits => " waits",
         Arrival::Down => " lost: node is down",
-        Arrival::CutOff => " lost at the cut",
+        Arrival::CutOff => " lost in the partition",
         Arrival::Clogged => " waits at the clog",
         Arrival::Damaged => " discarded: damaged",
     }

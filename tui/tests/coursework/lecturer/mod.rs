@@ -25,7 +25,7 @@ fn the_page_leads_from_an_empty_folder_to_marks() {
 
     class.shell("cd ds-2027; cp -R marks/students/ben/echo/failures submissions/echo/ben");
     let page = class.read("ds-2027/marks/students/ben/marks.md");
-    assert_eq!(page.matches("repeat it: ").count(), 3, "{page}");
+    assert_eq!(page.matches("reproduce it: ").count(), 3, "{page}");
     for (_, token) in page.lines().filter_map(|line| line.split_once("orrery tui ")).take(2) {
         let token = token.strip_suffix(" --at violation").unwrap();
         class.shell(&format!(
