@@ -140,6 +140,10 @@ impl Conversation {
         answer
     }
 
+    pub(crate) fn stamp(&self, at: Position) -> Stamp {
+        self.turns[at.0].stamp
+    }
+
     /// The state for display, if the program has the feature `show`.
     pub(crate) fn show(&mut self, at: Position) -> Result<Option<Raw>, Breach> {
         if !self.program.has("show") {

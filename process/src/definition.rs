@@ -103,12 +103,21 @@ impl Definition<Member> for Processes {
         if NODES < nodes {
             return Err(format!("{nodes} processes are too many for a run: write at most {NODES}"));
         }
+        // Shrinking must not reach a size that no solution was written for.
+        if self.parameters.raft_lab.is_some() && (nodes < 3 || nodes.is_multiple_of(2)) {
+            return Err(format!("the Raft lab has no cluster of {nodes}: write 3, 5 or 7 nodes"));
+        }
         let Some(run) = &self.run else { return Ok(vec![]) };
         let numbers = 1..=nodes + u32::from(run.names.has_services);
         Ok(numbers.map(|number| Config { number, run: Arc::clone(run) }).collect())
     }
 
     fn monitors(&self, _nodes: u32) -> Box<dyn Panel<Member>> {
+        if let Some(part) = self.parameters.raft_lab {
+            let mut monitors = part.monitors();
+            monitors.push(Box::new(NodeProtocol::default()));
+            return Box::new(monitors.into_iter().collect::<Monitors<_>>());
+        }
         let monitors: [Box<dyn Monitor<Member>>; 2] =
             [Box::new(NodeProtocol::default()), Box::new(ElectionSafety::default())];
         Box::new(monitors.into_iter().collect::<Monitors<_>>())

@@ -108,7 +108,9 @@ impl ProcessNode {
             "cancel_timer" => ctx.cancel_timer(Timer::Named(line.read::<Named>()?.name)),
             "append" => _ = ctx.append(line.read::<Append>()?.record),
             "checkpoint" => {
-                self.marks.checkpoint = ctx.checkpoint(line.read::<Checkpoint>()?.records);
+                let Checkpoint { records } = line.read()?;
+                self.checkpoint = records.first().cloned();
+                self.marks.checkpoint = ctx.checkpoint(records);
             }
             "sync" => ctx.sync(),
             "note" => {
@@ -125,7 +127,8 @@ impl ProcessNode {
     }
 
     fn end_turn(&mut self, line: &Line) -> Result<(), Breach> {
-        let TurnEnd { role, epoch, state, starting, .. } = line.read()?;
+        let TurnEnd { role, epoch, state, starting, raft_lab, .. } = line.read()?;
+        self.server = raft_lab.map(Into::into).or(self.server.take());
         self.is_starting = starting;
         self.role = role.map_or(self.role, |role| intern(&role.to_lowercase()));
         self.epoch = epoch.unwrap_or(self.epoch);

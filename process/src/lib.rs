@@ -33,6 +33,8 @@ mod figure;
 mod fingerprint;
 mod host;
 #[doc(hidden)]
+pub mod lab;
+#[doc(hidden)]
 pub mod libraries;
 mod member;
 mod monitors;

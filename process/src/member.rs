@@ -240,7 +240,7 @@ impl Node for Member {
     fn sketch(&self) -> Option<Sketch> {
         match self {
             // The default sketch asks a program for its state only when the figure is shown.
-            Self::Process(_) => None,
+            Self::Process(node) => node.server.as_ref().map(|server| server.sketch(node.epoch)),
             Self::Services(services) => Some(figure::services(services)),
         }
     }

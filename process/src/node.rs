@@ -15,7 +15,7 @@ use crate::conversation::{Conversation, Position};
 use crate::lock;
 use crate::member::{Ctx, Lines, Message, Run, Timer};
 use crate::names::Address;
-use crate::wire::{self, GREETING, ORRERY, Offer, SETUP, Stamp};
+use crate::wire::{self, GREETING, ORRERY, Offer, Output, SETUP, Stamp};
 
 /// A `draw` is below this, so that languages whose numbers are floats read it exactly.
 const DRAWS: u64 = 1 << 53;
@@ -66,6 +66,10 @@ pub(crate) struct ProcessNode {
     pub epoch: u64,
     /// The last `state` at the end of a turn.
     pub state: Option<Raw>,
+    /// What a server of the Raft lab has last reported.
+    pub server: Option<Arc<crate::lab::Server>>,
+    /// The first record of the last checkpoint since the start, durable or not.
+    pub checkpoint: Option<Raw>,
     pub requests: BTreeMap<OperationId, Request>,
     /// The request in the last line of input, if that was one.
     pub current: Option<OperationId>,
@@ -97,6 +101,8 @@ impl ProcessNode {
             role: "",
             epoch: 0,
             state: None,
+            server: None,
+            checkpoint: None,
             requests: BTreeMap::new(),
             current: None,
             breach: None,
@@ -210,6 +216,13 @@ impl ProcessNode {
             self.position = Some(position);
         }
         self.carry_out(&output, ctx);
+    }
+
+    /// What the program would answer to a line now. The node stays as it is.
+    pub(crate) fn aside(&self, body: &str) -> Arc<Output> {
+        let stamp = self.position.map(|at| self.conversation().stamp(at)).unwrap_or_default();
+        let input = wire::input(SETUP, &self.name, Some(stamp), 0, body);
+        self.conversation().call(self.position, &input, stamp).1
     }
 
     /// Leaves a line for the process. As in Maelstrom, only services reach a node while it starts.

@@ -48,6 +48,9 @@ pub(crate) struct Parameters {
     pub node_configs: Option<Vec<Map<String, Json>>>,
     /// Whether a program for Maelstrom in Python, Node.js or Go is made to take turns.
     pub turns: Option<bool>,
+    /// The part of MIT's Raft lab whose rules apply. The command is then the folder of a solution.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub raft_lab: Option<crate::lab::Part>,
     /// Whether the program is not offered turns, and runs as under Maelstrom.
     pub real_time: Option<bool>,
     /// Whether one more node runs lin-kv, seq-kv, lww-kv and lin-tso; true if there is a workload.
@@ -267,6 +270,7 @@ impl Parameters {
             launch: Launch { command, environment, files: modules.to_vec(), limits, reads },
             turn_limit: self.turn_limit.unwrap_or(Duration::from_secs(5)),
             is_lenient: self.as_maelstrom == Some(true),
+            is_lab: self.raft_lab.is_some(),
             end: None,
         }
     }

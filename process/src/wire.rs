@@ -158,6 +158,7 @@ pub(crate) struct TurnEnd {
     pub saved: Option<Raw>,
     /// Whether an adapter has answered `init` for a program that has not.
     pub starting: bool,
+    pub raft_lab: Option<crate::lab::Server>,
 }
 
 /// What a program wrote in one turn, or at one moment in real time.

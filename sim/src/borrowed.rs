@@ -168,6 +168,11 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.in_flight().len())
     }
 
+    /// As [`World::has_lasting_fault`].
+    pub fn has_lasting_fault(self) -> bool {
+        either!(self.world, world => world.has_lasting_fault())
+    }
+
     /// The number of messages that a hold or a clog keeps back.
     pub fn kept_back(self) -> usize {
         either!(self.world, world => world.kept_back().count())

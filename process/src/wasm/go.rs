@@ -17,7 +17,7 @@ const FLAGS: [&str; 3] = ["-trimpath", "-buildvcs=false", "-tags=appengine"];
 const PACKAGES: &str = "{{if and (not .Standard) (or (not .Module) .Module.Main)}}\
                         {{.Name}}\t{{.Dir}}\t{{join .GoFiles \"\\t\"}}{{end}}";
 /// The most lines of the compiler's errors that are quoted.
-const ERRORS: usize = 20;
+pub(super) const ERRORS: usize = 20;
 
 pub(super) struct Sources<'a> {
     folder: &'a Path,
@@ -64,32 +64,37 @@ impl<'a> Sources<'a> {
 
     /// Runs `go` on the sources, and returns its output.
     fn go(&self, arguments: &[&str]) -> Result<String, String> {
-        let mut go = Command::new("go");
-        go.args(arguments).args(FLAGS).args(self.files.iter().map(|name| format!("./{name}")));
-        go.current_dir(self.folder).envs([
-            ("GOOS", "wasip1"),
-            ("GOARCH", "wasm"),
-            ("CGO_ENABLED", "0"),
-        ]);
-        let output = go.stdin(Stdio::null()).output().map_err(|error| match error.kind() {
-            ErrorKind::NotFound => {
-                String::from("`go` was not found on PATH: install Go 1.21 or later")
-            }
-            _ => format!("`go` could not be started: {error}"),
-        })?;
-        let errors = String::from_utf8_lossy(&output.stderr);
-        if errors.contains("unsupported GOOS/GOARCH") || errors.contains("not defined: -buildvcs") {
-            return Err(String::from("this Go cannot build for WASI: install Go 1.21 or later"));
-        }
-        if !output.status.success() {
+        let mut go = command(self.folder, arguments);
+        output(go.args(self.files.iter().map(|name| format!("./{name}"))), |errors| {
             let errors = errors.lines().take(ERRORS).collect::<Vec<_>>().join("\n  ");
             let folder = self.folder.display();
-            return Err(format!(
-                "`GOOS=wasip1 GOARCH=wasm go build` fails in `{folder}`:\n  {errors}"
-            ));
-        }
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+            format!("`GOOS=wasip1 GOARCH=wasm go build` fails in `{folder}`:\n  {errors}")
+        })
     }
+}
+
+/// A call of `go` for WASI.
+pub(super) fn command(folder: &Path, arguments: &[&str]) -> Command {
+    let mut go = Command::new("go");
+    go.args(arguments).args(FLAGS).current_dir(folder).stdin(Stdio::null());
+    go.envs([("GOOS", "wasip1"), ("GOARCH", "wasm"), ("CGO_ENABLED", "0")]);
+    go
+}
+
+/// The output of a call. If it fails, `explain` gets its errors.
+pub(super) fn output(go: &mut Command, explain: impl Fn(&str) -> String) -> Result<String, String> {
+    let output = go.output().map_err(|error| match error.kind() {
+        ErrorKind::NotFound => String::from("`go` was not found on PATH: install Go 1.21 or later"),
+        _ => format!("`go` could not be started: {error}"),
+    })?;
+    let errors = String::from_utf8_lossy(&output.stderr);
+    if errors.contains("unsupported GOOS/GOARCH") || errors.contains("not defined: -buildvcs") {
+        return Err(String::from("this Go cannot build for WASI: install Go 1.21 or later"));
+    }
+    if !output.status.success() {
+        return Err(explain(&errors));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// Writes the `index` for `go build -overlay`, and beside it the changed copies of the files of these `packages`.

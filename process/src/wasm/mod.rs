@@ -1,6 +1,7 @@
 //! WebAssembly modules as nodes. A module runs inside of this process, and takes turns whether it knows them or not.
 
 mod go;
+mod lab;
 mod node;
 mod overlay;
 
@@ -36,6 +37,9 @@ pub(crate) fn program(
     let sources = go::Sources::of(words).filter(|_| command.launch.reads.is_none());
     let is_prebuilt = sources.is_none();
     let (name, bytes, arguments) = match (sources, words) {
+        (_, [name, ..]) if command.is_lab && command.launch.reads.is_none() => {
+            (name, lab::build(Path::new(name))?, &[][..])
+        }
         (Some((sources, arguments)), [name, ..]) => (name, sources.build()?, arguments),
         (None, [name, arguments @ ..]) if is_module(Path::new(name)) => {
             let advice = "check the path, or build the module first";
@@ -54,7 +58,7 @@ pub(crate) fn program(
         has_constant_pid: is_prebuilt && bytes.windows(GO.len()).any(|name| name == GO),
         cache: Mutex::default(),
     };
-    let features = offer_turns(&shared, names, config);
+    let features = if command.is_lab { None } else { offer_turns(&shared, names, config) };
     shared.knows_turns = features.is_some();
     let mut program = Program::new(command.clone(), Mode::Turns(features.unwrap_or_default()));
     program.embedded = Some(Arc::new(shared));

@@ -64,6 +64,28 @@ pub(super) fn rewrite(text: &str, number: usize, may_pause: bool) -> Option<Stri
     Some(changed)
 }
 
+/// Where the paths of a file's imports are, without their quotes.
+pub(super) fn imports(text: &str) -> Vec<std::ops::Range<usize>> {
+    let code = only_code(text);
+    let declarations = ["func", "type", "var", "const"].map(|word| keywords(&code, word).next());
+    let end = declarations.into_iter().flatten().min().unwrap_or(code.len());
+    let (mut paths, mut at) = (vec![], 0);
+    while let Some(start) =
+        text.get(at..end).and_then(|rest| rest.find(['"', '/'])).map(|it| at + it)
+    {
+        let length = match &text.as_bytes()[start..] {
+            [b'/', b'/', ..] => text[start..].find('\n'),
+            [b'/', ..] => text[start..].find("*/").map(|inner| inner + 2),
+            _ => text[start + 1..].find('"').map(|inner| {
+                paths.push(start + 1..start + 1 + inner);
+                inner + 2
+            }),
+        };
+        at = length.map_or(end, |length| start + length);
+    }
+    paths
+}
+
 /// The name under which a file imports a package.
 fn imported_as<'a>(text: &str, code: &'a str, package: &'a str) -> Option<&'a str> {
     let before = code[..text.find(&format!("\"{package}\""))?].rsplit(['\n', ';', '(']).next()?;
@@ -89,7 +111,7 @@ fn keywords<'a>(code: &'a str, word: &'a str) -> impl Iterator<Item = usize> + '
 }
 
 /// The text with a space for each byte of its comments, strings and runes.
-fn only_code(text: &str) -> String {
+pub(super) fn only_code(text: &str) -> String {
     let mut code = String::with_capacity(text.len());
     while let Some(first) = text[code.len()..].chars().next() {
         let rest = &text[code.len()..];

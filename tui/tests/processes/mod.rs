@@ -5,6 +5,7 @@ mod bad_nodes;
 mod commands;
 mod languages;
 mod maelstrom;
+mod raft_lab;
 mod real;
 mod real_folders;
 mod support;

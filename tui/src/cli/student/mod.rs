@@ -5,6 +5,7 @@ mod assignment;
 pub(super) mod author;
 mod hand_in;
 mod hint;
+mod lab;
 mod mutants;
 mod report;
 mod test;
@@ -13,6 +14,7 @@ use std::path::Path;
 
 use orrery_course::{Error, Language, Marker, Options, Requirement, WorkingFolder};
 use orrery_harness::Case;
+use orrery_process::lab::Layout;
 
 use super::output::{Output, bar};
 use super::{Cli, CliError, Exit};
@@ -30,7 +32,10 @@ impl From<Error> for CliError {
 pub(super) fn execute(cli: &Cli, command: &Command, output: &mut Output) -> Result<Exit, CliError> {
     match command {
         Command::Assignment(arguments) => assignment::assignment(arguments, output),
-        Command::Test(arguments) => test::test(cli, &here()?, arguments, output),
+        Command::Test(arguments) => match raft_lab()? {
+            Some(lab) => test::test_lab(&lab, arguments, output),
+            None => test::test(cli, &here()?, arguments, output),
+        },
         Command::Hint(arguments) => hint::hint(cli, here()?, arguments, output),
         Command::HandIn(arguments) => hand_in::hand_in(&here()?, arguments, output),
     }
@@ -44,6 +49,15 @@ pub(super) fn build_for(case: &Case) -> Result<(), CliError> {
         here()?.build()?;
     }
     Ok(())
+}
+
+/// The Raft lab around the current folder, unless that belongs to an assignment.
+fn raft_lab() -> Result<Option<Layout>, CliError> {
+    let folder = std::env::current_dir()?;
+    if folder.ancestors().any(|folder| folder.join(Marker::FILE).is_file()) {
+        return Ok(None);
+    }
+    Layout::around(&folder).map_err(CliError::Input)
 }
 
 fn here() -> Result<WorkingFolder, Error> {

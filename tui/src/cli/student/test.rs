@@ -7,7 +7,9 @@ use crossterm::terminal::{Clear, ClearType};
 use orrery_course::{
     Marker, Options, Remark, Results, Submission, Verdict, WorkingFolder, evaluate_with_remarks,
 };
+use orrery_harness::Registry;
 use orrery_harness::text::shell_path;
+use orrery_process::lab::Layout;
 use serde::Serialize;
 
 use super::args::Test;
@@ -42,31 +44,43 @@ pub(super) fn test(
             "note: not isolated on this system: a node can use the network, your files and all memory",
         );
     }
-    if arguments.watch {
-        watch(cli, folder, arguments, output)
-    } else {
-        once(cli, folder, arguments, output)
-    }
-}
-
-#[expect(clippy::disallowed_methods, reason = "it waits for a person between runs")]
-fn watch(
-    cli: &Cli,
-    folder: &WorkingFolder,
-    arguments: &Test,
-    output: &mut Output,
-) -> Result<Exit, CliError> {
     let sources = || {
         let mut files = Submission::open(&folder.path).ok()?.files;
         files.remove(Marker::FILE);
         Some(files)
     };
+    repeat(arguments, output, sources, &|output| once(cli, folder, arguments, output))
+}
+
+pub(super) fn test_lab(
+    lab: &Layout,
+    arguments: &Test,
+    output: &mut Output,
+) -> Result<Exit, CliError> {
+    repeat(arguments, output, || lab.sources(), &|output| {
+        // A subject keeps the module that it has built.
+        let registry = Registry::default().with(orrery_process::subject());
+        super::lab::once(&Cli { registry, ..Cli::new() }, lab, arguments, output)
+    })
+}
+
+/// Tests once, and with `--watch` again whenever the `sources` change.
+#[expect(clippy::disallowed_methods, reason = "it waits for a person between runs")]
+fn repeat<T: PartialEq>(
+    arguments: &Test,
+    output: &mut Output,
+    sources: impl Fn() -> T,
+    once: &dyn Fn(&mut Output) -> Result<Exit, CliError>,
+) -> Result<Exit, CliError> {
+    if !arguments.watch {
+        return once(output);
+    }
     loop {
         let tested = sources();
         if !arguments.json && terminal::can_draw(&std::io::stdout()) {
             crossterm::execute!(std::io::stdout(), Clear(ClearType::All), MoveTo(0, 0))?;
         }
-        match once(cli, folder, arguments, output) {
+        match once(output) {
             Ok(_) => output.flush()?,
             Err(CliError::Input(message)) => Output::complain(&message),
             Err(error) => return Err(error),

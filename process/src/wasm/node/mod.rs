@@ -1,5 +1,7 @@
 //! Speaks the protocol of turns for one instance of a module. See docs/reference/node-protocol.md.
 
+mod lab;
+
 use orrery_wasi::{Instance, Stop};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -46,15 +48,19 @@ pub(super) struct Node {
     /// The time of the node at which its timer is due.
     timer: Option<i64>,
     steps_left: u64,
+    /// In the Raft lab: the time of the node that the program has reached.
+    reached: i64,
 }
 
 impl Node {
     pub(super) fn start(shared: &Shared, init: &str) -> Result<Self, Breach> {
-        let (Input { dest, draw, .. }, limits) = (Input::parse(init), shared.command.launch.limits);
+        let (input, limits) = (Input::parse(init), shared.command.launch.limits);
+        let draw = if shared.command.is_lab { lab::seed(&input) } else { input.draw };
         let instance = Instance::new(&shared.module, &shared.arguments, draw, limits.memory);
         Ok(Self {
             instance: instance.map_err(|stop| breach(shared, stop))?,
-            name: dest,
+            name: input.dest,
+            reached: input.now,
             is_first_turn: true,
             held: Some(String::new()),
             timer: None,
@@ -64,10 +70,13 @@ impl Node {
 
     pub(super) fn turn(&mut self, shared: &Shared, line: &str) -> Output {
         let (input, mut output) = (Input::parse(line), Output::default());
-        self.instance.set_clock(input.now);
-        let result = if shared.knows_turns {
+        let result = if shared.command.is_lab {
+            self.serve_lab(shared, &input, &mut output)
+        } else if shared.knows_turns {
+            self.instance.set_clock(input.now);
             self.pass_on(shared, line, &mut output)
         } else {
+            self.instance.set_clock(input.now);
             self.adapt(shared, &input, &mut output)
         };
         self.is_first_turn = false;
@@ -98,7 +107,7 @@ impl Node {
             self.instance.send(held.as_bytes());
             self.run(shared, output)?;
         }
-        output.lines.extend(self.move_timer(input.now).map(|effect| self.line(ORRERY, effect)));
+        output.lines.extend(self.move_timer(input.now, 0).map(|effect| self.line(ORRERY, effect)));
         let (dest, mut end) = if self.is_first_turn {
             (SETUP, init_ok)
         } else {
@@ -113,7 +122,11 @@ impl Node {
         if self.is_first_turn {
             let offer = input.body.parse();
             let keys = ["type", "msg_id", "node_id", "node_ids"].into_iter();
-            let init: Json = keys.map(|key| (key, offer[key].clone())).collect();
+            // Maelstrom sends neither of these, so only a program that uses them gets them.
+            let own = ["journal", "config"]
+                .into_iter()
+                .filter(|key| offer[key] != json!([]) && offer[key] != json!({}));
+            let init: Json = keys.chain(own).map(|key| (key, offer[key].clone())).collect();
             self.instance.send(input.without_stamp(&init.to_string()).as_bytes());
         } else if input.src == ORRERY {
             if input.body.parse()["type"] == "timer" && self.timer.take().is_some() {
@@ -145,8 +158,8 @@ impl Node {
     }
 
     /// The effect that makes the timer follow the program's deadline, if that has changed.
-    fn move_timer(&mut self, now: i64) -> Option<Json> {
-        let timeout = self.instance.timeout();
+    fn move_timer(&mut self, now: i64, shortest: u64) -> Option<Json> {
+        let timeout = self.instance.timeout().map(|after| after.max(shortest));
         let due = timeout.map(|after| now.saturating_add_unsigned(after));
         (std::mem::replace(&mut self.timer, due) != due).then(|| match timeout {
             Some(after) => json!({"type": "set_timer", "name": TIMER, "after": after}),

@@ -1,0 +1,88 @@
+//! The rules, in the words that a student reads.
+
+use orrery_sim::{NodeId, Violation};
+
+/// A rule for solutions of the lab.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Rule {
+    /// Its name in a verdict.
+    pub name: &'static str,
+    /// Who states it.
+    pub source: &'static str,
+    /// What to read and what to ask oneself.
+    pub hint: &'static str,
+    /// What it demands beyond the lab's tests.
+    pub beyond: Option<&'static str>,
+}
+
+impl Rule {
+    /// The rule of a verdict.
+    pub fn named(name: &str) -> Option<&'static Self> {
+        ALL.iter().copied().find(|rule| rule.name == name)
+    }
+
+    pub(super) const fn violated(&self, facts: Vec<String>, nodes: Vec<NodeId>) -> Violation {
+        Violation { rule: self.name, source: self.source, facts, nodes }
+    }
+}
+
+macro_rules! rules {
+    ($($id:ident: $name:literal, $source:literal, $hint:literal, $beyond:expr;)*) => {
+        $(pub(super) const $id: &Rule = &Rule { name: $name, source: $source, hint: $hint, beyond: $beyond };)*
+        const ALL: &[&Rule] = &[$($id),*];
+    };
+}
+
+const EARLY: Option<&str> =
+    Some("The lab's tests notice this only if further faults turn it into harm.");
+
+rules! {
+    NO_PANIC: "No Panic", "the lab's tests",
+        "A request or response can be late. Term, role and log can change whenever you do not hold the lock. \
+         What does this line assume about them?", None;
+    NO_DEADLOCK: "No Deadlock", "the lab's advice on locking",
+        "Which goroutine holds the lock, and what does it wait for? A send on a channel and a Call can both block. \
+         The service may call into Raft before it reads applyCh again.", None;
+    ELECTION_SAFETY: "Election Safety", "Raft, figure 3",
+        "Section 5.2: a candidate needs the votes of a majority for the same term. \
+         In which term was each counted vote requested, and was the server still a candidate?", None;
+    TERMS_GROW: "Terms Grow", "Raft, figure 2",
+        "Figure 2: currentTerm increases monotonically. A late message can have a term that is higher than its request's, \
+         but lower than the server's.", EARLY;
+    ONE_VOTE: "One Vote", "Raft, section 5.2",
+        "Section 5.2: a server votes for at most one candidate in a term. When may it forget its vote?", EARLY;
+    DURABLE_VOTE: "Durable Vote", "Raft, figure 2",
+        "Figure 2: currentTerm and votedFor are on stable storage before a server responds, and a restart reads them back.", EARLY;
+    APPLY_IN_ORDER: "Apply In Order", "Raft, section 5.3",
+        "Section 5.3: entries are applied in log order, from index 1 or from the snapshot. \
+         What can happen between choosing a message for applyCh and the service receiving it?",
+        Some("The lab's tests read applyCh promptly, and those without snapshots tolerate a repeated index.");
+    SNAPSHOTS_ADVANCE: "Snapshots Advance", "the lab's text on snapshots",
+        "Section 7: a snapshot can arrive late, and describe only a prefix of what the service has. \
+         Commands can also overtake it on the way to applyCh.",
+        Some("The lab's text demands this, but its tests do not check it.");
+    SNAPSHOT_MATCHES: "Snapshot Matches", "Raft, figure 13",
+        "Section 7: a snapshot belongs to its last included index. Are the two always changed, saved and sent together?", None;
+    STATE_MACHINE_SAFETY: "State Machine Safety", "Raft, figure 3",
+        "Sections 5.3 and 5.4.1: a follower commits only entries that it knows to match the leader's, \
+         and a server votes only for a log that is at least as up-to-date as its own.", None;
+    START_INDEX: "Start Returns The Index", "the lab's interface",
+        "Start returns the index at which the command appears if it is ever committed. The first index is 1, \
+         and an entry never moves (section 5.3).", None;
+    MAJORITY: "Stored By A Majority", "Raft, section 5.3",
+        "Figure 2: an entry is committed once a majority stores it. Success means that the follower has the entries of that request, \
+         and only a conflict removes any. A follower commits no further than the last entry of the request.", EARLY;
+    DURABLE_ENTRIES: "Saved By A Majority", "Raft, figure 2",
+        "Figure 2: the log is on stable storage before a server responds, and before a leader counts its own copy.", EARLY;
+    COMMIT_IS_FINAL: "Commit Is Final", "Raft, section 5.4.2",
+        "Section 5.4.2 and figure 8: a leader counts replicas only for entries of its own term.", EARLY;
+    LEADER_ELECTED: "A Leader Is Elected", "Raft, section 5.2",
+        "Section 5.2: election timeouts are random, and much longer than the time between heartbeats. \
+         A Call to a server that is down can take seconds. Which events reset the timer in figure 2?", None;
+    CATCH_UP: "Everybody Catches Up", "the lab's tests",
+        "Sections 5.3 and 7: a leader retries with earlier entries, or its snapshot, until the logs match. \
+         Do the last messages repeat without progress? Does each committed entry reach applyCh?", None;
+    LOG_TRIMMED: "The Log Is Trimmed", "Raft, section 7",
+        "Section 7: a server saves the service's snapshot, and discards the entries that it covers. Each later save keeps the snapshot.", None;
+}

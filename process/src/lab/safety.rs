@@ -1,0 +1,396 @@
+//! Checks the rules that one event can violate.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+use serde::Serialize;
+
+use super::rules::{self, Rule};
+use super::server::{self, Note, Server};
+use super::{Part, stacks};
+use crate::member::{Lines, Member};
+use crate::node::ProcessNode;
+use crate::wire::{self, Offer, SETUP, Stamp};
+
+/// A server that does not answer for so many seconds is deadlocked. No `Call` takes as long.
+const BLOCKED: u64 = 8;
+
+/// The facts of a violation.
+type Checked = Result<(), Vec<String>>;
+type Check = fn(&mut Memory, &Turn<'_>) -> Checked;
+
+const NO_VOTE: &str = "no response was recognized as a granted vote";
+const NO_LOG: &str = "no applied command was found in a slice of entries with a term";
+const NO_COMMAND: &str = "no command was applied";
+const NO_SNAPSHOT: &str = "no snapshot arrived on applyCh";
+
+/// Each rule with its first part, its check, and the reason if a run does not evaluate it.
+const CHECKS: [(&Rule, Part, Check, &str); 14] = [
+    (rules::NO_PANIC, Part::Elections, no_panic, "no server ran"),
+    (rules::NO_DEADLOCK, Part::Elections, no_deadlock, "no server ran"),
+    (rules::ELECTION_SAFETY, Part::Elections, one_leader, "no server became leader"),
+    (rules::TERMS_GROW, Part::Elections, terms_grow, "no server ran"),
+    (rules::ONE_VOTE, Part::Elections, one_vote, NO_VOTE),
+    (rules::DURABLE_VOTE, Part::Persistence, durable_vote, NO_VOTE),
+    (rules::SNAPSHOT_MATCHES, Part::Snapshots, snapshot_matches, NO_SNAPSHOT),
+    (rules::SNAPSHOTS_ADVANCE, Part::Snapshots, snapshots_advance, NO_SNAPSHOT),
+    (rules::APPLY_IN_ORDER, Part::Log, in_order, NO_COMMAND),
+    (rules::STATE_MACHINE_SAFETY, Part::Log, same_commands, NO_COMMAND),
+    (rules::START_INDEX, Part::Log, start_index, NO_COMMAND),
+    (rules::MAJORITY, Part::Log, stored, NO_LOG),
+    (rules::DURABLE_ENTRIES, Part::Persistence, saved, "no command was found in a Persister"),
+    (rules::COMMIT_IS_FINAL, Part::Log, commit_is_final, NO_LOG),
+];
+
+pub(super) fn monitors(part: Part) -> Vec<Box<dyn Monitor<Member>>> {
+    let places = (0..CHECKS.len()).filter(|place| CHECKS[*place].1 <= part);
+    places.map(|place| Box::new(Safety { place, memory: Memory::default() }) as _).collect()
+}
+
+#[derive(Clone, Serialize)]
+struct Safety {
+    /// Its place in [`CHECKS`].
+    place: usize,
+    memory: Memory,
+}
+
+#[derive(Clone, Default, Serialize)]
+struct Memory {
+    /// Earlier steps, by a key that the rule chooses.
+    seen: BTreeMap<(i64, i64), Seen>,
+    was_evaluated: bool,
+}
+
+#[derive(Clone, Serialize)]
+struct Seen {
+    node: NodeId,
+    time: SimTime,
+    value: i64,
+    fact: String,
+}
+
+/// An event that a server has handled.
+struct Turn<'a> {
+    world: WorldRef<'a, Member>,
+    node: &'a ProcessNode,
+    server: &'a Server,
+    notes: Vec<Note>,
+}
+
+impl Monitor<Member> for Safety {
+    fn name(&self) -> &'static str {
+        CHECKS[self.place].0.name
+    }
+
+    fn after(&mut self, step: &Step<Lines>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
+        if let Some(id) = step.event.node().filter(|id| world.node(*id).is_none()) {
+            // The lab's Persister saves at once. A crash before the journal's sync undoes the whole event.
+            self.memory.seen.retain(|_, seen| (seen.node, seen.time) != (id, step.time));
+        }
+        let Some(node) = step.handled_by.and_then(|id| world.node(id)?.process()) else {
+            return Ok(());
+        };
+        let ((rule, _, check, _), unknown) = (CHECKS[self.place], Server::default());
+        if node.breach.is_some() && rule.name != rules::NO_PANIC.name {
+            return Ok(());
+        }
+        let server = node.server.as_deref().unwrap_or(&unknown);
+        let turn = Turn { world, node, server, notes: server::notes(&step.notes) };
+        check(&mut self.memory, &turn).map_err(|facts| rule.violated(facts, vec![node.id]))
+    }
+
+    fn why_not_checked(&self, _: WorldRef<'_, Member>) -> Option<String> {
+        (!self.memory.was_evaluated).then(|| CHECKS[self.place].3.into())
+    }
+}
+
+impl Turn<'_> {
+    fn fact(&self, what: impl std::fmt::Display) -> String {
+        format!("{} {what}, at {}", self.node.id, self.world.now())
+    }
+
+    fn seen(&self, value: i64, what: impl std::fmt::Display) -> Seen {
+        Seen { node: self.node.id, time: self.world.now(), value, fact: self.fact(what) }
+    }
+
+    /// The key of this server until its next crash.
+    fn life(&self) -> (i64, i64) {
+        (self.node.id.0.into(), self.world.incarnation(self.node.id).into())
+    }
+
+    fn is_majority(&self, count: usize) -> bool {
+        (self.world.node_count() as usize) < 2 * count
+    }
+
+    /// The votes of this event. A server that is not in their term has promised nothing.
+    fn votes(&self) -> impl Iterator<Item = (&Note, i64)> {
+        self.notes.iter().filter_map(|note| match note {
+            Note::Voted { term, candidate } if *term == self.node.epoch => Some((note, *candidate)),
+            _ => None,
+        })
+    }
+
+    /// Index and command of what was applied. An entry of the solution's own has command 0.
+    fn applied(&self) -> impl Iterator<Item = (&Note, i64, i64)> {
+        self.notes.iter().filter_map(|note| match note {
+            Note::Applied { index, command } => {
+                Some((note, *index, command.as_i64().unwrap_or(0).max(0)))
+            }
+            _ => None,
+        })
+    }
+}
+
+impl Memory {
+    fn require(&mut self, holds: bool, facts: impl FnOnce() -> Vec<String>) -> Checked {
+        self.was_evaluated = true;
+        if holds { Ok(()) } else { Err(facts()) }
+    }
+
+    /// Requires one value for each key.
+    fn agree(&mut self, key: (i64, i64), new: Seen, problem: &str) -> Checked {
+        let first = self.seen.entry(key).or_insert_with(|| new.clone()).clone();
+        self.require(first.value == new.value, || vec![problem.into(), first.fact, new.fact])
+    }
+
+    /// The commands that no server has applied before, each with its fact. No other server can have them in a snapshot.
+    fn newly_applied(&mut self, turn: &Turn<'_>) -> Vec<(i64, String)> {
+        let new = turn.applied().filter(|(note, index, command)| {
+            let is_new = !self.seen.contains_key(&(*index, 0));
+            self.seen.entry((*index, 0)).or_insert_with(|| turn.seen(*command, note));
+            is_new && 0 < *command
+        });
+        new.map(|(note, _, command)| (command, turn.fact(note))).collect()
+    }
+
+    /// Follows the index of a service. `judge` gets each note with the index before it.
+    fn follow(
+        &mut self,
+        turn: &Turn<'_>,
+        judge: fn(&Note, i64) -> Option<(bool, &'static str)>,
+    ) -> Checked {
+        for note in &turn.notes {
+            let (Note::Applied { index, .. }
+            | Note::Installed { index, .. }
+            | Note::Restored { index }) = note
+            else {
+                continue;
+            };
+            let before = self.seen.insert(turn.life(), turn.seen(*index, note));
+            let before = before.map_or_else(
+                || {
+                    (
+                        0,
+                        format!(
+                            "{} has applied nothing since it started, and had no saved snapshot",
+                            turn.node.id
+                        ),
+                    )
+                },
+                |seen| (seen.value, seen.fact),
+            );
+            // A solution may save snapshots in a form of its own, whose index is unknown.
+            if let Some((holds, problem)) = judge(note, before.0).filter(|_| 0 <= before.0) {
+                self.require(holds, || vec![problem.into(), before.1, turn.fact(note)])?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn no_panic(memory: &mut Memory, Turn { node, .. }: &Turn<'_>) -> Checked {
+    memory.was_evaluated = true;
+    node.breach.as_ref().map_or(Ok(()), |breach| Err(stacks::last_words(node, breach)))
+}
+
+fn no_deadlock(memory: &mut Memory, Turn { node, server, .. }: &Turn<'_>) -> Checked {
+    memory.require(server.blocked <= BLOCKED, || {
+        let fact = format!("{} has not answered GetState for {BLOCKED}s", node.id);
+        [vec![fact], stacks::waiting(node)].concat()
+    })
+}
+
+fn one_leader(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let ProcessNode { id, role: "leader", epoch, .. } = turn.node else { return Ok(()) };
+    let seen = turn.seen(id.0.into(), format_args!("becomes leader of term {epoch}"));
+    memory.agree((epoch.cast_signed(), 0), seen, "a term has two leaders")
+}
+
+fn terms_grow(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let term = turn.node.epoch.cast_signed();
+    if memory.seen.get(&turn.life()).is_some_and(|seen| seen.value == term) {
+        return Ok(());
+    }
+    let new = turn.seen(term, format_args!("enters term {term}"));
+    let old = memory.seen.insert(turn.life(), new.clone()).unwrap_or_else(|| new.clone());
+    memory
+        .require(old.value <= term, || vec!["a server's term goes back".into(), old.fact, new.fact])
+}
+
+fn one_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let key = (turn.node.id.0.into(), turn.node.epoch.cast_signed());
+    turn.votes().try_for_each(|(note, candidate)| {
+        memory.agree(key, turn.seen(candidate, note), "a server votes for two candidates in a term")
+    })
+}
+
+/// Starts a copy of the voter from what it has saved, and asks that for a second vote.
+fn durable_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let ProcessNode { id, name, run, checkpoint, .. } = turn.node;
+    let (Some((vote, _)), Some((rival, request)), Some(module)) =
+        (turn.votes().last(), &turn.server.rival, &run.program.embedded)
+    else {
+        return Ok(());
+    };
+    let record = checkpoint.as_ref().or_else(|| turn.world.journal(*id).as_written().next_back());
+    let journal = record.map(|record| &*record.0).into_iter().collect();
+    let offer = Offer { journal, restarts: 1, config: &run.configs[id.index()] };
+    let mut copy = Arc::clone(module).start();
+    let mut tell = |src, body: &str| copy(&wire::input(src, name, Some(Stamp::default()), 0, body));
+    tell(SETUP, &wire::init(name, &run.names.all(), Some(offer)));
+    let lines = tell(rival, &request.to_string()).lines;
+    memory.require(lines.iter().all(|line| line.body.json()["name"] != "voted"), || {
+        let second = format!(
+            "a copy of {id} that starts from its Persister ({} bytes) also votes for server {} in that term",
+            turn.server.state_bytes,
+            rival.trim_start_matches('n')
+        );
+        vec!["a vote would not survive a crash".into(), turn.fact(vote), second]
+    })
+}
+
+fn snapshot_matches(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    turn.notes.iter().try_for_each(|note| {
+        let Note::Installed { index, content } = note else { return Ok(()) };
+        memory.require(index == content, || {
+            let bytes = match content {
+                0.. => format!("its bytes are the snapshot of index {content}"),
+                _ => String::from("its bytes are empty, or not from the service"),
+            };
+            vec!["a snapshot does not match its SnapshotIndex".into(), turn.fact(note), bytes]
+        })
+    })
+}
+
+fn snapshots_advance(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    memory.follow(turn, |note, before| {
+        let Note::Installed { index, .. } = note else { return None };
+        Some((before <= *index, "a snapshot takes the service back"))
+    })
+}
+
+fn in_order(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    memory.follow(turn, |note, before| {
+        let Note::Applied { index, .. } = *note else { return None };
+        let problem = match index {
+            ..=0 => "the first index on applyCh must be 1",
+            _ if index <= before => "applyCh repeats an index that the service has",
+            _ => "applyCh skips an index",
+        };
+        Some((index.checked_sub(1) == Some(before), problem))
+    })
+}
+
+fn same_commands(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    turn.applied().try_for_each(|(note, index, command)| {
+        memory.agree(
+            (index, 0),
+            turn.seen(command, note),
+            "different commands are applied at one index",
+        )
+    })
+}
+
+fn start_index(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let started = turn.notes.iter().filter_map(|note| match note {
+        Note::Started { command, index, .. } => Some((note, *index, *command)),
+        _ => None,
+    });
+    started.chain(turn.applied()).filter(|it| 0 < it.2).try_for_each(|(note, index, command)| {
+        let problem = "a command is applied at another index than Start returned";
+        memory.agree((command, 0), turn.seen(index, note), problem)
+    })
+}
+
+/// Requires that a majority remains without the servers that are `lacking` a command.
+fn majority(
+    memory: &mut Memory,
+    turn: &Turn<'_>,
+    fact: String,
+    place: &str,
+    lacking: &[NodeId],
+) -> Checked {
+    memory.require(turn.is_majority(turn.world.node_count() as usize - lacking.len()), || {
+        let problem = format!("a command is applied that no majority has in its {place}");
+        vec![problem, fact, format!("it is missing on {}", listed(lacking))]
+    })
+}
+
+fn listed(nodes: &[NodeId]) -> String {
+    nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
+}
+
+fn stored(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    for (command, fact) in memory.newly_applied(turn) {
+        if turn.server.term_of(command).is_some() {
+            let lacking = server::up(turn.world)
+                .filter(|(_, it)| it.blocked == 0 && it.term_of(command).is_none());
+            majority(memory, turn, fact, "log", &lacking.map(|it| it.0.id).collect::<Vec<_>>())?;
+        }
+    }
+    Ok(())
+}
+
+fn saved(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let Turn { world, node, server, .. } = turn;
+    let commands = |id| match world.node(id).and_then(|it| it.process()?.server.as_ref()) {
+        Some(server) => server.saved.clone(),
+        None => (world.journal(id).as_written().next_back())
+            .and_then(|record| serde_json::from_value(record.parse()["commands"].take()).ok())
+            .unwrap_or_default(),
+    };
+    let has_trimmed = turn.notes.iter().any(|note| matches!(note, Note::Snapshot { .. }));
+    for (command, fact) in memory.newly_applied(turn) {
+        let all = || NodeId::all(world.node_count());
+        // Only gob's encoding of commands is known.
+        if server.state_bytes == 0 || all().flat_map(commands).any(|command| 0 < command) {
+            let has = |id| commands(id).contains(&command) || id == node.id && has_trimmed;
+            majority(
+                memory,
+                turn,
+                fact,
+                "Persister",
+                &all().filter(|id| !has(*id)).collect::<Vec<_>>(),
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// No server that lacks an applied entry has a log with which it could win an election (section 5.4.1).
+fn commit_is_final(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
+    let all = || server::up(turn.world).filter(|(_, server)| server.blocked == 0);
+    for (command, fact) in memory.newly_applied(turn) {
+        let Some(term) = turn.server.term_of(command) else { continue };
+        memory.was_evaluated = true;
+        for (node, rival) in
+            all().filter(|(_, it)| it.term_of(command).is_none() && term < it.last_term())
+        {
+            let (id, last) = (node.id, rival.last_term());
+            let voters: Vec<_> =
+                all().filter(|(_, it)| it.last_term() < last).map(|it| it.0.id).collect();
+            memory.require(!turn.is_majority(voters.len() + 1), || {
+                vec![
+                    "a command is applied that a later leader can overwrite".into(),
+                    fact.clone(),
+                    format!(
+                        "that entry has term {term}; {id} lacks it, and its log ends in term {last}"
+                    ),
+                    format!("so {id} can get the votes of {}", listed(&voters)),
+                ]
+            })?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,69 @@
+//! Takes the turns of a server of the Raft lab.
+
+use orrery_sim::Digest;
+
+use super::{Input, Node, Shared};
+use crate::breach::Breach;
+use crate::wire::{Line, ORRERY, Output};
+
+/// After a timer without effects, the next one takes at least so many nanoseconds. A loop that polls would flood the run otherwise.
+/// The program still wakes at each of its deadlines. Only its messages leave later.
+const POLL: u64 = 25_000_000;
+/// The wall clocks of neighbours differ by so many nanoseconds, because some solutions seed their timeouts with the second.
+const CLOCK_GAP: i64 = 100_000_000_000;
+
+/// The seed of a server's random numbers. It does not depend on earlier events, so that shrinking can remove these.
+pub(super) fn seed(init: &Input) -> u64 {
+    let body = init.body.parse();
+    let parts = (body["config"]["seed"].as_u64(), body["restarts"].as_u64(), &init.dest);
+    Digest::of(&parts).unwrap_or_default().bits() as u64
+}
+
+impl Node {
+    pub(super) fn serve_lab(
+        &mut self,
+        shared: &Shared,
+        input: &Input,
+        output: &mut Output,
+    ) -> Result<(), Breach> {
+        while let Some(after) = self.instance.timeout()
+            && self.reached.saturating_add_unsigned(after) <= input.now
+        {
+            self.reach(self.reached.saturating_add_unsigned(after));
+            self.instance.expire();
+            self.run(shared, output)?;
+        }
+        self.reach(input.now);
+        if input.src == ORRERY {
+            self.timer = None;
+        } else {
+            let line = if self.is_first_turn {
+                let mut init = input.body.parse();
+                init["now"] = input.now.into();
+                input.without_stamp(&init.to_string())
+            } else {
+                input.without_stamp(&input.body.0)
+            };
+            self.instance.send(line.as_bytes());
+            self.run(shared, output)?;
+        }
+        let (is_polling, count) =
+            (input.src == ORRERY && output.lines.is_empty(), output.lines.len());
+        // An empty line asks for the server's state. If `GetState` blocks, a second one gets the rest.
+        for _ in 0..2 {
+            if !output.lines[count..].iter().any(Line::ends_turn) {
+                self.instance.send(b"\n");
+                self.run(shared, output)?;
+            }
+        }
+        let timer = self.move_timer(input.now, if is_polling { POLL } else { 0 });
+        output.lines.extend(timer.map(|effect| self.line(ORRERY, effect)));
+        Ok(())
+    }
+
+    fn reach(&mut self, time: i64) {
+        let number: i64 = self.name[1..].parse().unwrap_or(0);
+        self.reached = time;
+        self.instance.set_clock(time.saturating_add(number * CLOCK_GAP));
+    }
+}

@@ -1,0 +1,258 @@
+//! `orrery test` in the Raft lab of MIT 6.824 and 6.5840.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use orrery_harness::properties::PropertyStatus;
+use orrery_harness::report::Failure;
+use orrery_harness::shrink::{self, Deadline};
+use orrery_harness::text::{one_line, shell_path};
+use orrery_harness::{Verdict, digest_of_bytes};
+use orrery_process::lab::{self, Layout, Part, Rule, Trial};
+use orrery_scenarios::{Scenario, write_case};
+use orrery_sim::Duration;
+use serde::Serialize;
+
+use super::args::Test;
+use crate::cli::output::{Output, Tone, bar};
+use crate::cli::resolve::{Resolved, complete};
+use crate::cli::{Cli, CliError, Exit, environment};
+use crate::ui::text::grouped;
+
+/// Shrinking ends after this time, or after this many runs.
+const SHRINK_TIME: Duration = Duration::from_secs(25);
+const SHRINK_RUNS: u64 = 600;
+/// A part gets this many runs, however many events they have.
+const FEWEST_RUNS: u64 = 8;
+
+#[derive(Serialize)]
+struct Outcome {
+    part: Part,
+    verdict: Verdict,
+    runs: u64,
+    events: u64,
+    /// The rules that no run has evaluated, each with the reason.
+    not_checked: BTreeMap<String, String>,
+    failure: Option<Failure>,
+    story: Vec<String>,
+    /// The scenario of the run that did not pass.
+    file: Option<String>,
+}
+
+pub(super) fn once(
+    cli: &Cli,
+    lab: &Layout,
+    arguments: &Test,
+    output: &mut Output,
+) -> Result<Exit, CliError> {
+    let (parts, mut outcomes) =
+        (lab.parts(arguments.requirement.as_deref()).map_err(CliError::Input)?, vec![]);
+    for part in &parts {
+        let outcome = test(cli, lab, *part, arguments)?;
+        if !arguments.json {
+            tell(&outcome, output)?;
+            output.flush()?;
+        }
+        let goes_on = arguments.all || outcome.verdict == Verdict::Pass;
+        outcomes.push(outcome);
+        if !goes_on {
+            break;
+        }
+    }
+    let has = |verdict| outcomes.iter().any(|outcome| outcome.verdict == verdict);
+    let exit = match (has(Verdict::Fail), has(Verdict::Unknown)) {
+        (true, _) => Exit::NotAsExpected,
+        (_, true) => Exit::Unknown,
+        _ => Exit::AsExpected,
+    };
+    let command = environment::command();
+    if arguments.json {
+        output.json(&BTreeMap::from([("parts", &outcomes)]))?;
+    } else if outcomes.len() < parts.len() {
+        output.line(format!("`{command} test --all` goes on after a failure."))?;
+    } else if matches!(exit, Exit::AsExpected) {
+        let more = outcomes.iter().map(|it| it.runs.next_multiple_of(100) * 5).max().unwrap_or(0);
+        let text = format!(
+            "These runs found no bug. `{command} test --seeds {more}` searches longer. Run `go test -race` too."
+        );
+        output.line("")?;
+        output.prose(&text, 0)?;
+    }
+    Ok(exit)
+}
+
+fn resolve(cli: &Cli, lab: &Layout, part: Part, seed: u64) -> Result<Resolved, CliError> {
+    complete(
+        cli,
+        Scenario::from_text(part.name(), &lab.scenario(part, seed))?,
+        None,
+        vec![],
+        vec![],
+    )
+}
+
+fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome, CliError> {
+    let bar = bar(0, "{msg}", arguments.json);
+    bar.set_message("building your Raft");
+    let progress = |seed| bar.set_message(format!("testing {}: seed {seed}", part.name()));
+    let trials =
+        resolve(cli, lab, part, 0).and_then(|_| trials(cli, lab, part, arguments.seeds, &progress));
+    bar.finish_and_clear();
+    let trials = trials?;
+    let last = trials.last().expect("a part has at least one run");
+    let failure = last.report.violation.clone().filter(|_| last.report.verdict != Verdict::Pass);
+    if trials.len() == 1 && last.is_idle {
+        return Err(CliError::Input(format!(
+            "the Raft in {} does nothing yet: no server sends a request. Begin with elections: \
+             `Make` starts a goroutine that sends RequestVote after a timeout (Raft, section 5.2)",
+            shell_path(lab.folder())
+        )));
+    }
+    let results = || trials.iter().flat_map(|trial| &trial.properties);
+    let is_checked =
+        |name: &str| results().any(|it| it.name == name && it.status != PropertyStatus::NotChecked);
+    let unchecked = last.properties.iter().filter(|it| !is_checked(&it.name));
+    let mut outcome = Outcome {
+        part,
+        verdict: last.report.verdict,
+        runs: trials.len() as u64,
+        events: trials.iter().map(|trial| trial.report.events).sum(),
+        not_checked: unchecked
+            .filter_map(|it| Some((it.name.clone(), it.reason.clone()?)))
+            .collect(),
+        failure,
+        story: vec![],
+        file: None,
+    };
+    if outcome.verdict != Verdict::Pass {
+        explain(cli, lab, &mut outcome, arguments.json)?;
+    }
+    Ok(outcome)
+}
+
+/// The runs of the seeds from 0, up to the first that does not pass. The result does not depend on the number of threads.
+fn trials(
+    cli: &Cli,
+    lab: &Layout,
+    part: Part,
+    seeds: Option<u64>,
+    progress: &(dyn Fn(u64) + Sync),
+) -> Result<Vec<Trial>, CliError> {
+    let (next, end) = (AtomicU64::new(0), AtomicU64::new(seeds.unwrap_or(u64::MAX)));
+    let done = Mutex::new(BTreeMap::new());
+    let work = || {
+        let claimed = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        for seed in claimed.take_while(|seed| *seed < end.load(Ordering::Relaxed)) {
+            progress(seed);
+            let trial = resolve(cli, lab, part, seed)
+                .and_then(|it| Ok(Trial::of(&*it.subject, part, &it.case)?));
+            let (mut done, mut events) = (done.lock().expect("no run holds the lock"), 0);
+            done.insert(seed, trial);
+            let last = done.iter().find(|(seed, trial)| {
+                let Ok(Trial { report, .. }) = trial else { return true };
+                events += report.events;
+                report.verdict != Verdict::Pass
+                    || seeds.is_none() && part.budget() <= events && FEWEST_RUNS <= **seed + 1
+            });
+            end.fetch_min(last.map_or(u64::MAX, |(seed, _)| seed + 1), Ordering::Relaxed);
+        }
+    };
+    std::thread::scope(|scope| {
+        for _ in 1..std::thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(work);
+        }
+        work();
+    });
+    done.into_inner()
+        .expect("no run holds the lock")
+        .into_values()
+        .take(end.into_inner() as usize)
+        .collect()
+}
+
+/// Shrinks the last run of `outcome`, tells it, and saves it.
+fn explain(
+    cli: &Cli,
+    lab: &Layout,
+    outcome: &mut Outcome,
+    is_silent: bool,
+) -> Result<(), CliError> {
+    let resolved = resolve(cli, lab, outcome.part, outcome.runs - 1)?;
+    let (subject, mut text) = (&*resolved.subject, resolved.scenario.text().to_string());
+    let mut case = resolved.case.clone();
+    if outcome.verdict == Verdict::Fail {
+        let deadline = Deadline::after(SHRINK_TIME);
+        // A failure that cannot be shrunk is still told.
+        if let Ok(shrunk) =
+            crate::cli::shrink::search(&resolved, SHRINK_RUNS, &|| deadline.is_due(), is_silent)
+            && let Ok(written) =
+                write_case(&shrunk.case, &case.scenario, &case.title, &[], &cli.registry)
+        {
+            (text, case, outcome.failure) = (written, shrunk.case, shrunk.report.violation);
+        }
+    }
+    if let Some(failure) = &outcome.failure {
+        outcome.story =
+            [lab::story(subject, &case, failure)?, shrink::last_figure(subject, &case)?].concat();
+    }
+    match save(&lab.folder(), outcome.part, &text) {
+        Ok(file) => outcome.file = Some(file),
+        Err(problem) => Output::aside(&format!("note: {problem}")),
+    }
+    Ok(())
+}
+
+/// Writes a scenario outside of the lab, and returns its path.
+fn save(lab: &Path, part: Part, text: &str) -> Result<String, String> {
+    let advice = "set XDG_STATE_HOME to a folder for the failing run";
+    let id = digest_of_bytes(lab.as_os_str().as_encoded_bytes()).unwrap_or(0) % (1 << 24);
+    let folder = environment::state_folder().ok_or(advice)?.join(format!("lab-{id:06x}"));
+    let path = folder.join(part.name()).with_extension("toml");
+    let written = std::fs::create_dir_all(&folder).and_then(|()| std::fs::write(&path, text));
+    written.map_err(|error| format!("cannot write {} ({error}): {advice}", path.display()))?;
+    Ok(path.display().to_string())
+}
+
+fn tell(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
+    let Outcome { part, verdict, runs, events, not_checked, failure, story, file } = outcome;
+    let (name, command) = (part.name(), environment::command());
+    if *verdict == Verdict::Pass {
+        let (word, plural) = (output.paint(Tone::Good, "pass"), if *runs == 1 { "" } else { "s" });
+        output
+            .line(format!("{word}  {name:<12} {runs} run{plural}, {} events", grouped(*events)))?;
+        return (not_checked.iter()).try_for_each(|(rule, why)| {
+            output.prose(&format!("      not checked: {rule}: {why}"), 8)
+        });
+    }
+    let tone = if *verdict == Verdict::Fail { Tone::Bad } else { Tone::Doubtful };
+    output.line(format!(
+        "{}  {name:<12} seed {}\n",
+        output.paint(tone, &verdict.to_string()),
+        runs - 1
+    ))?;
+    // The verdict follows the story, so that it stays on the screen.
+    for line in story {
+        if line.is_empty() { output.line("") } else { output.prose(line, 25) }?;
+    }
+    if let Some(Failure { rule, source, facts, .. }) = failure {
+        let violated = if *verdict == Verdict::Fail { " is violated" } else { "" };
+        output
+            .line(format!("\n  {} ({source})", output.paint(tone, &format!("{rule}{violated}"))))?;
+        facts.iter().try_for_each(|fact| output.prose(&format!("    {}", one_line(fact)), 8))?;
+        output.line("")?;
+        if let Some(Rule { hint, beyond, .. }) = Rule::named(rule) {
+            output.prose(&format!("  hint:       {hint}"), 14)?;
+            beyond
+                .iter()
+                .try_for_each(|text| output.prose(&format!("  note:       {text}"), 14))?;
+        }
+    }
+    if let Some(file) = file.as_ref().map(shell_path) {
+        let at = if *verdict == Verdict::Fail { " --at violation" } else { "" };
+        output.line(format!("  reproduce:  {command} run {file}"))?;
+        output.line(format!("  debug it:   {command} tui {file}{at}"))?;
+    }
+    output.line("")
+}

@@ -1,0 +1,135 @@
+//! MIT's Raft lab, with a program that has its interface.
+
+use orrery_harness::properties::PropertyStatus;
+use orrery_harness::{Registry, Verdict};
+use orrery_process::lab::{Part, Rule, Trial, story};
+use orrery_scenarios::Scenario;
+
+use super::support::{Folder, ROOT};
+use crate::tools::is_installed;
+
+const FIXTURE: &str = "tui/tests/processes/go/lab";
+
+/// For each mistake of the fixture: the rule that it violates, and a part of the facts or the story.
+const TWINS: [(&str, &str); 18] = [
+    ("No Panic", "[running] deliver at raft.go:"),
+    ("No Deadlock", "[chan send] deliver at raft.go:"),
+    ("Election Safety", "n2 becomes leader of term 1"),
+    ("Terms Grow", "n1 enters term 0"),
+    ("One Vote", "n2 votes for server 0 in term 1"),
+    ("Durable Vote", "also votes for server 0"),
+    ("Snapshot Matches", "its bytes are the snapshot of index 2"),
+    ("Snapshots Advance", "the service is busy for 5ms"),
+    ("Apply In Order", "skips an index"),
+    ("State Machine Safety", "n2 applies command 152 at index 1"),
+    ("Start Returns The Index", "| accepted 103"),
+    ("Stored By A Majority", "log [1:102/1 2:103/1 3:101/1]"),
+    ("Saved By A Majority", "it is missing on n2, n3"),
+    ("Commit Is Final", "n2 can get the votes of n1, n3"),
+    ("A Leader Is Elected", "n1 is follower in term 1"),
+    ("Everybody Catches Up", "n3 stays behind"),
+    ("The Log Is Trimmed", "a Persister has no snapshot"),
+    ("Start Returns The Index", "delayed for 5ms before the lock at raft.go:"),
+];
+
+#[test]
+fn each_rule_holds_for_the_fixture_and_fails_for_its_twin() {
+    if !is_installed("go version") {
+        return;
+    }
+    let (path, subject) = (format!("{ROOT}/{FIXTURE}/twins.toml"), orrery_process::subject());
+    let scenario = Scenario::from_text(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
+    let registry = Registry::default().with(subject.clone());
+    let run = |mistake: usize| {
+        let setting = format!("mistake={mistake}").parse().unwrap();
+        let case = scenario.case(&registry, None, &[setting], &[]).unwrap();
+        (Trial::of(&*subject, Part::Snapshots, &case).unwrap(), case)
+    };
+    let (Trial { report, properties, .. }, _) = run(0);
+    assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violation);
+    assert!(properties.iter().all(|it| it.status == PropertyStatus::Held), "{properties:?}");
+    for (mistake, (rule, part)) in (1..).zip(TWINS) {
+        let (trial, case) = run(mistake);
+        let failure = trial.report.violation.expect(rule);
+        let text = [story(&*subject, &case, &failure).unwrap(), failure.facts].concat().join("\n");
+        assert_eq!((trial.report.verdict, &*failure.rule), (Verdict::Fail, rule), "{text}");
+        assert!(text.contains(part) && Rule::named(rule).is_some(), "{rule}\n{text}");
+    }
+}
+
+/// A folder with the fixture in `lab/src`, and with a tester that cannot be built.
+fn lab(name: &str) -> Option<Folder> {
+    let folder = is_installed("go version").then(|| Folder::new(name, FIXTURE))?;
+    folder
+        .write("raft/config.go", "package raft\nimport \"absent.example/it\"\nvar t *testing.T\n");
+    folder.run("mkdir -p lab/src && mv raft go.mod lab/src", 0, &[]);
+    Some(folder)
+}
+
+fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
+    let path = format!("lab/src/{file}");
+    let text = std::fs::read_to_string(folder.path().join(&path)).unwrap();
+    assert!(text.contains(old), "{old}");
+    folder.write(&path, &text.replace(old, new));
+}
+
+#[test]
+fn a_failure_is_shrunk_and_reproduced_and_the_lab_stays_as_it_is() {
+    let Some(folder) = lab("lab-2020") else { return };
+    edit(&folder, "raft/raft.go", "6.5840/labrpc", "../labrpc");
+    edit(&folder, "raft/raft.go", "choice: -1", "choice: -1, mistake: commitsAlone");
+    let files = "find lab -type f -exec cksum {} +";
+    let before = folder.run(&format!("rm lab/src/go.mod; {files}"), 0, &[]);
+    let test = "export XDG_STATE_HOME=$PWD/state; cd lab/src/raft; orrery test --seeds 1";
+    let parts =
+        ["pass  elections", "Stored By A Majority is violated", "hint:", "note:", "debug it:"];
+    let text = folder.run(test, 1, &parts);
+    assert_eq!(text.matches("| accepted").count(), 1, "{text}");
+    let again = text.lines().find_map(|line| line.strip_prefix("  reproduce:")).unwrap();
+    folder.run(again, 1, &["it is missing on n2, n3"]);
+    assert_eq!(folder.run(files, 0, &[]), before);
+}
+
+#[test]
+fn the_layout_since_2025_builds_without_its_tester() {
+    let Some(folder) = lab("lab-2025") else { return };
+    edit(&folder, "go.mod", "go 1.21", "go 1.21\nrequire absent.example/it v1.0.0");
+    edit(&folder, "raft/persister.go", "package raft", "package tester");
+    edit(&folder, "raft/raft.go", "*Persister", "*tester.Persister");
+    edit(&folder, "raft/raft.go", "\"fmt\"", "// \"fmt\n\"6.5840/tester1\"");
+    edit(
+        &folder,
+        "raft/raft.go",
+        "fmt.Println(\"accepted\", command)",
+        "tester.Annotate(``, ``, ``)",
+    );
+    folder.run("cd lab/src; mkdir tester1; mv raft/[cp]*.go tester1; mv raft raft1", 0, &[]);
+    folder.run("cd lab; orrery test 3D --seeds 1 --json", 0, &["\"snapshots\"", "\"pass\""]);
+}
+
+#[test]
+fn bad_input_gets_one_clear_message() {
+    let Some(folder) = lab("lab-2018") else { return };
+    let refuses =
+        |line: &str, part| folder.run(&format!("cd lab/src; rm -f go.mod; {line}"), 2, &[part]);
+    refuses("orrery test votes", "it has elections, log, persistence, snapshots");
+    refuses("program=$(command -v orrery); PATH= $program test", "install Go 1.21");
+    edit(&folder, "raft/raft.go", "6.5840/labrpc", "labrpc");
+    edit(&folder, "raft/raft.go", "go rf.run(peers, applyCh)", "rf.mistake = neverLeads");
+    refuses("orrery test", "does nothing yet");
+    edit(&folder, "raft/raft.go", "const boss = 1", "const boss = one");
+    refuses("orrery test", "raft/raft.go:36:14: undefined: one\n      36 | const boss = one");
+    edit(&folder, "raft/raft.go", "CommandValid", "IsCommand");
+    refuses("orrery test", "from 2018 to 2026");
+}
+
+#[test]
+fn a_module_with_goroutines_gets_its_journal_back() {
+    if is_installed("go version") {
+        Folder::new("go-journal", "tui/tests/processes/go/journal").run(
+            "orrery run restart.toml",
+            0,
+            &[],
+        );
+    }
+}
