@@ -112,7 +112,7 @@ impl Progress {
             (
                 rules::LEADER_ELECTED,
                 format!("no leader keeps all servers in its term for {REIGN}"),
-                None,
+                leader.or_else(|| find(&|_| true)),
             )
         } else if self.started.is_empty() {
             (rules::CATCH_UP, "Start accepts no command".into(), leader)

@@ -137,7 +137,8 @@ fn choose(moments: &BTreeMap<u64, Moment>, failure: &Failure) -> BTreeSet<u64> {
             .take(count)
             .collect()
     };
-    let is_stuck = [rules::CATCH_UP.name, rules::LOG_TRIMMED.name].contains(&failure.rule.as_str());
+    let is_stuck = [rules::LEADER_ELECTED.name, rules::CATCH_UP.name, rules::LOG_TRIMMED.name]
+        .contains(&failure.rule.as_str());
     let messages = last(MESSAGES, &|it| it.from.is_some() && it.node == culprit);
     // A response is told with its request.
     let causes = messages.iter().filter_map(|event| moments[event].cause);
@@ -195,6 +196,14 @@ fn input(row: &Row) -> String {
         (RowKind::Timer, Some(node)) => format!("{node} timer"),
         (RowKind::Start, Some(node)) => format!("{node} starts"),
         (RowKind::Ask { .. }, Some(node)) => node.to_string(),
+        (RowKind::Fault { word: "disturb", .. }, _) => {
+            let fate = row.title.trim_start_matches("disturb (").trim_end_matches(')');
+            format!("from now on, some messages are {fate}")
+        }
+        _ if row.title == "heal" => String::from("a period of delay or loss ends"),
+        (RowKind::Fault { word: "clog", .. }, _) => {
+            format!("{} (messages wait until it heals)", row.title)
+        }
         _ => row.title.clone(),
     }
 }

@@ -26,7 +26,7 @@ const TWINS: [(&str, &str); 18] = [
     ("Stored By A Majority", "log [1:102/1 2:103/1 3:101/1]"),
     ("Saved By A Majority", "it is missing on n2, n3"),
     ("Commit Is Final", "n2 can get the votes of n1, n3"),
-    ("A Leader Is Elected", "n1 is follower in term 1"),
+    ("A Leader Is Elected", "n1 is candidate in term 1"),
     ("Everybody Catches Up", "n3 stays behind"),
     ("The Log Is Trimmed", "a Persister has no snapshot"),
     ("Start Returns The Index", "delayed for 5ms before the lock at raft.go:"),

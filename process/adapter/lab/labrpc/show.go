@@ -141,7 +141,7 @@ func appendStruct(out []byte, v reflect.Value, depth int) []byte {
 		if it.name == "v" && v.Type().PkgPath() == "sync/atomic" {
 			return appendShown(out[:start], part, depth+1)
 		}
-		if part.Kind() == reflect.Slice && !hasNameOfLog && entryTypeOf(part.Type().Elem()) != nil {
+		if part.Kind() == reflect.Slice && !hasNameOfLog && entryTypeOf(part.Type().Elem()) != nil && !it.mentions("appl", "queue", "pend", "buf", "commit") {
 			if hasNameOfLog = slices.Contains([]string{"log", "logs", "logentries"}, it.lower); hasNameOfLog || !entries.IsValid() {
 				entries = part
 			}

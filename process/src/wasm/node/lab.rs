@@ -9,6 +9,8 @@ use crate::wire::{Line, ORRERY, Output};
 /// After a timer without effects, the next one takes at least so many nanoseconds. A loop that polls would flood the run otherwise.
 /// The program still wakes at each of its deadlines. Only its messages leave later.
 const POLL: u64 = 25_000_000;
+/// As on a real system, a sleep has a least length. Some solutions poll every few nanoseconds.
+const TICK: u64 = 1_000_000;
 /// The wall clocks of neighbours differ by so many nanoseconds, because some solutions seed their timeouts with the second.
 const CLOCK_GAP: i64 = 100_000_000_000;
 
@@ -26,7 +28,7 @@ impl Node {
         input: &Input,
         output: &mut Output,
     ) -> Result<(), Breach> {
-        while let Some(after) = self.instance.timeout()
+        while let Some(after) = self.instance.timeout().map(|after| after.max(TICK))
             && self.reached.saturating_add_unsigned(after) <= input.now
         {
             self.reach(self.reached.saturating_add_unsigned(after));
@@ -56,7 +58,7 @@ impl Node {
                 self.run(shared, output)?;
             }
         }
-        let timer = self.move_timer(input.now, if is_polling { POLL } else { 0 });
+        let timer = self.move_timer(input.now, if is_polling { POLL } else { TICK });
         output.lines.extend(timer.map(|effect| self.line(ORRERY, effect)));
         Ok(())
     }
