@@ -3,6 +3,7 @@
 mod go;
 mod node;
 mod overlay;
+mod runtime;
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -46,7 +47,7 @@ pub(crate) fn program(
         _ => return Ok(None),
     };
     let mut shared = Shared {
-        module: Module::new(&bytes).map_err(|reason| format!("`{name}` {reason}"))?,
+        module: runtime::load(name, &bytes, command)?,
         // A path as the program's name would make its runs depend on its folder.
         arguments: [&[String::from("node")], arguments].concat(),
         command: command.clone(),

@@ -45,7 +45,7 @@ pub(super) struct Node {
     held: Option<String>,
     /// The time of the node at which its timer is due.
     timer: Option<i64>,
-    steps_left: u64,
+    steps_of_run: u64,
 }
 
 impl Node {
@@ -58,7 +58,7 @@ impl Node {
             is_first_turn: true,
             held: Some(String::new()),
             timer: None,
-            steps_left: limits.cpu_seconds * (1_000_000_000 / NANOSECONDS_PER_STEP),
+            steps_of_run: limits.cpu_seconds * (1_000_000_000 / NANOSECONDS_PER_STEP),
         })
     }
 
@@ -130,17 +130,18 @@ impl Node {
     fn run(&mut self, shared: &Shared, output: &mut Output) -> Result<(), Breach> {
         let result = self.instance.run(steps_of_turn(shared));
         output.stderr.push_str(&self.instance.take_stderr());
-        let steps = result.map_err(|stop| breach(shared, stop))?;
+        result.map_err(|stop| breach(shared, stop))?;
         for line in self.instance.take_lines().split(|byte| *byte == b'\n') {
             let text = str::from_utf8(line)
                 .map_err(|_| Breach::not_text(&String::from_utf8_lossy(line)))?;
             output.add(text);
             output.breach.take().map_or(Ok(()), Err)?;
         }
-        self.steps_left = self.steps_left.checked_sub(steps).ok_or_else(|| Breach {
-            is_at_limit: true,
-            ..Breach::new("used up the steps of a run", "less work, or a higher `cpu_limit`")
-        })?;
+        if self.instance.has_exceeded(self.steps_of_run) {
+            let breach =
+                Breach::new("used up the steps of a run", "less work, or a higher `cpu_limit`");
+            return Err(Breach { is_at_limit: true, ..breach });
+        }
         Ok(())
     }
 

@@ -3,8 +3,8 @@
 use wasmi::ResourceLimiter;
 use wasmi::errors::LimiterError;
 
-const TABLES: usize = 8;
-const TABLE_ELEMENTS: usize = 1 << 20;
+pub(crate) const TABLES: usize = 8;
+pub(crate) const TABLE_ELEMENTS: usize = 1 << 20;
 
 pub(crate) struct Limits {
     pub memory: u64,

@@ -1,5 +1,7 @@
 //! Reads and checks a program.
 
+use std::path::Path;
+
 use wasmi::{Config, CustomFuelCosts, Engine, ExternType, ImportType, ValType};
 
 use crate::{exports, go};
@@ -21,20 +23,36 @@ const FEATURES: [(&[&str], &str, &str); 7] = [
     (&["component"], "the component model", ADVICE),
 ];
 /// The limits of the call stack.
-const STACK_FRAMES: usize = 100_000;
-const STACK_BYTES: usize = 64 << 20;
+pub(crate) const STACK_FRAMES: usize = 100_000;
+pub(crate) const STACK_BYTES: usize = 64 << 20;
+/// The interpreter charges fuel for the whole body of a loop in each round, and every jump in a Go function is such a round.
+const GO_FUEL_PER_STEP: u64 = 16;
 
 /// A program. Its instances share the code.
 pub struct Module {
-    pub(crate) code: wasmi::Module,
-    pub(crate) is_go: bool,
+    pub(crate) source: Source,
+    #[cfg(feature = "wasmtime")]
+    pub(crate) machine_code: Option<crate::compiled::Code>,
+}
+
+/// What the interpreter runs.
+#[derive(Clone)]
+pub(crate) struct Source {
+    pub code: wasmi::Module,
+    pub is_go: bool,
+}
+
+impl Source {
+    pub(crate) const fn fuel_per_step(&self) -> u64 {
+        if self.is_go { GO_FUEL_PER_STEP } else { 1 }
+    }
 }
 
 impl Module {
     /// The first bytes of every module.
     pub const MAGIC: [u8; 4] = *b"\0asm";
 
-    /// Reads a module in the binary format.
+    /// Reads a module in the binary format, for the interpreter.
     ///
     /// # Errors
     /// If it is not a program for WASI. The text continues a sentence that begins with the name of the file.
@@ -52,11 +70,33 @@ impl Module {
             return Err(format!("imports `{}`: {ADVICE}", name.escape_debug()));
         }
         match (code.get_export("_start"), code.get_export("memory")) {
-            (Some(ExternType::Func(_)), Some(ExternType::Memory(_))) => {
-                Ok(Self { code, is_go: go.is_some() })
-            }
+            (Some(ExternType::Func(_)), Some(ExternType::Memory(_))) => Ok(Self {
+                source: Source { code, is_go: go.is_some() },
+                #[cfg(feature = "wasmtime")]
+                machine_code: None,
+            }),
             _ => Err(format!("does not export `_start` and `memory`: {ADVICE}")),
         }
+    }
+
+    /// Reads a module, and compiles it if this crate has the feature `wasmtime`. What cannot be compiled is interpreted.
+    ///
+    /// The folder `cache` keeps machine code for later processes, on Unix. Whoever can write there can run code in
+    /// this process. `tell` gets a line for the user before a compilation, and if the module is interpreted after all.
+    ///
+    /// # Errors
+    /// Those of [`new`](Self::new).
+    #[cfg_attr(not(feature = "wasmtime"), expect(unused_variables))]
+    pub fn compiled(
+        bytes: &[u8],
+        cache: Option<&Path>,
+        tell: &dyn Fn(&str),
+    ) -> Result<Self, String> {
+        Ok(Self {
+            source: Self::new(bytes)?.source,
+            #[cfg(feature = "wasmtime")]
+            machine_code: crate::compiled::load(bytes, cache, tell),
+        })
     }
 }
 

@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeSet, VecDeque};
 use std::io::Read;
+use std::mem::take;
 use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
 
+use crate::Stop;
 use crate::clock::Clock;
 use crate::errno::{AGAIN, FAULT, INVAL, NOSPC, NOSYS};
 use crate::files::{CAPACITY, Files};
@@ -21,9 +23,21 @@ const FIRST_PID: u64 = 1 << 23;
 /// The most buffers or subscriptions in one call, as `IOV_MAX` on Linux.
 pub(crate) const LONGEST_ARRAY: u64 = 1024;
 /// The most bytes of standard output that may wait for the caller.
-pub(crate) const STDOUT_BYTES: usize = 32 << 20;
+const STDOUT_BYTES: usize = 32 << 20;
 /// The last bytes of standard error that are kept.
 const STDERR_BYTES: usize = 8 << 10;
+/// The fuel that a system call costs, and each byte that it moves.
+const CALL_FUEL: u64 = 200;
+const BYTE_FUEL: u64 = 4;
+
+/// What the caller of an instance can do between its runs.
+pub(crate) enum Request {
+    SetClock(i64),
+    Expire,
+    Send(Box<[u8]>),
+    TakeLines,
+    TakeStderr,
+}
 
 /// A system call. One that has to wait is tried again later.
 #[derive(Clone, Debug)]
@@ -63,25 +77,89 @@ pub(crate) struct System {
     pub work: u64,
     pub files: Files,
     pub pid: u64,
+    /// The monotonic time that the program waits for.
+    deadline: Option<u64>,
     remarks: BTreeSet<String>,
     arguments: Vec<String>,
     random: ChaCha8Rng,
 }
 
 impl System {
-    pub(crate) fn new(arguments: &[String], seed: u64) -> Self {
+    pub(crate) fn new(arguments: &[String], seed: u64, is_go: bool) -> Self {
         Self {
             clock: Clock::new(seed),
             stdin: VecDeque::new(),
             stdout: Vec::new(),
             stderr: VecDeque::new(),
-            is_stdin_blocking: true,
+            // A blocking read would stop all goroutines. Other languages take a read that does not block for an error.
+            is_stdin_blocking: !is_go,
             work: 0,
             files: Files::new(),
             pid: FIRST_PID + seed % FIRST_PID,
+            deadline: None,
             remarks: BTreeSet::new(),
             arguments: arguments.to_vec(),
             random: ChaCha8Rng::seed_from_u64(seed),
+        }
+    }
+
+    /// Carries out a request, and returns the bytes that it takes.
+    pub(crate) fn serve(&mut self, request: &Request) -> Vec<u8> {
+        match request {
+            Request::SetClock(now) => self.clock.set(*now),
+            Request::Expire => self.clock.reach(self.deadline.unwrap_or(0)),
+            Request::Send(bytes) => self.stdin.extend(bytes),
+            Request::TakeLines => {
+                let last = self.stdout.iter().rposition(|byte| *byte == b'\n');
+                return self.stdout.drain(..last.map_or(0, |last| last + 1)).collect();
+            }
+            Request::TakeStderr => return take(&mut self.stderr).into(),
+        }
+        Vec::new()
+    }
+
+    pub(crate) fn timeout(&self) -> Option<u64> {
+        self.deadline.map(|deadline| self.clock.until(deadline))
+    }
+
+    /// A call that begins now, with the `values` of a runtime.
+    pub(crate) fn begin<V>(
+        &self,
+        name: &Arc<str>,
+        values: &[V],
+        as_i32: fn(&V) -> Option<i32>,
+        as_i64: fn(&V) -> Option<i64>,
+    ) -> Call {
+        let argument =
+            |index| values.get(index).and_then(as_i32).unwrap_or(0).cast_unsigned().into();
+        Call {
+            name: Arc::clone(name),
+            arguments: std::array::from_fn(argument),
+            offset: values.iter().find_map(as_i64).unwrap_or(0).cast_unsigned(),
+            began: self.clock.monotonic(),
+        }
+    }
+
+    /// The fuel for a call that has returned at once, and for all work since the last such call.
+    pub(crate) fn take_fuel(&mut self) -> u64 {
+        CALL_FUEL + BYTE_FUEL * take(&mut self.work)
+    }
+
+    /// Tries a call again that has not returned at once. Returns its `errno`, unless it still waits.
+    pub(crate) fn retry(
+        &mut self,
+        call: &Call,
+        memory: &mut Memory<'_>,
+    ) -> Result<Option<i32>, Stop> {
+        match self.call(call, memory) {
+            Ok(()) => Ok(Some(0)),
+            Err(Interruption::Errno(errno)) => Ok(Some(errno)),
+            Err(Interruption::Wait { deadline }) => {
+                self.deadline = deadline;
+                Ok(None)
+            }
+            Err(Interruption::Exit(code)) => Err(Stop::Exited(code)),
+            Err(Interruption::TooMuchOutput) => Err(Stop::TooMuchOutput(STDOUT_BYTES)),
         }
     }
 

@@ -7,6 +7,8 @@ mod languages;
 mod maelstrom;
 mod real;
 mod real_folders;
+#[cfg(feature = "wasmtime")]
+mod runtimes;
 mod support;
 mod unmodified;
 mod verdicts;

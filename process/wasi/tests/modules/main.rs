@@ -1,5 +1,10 @@
 //! Programs that are not Go's. The tests of the program `orrery` run those that are.
 
+#[cfg(all(feature = "wasmtime", unix))]
+mod cache;
+#[cfg(feature = "wasmtime")]
+mod runtimes;
+
 use orrery_wasi::{Instance, Module, Stop};
 
 const READ: u8 = 0;
@@ -103,4 +108,15 @@ fn a_refusal_names_the_missing_feature() {
         let refusal = result.err().unwrap();
         assert!(refusal.starts_with(&format!("uses {feature},")), "{feature}: {refusal}");
     }
+}
+
+#[test]
+fn the_steps_of_all_runs_add_up() {
+    let mut instance = Instance::new(&looping(&call(READ, 0, 0)), &[], 1, 1 << 16).unwrap();
+    let steps = [b"ab", b"cd"].map(|input| {
+        instance.send(input);
+        instance.run(100_000).unwrap()
+    });
+    let sum = steps.iter().sum();
+    assert!(!instance.has_exceeded(sum) && instance.has_exceeded(sum - 1));
 }
