@@ -7,7 +7,6 @@ mod languages;
 mod maelstrom;
 mod real;
 mod real_folders;
-#[cfg(feature = "wasmtime")]
 mod runtimes;
 mod support;
 mod unmodified;

@@ -7,6 +7,7 @@ const RUN: &str = "orrery run maelstrom/broadcast --node-count 2 --time-limit 3 
 const CACHE: &str = "export XDG_CACHE_HOME=\"$PWD/cache\";";
 
 #[test]
+#[cfg_attr(not(feature = "wasmtime"), ignore = "needs the feature wasmtime")]
 fn reports_are_equal_on_both_runtimes() {
     if !is_installed("go tool dist list | grep wasip1") {
         return;
@@ -41,6 +42,7 @@ fn reports_are_equal_on_both_runtimes() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "wasmtime"), ignore = "needs the feature wasmtime")]
 fn processes_share_the_cache_and_nodes_cannot_write_it() {
     let folder = Folder::new("module-cache", "process/unmodified");
     // Its `_start` returns at once.
