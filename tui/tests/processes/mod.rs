@@ -8,6 +8,7 @@ mod maelstrom;
 mod raft_lab;
 mod real;
 mod real_folders;
+mod runtimes;
 mod support;
 mod unmodified;
 mod verdicts;
