@@ -122,7 +122,9 @@ impl Host for Processes {
             .filter(|_| program.embedded.is_none() || checker.is_some());
         let mut remarks: Vec<String> = gaps.map(|gap| format!("not isolated: {gap}")).collect();
         remarks.extend(program.embedded.as_ref().and_then(|it| it.remark()).map(String::from));
-        if names.is_from_zero {
+        if program.command.is_lab {
+            remarks.push(format!("server 1 is shown as n1, and server 0 as n{}", case.nodes));
+        } else if names.is_from_zero {
             remarks.push(format!("the node that the program calls n0 is shown as n{}", case.nodes));
         }
         let workload = test.map(|test| test.workload.name()).or(checker.map(|_| "checker"));

@@ -45,7 +45,7 @@ rules! {
         "Which goroutine holds the lock, and what does it wait for? A send on a channel and a Call can both block. \
          The service may call into Raft before it reads applyCh again.", None;
     ELECTION_SAFETY: "Election Safety", "Raft, figure 3",
-        "Section 5.2: a candidate needs the votes of a majority for the same term. \
+        "Section 5.2: a candidate needs the votes of a majority for the same term, and a leader that sees a higher term steps down. \
          In which term was each counted vote requested, and was the server still a candidate?", None;
     TERMS_GROW: "Terms Grow", "Raft, figure 2",
         "Figure 2: currentTerm increases monotonically. A late message can have a term that is higher than its request's, \

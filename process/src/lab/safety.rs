@@ -230,9 +230,14 @@ fn terms_grow(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
 
 fn one_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
     let key = (turn.node.id.0.into(), turn.node.epoch.cast_signed());
-    turn.votes().try_for_each(|(note, candidate)| {
-        memory.agree(key, turn.seen(candidate, note), "a server votes for two candidates in a term")
-    })
+    let problem = "a server votes for two candidates in a term";
+    if turn.node.role == "leader" && !memory.seen.contains_key(&key) {
+        let me = turn.node.id.0 % turn.world.node_count();
+        let what = format!("leads term {}, which takes its own vote", turn.node.epoch);
+        memory.seen.insert(key, turn.seen(me.into(), what));
+    }
+    turn.votes()
+        .try_for_each(|(note, candidate)| memory.agree(key, turn.seen(candidate, note), problem))
 }
 
 /// Starts a copy of the voter from what it has saved, and asks that for a second vote.

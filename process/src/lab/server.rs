@@ -101,6 +101,8 @@ pub(super) enum Note {
     Restored {
         index: i64,
     },
+    /// A timer with effects was due before the input of this event.
+    Overdue,
     Stalled {
         ms: u64,
     },
@@ -141,6 +143,7 @@ impl fmt::Display for Note {
             Self::Restored { index } => {
                 write!(f, "starts from the saved snapshot of index {index}")
             }
+            Self::Overdue => f.write_str("a timer fires just before this"),
             Self::Stalled { ms } => write!(f, "the service is busy for {ms}ms"),
             Self::Preempted { at, ms } => {
                 write!(f, "a goroutine is delayed for {ms}ms before the lock at {at}")

@@ -26,7 +26,9 @@ const PRINTED: usize = 3;
 /// A message that took longer is marked as late.
 const LATE: Duration = Duration::from_millis(50);
 
+/// What is known of an event.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 struct Moment {
     node: Option<NodeId>,
     /// The sender, if a message was handled.
@@ -35,6 +37,7 @@ struct Moment {
     is_milestone: bool,
     is_cited: bool,
     is_blocked: bool,
+    is_sync: bool,
     changes: Vec<String>,
     printed: Vec<String>,
 }
@@ -92,6 +95,7 @@ fn moments(
             Event::Arrive { message, arrival: Arrival::Handled, .. } => {
                 moment.from = Some(message.from);
             }
+            Event::Synced { .. } => moment.is_sync = true,
             _ => {}
         }
         if let Some(node) = step.handled_by.and_then(|id| world.node(id)?.process()) {
@@ -100,10 +104,15 @@ fn moments(
                 moment.changes.push(format!("is {} in term {}", node.role, node.epoch));
                 moment.is_milestone |= node.role == "leader";
             }
-            moment.changes.extend(told(&server::notes_of(step)));
+            let (overdue, notes): (Vec<_>, Vec<_>) =
+                server::notes_of(step).into_iter().partition(|it| matches!(it, Note::Overdue));
+            moment.changes.extend(told(&notes));
             if let Some((old, new)) = old.server.as_ref().zip(node.server.as_ref()) {
                 moment.changes.extend((old.log != new.log).then(|| log(new)));
                 moment.is_blocked = 0 < old.blocked;
+            }
+            if !moment.changes.is_empty() {
+                moment.changes.splice(..0, told(&overdue));
             }
             let (id, time) = (node.id.to_string(), step.time.to_string());
             moment.is_cited = !moment.changes.is_empty()
@@ -141,7 +150,10 @@ fn choose(moments: &BTreeMap<u64, Moment>, failure: &Failure) -> BTreeSet<u64> {
         .contains(&failure.rule.as_str());
     let messages = last(MESSAGES, &|it| it.from.is_some() && it.node == culprit);
     // A response is told with its request.
-    let causes = messages.iter().filter_map(|event| moments[event].cause);
+    let causes = messages.iter().filter_map(|event| {
+        let cause = moments[event].cause?;
+        moments.get(&cause).filter(|it| it.is_sync).map_or(Some(cause), |it| it.cause)
+    });
     let requests =
         causes.filter(|event| moments.get(event).is_some_and(|it| it.from == culprit)).collect();
     let groups = [

@@ -1,6 +1,7 @@
 //! Takes the turns of a server of the Raft lab.
 
 use orrery_sim::Digest;
+use serde_json::json;
 
 use super::{Input, Node, Shared};
 use crate::breach::Breach;
@@ -39,6 +40,11 @@ impl Node {
         if input.src == ORRERY {
             self.timer = None;
         } else {
+            if !output.lines.is_empty() {
+                output
+                    .lines
+                    .insert(0, self.line(ORRERY, json!({"type": "note", "name": "overdue"})));
+            }
             let line = if self.is_first_turn {
                 let mut init = input.body.parse();
                 init["now"] = input.now.into();
