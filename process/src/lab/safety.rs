@@ -250,7 +250,9 @@ fn durable_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
     };
     let record = checkpoint.as_ref().or_else(|| turn.world.journal(*id).as_written().next_back());
     let journal = record.map(|record| &*record.0).into_iter().collect();
-    let offer = Offer { journal, restarts: 1, config: &run.configs[id.index()] };
+    // Without the seed, equal copies in different runs share their cached turns.
+    let config = &serde_json::json!({"calm_ms": 1_000});
+    let offer = Offer { journal, restarts: 1, config };
     let mut copy = Arc::clone(module).start();
     let mut tell = |src, body: &str| copy(&wire::input(src, name, Some(Stamp::default()), 0, body));
     tell(SETUP, &wire::init(name, &run.names.all(), Some(offer)));

@@ -204,7 +204,11 @@ impl<'a> Copy<'a> {
     /// The compiler's errors, each with the line that it is about.
     fn explain(&self, errors: &str) -> String {
         let mut text = String::from("your Raft does not compile:");
-        for error in errors.lines().filter(|line| !line.starts_with('#')).take(go::ERRORS) {
+        for error in errors
+            .lines()
+            .filter(|line| !line.starts_with('#') && !line.starts_with("go: downloading"))
+            .take(go::ERRORS)
+        {
             let quoted = || {
                 let mut parts = error.split(':');
                 let file = fs::read_to_string(self.layout.source.join(parts.next()?)).ok()?;

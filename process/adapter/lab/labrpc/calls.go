@@ -84,14 +84,19 @@ func termOfVote(kind string, args reflect.Value) (int, bool) {
 	if args = inside(args); !strings.Contains(kind, "Vote") || strings.Contains(kind, "Pre") || args.Kind() != reflect.Struct {
 		return 0, false
 	}
-	var terms []int
+	var terms, exact []int
 	for _, it := range fieldsOf(args.Type()) {
 		switch v := args.Field(it.index); {
 		case v.Kind() == reflect.Bool && (v.Bool() || !it.mentions("pre")), it.mentions("type", "kind", "phase", "mode"):
 			return 0, false
 		case isInteger(v) && it.mentions("term") && !it.mentions("last", "log", "prev"):
-			terms = append(terms, integer(v))
+			if terms = append(terms, integer(v)); it.lower == "term" {
+				exact = []int{integer(v)}
+			}
 		}
+	}
+	if exact != nil {
+		terms = exact
 	}
 	if len(terms) != 1 {
 		return 0, false
@@ -104,7 +109,7 @@ func isGranted(reply reflect.Value) bool {
 	var answers []bool
 	for _, it := range fieldsOf(reply.Type()) {
 		if v := reply.Field(it.index); v.Kind() == reflect.Bool && it.isExported {
-			if it.mentions("grant") {
+			if it.mentions("grant") || it.lower == "vote" {
 				return v.Bool()
 			}
 			answers = append(answers, v.Bool() && !it.mentions("reject", "refuse", "den", "err", "fail"))
@@ -123,7 +128,8 @@ func rivalOf(kind string, args reflect.Value, candidate int) string {
 	var ids []reflect.Value
 	for _, it := range fieldsOf(args.Type()) {
 		v := forged.Field(it.index)
-		if it.isExported && isInteger(v) && integer(v) == candidate && !it.mentions("term", "last", "log") && it.mentions("cand", "from", "server", "peer") {
+		isName := it.lower == "me" || it.lower == "id" || it.mentions("cand", "from", "server", "peer")
+		if isName && !it.mentions("term", "last", "log") && it.isExported && isInteger(v) && integer(v) == candidate {
 			ids = append(ids, v)
 		}
 	}

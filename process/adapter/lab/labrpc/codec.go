@@ -28,11 +28,17 @@ func (it *structField) mentions(words ...string) bool {
 
 var (
 	structFields = map[reflect.Type][]*structField{}
-	encoded      []byte
-	gobEncoder   = reflect.TypeOf((*gob.GobEncoder)(nil)).Elem()
+	// The entries of a log ask for one type many times in a row.
+	lastType   reflect.Type
+	lastFields []*structField
+	encoded    []byte
+	gobEncoder = reflect.TypeOf((*gob.GobEncoder)(nil)).Elem()
 )
 
 func fieldsOf(t reflect.Type) []*structField {
+	if t == lastType {
+		return lastFields
+	}
 	fields, ok := structFields[t]
 	if !ok && t.Kind() == reflect.Struct {
 		for i := 0; i < t.NumField(); i++ {
@@ -41,6 +47,7 @@ func fieldsOf(t reflect.Type) []*structField {
 		}
 		structFields[t] = fields
 	}
+	lastType, lastFields = t, fields
 	return fields
 }
 
