@@ -62,6 +62,9 @@ use orrery_harness::Subject;
 pub use monitors::NODE_PROTOCOL;
 pub use pool::Pool;
 pub use real_time::cancellation;
+#[cfg(not(target_family = "wasm"))]
+#[doc(hidden)]
+pub use wasm::has_printed;
 
 /// The probe of a run in which a node or the checker used up its time or its memory.
 pub const AT_LIMIT: &str = "a program reached a limit";

@@ -20,6 +20,7 @@ use crate::names::Names;
 use crate::program::{Command, Embedded, Mode, Program, TakeTurn};
 use crate::wire::{self, Offer, Output, SETUP, Stamp, TurnEnd};
 use node::Node;
+pub use runtime::has_printed;
 
 /// The most bytes of output that a program keeps for later runs.
 const CACHE_BYTES: usize = 64 << 20;

@@ -3,17 +3,26 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_wasi::Module;
 
 use crate::program::Command;
+
+static HAS_PRINTED: AtomicBool = AtomicBool::new(false);
+
+/// Whether a note on a compilation has gone to standard error since the last call. The debugger then redraws its screen.
+pub fn has_printed() -> bool {
+    HAS_PRINTED.swap(false, Ordering::Relaxed)
+}
 
 /// Reads the module that the user knows by this `name`.
 pub(super) fn load(name: &str, bytes: &[u8], command: &Command) -> Result<Module, String> {
     // The compiler's time and memory have no limit, so it gets no graded program.
     let module = if wants_compiler()? && command.launch.reads.is_none() {
         Module::compiled(bytes, cache().as_deref(), &|line| {
-            let _ = writeln!(io::stderr(), "orrery: {line}");
+            let _ = writeln!(io::stderr(), "note: {line}");
+            HAS_PRINTED.store(true, Ordering::Relaxed);
         })
     } else {
         Module::new(bytes)

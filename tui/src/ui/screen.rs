@@ -119,6 +119,10 @@ impl Console for Screen {
     }
 
     fn draw(&mut self, paint: &mut dyn FnMut(Rect, &mut Buffer)) -> io::Result<()> {
+        #[cfg(feature = "builtin")]
+        if orrery_process::has_printed() {
+            self.terminal.clear()?;
+        }
         execute!(io::stdout(), terminal::BeginSynchronizedUpdate)?;
         let drawn = self.terminal.draw(|frame| paint(frame.area(), frame.buffer_mut())).map(|_| ());
         execute!(io::stdout(), terminal::EndSynchronizedUpdate)?;
