@@ -30,7 +30,9 @@ fn reports_are_equal_on_both_runtimes() {
     ] {
         let [interpreted, compiled] = ["interpret", "compile"].map(|runtime| {
             let line = format!("{CACHE} ORRERY_WASM={runtime} {RUN} --bin 'node.wasm {arguments} --json 2>>{runtime}");
-            folder.run(&line, code, &[part, "digest"])
+            let mut report: serde_json::Value = folder.run(&line, code, &[part, "digest"]).parse().unwrap();
+report["wall_ns"].take();
+report
         });
         assert_eq!(interpreted, compiled, "{arguments}");
     }
