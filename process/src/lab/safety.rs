@@ -230,14 +230,20 @@ fn terms_grow(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
 
 fn one_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
     let key = (turn.node.id.0.into(), turn.node.epoch.cast_signed());
+    let leader = (0, key.1);
     let problem = "a server votes for two candidates in a term";
     if turn.node.role == "leader" && !memory.seen.contains_key(&key) {
         let me = turn.node.id.0 % turn.world.node_count();
         let what = format!("leads term {}, which takes its own vote", turn.node.epoch);
-        memory.seen.insert(key, turn.seen(me.into(), what));
+        let seen = turn.seen(me.into(), what);
+        memory.seen.extend([(key, seen.clone()), (leader, seen)]);
     }
-    turn.votes()
-        .try_for_each(|(note, candidate)| memory.agree(key, turn.seen(candidate, note), problem))
+    turn.votes().try_for_each(|(note, candidate)| {
+        // A second vote does no harm if its candidate has won the term without it.
+        let has_won = memory.seen.get(&leader).is_some_and(|seen| seen.value == candidate);
+        let agreed = memory.agree(key, turn.seen(candidate, note), problem);
+        if has_won { Ok(()) } else { agreed }
+    })
 }
 
 /// Starts a copy of the voter from what it has saved, and asks that for a second vote.

@@ -110,6 +110,9 @@ fn moments(
             if let Some((old, new)) = old.server.as_ref().zip(node.server.as_ref()) {
                 moment.changes.extend((old.log != new.log).then(|| log(new)));
                 moment.is_blocked = 0 < old.blocked;
+                if moment.is_blocked && 0 < new.blocked && moment.from.is_some() {
+                    moment.changes.push(String::from("the server is blocked when this arrives"));
+                }
             }
             if !moment.changes.is_empty() {
                 moment.changes.splice(..0, told(&overdue));

@@ -31,6 +31,7 @@ const (
 	followersNeverApply
 	keepsLog
 	countsOutsideLock
+	alsoVotesForLeader // This one is harmless.
 )
 
 const boss = 1
@@ -78,7 +79,7 @@ func Make(peers []*labrpc.ClientEnd, me int, disk *Persister, applyCh chan Apply
 func (rf *Raft) run(peers []*labrpc.ClientEnd, applyCh chan ApplyMsg) {
 	for round := 0; ; round++ {
 		time.Sleep(500 * time.Millisecond)
-		if round == 0 && (rf.me == boss || rf.me == 0 && rf.mistake == votesTwice) {
+		if rf.me == boss && round == rf.by(alsoVotesForLeader) || rf.me == 0 && round < rf.by(votesTwice)+rf.by(alsoVotesForLeader) {
 			go peers[2].Call("Raft.RequestVote", Ballot{1, rf.me}, &Answer{})
 		}
 		for i, peer := range peers {
@@ -143,7 +144,7 @@ func (rf *Raft) Start(command any) (int, int, bool) {
 }
 
 func (rf *Raft) RequestVote(ballot Ballot, answer *Answer) {
-	if answer.Yes = rf.choice < 0 || rf.mistake == votesTwice; answer.Yes {
+	if answer.Yes = rf.choice < 0 || rf.mistake == votesTwice || rf.mistake == alsoVotesForLeader; answer.Yes {
 		rf.choice = ballot.Candidate
 		rf.save()
 	}
