@@ -57,6 +57,7 @@ pub(super) fn test_lab(
     arguments: &Test,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
+    output.fit_screen();
     repeat(arguments, output, || lab.sources(), &|output| {
         // A subject keeps the module that it has built.
         let registry = Registry::default().with(orrery_process::subject());
