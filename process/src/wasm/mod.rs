@@ -1,8 +1,10 @@
 //! WebAssembly modules as nodes. A module runs inside of this process, and takes turns whether it knows them or not.
 
 mod go;
+mod lab;
 mod node;
 mod overlay;
+mod runtime;
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -19,6 +21,7 @@ use crate::names::Names;
 use crate::program::{Command, Embedded, Mode, Program, TakeTurn};
 use crate::wire::{self, Offer, Output, SETUP, Stamp, TurnEnd};
 use node::Node;
+pub use runtime::has_printed;
 
 /// The most bytes of output that a program keeps for later runs.
 const CACHE_BYTES: usize = 64 << 20;
@@ -36,6 +39,9 @@ pub(crate) fn program(
     let sources = go::Sources::of(words).filter(|_| command.launch.reads.is_none());
     let is_prebuilt = sources.is_none();
     let (name, bytes, arguments) = match (sources, words) {
+        (_, [name, ..]) if command.is_lab && command.launch.reads.is_none() => {
+            (name, lab::build(Path::new(name))?, &[][..])
+        }
         (Some((sources, arguments)), [name, ..]) => (name, sources.build()?, arguments),
         (None, [name, arguments @ ..]) if is_module(Path::new(name)) => {
             let advice = "check the path, or build the module first";
@@ -46,7 +52,7 @@ pub(crate) fn program(
         _ => return Ok(None),
     };
     let mut shared = Shared {
-        module: Module::new(&bytes).map_err(|reason| format!("`{name}` {reason}"))?,
+        module: runtime::load(name, &bytes, command)?,
         // A path as the program's name would make its runs depend on its folder.
         arguments: [&[String::from("node")], arguments].concat(),
         command: command.clone(),
@@ -54,7 +60,7 @@ pub(crate) fn program(
         has_constant_pid: is_prebuilt && bytes.windows(GO.len()).any(|name| name == GO),
         cache: Mutex::default(),
     };
-    let features = offer_turns(&shared, names, config);
+    let features = if command.is_lab { None } else { offer_turns(&shared, names, config) };
     shared.knows_turns = features.is_some();
     let mut program = Program::new(command.clone(), Mode::Turns(features.unwrap_or_default()));
     program.embedded = Some(Arc::new(shared));
