@@ -415,6 +415,7 @@ fn a_benchmark_prints_the_line_that_others_compare() {
     assert_eq!((&line["workload"], &line["n_nodes"]), (&"flood".into(), &50.into()));
     assert_eq!(line["messages_delivered"], 2_000);
     assert_eq!(line["digest"], json(&["bench", "flood", "2000", "3"])["digest"]);
+    assert_eq!(line["digest"], json(&["bench", "flood", "2000", "3", "--typed"])["digest"]);
     let wrong = orrery(&["bench", "flood", "0"]);
     assert_eq!(wrong.status.code(), Some(2));
     assert!(err(&wrong).contains("1_000_000"), "{}", err(&wrong));

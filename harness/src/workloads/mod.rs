@@ -1,5 +1,5 @@
 //! The workloads that measure the engine's speed. Each has a counterpart written by hand without nodes, links or
-//! digest. `orrery bench` and `cargo bench` share them, so that both measure the same work.
+//! digest. `orrery bench` runs them.
 
 mod choice;
 mod echo;

@@ -18,6 +18,9 @@ pub(in crate::cli) struct Bench {
     /// With `process`: a program that answers the workload echo in turns
     #[arg(long, value_name = "COMMAND", required_if_eq("workload", "process"))]
     pub command: Option<String>,
+    /// With `ring`, `flood` or `echo`: use an engine that is compiled for the type of these nodes
+    #[arg(long)]
+    pub typed: bool,
     /// Print the table as JSON, one row per line; a single workload is always printed in this way
     #[arg(long)]
     pub json: bool,

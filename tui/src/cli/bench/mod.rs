@@ -22,6 +22,13 @@ const IDLE: [u32; 2] = [5, 10_000];
 
 pub(super) fn bench(cli: &Cli, arguments: &Bench, output: &mut Output) -> Result<Exit, CliError> {
     let size = arguments.messages;
+    if arguments.typed
+        && !matches!(arguments.workload, Measured::Ring | Measured::Flood | Measured::Echo)
+    {
+        return Err(CliError::Input(
+            "`--typed` needs the workload `ring`, `flood` or `echo`".into(),
+        ));
+    }
     match arguments.workload {
         Measured::All => table(arguments, output)?,
         Measured::Ring => once(Workload::Ring, arguments, output)?,
@@ -39,7 +46,8 @@ pub(super) fn bench(cli: &Cli, arguments: &Bench, output: &mut Output) -> Result
 
 /// Runs one workload once, and prints a line for comparison with other engines.
 fn once(workload: Workload, arguments: &Bench, output: &mut Output) -> Result<(), CliError> {
-    let reading = measure(workload.engine(arguments.seed), arguments.messages);
+    let prepare = if arguments.typed { Workload::typed } else { Workload::engine };
+    let reading = measure(prepare(workload, arguments.seed), arguments.messages);
     output.line(reading.json(workload.name(), workload.nodes()))?;
     Ok(())
 }
