@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use crate::erased::Envelopes;
 use crate::id::NodeId;
 use crate::ledger::Probes;
 use crate::probability::Probability;
@@ -20,11 +21,12 @@ pub struct Site {
     pub about: &'static str,
 }
 
-/// The probes and sites that a run has passed or switched on.
+/// What the handlers of a run share: the probes and sites that it has passed or switched on, and memory for messages.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Places {
     pub probes: Probes,
     pub sites: Sites,
+    pub envelopes: Envelopes,
     /// The different probes that were reached since the world last observed a handler; `None` if it never did.
     pub recent: Option<Vec<&'static str>>,
 }

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use crate::alone::Choices;
 use crate::bug::{Bug, Bugs};
 use crate::buggify::{Places, Site};
-use crate::erased::Outlet;
+use crate::erased::{Envelopes, Outlet};
 use crate::id::{NodeId, OperationId};
 use crate::journal::{Change, Position};
 use crate::law::Law;
@@ -99,10 +99,10 @@ pub(crate) enum Effects<'a, P: Protocol> {
 
 impl<P: Protocol> Effects<'_, P> {
     #[inline]
-    fn send(&mut self, to: NodeId, message: P::Message) {
+    fn send(&mut self, to: NodeId, message: P::Message, envelopes: &mut Envelopes) {
         match self {
             Self::Known(effects) => effects.push(Effect::Send { to, message }),
-            Self::Erased(outlet) => outlet.send(to, message),
+            Self::Erased(outlet) => outlet.reborrow().send(to, message, envelopes),
         }
     }
 
@@ -110,7 +110,7 @@ impl<P: Protocol> Effects<'_, P> {
     fn set_timer(&mut self, timer: P::Timer, deadline: LocalTime) {
         match self {
             Self::Known(effects) => effects.push(Effect::SetTimer { timer, deadline }),
-            Self::Erased(outlet) => outlet.set_timer(timer, deadline),
+            Self::Erased(outlet) => outlet.reborrow().set_timer(timer, deadline),
         }
     }
 
@@ -118,7 +118,7 @@ impl<P: Protocol> Effects<'_, P> {
     fn note(&mut self, note: P::Note) {
         match self {
             Self::Known(effects) => effects.push(Effect::Note(note)),
-            Self::Erased(outlet) => outlet.note(note),
+            Self::Erased(outlet) => outlet.reborrow().note(note),
         }
     }
 
@@ -126,7 +126,7 @@ impl<P: Protocol> Effects<'_, P> {
     pub(crate) fn push(&mut self, effect: Effect<P>) {
         match self {
             Self::Known(effects) => effects.push(effect),
-            Self::Erased(outlet) => outlet.push(effect),
+            Self::Erased(outlet) => outlet.reborrow().push(effect),
         }
     }
 }
@@ -282,7 +282,7 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Sends `message` to `to`. It may be lost, duplicated, delayed and overtaken.
     pub fn send(&mut self, to: NodeId, message: P::Message) {
-        self.effects.send(to, message);
+        self.effects.send(to, message, &mut self.places.envelopes);
     }
 
     /// Sends `message` to every other node, in the order of their ids.

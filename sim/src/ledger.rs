@@ -101,17 +101,26 @@ pub struct Counters {
 }
 
 impl Counters {
-    #[inline]
-    pub(crate) fn kind_mut(&mut self, kind: Kind) -> &mut MessageCount {
-        let index = kind.index as usize;
+    #[inline(always)]
+    pub(crate) fn kind_mut(&mut self, Kind { index, name }: Kind) -> &mut MessageCount {
+        let index = index as usize;
+        if matches!(self.kinds.get(index), Some(Some((known, _))) if std::ptr::eq(*known, name)) {
+            let Some((_, count)) = &mut self.kinds[index] else { unreachable!("it was just seen") };
+            return count;
+        }
+        self.kind_by_text(index, name)
+    }
+
+    #[inline(never)]
+    fn kind_by_text(&mut self, index: usize, name: &'static str) -> &mut MessageCount {
         if self.kinds.len() <= index {
             self.kinds.resize(index + 1, None);
         }
-        let (name, count) = self.kinds[index].get_or_insert((kind.name, MessageCount::default()));
-        if std::ptr::eq(*name, kind.name) || *name == kind.name {
+        let (known, count) = self.kinds[index].get_or_insert((name, MessageCount::default()));
+        if *known == name {
             return count;
         }
-        self.others.entry(kind.name).or_default()
+        self.others.entry(name).or_default()
     }
 
     /// Message counts by kind, in the order of the protocol's enum.

@@ -199,6 +199,7 @@ impl Changes {
     }
 
     /// The changes between two summaries.
+    #[inline]
     pub(crate) fn between(one: &NodeSummary, other: &NodeSummary) -> Self {
         let differ = |(place, (one, other)): (usize, (&u64, &u64))| u8::from(one != other) << place;
         Self(one.iter().zip(other).enumerate().map(differ).fold(0, |all, sign| all | sign))

@@ -87,7 +87,16 @@ impl<T: Clone> Sequence<T> {
     pub fn push(&mut self, element: T) {
         self.len += 1;
         match self.chunks.last_mut() {
-            Some(last) if last.len() < CHUNK => Arc::make_mut(last).push(element),
+            Some(last) if last.len() < CHUNK => {
+                if let Some(last) = Arc::get_mut(last) {
+                    return last.push(element);
+                }
+                // `Arc::make_mut` would leave no room, so that the push would copy the chunk again.
+                let mut own = Vec::with_capacity((last.len() + 1).next_power_of_two());
+                own.extend_from_slice(last);
+                own.push(element);
+                *last = Arc::new(own);
+            }
             Some(_) | None => self.push_chunk(element),
         }
     }

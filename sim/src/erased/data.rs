@@ -1,7 +1,6 @@
 //! Data of any protocol behind one type.
 
 use std::any::{Any, type_name};
-use std::cmp::Ordering;
 use std::fmt;
 use std::sync::Arc;
 
@@ -12,30 +11,15 @@ use crate::data::Data;
 use crate::digest::{Digest, DigestError};
 use crate::figure::Labelled;
 use crate::journal::Damaged;
-use crate::measure::{Kind, size_of};
+use crate::measure::Kind;
 use crate::node::{Node, Protocol, Start};
 use crate::random::Draw;
 
-use super::{AnyNode, AnyProtocol, MakerOf};
+use super::{AnyMessage, AnyNode, AnyProtocol, AnyTimer, MakerOf};
 
 /// Data whose type only its protocol knows. Copies share the data.
 #[derive(Clone)]
 pub struct AnyData(Arc<dyn DynData>);
-
-/// A message whose type only its protocol knows. Unlike [`AnyData`], copies do not share it, because most messages are
-/// consumed by their receiver and by nobody else.
-pub struct AnyMessage(Box<dyn Sent>);
-
-/// The operations on a message of any type.
-trait Sent: DynData {
-    fn copy(&self) -> Box<dyn Sent>;
-}
-
-impl<T: Data> Sent for T {
-    fn copy(&self) -> Box<dyn Sent> {
-        Box::new(self.clone())
-    }
-}
 
 /// The operations on data of any type.
 pub(super) trait DynData: Any + Send + Sync {
@@ -44,7 +28,6 @@ pub(super) trait DynData: Any + Send + Sync {
     fn as_data(&self) -> &dyn erased_serde::Serialize;
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError>;
     fn kind(&self) -> Kind;
-    fn sent(&self, digest: &mut Digest) -> Result<(Kind, u64), DigestError>;
 }
 
 impl<T: Data> DynData for T {
@@ -63,10 +46,6 @@ impl<T: Data> DynData for T {
     fn kind(&self) -> Kind {
         Kind::of(self)
     }
-    fn sent(&self, digest: &mut Digest) -> Result<(Kind, u64), DigestError> {
-        digest.feed(self)?;
-        Ok((Kind::of(self), size_of(self)))
-    }
 }
 
 #[cold]
@@ -76,7 +55,7 @@ pub(super) fn wrong<T>() -> ! {
 
 /// The data with its type restored. Panics if it has another type.
 #[inline]
-fn known_as<T: Data>(data: &dyn Any) -> &T {
+pub(super) fn known_as<T: Data>(data: &dyn Any) -> &T {
     data.downcast_ref().unwrap_or_else(|| wrong::<T>())
 }
 
@@ -100,63 +79,6 @@ impl AnyData {
             Ok(data) => Arc::unwrap_or_clone(data),
             Err(_) => wrong::<T>(),
         }
-    }
-}
-
-impl AnyMessage {
-    /// Wraps a message of a protocol.
-    #[inline]
-    pub fn new<T: Data>(message: T) -> Self {
-        // Writes the message directly to the heap. Moving it there from the stack would have to wait for the writes to
-        // the stack.
-        let message: Box<T> = Box::write(Box::new_uninit(), message);
-        Self(message)
-    }
-
-    /// The message with its type restored. Panics if it has another type.
-    #[inline]
-    pub fn get<T: Data>(&self) -> &T {
-        known_as(&*self.0)
-    }
-
-    /// The message with its type restored. Panics if it has another type.
-    #[inline]
-    pub fn into<T: Data>(self) -> T {
-        let message: Box<dyn Any> = self.0;
-        match message.downcast() {
-            Ok(message) => *message,
-            Err(_) => wrong::<T>(),
-        }
-    }
-
-    pub(super) fn sent(&self, digest: &mut Digest) -> Result<(Kind, u64), DigestError> {
-        (*self.0).sent(digest)
-    }
-}
-
-impl Clone for AnyMessage {
-    fn clone(&self) -> Self {
-        Self((*self.0).copy())
-    }
-}
-
-impl PartialEq for AnyMessage {
-    fn eq(&self, other: &Self) -> bool {
-        (*self.0).is_equal(&*other.0)
-    }
-}
-
-impl Eq for AnyMessage {}
-
-impl fmt::Debug for AnyMessage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        (*self.0).as_debug().fmt(f)
-    }
-}
-
-impl Serialize for AnyMessage {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        erased_serde::serialize((*self.0).as_data(), serializer)
     }
 }
 
@@ -187,62 +109,10 @@ pub(super) fn known<T: Data>(data: &T) -> Option<&dyn DynData> {
     if let Some(AnyData(data)) = data.downcast_ref() {
         return Some(&**data);
     }
-    if let Some(AnyMessage(message)) = data.downcast_ref() {
-        return Some(&**message);
+    if let Some(message) = data.downcast_ref::<AnyMessage>() {
+        return Some(message.data());
     }
-    data.downcast_ref().map(|timer: &AnyTimer| &*timer.data.0)
-}
-
-/// The name of a timer of some protocol.
-#[derive(Clone)]
-pub struct AnyTimer {
-    data: AnyData,
-    compare: fn(&AnyData, &AnyData) -> Ordering,
-}
-
-impl AnyTimer {
-    /// Wraps a timer of a protocol.
-    pub fn new<T: Data + Ord>(timer: T) -> Self {
-        let compare = |one: &AnyData, other: &AnyData| one.get::<T>().cmp(other.get());
-        Self { data: AnyData::new(timer), compare }
-    }
-
-    /// The timer with its type restored. Panics if it has another type.
-    pub fn get<T: Data>(&self) -> &T {
-        self.data.get()
-    }
-}
-
-impl PartialEq for AnyTimer {
-    fn eq(&self, other: &Self) -> bool {
-        self.data == other.data
-    }
-}
-
-impl Eq for AnyTimer {}
-
-impl PartialOrd for AnyTimer {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl Ord for AnyTimer {
-    fn cmp(&self, other: &Self) -> Ordering {
-        (self.compare)(&self.data, &other.data)
-    }
-}
-
-impl fmt::Debug for AnyTimer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(&self.data, f)
-    }
-}
-
-impl Serialize for AnyTimer {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.data.serialize(serializer)
-    }
+    data.downcast_ref().map(AnyTimer::data)
 }
 
 /// Creates nodes of one type. The configuration of a node carries it.

@@ -1,5 +1,7 @@
 //! Passes effects from a node with the protocol's types to a world without them.
 
+use std::iter::once_with;
+
 use crate::context::{Context, Effect, Effects, Ending};
 use crate::data::Data;
 use crate::id::NodeId;
@@ -7,10 +9,7 @@ use crate::journal::Change;
 use crate::node::Protocol;
 use crate::time::LocalTime;
 
-use super::{AnyData, AnyMessage, AnyProtocol, AnyTimer};
-
-/// How many names of timers are kept for reuse. Nodes use few timers, and reusing a name allocates no memory.
-const TIMERS: usize = 8;
+use super::{AnyData, AnyMessage, AnyProtocol, AnyTimer, Envelopes};
 
 /// Passes the effects of a typed node to a world without the protocol's types.
 #[derive(Debug)]
@@ -20,31 +19,50 @@ pub(crate) struct Outlet<'a> {
     timers: &'a mut Vec<AnyTimer>,
 }
 
-// Handlers call these methods in many places, so none of them is inlined.
+// Handlers call these methods in many places, so none of them is inlined. They take the outlet by value, so that the context
+// around it need not be in memory.
 impl Outlet<'_> {
-    #[inline(never)]
-    pub(crate) fn send<M: Data>(&mut self, to: NodeId, message: M) {
-        self.effects.push(Effect::Send { to, message: AnyMessage::new(message) });
+    #[inline]
+    pub(crate) const fn reborrow(&mut self) -> Outlet<'_> {
+        Outlet { effects: self.effects, timers: self.timers }
     }
 
     #[inline(never)]
-    pub(crate) fn set_timer<T: Data + Ord>(&mut self, timer: T, deadline: LocalTime) {
-        let timer = self.timer(timer);
-        self.effects.push(Effect::SetTimer { timer, deadline });
+    pub(crate) fn send<M: Data>(self, to: NodeId, message: M, envelopes: &mut Envelopes) {
+        self.push_send(to, envelopes.wrap(message));
     }
 
     #[inline(never)]
-    pub(crate) fn note<N: Data>(&mut self, note: N) {
+    pub(crate) fn set_timer<T: Data + Ord>(self, timer: T, deadline: LocalTime) {
+        let timer = AnyTimer::reused(timer, self.timers);
+        self.push_timer(timer, deadline);
+    }
+
+    #[inline(never)]
+    pub(crate) fn note<N: Data>(self, note: N) {
         self.effects.push(Effect::Note(AnyData::new(note)));
     }
 
+    // `Vec::push` would build the effect on the stack, and the processor would wait for those writes before it copies them.
+    #[inline]
+    fn push_send(self, to: NodeId, message: AnyMessage) {
+        self.effects.extend(once_with(|| Effect::Send { to, message }));
+    }
+
+    #[inline]
+    fn push_timer(self, timer: AnyTimer, deadline: LocalTime) {
+        self.effects.extend(once_with(|| Effect::SetTimer { timer, deadline }));
+    }
+
     #[inline(never)]
-    pub(crate) fn push<P: Protocol>(&mut self, effect: Effect<P>) {
+    pub(crate) fn push<P: Protocol>(self, effect: Effect<P>) {
         let effect = match effect {
-            Effect::Send { to, message } => return self.send(to, message),
+            Effect::Send { to, message } => return self.push_send(to, AnyMessage::new(message)),
             Effect::SetTimer { timer, deadline } => return self.set_timer(timer, deadline),
             Effect::Note(note) => return self.note(note),
-            Effect::CancelTimer { timer } => Effect::CancelTimer { timer: self.timer(timer) },
+            Effect::CancelTimer { timer } => {
+                Effect::CancelTimer { timer: AnyTimer::reused(timer, self.timers) }
+            }
             Effect::Write(change) => Effect::Write(match change {
                 Change::Append(record) => Change::Append(AnyData::new(record)),
                 Change::Truncate(keep) => Change::Truncate(keep),
@@ -67,34 +85,18 @@ impl Outlet<'_> {
         };
         self.effects.push(effect);
     }
-
-    fn timer<T: Data + Ord>(&mut self, timer: T) -> AnyTimer {
-        if let Some(known) = self.timers.iter().find(|known| *known.get::<T>() == timer) {
-            return known.clone();
-        }
-        let new = AnyTimer::new(timer);
-        if self.timers.len() < TIMERS {
-            self.timers.push(new.clone());
-        }
-        new
-    }
 }
 
-/// Runs a handler of a typed node in an erased context. `timers` holds the names that the node has used. They only save
-/// memory and are not part of its state.
-pub(super) fn within<P: Protocol, T>(
-    ctx: &mut Context<'_, AnyProtocol>,
-    timers: &mut Vec<AnyTimer>,
-    run: impl FnOnce(&mut Context<'_, P>) -> T,
-) -> T {
-    let mut typed = ctx.rewired(None, |effects| {
+/// The context for a handler of a typed node. `timers` holds the names that the node has used.
+#[inline]
+pub(super) fn typed<'a, P: Protocol>(
+    ctx: &'a mut Context<'_, AnyProtocol>,
+    timers: &'a mut Vec<AnyTimer>,
+) -> Context<'a, P> {
+    ctx.rewired(None, |effects| {
         let Effects::Known(effects) = effects else {
             unreachable!("a world that knows no protocol takes effects of any")
         };
         Effects::Erased(Outlet { effects, timers })
-    });
-    let result = run(&mut typed);
-    let (written, counted) = typed.results();
-    ctx.take_results(written, counted);
-    result
+    })
 }

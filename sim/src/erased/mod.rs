@@ -7,13 +7,15 @@
 
 mod data;
 mod effects;
+mod message;
 mod monitor;
+mod timer;
 
 use std::any::Any;
 use std::fmt;
-use std::sync::Arc;
 
 use serde::{Serialize, Serializer};
+use triomphe::Arc;
 
 use crate::context::Context;
 use crate::data::Data;
@@ -26,13 +28,16 @@ use crate::node::{Node, Protocol, Start};
 use crate::random::Draw;
 use crate::world::calls::Call;
 
-pub use data::{AnyConfig, AnyData, AnyMessage, AnyTimer};
+pub use data::{AnyConfig, AnyData};
+pub use message::AnyMessage;
 pub use monitor::{note, panel};
+pub use timer::AnyTimer;
 
 use data::Maker;
-use effects::within;
+use effects::typed;
 
 pub(crate) use effects::Outlet;
+pub(crate) use message::Envelopes;
 
 /// The protocol of [`AnyNode`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +52,7 @@ impl Protocol for AnyProtocol {
     type Operation = AnyData;
     type Output = AnyData;
 
+    #[inline]
     fn feed<T: Data>(digest: &mut Digest, data: &T) -> Result<(), DigestError> {
         match data::known(data) {
             Some(data) => data.feed(digest),
@@ -54,22 +60,30 @@ impl Protocol for AnyProtocol {
         }
     }
 
+    #[inline]
     fn kind<T: Data>(data: &T) -> Kind {
+        if let Some(message) = (data as &dyn Any).downcast_ref::<AnyMessage>() {
+            return message.kind();
+        }
         data::known(data).map_or_else(|| Kind::of(data), data::DynData::kind)
     }
 
+    #[inline]
     fn sent(digest: &mut Digest, message: &AnyMessage) -> Result<(Kind, u64), DigestError> {
-        message.sent(digest)
+        Ok(message.sent(digest))
     }
 }
 
 /// A node of any protocol. Only the code that creates it knows the protocol.
 ///
 /// Copies of a world share the node until one of them calls it.
-pub struct AnyNode(Arc<dyn DynNode>);
+pub struct AnyNode(Arc<Box<dyn DynNode>>);
 
 /// The operations on a node of any protocol.
 trait DynNode: Any + Send + Sync {
+    /// The most frequent calls have methods of their own, so that their arguments stay in registers.
+    fn receive(&mut self, from: NodeId, message: AnyMessage, ctx: &mut Context<'_, AnyProtocol>);
+    fn fire(&mut self, timer: &AnyTimer, ctx: &mut Context<'_, AnyProtocol>);
     fn call(&mut self, call: Call<AnyProtocol>, ctx: &mut Context<'_, AnyProtocol>);
     fn forge(&self, to: NodeId, message: &AnyMessage, draw: &mut Draw<'_>) -> Option<AnyMessage>;
     fn crash_message(&self) -> Option<AnyMessage>;
@@ -82,7 +96,7 @@ trait DynNode: Any + Send + Sync {
     fn printed(&self) -> &str;
     fn copies_by_replay(&self) -> bool;
     fn replay_alone(&self) -> Option<(usize, String)>;
-    fn copy(&self) -> Arc<dyn DynNode>;
+    fn copy(&self) -> Box<dyn DynNode>;
 }
 
 type TimerOf<N> = <<N as Node>::Protocol as Protocol>::Timer;
@@ -95,17 +109,32 @@ struct TypedNode<N: Node> {
 }
 
 impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
-    fn call(&mut self, call: Call<AnyProtocol>, ctx: &mut Context<'_, AnyProtocol>) {
+    fn receive(&mut self, from: NodeId, message: AnyMessage, ctx: &mut Context<'_, AnyProtocol>) {
+        let message = ctx.places.envelopes.open(message);
+        let mut typed = typed(ctx, &mut self.timers);
+        self.node.on_message(from, message, &mut typed);
+        let (written, counted) = typed.results();
+        ctx.take_results(written, counted);
+    }
+    fn fire(&mut self, timer: &AnyTimer, ctx: &mut Context<'_, AnyProtocol>) {
+        let mut typed = typed(ctx, &mut self.timers);
+        self.node.on_timer(timer.get::<TimerOf<N>>().clone(), &mut typed);
+        let (written, counted) = typed.results();
+        ctx.take_results(written, counted);
+    }
+    fn call(&mut self, call: Call<AnyProtocol>, erased: &mut Context<'_, AnyProtocol>) {
         let Self { node, timers } = self;
-        within(ctx, timers, |ctx| match call {
-            Call::Message(from, message) => node.on_message(from, message.into(), ctx),
-            Call::Timer(timer) => node.on_timer(timer.get::<TimerOf<N>>().clone(), ctx),
+        let ctx = &mut typed(erased, timers);
+        match call {
+            Call::Message(..) | Call::Timer(_) => unreachable!("they have their own methods"),
             Call::Operation { id, payload, .. } => node.on_operation(id, payload.into(), ctx),
             Call::Synced(through) => node.on_synced(through, ctx),
             Call::SyncFailed(through, error) => node.on_sync_failed(through, error, ctx),
             Call::Connection { peer, is_up: true } => node.on_connected(peer, ctx),
             Call::Connection { peer, is_up: false } => node.on_disconnected(peer, ctx),
-        });
+        }
+        let (written, counted) = ctx.results();
+        erased.take_results(written, counted);
     }
     fn forge(&self, to: NodeId, message: &AnyMessage, draw: &mut Draw<'_>) -> Option<AnyMessage> {
         self.node.forge(to, message.get(), draw).map(AnyMessage::new)
@@ -140,8 +169,8 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     fn replay_alone(&self) -> Option<(usize, String)> {
         self.node.replay_alone()
     }
-    fn copy(&self) -> Arc<dyn DynNode> {
-        Arc::new(Self { node: self.node.clone(), timers: Vec::new() })
+    fn copy(&self) -> Box<dyn DynNode> {
+        Box::new(Self { node: self.node.clone(), timers: Vec::new() })
     }
 }
 
@@ -149,24 +178,28 @@ impl AnyNode {
     /// The node with its type restored. Panics if it has another type.
     #[inline]
     pub fn get<N: Node>(&self) -> &N {
-        let node: &dyn Any = &*self.0;
+        let node: &dyn Any = &**self.0;
         node.downcast_ref::<TypedNode<N>>().map_or_else(|| data::wrong::<N>(), |known| &known.node)
     }
 
     /// The node for modification. It is copied first if it is shared.
     #[inline]
     fn own(&mut self) -> &mut dyn DynNode {
-        if Arc::strong_count(&self.0) != 1 {
-            self.0 = self.0.copy();
-        }
-        Arc::get_mut(&mut self.0).expect("nobody else has it")
+        &mut **Arc::make_mut(&mut self.0)
+    }
+}
+
+impl Clone for Box<dyn DynNode> {
+    #[cold]
+    fn clone(&self) -> Self {
+        self.copy()
     }
 }
 
 impl Clone for AnyNode {
     fn clone(&self) -> Self {
         // If the two shared a node, the first to call it would have to replay all earlier calls.
-        Self(if self.0.copies_by_replay() { self.0.copy() } else { Arc::clone(&self.0) })
+        Self(if self.0.copies_by_replay() { Arc::new(self.0.copy()) } else { Arc::clone(&self.0) })
     }
 }
 
@@ -191,20 +224,26 @@ impl Node for AnyNode {
 
     #[inline]
     fn on_call(&mut self, call: Call<AnyProtocol>, ctx: &mut Context<'_, AnyProtocol>) {
-        self.own().call(call, ctx);
+        match call {
+            Call::Message(from, message) => self.own().receive(from, message, ctx),
+            Call::Timer(timer) => self.own().fire(&timer, ctx),
+            call => self.own().call(call, ctx),
+        }
     }
 
+    #[inline]
     fn on_message(
         &mut self,
         from: NodeId,
         message: AnyMessage,
         ctx: &mut Context<'_, AnyProtocol>,
     ) {
-        self.own().call(Call::Message(from, message), ctx);
+        self.own().receive(from, message, ctx);
     }
 
+    #[inline]
     fn on_timer(&mut self, timer: AnyTimer, ctx: &mut Context<'_, AnyProtocol>) {
-        self.own().call(Call::Timer(timer), ctx);
+        self.own().fire(&timer, ctx);
     }
 
     fn on_operation(
@@ -313,8 +352,11 @@ impl<N: Node + Clone + Send + Sync> MakerOf<N> {
             let (config, journal) = (config.get::<N>(), journal.known());
             let mut timers = Vec::new();
             let start = Start { id, config, incarnation, journal };
-            let node = within(ctx, &mut timers, |ctx| N::on_start(start, ctx));
-            AnyNode(Arc::new(TypedNode { node, timers }))
+            let mut typed = typed(ctx, &mut timers);
+            let node = N::on_start(start, &mut typed);
+            let (written, counted) = typed.results();
+            ctx.take_results(written, counted);
+            AnyNode(Arc::new(Box::new(TypedNode { node, timers })))
         },
         recovers_from: |config, damage| N::recovers_from(config.get::<N>(), damage),
         label: |data| {

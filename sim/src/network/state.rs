@@ -101,6 +101,10 @@ impl LinkState {
         now.saturating_add(after)
     }
 
+    pub(crate) fn has_bursts(&self) -> bool {
+        self.rough.as_ref().is_some_and(|rough| rough.law.burst.is_some())
+    }
+
     /// Updates the burst state for a message that is sent. This happens even if another fault then takes the message,
     /// so that such a fault does not change the bursts that later messages see.
     pub(crate) fn advance_burst(&mut self, words: Words) {
@@ -120,12 +124,24 @@ impl LinkState {
         ledger: &mut Ledger,
     ) -> Passage {
         let [_, loss, corruption, duplication, delay, delay_high, copy, copy_high] = words;
-        let mut spare = Rough::default();
+        // Most messages on a disturbed link get through.
+        let is_struck = extra.loss.max(extra.burst).holds(loss)
+            || extra.corruption.holds(corruption)
+            || extra.duplicate.holds(duplication);
+        if self.rough.is_none() && extra.bandwidth.is_none() && !is_struck {
+            if extra.delay != Duration::ZERO {
+                strike(ledger, Family::Delay);
+            }
+            let after = self.latency.sample(join(delay, delay_high));
+            let at = now.saturating_add(extra.delay).saturating_add(after);
+            return Passage::Arrives { at, copy: None };
+        }
+        let mut spare = None;
         if extra.bandwidth.is_some() {
             // A limited bandwidth needs state, because later messages wait for earlier ones.
             self.rough.get_or_insert_default();
         }
-        let rough = self.rough.as_deref_mut().unwrap_or(&mut spare);
+        let rough = self.rough.as_deref_mut().unwrap_or_else(|| spare.insert(Rough::default()));
         let bandwidth = rough.law.bandwidth.map(|limit| limit.tighter(extra.bandwidth));
         let bandwidth = bandwidth.or(extra.bandwidth);
         let Some(departure) = rough.transmit(now, bytes, bandwidth) else {

@@ -61,6 +61,18 @@ impl<T> Queue<T> {
     /// If too many entries are pending, or were queued during the run.
     #[inline(always)]
     pub fn push(&mut self, time: SimTime, order: u64, payload: T) -> Result<(), QueueError> {
+        self.push_with(time, order, || payload)
+    }
+
+    /// Like [`Queue::push`], but builds the payload in its slot. A payload that has a destructor would otherwise be built on the stack,
+    /// and the processor would wait for those writes before it copies them.
+    #[inline(always)]
+    pub(crate) fn push_with(
+        &mut self,
+        time: SimTime,
+        order: u64,
+        payload: impl FnOnce() -> T,
+    ) -> Result<(), QueueError> {
         if ORDER_MAX < order {
             return Err(QueueError::Worn);
         }

@@ -48,14 +48,15 @@ impl<T> Slab<T> {
         &mut self,
         (time, order): (SimTime, u64),
         (index, next): (u32, u32),
-        payload: T,
+        payload: impl FnOnce() -> T,
     ) {
         let slot = &mut self.slots[index as usize];
         self.free = slot.link as u32 & NO_SLOT;
         slot.time = time;
         slot.link = order << SLOT_BITS | u64::from(next);
         // The payload is written only here, so that it is built in place.
-        slot.payload = Some(payload);
+        slot.payload = None;
+        std::mem::forget(slot.payload.replace(payload()));
     }
 
     #[cold]

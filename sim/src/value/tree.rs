@@ -220,8 +220,9 @@ impl<'w> Serializer for TreeSerializer<'w> {
     fn serialize_map(self, len: Option<usize>) -> Result<Building<'w>, TreeError> {
         Ok(Building::new(self, "", None).skipping(self.skipped(len)))
     }
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Building<'w>, TreeError> {
-        Ok(Building { is_wanted: self.is_wanted, ..Building::new(self, name, None) })
+    fn serialize_struct(self, name: &'static str, len: usize) -> Result<Building<'w>, TreeError> {
+        let fields = Vec::with_capacity(len);
+        Ok(Building { fields, is_wanted: self.is_wanted, ..Building::new(self, name, None) })
     }
     fn serialize_struct_variant(
         self,

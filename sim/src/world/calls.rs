@@ -124,23 +124,27 @@ impl<N: Node> World<N> {
 
     /// Calls a handler of a node that is up, and carries out its effects.
     pub(super) fn call(&mut self, id: NodeId, call: Call<N::Protocol>) -> Result<(), QueueError> {
-        self.call_here(id, call)
+        self.call_here(id, call.is_first_attempt(), call, |call| call, N::on_call)
     }
 
-    /// [`World::call`], inlined for the most frequent calls.
+    /// [`World::call`], inlined for the most frequent calls. `handle` gets the input without a [`Call`] around it, which would
+    /// not fit into registers.
     #[inline(always)]
-    pub(super) fn call_here(
+    pub(super) fn call_here<I>(
         &mut self,
         id: NodeId,
-        call: Call<N::Protocol>,
+        is_first_attempt: bool,
+        input: I,
+        as_call: impl FnOnce(I) -> Call<N::Protocol>,
+        handle: impl FnOnce(&mut N, I, &mut Context<'_, N::Protocol>),
     ) -> Result<(), QueueError> {
         if self.is_described {
             self.observe(id);
         }
         if self.is_attended {
-            self.call_attended(id, call);
+            self.call_attended(id, as_call(input));
         } else {
-            self.call_once(id, call);
+            self.handle(id, is_first_attempt, input, handle);
         }
         self.settle_here(id)
     }
@@ -153,8 +157,18 @@ impl<N: Node> World<N> {
         });
     }
 
-    #[inline(always)]
     fn call_once(&mut self, id: NodeId, call: Call<N::Protocol>) {
+        self.handle(id, call.is_first_attempt(), call, N::on_call);
+    }
+
+    #[inline(always)]
+    fn handle<I>(
+        &mut self,
+        id: NodeId,
+        is_first_attempt: bool,
+        input: I,
+        handle: impl FnOnce(&mut N, I, &mut Context<'_, N::Protocol>),
+    ) {
         let node_count = self.nodes.len() as u32;
         let slot = &mut self.nodes[id.index()];
         let Some(node) = slot.node.as_mut() else { return };
@@ -167,7 +181,7 @@ impl<N: Node> World<N> {
             walls: &self.walls,
             counted: Counted::default(),
             written: slot.issued,
-            is_first_attempt: call.is_first_attempt(),
+            is_first_attempt,
             bugs: &self.bugs,
             stream: &mut slot.stream,
             randomness: &mut self.randomness,
@@ -176,7 +190,7 @@ impl<N: Node> World<N> {
             choices: None,
             tape: None,
         };
-        node.on_call(call, &mut ctx);
+        handle(node, input, &mut ctx);
         let counted = ctx.counted.bits();
         slot.issued = ctx.written;
         self.step.handled_by = Some(id);

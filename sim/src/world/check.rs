@@ -17,8 +17,10 @@ pub(super) fn check_laws<P: Protocol>(setup: &Setup<P>) -> Result<(), SetupError
     of("the disks' syncs", setup.disk.sync.check())?;
     of("the clients' pauses", setup.clients.think.check())?;
     for (place, item) in setup.plan.items.iter().enumerate() {
-        let name = item.name.clone().unwrap_or_else(|| format!("number {}", place + 1));
-        of(&format!("the plan's item {name}"), check_action(&item.action))?;
+        if let Err(problem) = check_action(&item.action) {
+            let name = item.name.clone().unwrap_or_else(|| format!("number {}", place + 1));
+            return Err(SetupError::NoLaw(format!("the plan's item {name}"), problem));
+        }
     }
     Ok(())
 }

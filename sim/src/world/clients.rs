@@ -236,6 +236,7 @@ impl<N: Node> World<N> {
                 self.call(node, Call::Operation { id: operation, payload, is_first })
             }
             Arrival::Waits => {
+                let operation = Box::new(operation);
                 self.wait(node, What::Ask { operation, node, attempt, is_first, payload })
             }
             Arrival::Down | Arrival::CutOff | Arrival::Clogged | Arrival::Damaged => Ok(()),

@@ -11,7 +11,7 @@ use crate::step::{Outcome, Passage};
 use crate::time::{Duration, LocalTime, SimTime};
 
 use super::plan_state::Urgent;
-use super::{Pending, What, World, tag};
+use super::{Pending, What, World, never, tag};
 
 impl<N: Node> World<N> {
     /// [`World::settle_here`], out of line.
@@ -34,16 +34,16 @@ impl<N: Node> World<N> {
         loop {
             // The effect is inspected in place, so that a message is moved only once.
             match self.effects.last() {
-                Some(Effect::Send { .. }) if !must_wait => {
-                    if let Some(Effect::Send { to, message }) = self.effects.pop() {
-                        self.send(id, to, message)?;
-                    }
-                }
-                Some(Effect::SetTimer { .. }) => {
-                    if let Some(Effect::SetTimer { timer, deadline }) = self.effects.pop() {
+                Some(Effect::Send { .. }) if !must_wait => match self.effects.pop() {
+                    Some(Effect::Send { to, message }) => self.send(id, to, message)?,
+                    other => never(other),
+                },
+                Some(Effect::SetTimer { .. }) => match self.effects.pop() {
+                    Some(Effect::SetTimer { timer, deadline }) => {
                         self.set_timer_here(id, timer, deadline)?;
                     }
-                }
+                    other => never(other),
+                },
                 Some(_) => {
                     if let Some(effect) = self.effects.pop() {
                         self.carry_out(id, effect)?;
@@ -225,8 +225,11 @@ impl<N: Node> World<N> {
         id: NodeId,
         (time, order, entry): (SimTime, u64, u64),
     ) -> Result<(), QueueError> {
-        let what = What::Timer { node: id, entry };
-        self.queue.push(time, order, Pending { cause: self.step.number, what })
+        let cause = self.step.number;
+        self.queue.push_with(time, order, move || Pending {
+            cause,
+            what: What::Timer { node: id, entry },
+        })
     }
 
     #[inline(always)]
@@ -271,19 +274,21 @@ impl<N: Node> World<N> {
         self.counters.kind_mut(kind).count_sent(bytes);
         let link = self.network.link(from, to);
         let number = link.count();
-        let address = MessageAddress { from, to, number };
+        let address = move || MessageAddress { from, to, number };
         if !link.is_plain() | self.is_tampered {
-            return self.send_with_faults(address, kind, bytes, message);
+            return self.send_with_faults(address(), kind, bytes, message);
         }
         let at = link.plain_arrival(self.now, &mut self.randomness);
         if self.is_described {
             let (payload, passage) = (message.clone(), Passage::Arrives { at, copy: None });
-            self.step.outcomes.push(Outcome::Sent { message: address, kind, payload, passage });
+            self.step.outcomes.push(Outcome::Sent { message: address(), kind, payload, passage });
         }
         self.digest.pair(at.as_nanos(), tag::SENT | tag::link(from, to));
         let (order, cause) = (self.queue.next_order(), self.step.number);
-        let what = What::Arrive { address, is_copy: false, message };
-        self.queue.push(at, order, Pending { cause, what })
+        self.queue.push_with(at, order, move || Pending {
+            cause,
+            what: What::Arrive { address: address(), is_copy: false, message },
+        })
     }
 
     /// The moment `delay` from now.

@@ -164,6 +164,8 @@ pub struct World<N: Node> {
     is_tracing: bool,
     /// Whether outcomes are recorded, because tracing is on or a trigger is watched.
     is_described: bool,
+    /// Whether tracing leaves out the messages of arrivals.
+    traces_only_effects: bool,
     /// The last event whose handler ran while outcomes were recorded, and the role of its node before it. A node that
     /// starts had no role.
     observed: (u64, Option<&'static str>),
@@ -252,13 +254,16 @@ impl<N: Node> World<N> {
             let Some(place) = self.queue.release(key) else { continue };
             match place {
                 Some(Pending { what: What::Arrive { .. }, .. }) => {
-                    if let Some(pending) = place.take()
-                        && let What::Arrive { address, is_copy, message } = pending.what
-                    {
-                        self.begin(Some(pending.cause));
-                        self.arrive(address, is_copy, message)?;
-                        return Ok(true);
-                    }
+                    let (cause, address, is_copy, message) = match place.take() {
+                        Some(Pending {
+                            cause,
+                            what: What::Arrive { address, is_copy, message },
+                        }) => (cause, address, is_copy, message),
+                        other => never(other),
+                    };
+                    self.begin(Some(cause));
+                    self.arrive(address, is_copy, message)?;
+                    return Ok(true);
                 }
                 Some(Pending { what: What::Timer { node, entry }, cause }) => {
                     let (node, entry, cause) = (*node, *entry, *cause);
@@ -323,7 +328,7 @@ impl<N: Node> World<N> {
                 return self.wake(client, asked, attempt, cause);
             }
             What::Ask { operation, node, attempt, payload, .. } => {
-                return self.arrive_released(cause, (operation, attempt), node, payload);
+                return self.arrive_released(cause, (*operation, attempt), node, payload);
             }
             What::Item(item) => {
                 self.begin(None);
@@ -355,8 +360,10 @@ impl<N: Node> World<N> {
                 Ok(true)
             }
             Chase::Later(due, order) => {
-                let what = What::Timer { node, entry };
-                self.queue.push(due, order, Pending { cause, what })?;
+                self.queue.push_with(due, order, move || Pending {
+                    cause,
+                    what: What::Timer { node, entry },
+                })?;
                 Ok(false)
             }
             Chase::Stale => Ok(false),
@@ -374,6 +381,15 @@ impl<N: Node> World<N> {
         if !(outcomes.is_empty() && notes.is_empty() && ended.is_empty()) {
             self.forget_last();
         }
+    }
+
+    /// Builds the event in its place, as [`Queue::push_with`] does. Most events replace an arrival, which has nothing to drop.
+    #[inline(always)]
+    fn set_event(&mut self, event: impl FnOnce() -> Event<N::Protocol>) {
+        if !matches!(self.step.event, Event::Arrive { payload: None, .. }) {
+            self.step.event = Event::Start { node: NodeId(0) };
+        }
+        std::mem::forget(std::mem::replace(&mut self.step.event, event()));
     }
 
     #[inline(never)]
@@ -423,8 +439,8 @@ impl<N: Node> World<N> {
     ) -> Result<(), QueueError> {
         let kind = N::Protocol::kind(&payload);
         let (from, to) = (message.from, message.to);
-        let shown = if self.is_described { Some(payload.clone()) } else { None };
-        self.step.event = Event::Arrive { message, kind, is_copy, arrival, payload: shown };
+        let shown = if self.shows_arrivals() { Some(payload.clone()) } else { None };
+        self.set_event(move || Event::Arrive { message, kind, is_copy, arrival, payload: shown });
         // The digest already contains the payload, from when the message was sent. Its address identifies it.
         self.digest.pair(
             self.now.as_nanos() ^ message.number.rotate_right(tag::NUMBER),
@@ -433,7 +449,13 @@ impl<N: Node> World<N> {
         if arrival == Arrival::Handled {
             self.foresee_crash();
             self.counters.kind_mut(kind).count_delivered();
-            return self.call_here(to, Call::Message(from, payload));
+            return self.call_here(
+                to,
+                false,
+                payload,
+                |message| Call::Message(from, message),
+                |node, message, ctx| node.on_message(from, message, ctx),
+            );
         }
         self.unhandled(arrival, What::Arrive { address: message, is_copy, message: payload })?;
         Ok(())
@@ -457,7 +479,8 @@ impl<N: Node> World<N> {
     /// Queues `what` for `time`.
     fn push(&mut self, time: SimTime, what: What<N::Protocol>) -> Result<(), QueueError> {
         let order = self.order(time, &what);
-        self.queue.push(time, order, Pending { cause: self.step.number, what })
+        let cause = self.step.number;
+        self.queue.push_with(time, order, move || Pending { cause, what })
     }
 
     /// Adds an event to the digest: its time, kind, node and payload.
@@ -504,4 +527,11 @@ impl<N: Node> World<N> {
         }
         self.next_checkpoint += self.chain_spacing;
     }
+}
+
+/// Ends a case that a look at `value` has ruled out. Dropping it there would keep it out of registers in the other cases too.
+#[inline(always)]
+fn never<T>(value: T) -> ! {
+    std::mem::forget(value);
+    unreachable!("it was inspected before it was taken")
 }

@@ -10,6 +10,7 @@ use crate::plan::MessageAddress;
 use crate::queue::QueueError;
 use crate::random::{Domain, StreamId};
 use crate::step::{Arrival, Event, Outcome, Passage};
+use crate::tie::TiePolicy;
 use crate::time::SimTime;
 
 use super::actions::messages::{Keeper, KeptBack};
@@ -27,6 +28,8 @@ impl<N: Node> World<N> {
         message: <N::Protocol as Protocol>::Message,
     ) -> Result<(), QueueError> {
         let (from, to) = (address.from, address.to);
+        let role = |id: NodeId| self.nodes[id.index()].node.as_ref().map_or("", Node::role);
+        let hold = self.held.iter().position(|hold| hold.filter.matches(from, to, kind, role));
         let link = self.network.link(from, to);
         if !link.exists() {
             link.stream.skip_group();
@@ -35,11 +38,18 @@ impl<N: Node> World<N> {
             self.digest.pair(tag::NO_LINK, tag::SENT | tag::link(from, to));
             return Ok(());
         }
+        // Only a burst reads the words of a message that is kept back.
+        if let Some(place) = hold
+            && !link.has_bursts()
+            && self.disturbances.is_empty()
+        {
+            link.stream.skip_group();
+            self.keep_back(place, address, kind, message);
+            return Ok(());
+        }
         let words = link.stream.group(&mut self.randomness);
         link.advance_burst(words);
         let extra = self.disturb(address, kind, words[0]);
-        let role = |id: NodeId| self.nodes[id.index()].node.as_ref().map_or("", Node::role);
-        let hold = self.held.iter().position(|hold| hold.filter.matches(from, to, kind, role));
         if let Some(place) = hold {
             self.keep_back(place, address, kind, message);
             return Ok(());
@@ -51,7 +61,7 @@ impl<N: Node> World<N> {
             self.describe_sent(address, kind, &message, Passage::Lost);
             return Ok(());
         }
-        let stream = if self.connections.is_up(from, to) {
+        let stream = if !self.connections.is_empty() && self.connections.is_up(from, to) {
             N::stream_of(&self.nodes[from.index()].config, &message)
         } else {
             None
@@ -96,6 +106,7 @@ impl<N: Node> World<N> {
             && (self.connections.is_up(from, to) || self.connections.is_broken(from, to))
     }
 
+    #[inline]
     fn describe_sent(
         &mut self,
         message: MessageAddress,
@@ -110,6 +121,7 @@ impl<N: Node> World<N> {
     }
 
     /// Queues the arrival of a message, and of its copy if there is one.
+    #[inline]
     fn double(
         &mut self,
         address: MessageAddress,
@@ -123,7 +135,12 @@ impl<N: Node> World<N> {
             let message = message.clone();
             self.push(copy, What::Arrive { address, is_copy: true, message })?;
         }
-        self.push(at, What::Arrive { address, is_copy: false, message })
+        let what = move || What::Arrive { address, is_copy: false, message };
+        if self.tie != TiePolicy::Fifo {
+            return self.push(at, what());
+        }
+        let (order, cause) = (self.queue.next_order(), self.step.number);
+        self.queue.push_with(at, order, move || Pending { cause, what: what() })
     }
 
     /// Queues the arrival of a damaged message, and of its copy. The protocol may define what the damage does;

@@ -113,7 +113,8 @@ pub(super) enum What<P: Protocol> {
     },
     /// An operation that waited for its node.
     Ask {
-        operation: OperationId,
+        /// It is boxed, so that a slot of the queue fits into one line of cache.
+        operation: Box<OperationId>,
         node: NodeId,
         attempt: u32,
         /// Whether no earlier attempt can have been taken up by a node.

@@ -19,6 +19,8 @@ pub(super) struct PlanState<O> {
     pub crash_limit: Option<CrashLimit>,
     /// Whether the crash limit also holds for pauses and stalled disks.
     pub limits_pauses: bool,
+    /// Whether an item crashes a node inside an event. Only its trigger is evaluated before a handler.
+    pub has_crashes_inside: bool,
     /// The place that each item uses as the address of its random draws, if it is not its own: see [`Plan::places`].
     places: Vec<u32>,
     /// For each item, whether it was carried out.
@@ -87,6 +89,9 @@ impl<O> PlanState<O> {
         let behind =
             items.iter().enumerate().filter_map(|(place, item)| Some((item.behind()?, place)));
         Self {
+            has_crashes_inside: items
+                .iter()
+                .any(|item| matches!(item.action, Action::Crash { after_effects: Some(_), .. })),
             watching: vec![],
             sleeping,
             matched: vec![],
@@ -134,6 +139,12 @@ impl<O> PlanState<O> {
     #[inline]
     pub(super) const fn is_watching(&self) -> bool {
         !self.watching.is_empty() || !self.sleeping.is_empty()
+    }
+
+    /// Whether any trigger can fire at `now`.
+    #[inline]
+    pub(super) fn is_awake(&self, now: SimTime) -> bool {
+        !self.watching.is_empty() || self.sleeping.last().is_some_and(|(time, _)| *time <= now)
     }
 
     /// Begins to watch the triggers that can fire from `now` on.

@@ -9,6 +9,7 @@ use crate::buggify::Places;
 use crate::client::{Client, ClientSetup};
 use crate::clock::{Clock, WallClock};
 use crate::digest::Digest;
+use crate::erased::Envelopes;
 use crate::id::{ClientId, NodeId};
 use crate::journal::{Journal, Position};
 use crate::law::Law;
@@ -185,8 +186,9 @@ impl<N: Node> World<N> {
             next_halt: 0,
             counters: Counters::default(),
             ledger,
-            places: Places::default(),
+            places: Places { envelopes: Envelopes::kept(), ..Places::default() },
             is_tracing: false,
+            traces_only_effects: false,
             is_described: false,
             observed: (0, None),
             purity: None,

@@ -33,8 +33,7 @@ impl<N: Node> World<N> {
     /// The order of `what`, which an item of the plan or an intervention forces to happen now. After an event, this is
     /// before everything else that waits. An item with its own time is ordered among all events of that time.
     pub(super) fn order_forced(&mut self, item: Option<usize>, what: &What<N::Protocol>) -> u64 {
-        let items = self.plan.items();
-        if item.is_none_or(|place| items[place].behind().is_some()) {
+        if item.is_none_or(|place| self.plan.items()[place].behind().is_some()) {
             return self.last_forced.behind(self.now, 0).min(FORCED - 1);
         }
         self.order(self.now, what)

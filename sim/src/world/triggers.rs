@@ -71,6 +71,14 @@ pub fn may_match<N: Node>(world: &World<N>, predicate: &Predicate) -> bool {
         Some(EventKind::Complete | EventKind::Fail | EventKind::Unknown) => {
             !world.step.ended.is_empty()
         }
+        // An action can be a fact of any other kind.
+        _ if matches!(world.step.event, Event::Deed(_)) => true,
+        Some(EventKind::Deliver) => matches!(world.step.event, Event::Arrive { .. }),
+        Some(EventKind::Timer) => matches!(world.step.event, Event::Timer { .. }),
+        Some(EventKind::Sync) => matches!(world.step.event, Event::Synced { .. }),
+        Some(EventKind::Invoke) => matches!(world.step.event, Event::Ask { .. }),
+        Some(EventKind::Send | EventKind::Write) => !world.step.outcomes.is_empty(),
+        Some(EventKind::Probe) => world.places.recent.as_ref().is_some_and(|all| !all.is_empty()),
         _ => true,
     }
 }
@@ -231,8 +239,24 @@ impl<N: Node> World<N> {
     /// Switches the recording of payloads and outcomes in [`Step`](crate::Step) on or off. It costs nothing while it is
     /// off.
     pub fn set_tracing(&mut self, is_on: bool) {
-        self.is_tracing = is_on;
+        (self.is_tracing, self.traces_only_effects) = (is_on, false);
         self.decide_description();
+    }
+
+    /// Switches tracing on, without the messages of arrivals unless it was on before.
+    #[doc(hidden)]
+    pub fn trace_effects(&mut self) {
+        if !self.is_tracing {
+            self.set_tracing(true);
+            self.traces_only_effects = true;
+        }
+    }
+
+    /// Whether the event of an arrival gets a copy of its message.
+    #[inline]
+    pub(super) fn shows_arrivals(&self) -> bool {
+        self.is_described
+            && (self.is_tracing && !self.traces_only_effects || self.plan.is_awake(self.now))
     }
 
     /// Decides whether outcomes are recorded: while tracing is on or a trigger is watched.
@@ -251,7 +275,7 @@ impl<N: Node> World<N> {
     #[inline(never)]
     pub(super) fn watch(&mut self) {
         self.retry_waiting();
-        if self.plan.is_watching() {
+        if self.plan.is_awake(self.now) {
             self.watch_triggers(false);
         }
         self.decide_description();
@@ -260,7 +284,7 @@ impl<N: Node> World<N> {
     /// Before a step is handled, decides whether a crash happens inside it.
     #[inline]
     pub(super) fn foresee_crash(&mut self) {
-        if self.plan.is_watching() {
+        if self.plan.has_crashes_inside && self.plan.is_awake(self.now) {
             self.watch_triggers(true);
         }
     }

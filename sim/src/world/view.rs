@@ -86,10 +86,12 @@ impl<N: Node> World<N> {
     }
 
     /// The restart count with which a node handled the last event, even if it crashed inside it.
+    #[inline]
     pub(crate) fn incarnation_in_event(&self, id: NodeId) -> u32 {
         let is_its_crash =
             |urgent: &Urgent| matches!(urgent, Urgent::CrashedInside { node, .. } if *node == id);
-        self.incarnation(id) - u32::from(self.urgent.iter().any(is_its_crash))
+        self.incarnation(id)
+            - u32::from(!self.urgent.is_empty() && self.urgent.iter().any(is_its_crash))
     }
 
     /// When a node last went down.

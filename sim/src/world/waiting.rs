@@ -38,7 +38,7 @@ impl<N: Node> World<N> {
         node: NodeId,
         timer: <N::Protocol as Protocol>::Timer,
     ) -> Result<(), QueueError> {
-        self.step.event = Event::Timer { node, timer: timer.clone(), is_waiting };
+        self.set_event(|| Event::Timer { node, timer: timer.clone(), is_waiting });
         let tag = tag::TIMER | u64::from(is_waiting) << 4 | tag::at(node);
         self.digest.pair(self.now.as_nanos(), tag);
         self.digest_data(&timer);
@@ -48,7 +48,7 @@ impl<N: Node> World<N> {
         }
         self.counters.timers += 1;
         self.foresee_crash();
-        self.call_here(node, Call::Timer(timer))
+        self.call_here(node, false, timer, Call::Timer, N::on_timer)
     }
 
     /// Puts an event into the inbox of a node that is paused or slow.
@@ -106,7 +106,7 @@ impl<N: Node> World<N> {
             }
             What::Ask { operation, node, attempt, is_first, payload } => {
                 self.begin(cause);
-                self.ask_late(operation, node, (attempt, is_first), payload)?;
+                self.ask_late(*operation, node, (attempt, is_first), payload)?;
             }
             What::News(news) => return self.hear(news, true),
             // These never wait in an inbox. The order is used only for timers in the queue, so 0 will do.

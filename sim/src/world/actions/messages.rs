@@ -102,12 +102,21 @@ impl<N: Node> World<N> {
         Ok(count)
     }
 
+    /// The first place of a message among those kept back. A hold has it only once and before any clog, and mostly near the end.
+    fn place_of_kept(&self, address: MessageAddress) -> Option<usize> {
+        let last = self.kept_back.iter().rposition(|held| held.address == address)?;
+        match self.kept_back[last].keeper {
+            Keeper::Hold(_) => Some(last),
+            Keeper::Clog => self.kept_back.iter().position(|held| held.address == address),
+        }
+    }
+
     /// Removes a message from the queue or from those kept back.
     fn take_message(&mut self, address: MessageAddress) -> Option<Pending<N::Protocol>> {
         let is_it = |pending: &Pending<N::Protocol>| {
             pending.message().is_some_and(|(other, _)| other == address)
         };
-        if let Some(place) = self.kept_back.iter().position(|held| held.address == address) {
+        if let Some(place) = self.place_of_kept(address) {
             return Some(Arc::unwrap_or_clone(self.kept_back.remove(place).pending));
         }
         self.queue.take(is_it)
@@ -179,7 +188,7 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         address: MessageAddress,
     ) -> Result<ActionOutcome, QueueError> {
-        let kept = self.kept_back.iter().find(|held| held.address == address);
+        let kept = self.place_of_kept(address).map(|place| &self.kept_back[place]);
         let found = kept.and_then(|held| held.pending.message()).or_else(|| {
             let queued = self.queue.entries().into_iter();
             queued.filter_map(|(_, pending)| pending.message()).find(|(other, _)| *other == address)

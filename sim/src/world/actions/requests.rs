@@ -26,7 +26,8 @@ impl<N: Node> World<N> {
             self.ledger.tally_mut(Family::Hold).effective += 1;
         }
         let payload = payload.clone();
-        let what = What::Ask { operation, node, attempt, is_first: false, payload };
+        let what =
+            What::Ask { operation: operation.into(), node, attempt, is_first: false, payload };
         self.held_requests.push((hold.item, Pending { cause: self.step.number, what }));
         true
     }
@@ -47,7 +48,10 @@ impl<N: Node> World<N> {
             self.begin(Some(cause));
             self.ask_late(operation, node, (attempt, is_first), payload)?;
         } else if arrival == Arrival::Waits {
-            self.wait(node, What::Ask { operation, node, attempt, is_first, payload })?;
+            self.wait(
+                node,
+                What::Ask { operation: operation.into(), node, attempt, is_first, payload },
+            )?;
         }
         Ok(arrival == Arrival::Handled)
     }
