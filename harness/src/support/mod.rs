@@ -2,5 +2,6 @@
 
 pub(crate) mod atomic_file;
 pub(crate) mod content;
+pub(crate) mod log;
 pub mod text;
 pub mod traceback;

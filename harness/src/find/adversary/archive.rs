@@ -14,8 +14,9 @@ const RIVALS: usize = 7;
 const USES: u64 = 4;
 
 struct Kept {
-    episode: Episode,
-    habits: Habits,
+    state: Box<(Episode, Habits)>,
+    /// The number of its last event.
+    events: u64,
     pairs: Pairs,
     /// How many episodes have continued from it.
     uses: u64,
@@ -43,8 +44,8 @@ impl Archive {
     /// The worth and the place of a drawn state.
     fn draw(&self, dice: &mut Dice) -> (u64, usize) {
         let place = dice.below(self.states.len());
-        let Kept { episode, pairs, uses, .. } = &self.states[place];
-        (self.worth(pairs, episode.runner.world().events(), *uses), place)
+        let Kept { events, pairs, uses, .. } = &self.states[place];
+        (self.worth(pairs, *events, *uses), place)
     }
 
     /// A copy of the best of a few states.
@@ -53,7 +54,7 @@ impl Archive {
         let (_, place) = (0..draws).map(|_| self.draw(dice)).max()?;
         let kept = &mut self.states[place];
         kept.uses += 1;
-        Some((kept.episode.clone(), kept.habits.clone()))
+        Some((*kept.state).clone())
     }
 
     /// Keeps the state of `game` if it is worth more than each of a few others.
@@ -72,7 +73,8 @@ impl Archive {
             }
             worst = Some(worst.map_or(other, |worst| other.min(worst)));
         }
-        let kept = Kept { episode: game.episode.clone(), habits: habits.clone(), pairs, uses: 0 };
+        let state = Box::new((game.episode.clone(), habits.clone()));
+        let kept = Kept { state, events, pairs, uses: 0 };
         match worst.filter(|_| KEPT_AT_MOST <= self.states.len()) {
             Some((_, place)) => self.states[place] = kept,
             None => self.states.push(kept),

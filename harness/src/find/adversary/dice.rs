@@ -30,8 +30,18 @@ impl Dice {
         &mut self,
         choices: impl IntoIterator<Item = T>,
     ) -> Option<T> {
-        let choices: Vec<T> = choices.into_iter().collect();
-        (!choices.is_empty()).then(|| self.pick(&choices))
+        // Most choices are among a few nodes or clients, and need no allocation.
+        let mut choices = choices.into_iter();
+        let (mut few, mut more, mut count) = ([choices.next()?; 8], vec![], 1);
+        for choice in choices {
+            match few.get_mut(count) {
+                Some(place) => *place = choice,
+                None => more.push(choice),
+            }
+            count += 1;
+        }
+        let place = self.below(count);
+        Some(if place < few.len() { few[place] } else { more[place - few.len()] })
     }
 
     /// A number from `least` to `least` times 2^`doublings`. Each doubling is equally likely.

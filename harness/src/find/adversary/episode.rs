@@ -7,7 +7,7 @@ use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Item, MessageAddress, Target, Trigger};
 use orrery_sim::step::{Event, Outcome, Passage};
-use orrery_sim::{ClientId, Effect, Node, NodeId, Protocol, Sequence, SimTime, World};
+use orrery_sim::{ClientId, Effect, Node, NodeId, Protocol, SimTime, World};
 
 use super::arena::Arena;
 use super::campaign::Observer;
@@ -19,6 +19,7 @@ use super::suspicion::Lead;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::oracles::Oracles;
 use crate::run::runner::Runner;
+use crate::support::log::Log;
 
 /// The most events that happen while the adversary waits for one.
 const WAIT_AT_MOST: usize = 300;
@@ -92,12 +93,12 @@ pub(super) struct Letter {
 pub(super) struct Episode {
     pub runner: Runner,
     /// The decisions that had an effect.
-    pub choices: Sequence<Choice>,
-    pub letters: Vec<Letter>,
+    pub choices: Log<Choice>,
+    pub letters: Log<Letter>,
     /// The places of the letters that the current exchange may still deliver.
     pub fresh: Vec<usize>,
-    /// The kinds of the letters, each with their number.
-    pub kinds: Vec<(&'static str, u32)>,
+    /// The kinds of the letters, each with their number and its hash.
+    pub kinds: Vec<(&'static str, u32, u64)>,
     /// For each node, the syncs that its disk has not answered.
     syncs: Vec<u32>,
     /// For each node, the place of the request that was its last input.
@@ -164,12 +165,12 @@ impl<'a> Game<'a> {
         is_recorded: bool,
     ) -> Result<Self, CaseError> {
         let mut runner = Runner::new(&*arena.definition, case, &RunOptions::default())?;
-        runner.trace();
+        runner.trace_effects();
         let nodes = runner.world().node_count();
         let episode = Episode {
             runner,
-            choices: Sequence::new(),
-            letters: vec![],
+            choices: Log::new(),
+            letters: Log::new(),
             fresh: vec![],
             kinds: vec![],
             syncs: vec![0; nodes as usize],
@@ -180,7 +181,8 @@ impl<'a> Game<'a> {
             next_request: 0,
             trail: Trail::new(nodes),
             knowledge: Knowledge::new(nodes),
-            oracles: Oracles::new(nodes, case.checks.harmless_suspects()),
+            oracles: Oracles::new(nodes, case.checks.harmless_suspects())
+                .sharing_nodes(!arena.runs_programs),
             lateness: 0,
             deadline: None,
             plan: is_recorded.then(|| case.plan.items.clone()),
@@ -372,7 +374,11 @@ impl<'a> Game<'a> {
     fn deliver(&mut self, place: usize, keeps_copy: bool) {
         let letter = self.episode.letters[place];
         let address = letter.address;
-        self.episode.letters[place] = Letter { is_kept: keeps_copy, has_arrived: true, ..letter };
+        // A write would copy the letters around it, which other episodes share.
+        if (letter.is_kept, letter.has_arrived) != (keeps_copy, true) {
+            self.episode.letters[place] =
+                Letter { is_kept: keeps_copy, has_arrived: true, ..letter };
+        }
         self.act(&if keeps_copy { Action::Duplicate(address) } else { Action::Deliver(address) });
         self.episode.knowledge.hear(address.to, letter.heard);
         self.episode.answering[address.to.index()] = letter.answers.is_none().then_some(place);
@@ -482,9 +488,9 @@ impl<'a> Game<'a> {
         for outcome in &step.outcomes {
             match (outcome, step.event.node()) {
                 (Outcome::Sent { message, kind, passage: Passage::Held, .. }, _) => {
-                    let index = kinds.iter().position(|(name, _)| *name == kind.name);
+                    let index = kinds.iter().position(|(name, ..)| *name == kind.name);
                     let index = index.unwrap_or_else(|| {
-                        kinds.push((kind.name, 0));
+                        kinds.push((kind.name, 0, hash(kind.name)));
                         kinds.len() - 1
                     });
                     kinds[index].1 += 1;
@@ -494,7 +500,7 @@ impl<'a> Game<'a> {
                     letters.push(Letter {
                         address: *message,
                         kind: kind.name,
-                        kind_hash: hash(kind.name),
+                        kind_hash: kinds[index].2,
                         is_kept: true,
                         has_arrived: false,
                         ordinal: kinds[index].1 - 1,

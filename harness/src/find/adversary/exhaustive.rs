@@ -84,7 +84,8 @@ impl Game<'_> {
         for step in 0..2 * steps {
             let is_idle =
                 0 < self.arena.case.clients.count && !self.is_pending(Due::Client(client));
-            if let Some(place) = self.episode.letters.iter().position(|it| self.can_arrive(it)) {
+            let first = self.episode.letters.iter().position(|it| self.can_arrive(it));
+            if let Some(place) = first {
                 self.play(self.delivery(place, false));
             } else if let Some(sync) = self.pending_sync() {
                 self.play(Choice::Await(sync));

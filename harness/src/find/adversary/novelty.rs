@@ -60,9 +60,26 @@ impl Trail {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::find) struct Feature(u32);
 
+/// Remembers the [`hash`] of names by their address and length. Roles and the names of a world's facts are constants, so an
+/// address never has two texts.
+struct Hashes([(usize, usize, u64); 256]);
+
+impl Hashes {
+    #[inline]
+    fn of(&mut self, name: &str) -> u64 {
+        let address = name.as_ptr().addr();
+        let known = &mut self.0[(mix(0, address as u64) >> 56) as usize];
+        if (known.0, known.1) != (address, name.len()) {
+            *known = (address, name.len(), hash(name));
+        }
+        known.2
+    }
+}
+
 /// How often the runs of one campaign have shown each feature.
 pub(in crate::find) struct Novelty {
     counts: Vec<u16>,
+    hashes: Hashes,
     /// The signatures of all steps.
     pub steps: BTreeSet<u32>,
     /// The messages, roles and probes that were reached, as predicates name them: `send Ping`.
@@ -71,7 +88,12 @@ pub(in crate::find) struct Novelty {
 
 impl Novelty {
     pub(in crate::find) fn new() -> Self {
-        Self { counts: vec![0; COUNTERS], steps: BTreeSet::new(), reached: BTreeSet::new() }
+        Self {
+            counts: vec![0; COUNTERS],
+            hashes: Hashes([(0, 0, 0); 256]),
+            steps: BTreeSet::new(),
+            reached: BTreeSet::new(),
+        }
     }
 
     pub(in crate::find) fn count(&self, feature: Feature) -> u16 {
@@ -88,11 +110,12 @@ impl Novelty {
     ) -> Option<Feature> {
         let id = world.last().handled_by?;
         let before = trail.0[id.index()];
-        let (role, epoch) = world.node(id).map_or((0, 0), |node| (hash(node.role()), node.epoch()));
+        let (role, epoch) =
+            world.node(id).map_or((0, 0), |node| (self.hashes.of(node.role()), node.epoch()));
         // The same kind of fact counts once, so a message to two peers is like one to four.
         let (mut kinds, mut fact_count) = ([0_u64; 2], 0);
         facts(world, &mut |fact| {
-            let kind = mix(hash(fact.kind.word()), hash(fact.name));
+            let kind = mix(self.hashes.of(fact.kind.word()), self.hashes.of(fact.name));
             kinds[0] |= 1 << (kind >> 58);
             kinds[1] |= 1 << (kind >> 52 & 63);
             fact_count += 1;

@@ -31,7 +31,8 @@ impl Rarity {
     pub(super) fn observe(&mut self, game: &Game<'_>) -> Pairs {
         let (world, trail) = (game.world(), &game.episode.trail);
         let top = game.nodes().map(|id| trail.epoch(id)).max().unwrap_or(0);
-        let (mut standings, mut details) = (vec![], vec![]);
+        let nodes = game.arena.case.nodes as usize;
+        let (mut standings, mut details) = (Vec::with_capacity(nodes), Vec::with_capacity(nodes));
         for id in game.nodes() {
             let role = world.node(id).map_or(0, |_| trail.role(id));
             let missed = game.episode.knowledge.class(id) << 1 | u64::from(trail.epoch(id) < top);
@@ -42,7 +43,7 @@ impl Rarity {
             let features = [disk, last, mix(rarest, 1)].map(|detail| mix(mix(1, detail), role));
             details.extend(features.into_iter().min_by_key(|detail| self.count(place(*detail))));
         }
-        let mut pairs = vec![];
+        let mut pairs = Vec::with_capacity(3 * nodes * nodes / 2);
         for (index, standing) in standings.iter().enumerate() {
             for other in standings[..index].iter().chain(&details) {
                 pairs.push(place(mix(mix(1, *standing.min(other)), *standing.max(other))));

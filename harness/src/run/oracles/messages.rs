@@ -1,15 +1,15 @@
 //! A stale reply or a late duplicate changes nothing. A reply is a message to the sender of the request that is being handled.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Effect, LocalTime, Node, NodeId, Value, World};
 
-use super::state::{self, Difference, named, quoted};
+use super::state::{self, Difference, Remembered, named, quoted};
 use super::{Alarm, Oracle, Sampler, Weight};
+use crate::support::log::Log;
 
 /// A node's restart count and epoch.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +42,7 @@ struct Memory {
     /// The messages that wait for the node's disk.
     waiting: VecDeque<Origin>,
     /// The state after its last event, if that was remembered.
-    state: Option<Arc<Value>>,
+    state: Option<Remembered>,
 }
 
 /// Why a message is late.
@@ -58,17 +58,22 @@ enum Lateness {
 
 #[derive(Clone)]
 pub(super) struct Messages {
-    sent: Vec<Sent>,
+    sent: Log<Sent>,
     nodes: Vec<Memory>,
+    pub shares_nodes: bool,
 }
 
 impl Messages {
     pub(super) fn new(nodes: u32) -> Self {
-        Self { sent: vec![], nodes: vec![Memory::default(); nodes as usize] }
+        Self {
+            sent: Log::new(),
+            nodes: vec![Memory::default(); nodes as usize],
+            shares_nodes: false,
+        }
     }
 
     pub(super) fn remember_state(&mut self, world: &World<AnyNode>, id: NodeId) {
-        self.nodes[id.index()].state = Some(state::of(world.node(id)).into());
+        self.nodes[id.index()].state = Some(Remembered::of(world.node(id), self.shares_nodes));
     }
 
     pub(super) fn observe(
@@ -118,14 +123,15 @@ impl Messages {
     }
 
     /// Compares the receiver of a message with its state `before` it.
-    fn judge(&self, world: &World<AnyNode>, place: usize, before: &Value) -> Option<Alarm> {
+    fn judge(&self, world: &World<AnyNode>, place: usize, before: &Remembered) -> Option<Alarm> {
         let Sent { address: MessageAddress { from, to, .. }, kind, origin, .. } = self.sent[place];
         let (lateness, stamp) = (self.lateness(world, place)?, self.nodes[to.index()].stamp);
         // Any message may tell of a later epoch.
         let node = world.node(to).filter(|node| node.epoch() <= stamp.epoch)?;
+        let before = before.tree_if_changed(node)?;
         let (after, now) = (state::of(Some(node)), world.clock(to));
         let Difference { path, before, after } =
-            state::difference(Some(before), Some(&after), &|value| is_time(value, now))?;
+            state::difference(Some(&before), Some(&after), &|value| is_time(value, now))?;
         let (is_suspect, why) = match lateness {
             Lateness::Reply(request) if request.life < stamp.life => {
                 (true, format!("answers a request from before the restart of {to}"))
@@ -168,8 +174,8 @@ impl Messages {
         }
         memory.timeouts += u32::from(matches!(step.event, Event::Timer { .. }));
         let sender = memory.stamp;
-        if let Some(place) = arrived {
-            self.sent[place].handled.get_or_insert((sender.life, memory.timeouts));
+        if let Some(place) = arrived.filter(|place| self.sent[*place].handled.is_none()) {
+            self.sent[place].handled = Some((sender.life, memory.timeouts));
         }
         // A reply to a reply is the next request.
         let request =

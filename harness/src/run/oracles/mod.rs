@@ -136,6 +136,12 @@ impl Oracles {
         }
     }
 
+    /// Whether a state is remembered as a copy of its node. That is cheaper, unless the node is a program.
+    pub(crate) const fn sharing_nodes(mut self, shares: bool) -> Self {
+        self.messages.shares_nodes = shares;
+        self
+    }
+
     /// The gravest alarm about the last event.
     pub(crate) fn observe(
         &mut self,
@@ -143,9 +149,13 @@ impl Oracles {
         samples: &mut Sampler<'_>,
     ) -> Option<Alarm> {
         let mut alarms = self.durability.observe(world, samples);
-        alarms.extend(self.epochs.observe(world));
-        alarms.extend(self.messages.observe(world, samples));
-        self.gravest(alarms)
+        if let Some(alarm) = self.epochs.observe(world) {
+            alarms.push(alarm);
+        }
+        if let Some(alarm) = self.messages.observe(world, samples) {
+            alarms.push(alarm);
+        }
+        if alarms.is_empty() { None } else { self.gravest(alarms) }
     }
 
     /// Like [`observe`](Self::observe), but looks only for verdicts. Its memory does not grow with the run.

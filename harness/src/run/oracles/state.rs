@@ -2,9 +2,10 @@
 
 use std::borrow::Borrow;
 use std::mem::discriminant;
+use std::sync::Arc;
 
-use orrery_sim::Value;
 use orrery_sim::erased::AnyNode;
+use orrery_sim::{Digest, Node, Value};
 
 use crate::run::panics;
 
@@ -17,6 +18,36 @@ pub(super) type Path<'a> = Vec<&'a str>;
 /// The state that a node shows. It has no fields if the node is down or panics.
 pub(super) fn of(node: Option<&AnyNode>) -> Value {
     panics::catch(|| Value::of(&node)).unwrap_or(Value::Null)
+}
+
+/// A state for a later comparison. Most late messages change nothing, which two digests show at a fraction of the cost of two trees.
+#[derive(Clone)]
+pub(super) enum Remembered {
+    Node(AnyNode),
+    /// For a node that would repeat all its calls to show an earlier state.
+    Tree(Arc<Value>),
+}
+
+impl Remembered {
+    pub(super) fn of(node: Option<&AnyNode>, may_share: bool) -> Self {
+        match node {
+            Some(node) if may_share && !node.copies_by_replay() => Self::Node(node.clone()),
+            _ => Self::Tree(of(node).into()),
+        }
+    }
+
+    /// Its tree, unless `now` is known to have the same state.
+    pub(super) fn tree_if_changed(&self, now: &AnyNode) -> Option<Arc<Value>> {
+        let digest = |node: &AnyNode| {
+            let mut digest = Digest::default();
+            panics::catch(|| node.feed(&mut digest)).ok()?.ok().map(|()| digest)
+        };
+        match self {
+            Self::Node(node) if digest(node).is_some_and(|it| Some(it) == digest(now)) => None,
+            Self::Node(node) => Some(of(Some(node)).into()),
+            Self::Tree(tree) => Some(Arc::clone(tree)),
+        }
+    }
 }
 
 /// The fields of a struct, or of an object that a program shows.
@@ -45,6 +76,9 @@ pub(super) fn fields(state: &Value) -> Vec<(Path<'_>, &Value)> {
 
 pub(super) fn field<'a>(state: &'a Value, path: &[&str]) -> Option<&'a Value> {
     path.iter().try_fold(state, |value, wanted| {
+        if let Value::Struct(_, fields) = value {
+            return fields.iter().find(|(name, _)| name == wanted).map(|(_, child)| child);
+        }
         children(value).into_iter().find(|(name, _)| name == wanted).map(|(_, child)| child)
     })
 }

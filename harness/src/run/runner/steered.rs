@@ -26,6 +26,15 @@ impl Runner {
         }
     }
 
+    /// Like [`Runner::trace`], but arrivals have a copy of their message only if a check reads it.
+    pub(crate) fn trace_effects(&mut self) {
+        if self.hosted.is_some() {
+            self.trace();
+        } else {
+            self.world.trace_effects();
+        }
+    }
+
     /// Crashes the node of the next handler after so many of its effects. `None` withdraws that.
     pub(crate) fn crash_inside_next(&mut self, after_effects: Option<u32>) {
         self.world.crash_inside_next(after_effects);
