@@ -1,9 +1,11 @@
 //! AC1 to AC4: invariants about decisions.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_sim::ledger::Family;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
@@ -81,7 +83,8 @@ struct Ghost {
 #[derive(Clone, Debug, Serialize)]
 pub struct Decisions {
     rule: Rule,
-    transactions: BTreeMap<OperationId, Ghost>,
+    /// Copies of a run share the transactions that have ended.
+    transactions: BTreeMap<OperationId, Arc<Ghost>>,
     /// Only AC4 has them, and only until the first fault.
     #[serde(skip_serializing_if = "Option::is_none")]
     deadlines: Option<Deadlines>,
@@ -96,6 +99,10 @@ impl Decisions {
         Self { rule, transactions: BTreeMap::new(), deadlines: None, is_checked: false }
     }
 
+    fn ghost(&mut self, operation: OperationId) -> &mut Ghost {
+        Arc::make_mut(self.transactions.entry(operation).or_default())
+    }
+
     fn violation(&self, facts: Vec<String>, nodes: Vec<NodeId>) -> Violation {
         Violation { rule: self.rule.name(), source: self.rule.source(), facts, nodes }
     }
@@ -106,7 +113,7 @@ impl Decisions {
             return;
         };
         for prepared in participant.in_doubt().values() {
-            self.transactions.entry(prepared.branch.operation).or_default().consents.insert(id);
+            self.ghost(prepared.branch.operation).consents.insert(id);
         }
     }
 
@@ -116,7 +123,7 @@ impl Decisions {
         new: Decision,
         world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
-        let ghost = self.transactions.entry(operation).or_default();
+        let ghost = self.ghost(operation);
         // A reader leaves with its vote, and the outcome does not concern it (Mohan, Lindsay & Obermarck 1986, §3). It
         // is told to abort if the coordinator loses the end record of a transaction without writers (§4).
         let has_left = ghost.readers.contains(&new.by) && !ghost.decisions.is_empty();
@@ -163,7 +170,8 @@ impl Decisions {
 
 /// Whether any fault has had an effect so far, according to the ledger.
 pub(super) fn has_failed(world: WorldRef<'_, Site>) -> bool {
-    world.ledger().families().any(|(_, tally)| tally.applied != 0)
+    let ledger = world.ledger();
+    Family::ALL.iter().any(|family| ledger.tally(*family).applied != 0)
 }
 
 impl Monitor<Site> for Decisions {
@@ -182,11 +190,11 @@ impl Monitor<Site> for Decisions {
         for note in &step.notes {
             match note {
                 Note::Began { operation, participants, .. } => {
-                    let ghost = self.transactions.entry(*operation).or_default();
+                    let ghost = self.ghost(*operation);
                     ghost.participants.clone_from(participants);
                 }
                 Note::Voted { operation, vote, .. } => {
-                    let ghost = self.transactions.entry(*operation).or_default();
+                    let ghost = self.ghost(*operation);
                     if *vote != Vote::No {
                         ghost.consents.insert(by);
                     }

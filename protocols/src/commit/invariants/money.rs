@@ -20,12 +20,25 @@ struct Seen {
 
 impl Seen {
     fn of(participant: &Participant) -> Self {
-        let amount = |postings: &[Posting]| postings.iter().map(|posting| posting.amount).sum();
-        let in_doubt = participant.in_doubt().values();
-        let in_doubt =
-            in_doubt.map(|it| (it.branch.operation, amount(&it.branch.postings))).collect();
-        Self { total: participant.bank.total(), in_doubt }
+        Self { total: participant.bank.total(), in_doubt: in_doubt(participant).collect() }
     }
+
+    fn is_current(&self, participant: &Participant) -> bool {
+        self.total == participant.bank.total()
+            && self.in_doubt.len() == participant.in_doubt().len()
+            && self
+                .in_doubt
+                .iter()
+                .all(|(id, sum)| in_doubt(participant).any(|it| it == (*id, *sum)))
+    }
+}
+
+fn in_doubt(participant: &Participant) -> impl Iterator<Item = (OperationId, i64)> {
+    let amount = |postings: &[Posting]| postings.iter().map(|posting| posting.amount).sum();
+    participant
+        .in_doubt()
+        .values()
+        .map(move |it| (it.branch.operation, amount(&it.branch.postings)))
 }
 
 /// Money Conserved: the sum of all accounts is constant. It includes the changes of transactions that have committed at
@@ -36,12 +49,21 @@ pub struct MoneyConserved {
     money: i64,
     seen: BTreeMap<NodeId, Seen>,
     committed: BTreeSet<OperationId>,
+    /// Whether `seen` and `committed` are known to give the right sum.
+    #[serde(skip)]
+    is_balanced: bool,
 }
 
 impl MoneyConserved {
     /// The monitor for this initial sum.
     pub const fn new(participants: Vec<NodeId>, money: i64) -> Self {
-        Self { participants, money, seen: BTreeMap::new(), committed: BTreeSet::new() }
+        Self {
+            participants,
+            money,
+            seen: BTreeMap::new(),
+            committed: BTreeSet::new(),
+            is_balanced: false,
+        }
     }
 
     fn has_seen_all(&self) -> bool {
@@ -58,12 +80,15 @@ impl Monitor<Site> for MoneyConserved {
         let Some(id) = step.handled_by else { return Ok(()) };
         for note in &step.notes {
             if let Note::Decided { operation, outcome: Outcome::Commit, .. } = note {
-                self.committed.insert(*operation);
+                self.is_balanced &= !self.committed.insert(*operation);
             }
         }
         let Some(participant) = world.node(id).and_then(|site| site.participant.as_ref()) else {
             return Ok(());
         };
+        if self.is_balanced && self.seen.get(&id).is_some_and(|it| it.is_current(participant)) {
+            return Ok(());
+        }
         let now = Seen::of(participant);
         // A crash between the commit record and its note hides the note. The participant still recovers the outcome.
         let is_noted = step.notes.iter().any(|note| matches!(note, Note::Decided { .. }));
@@ -80,7 +105,8 @@ impl Monitor<Site> for MoneyConserved {
         let in_doubt = self.seen.values().flat_map(|seen| &seen.in_doubt);
         let in_flight = in_doubt.filter(|(operation, _)| self.committed.contains(operation));
         let in_flight: i64 = in_flight.map(|(_, amount)| amount).sum();
-        if accounts + in_flight == self.money {
+        self.is_balanced = accounts + in_flight == self.money;
+        if self.is_balanced {
             return Ok(());
         }
         Err(Violation {

@@ -184,13 +184,15 @@ impl EverybodyDecides {
 
     /// Whether the condition is met now.
     fn is_due(&self, id: NodeId, tx: TxId, world: WorldRef<'_, Site>) -> bool {
-        let company = company(id, world);
-        let is_repaired = company.len() == world.node_count() as usize;
+        let is_all = |company: &[NodeId]| company.len() == world.node_count() as usize;
         self.is_quiet(world)
             && match self.promise {
                 Promise::WithoutFaults => !has_failed(world),
-                Promise::AfterRepair => has_failed(world) && is_repaired,
-                Promise::NonBlocking => !is_repaired && is_enough(&company, id, tx, world),
+                Promise::AfterRepair => has_failed(world) && is_all(&company(id, world)),
+                Promise::NonBlocking => {
+                    let company = company(id, world);
+                    !is_all(&company) && is_enough(&company, id, tx, world)
+                }
             }
     }
 }
