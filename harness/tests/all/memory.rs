@@ -71,6 +71,14 @@ fn a_longer_run_takes_no_more_memory() {
         });
         assert!(long < short + BOUND, "{}: {short} bytes, {long} bytes", workload.name());
     }
+    // An allocation for each erased message or timer would take at least 16 bytes.
+    for workload in Workload::ALL {
+        let [short, long] = [50_000, 100_000].map(|messages| {
+            let run = workload.engine(1);
+            taken(|| assert_eq!(run(messages).deliveries, messages))
+        });
+        assert!(long < short + BOUND, "erased {}: {short} bytes, {long} bytes", workload.name());
+    }
     let [short, long] = [50_000, 400_000].map(|events| taken(|| hoard(events)));
     assert!(short + BOUND < long, "a node that keeps all: {short} bytes, {long} bytes");
 }

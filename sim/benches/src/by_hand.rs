@@ -189,11 +189,8 @@ pub fn run(workload: Workload, messages: u64) -> Result {
         }
     };
     // A day of the calendar has a few events.
-    let queue = match workload {
-        Workload::Ring => Calendar::new(10 * MS, workload.latency().end),
-        Workload::Flood => Calendar::new(MS / 50, workload.latency().end),
-        Workload::Echo => Calendar::new(MS / 50, PATIENCE.end),
-    };
+    let day = if workload == Workload::Ring { 10 * MS } else { MS / 50 };
+    let queue = Calendar::new(day, workload.latency().end);
     let count = workload.nodes();
     let mut engine = Engine {
         nodes: (0..count).map(node).collect(),

@@ -10,7 +10,7 @@ pub struct Calendar {
 }
 
 impl Calendar {
-    /// No key may be more than `horizon` ahead of the last one that was popped.
+    /// A year is longer than `horizon`. Few keys should be further ahead.
     pub fn new(day_length: u64, horizon: u64) -> Self {
         let bits = day_length.next_power_of_two().ilog2();
         let days = vec![vec![]; ((horizon >> bits) + 2).next_power_of_two() as usize];
@@ -38,6 +38,10 @@ impl Calendar {
             let mask = self.days.len() - 1;
             std::mem::swap(&mut self.today, &mut self.days[self.day & mask]);
             self.today.sort_unstable_by(|one, other| other.cmp(one));
+            // Keys of later years go back.
+            while self.today.first().is_some_and(|key| self.day < (key >> self.shift) as usize) {
+                self.days[self.day & mask].push(self.today.remove(0));
+            }
         }
     }
 }

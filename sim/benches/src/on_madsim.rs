@@ -1,6 +1,8 @@
 //! The workloads on madsim's simulated endpoints. Each send and each receive takes at least 1 ms there. So a busy node has
 //! several tasks that receive, and a task for each send.
 
+#![expect(clippy::disallowed_types, reason = "madsim gives `Instant` the simulated time")]
+
 use std::net::SocketAddr;
 
 // `Runtime` exists only with `--cfg madsim`, so this file cannot be built for the real network.

@@ -65,7 +65,7 @@ async fn echo(me: usize, socket: &UdpSocket, peers: &[SocketAddr]) -> Result {
     loop {
         tokio::select! {
             biased;
-            received = receive(socket) => _ = received?,
+            received = receive(socket) => received.map(drop)?,
             _ = beats.tick() => {
                 for to in Workload::Echo.others(me) {
                     socket.send_to(&BEAT.to_le_bytes(), peers[to]).await?;
