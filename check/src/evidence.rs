@@ -16,12 +16,12 @@ use crate::model::Model;
 pub struct Budget {
     /// How many times the checker may try an operation. A million tries take about a tenth of a second.
     pub steps: u64,
-    /// How many configurations the checker may store, at about 50 bytes each.
+    /// How many configurations the checker may store, at about 50 bytes each. Stored states count by their size.
     pub configurations: u64,
 }
 
 impl Default for Budget {
-    /// At worst this takes some seconds and 200 MB. Histories of a typical workload need a thousandth of it.
+    /// At worst this takes some seconds and 400 MB. Histories of a typical workload need a thousandth of it.
     fn default() -> Self {
         Self { steps: 20_000_000, configurations: 4_000_000 }
     }

@@ -7,11 +7,16 @@ const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// A multiplicative hash without a secret key. Histories come from the user, not from an attacker.
 #[derive(Default)]
-struct FixedHasher(u64);
+struct FixedHasher {
+    hash: u64,
+    /// How many words it was given.
+    words: usize,
+}
 
 impl FixedHasher {
     fn add(&mut self, word: u64) {
-        self.0 = (self.0.rotate_left(5) ^ word).wrapping_mul(MULTIPLIER);
+        self.hash = (self.hash.rotate_left(5) ^ word).wrapping_mul(MULTIPLIER);
+        self.words = self.words.wrapping_add(1);
     }
 }
 
@@ -49,7 +54,7 @@ impl Hasher for FixedHasher {
     fn finish(&self) -> u64 {
         // A multiplication carries only upwards, and the tables use the low bits. Differences in
         // the highest bits of the last word must therefore be moved down twice.
-        let mixed = (self.0 ^ (self.0 >> 32)).wrapping_mul(MULTIPLIER);
+        let mixed = (self.hash ^ (self.hash >> 32)).wrapping_mul(MULTIPLIER);
         mixed ^ (mixed >> 32)
     }
 }
@@ -169,10 +174,21 @@ impl<S: Eq + Hash> States<S> {
     }
 }
 
-fn hash(state: &impl Hash) -> u64 {
+pub(crate) fn hash(state: &impl Hash) -> u64 {
     let mut hasher = FixedHasher::default();
     state.hash(&mut hasher);
     hasher.finish()
+}
+
+/// The words that [`States`] and the allocator need for a state beside its content.
+const OVERHEAD: usize = 6;
+
+/// Returns roughly how many words of memory a stored state takes. Its hash covers its content, so this also holds if
+/// its [`weight`](crate::Model::weight) leaves something out, such as the texts in a set.
+pub(crate) fn footprint(state: &impl Hash, weight: usize) -> u64 {
+    let mut hasher = FixedHasher::default();
+    state.hash(&mut hasher);
+    (OVERHEAD + hasher.words.max(weight)) as u64
 }
 
 fn hash_of(sequence: &[u64]) -> u64 {

@@ -160,7 +160,7 @@ impl<'m, 'a> Search<'m, 'a> {
             }
             WriteCoInitRead => self.spend_reads().map(|()| self.write_before_initial_read()),
             WriteCoRead => self.spend_reads().map(|()| self.overwritten_read()),
-            CyclicCf => self.spend_reads().map(|()| self.disagreement()),
+            CyclicCf => self.spend_reads().and_then(|()| self.disagreement()),
             // A single saturation finds both.
             CyclicHb | WriteHbInitRead => {
                 let found = self.saturate()?;
@@ -256,29 +256,30 @@ impl<'m, 'a> Search<'m, 'a> {
 
     /// Returns writes on whose order the processes cannot agree. If they can agree, stores an
     /// order of all operations.
-    fn disagreement(&mut self) -> Option<Found> {
+    fn disagreement(&mut self) -> Result<Option<Found>, Spent> {
         let nodes = self.memory.nodes.len();
-        let steps = self.with_conflicts(None);
+        let steps = self.with_conflicts(None)?;
         let graph = Graph::new(nodes, ends(&steps));
         let sorted = graph.sorted();
         if sorted.len() == nodes {
             self.order = Some(sorted);
-            return None;
+            return Ok(None);
         }
         let cyclic = graph.cyclic(&sorted);
-        drop((graph, steps));
-        let steps = self.with_conflicts(Some(&cyclic));
+        drop(graph);
+        // More steps only make the cycle shorter.
+        let steps = self.with_conflicts(Some(&cyclic)).unwrap_or(steps);
         let graph = Graph::new(nodes, ends(&steps));
-        let cycle = graph.cycle()?;
+        let Some(cycle) = graph.cycle() else { return Ok(None) };
         let base = self.steps.len();
         let nodes = self.with_proofs(&cycle, &steps, |_| base);
-        Some(Found { nodes, chain: merged(&cycle, &steps), conflict: None })
+        Ok(Some(Found { nodes, chain: merged(&cycle, &steps), conflict: None }))
     }
 
     /// Returns the causal order, and a step from each write that a read overlooked to the write
     /// that the read saw. With `these`, such a step is included if both of its writes are among
     /// them. Without, it is included if the others do not imply it, which leaves far fewer.
-    fn with_conflicts(&self, these: Option<&[bool]>) -> Vec<Step> {
+    fn with_conflicts(&self, these: Option<&[bool]>) -> Result<Vec<Step>, Spent> {
         let mut steps = self.steps.clone();
         // By process and key: the last read, and the write that it saw.
         let mut last = BTreeMap::new();
@@ -299,8 +300,12 @@ impl<'m, 'a> Search<'m, 'a> {
                     steps.push(Step { from, to, because: Because::Seen(read) });
                 }
             }
+            // With its edge in the graph, a step takes half the memory of a configuration.
+            if (steps.len() - self.steps.len()) as u64 / 2 > self.budget.configurations {
+                return Err(Spent);
+            }
         }
-        steps
+        Ok(steps)
     }
 
     /// Returns the nodes of these edges. Of several edges in a row along one process, only the

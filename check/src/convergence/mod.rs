@@ -267,29 +267,52 @@ fn same_updates(history: &History<Input, Output>, is_set: bool) -> (Option<Found
     if !operations.iter().any(|o| matches!(o.input, Input::Deliver(_))) {
         return (None, 0);
     }
-    let mut has: BTreeMap<ProcessId, BTreeSet<&Value>> = BTreeMap::new();
-    let mut reads: BTreeMap<Vec<&Value>, &Op> = BTreeMap::new();
+    let mut has: BTreeMap<ProcessId, Updates<'_>> = BTreeMap::new();
+    // The first read with each set of updates, by its size and hash. Copies of the sets would take quadratic memory.
+    let mut reads: BTreeMap<(usize, u64), Vec<&Op>> = BTreeMap::new();
     let mut compared = 0;
     for operation in operations.iter().filter(|o| o.output().is_some()) {
         let held = has.entry(operation.process).or_default();
+        let count = held.places.len();
         match &operation.input {
             Input::Add(update) | Input::Update(update) | Input::Deliver(update) => {
-                held.insert(update);
+                if *held.places.entry(update).or_insert(count) == count {
+                    held.hash ^= crate::table::hash(update);
+                }
             }
             Input::Read | Input::FinalRead => {
-                let updates: Vec<&Value> = held.iter().copied().collect();
-                let Some(&other) = reads.get(&updates) else {
-                    reads.insert(updates, operation);
+                let similar = reads.entry((count, held.hash)).or_default();
+                let updates = |read: &Op| has[&read.process].first(count);
+                let Some(&other) =
+                    similar.iter().find(|other| updates(other).eq(updates(operation)))
+                else {
+                    similar.push(operation);
                     continue;
                 };
                 compared += 1;
                 if state(other, is_set) != state(operation, is_set) {
+                    let updates: Vec<&Value> = updates(operation).collect();
                     return (Some(different(history, other, operation, &updates)), compared);
                 }
             }
         }
     }
     (None, compared)
+}
+
+/// The updates of a replica.
+#[derive(Default)]
+struct Updates<'a> {
+    /// How many it had before each.
+    places: BTreeMap<&'a Value, usize>,
+    hash: u64,
+}
+
+impl Updates<'_> {
+    /// Returns those that it got first, sorted.
+    fn first(&self, count: usize) -> impl Iterator<Item = &Value> {
+        self.places.iter().filter(move |(_, place)| **place < count).map(|(update, _)| *update)
+    }
 }
 
 fn different<'a>(

@@ -14,6 +14,7 @@ mod kinds;
 mod live;
 mod near;
 mod parts;
+mod reduced;
 mod search;
 pub mod sequential;
 mod settle;

@@ -21,10 +21,12 @@
 //!
 //! Crashed operations are tried after all others, since few of them are usually needed.
 
+use std::collections::BTreeSet;
+
 use crate::finding::Budget;
 use crate::history::Operation;
 use crate::model::{Guard, Model};
-use crate::table::{States, Visited};
+use crate::table::{States, Visited, footprint};
 
 use super::candidate::{self, Candidate, NONE};
 use super::consistency::Consistency;
@@ -51,7 +53,7 @@ pub(crate) struct Frontier {
     /// The operations that the first attempt to reach this response had linearized, in order.
     pub(crate) prefix: Vec<usize>,
     /// The numbers of all states in which an attempt reached this response.
-    states: Vec<u32>,
+    states: BTreeSet<u32>,
 }
 
 /// Marks a transition that was not computed yet. [`NONE`] marks an impossible one.
@@ -59,6 +61,9 @@ const UNTRIED: u32 = u32::MAX - 1;
 
 /// With more operations than this, transitions are not stored but computed each time.
 const REMEMBERED: usize = 256;
+
+/// The most transitions that are stored. Those of later states are computed each time.
+const TRANSITIONS: usize = 1 << 22;
 
 /// The position from which the search looks for the next operation to linearize.
 #[derive(Clone, Copy)]
@@ -190,7 +195,7 @@ impl<'a, M: Model> Search<'a, M> {
 
     /// Makes the search record the frontier, which an explanation needs.
     pub(crate) fn recording(mut self) -> Self {
-        self.frontier = Some(Frontier { stuck: 0, prefix: Vec::new(), states: Vec::new() });
+        self.frontier = Some(Frontier { stuck: 0, prefix: Vec::new(), states: BTreeSet::new() });
         self
     }
 
@@ -293,8 +298,8 @@ impl<'a, M: Model> Search<'a, M> {
             frontier.prefix = self.order();
             frontier.states.clear();
         }
-        if self.furthest == (reached, completed) && !frontier.states.contains(&self.state) {
-            frontier.states.push(self.state);
+        if self.furthest == (reached, completed) {
+            frontier.states.insert(self.state);
         }
         self.frontier = Some(frontier);
     }
@@ -435,10 +440,10 @@ impl<'a, M: Model> Search<'a, M> {
         // A search that has made few steps has hardly returned to a state, so stored transitions
         // would not be used.
         let is_straight = self.steps <= 4 * self.operations.len() as u64;
-        if is_straight || self.operations.len() > REMEMBERED {
+        let row = (self.state as usize).saturating_mul(self.operations.len());
+        if is_straight || self.operations.len() > REMEMBERED || row > TRANSITIONS {
             return self.compute(candidate);
         }
-        let row = self.state as usize * self.operations.len();
         let end = row + self.operations.len();
         if self.transitions.len() < end {
             self.transitions.resize(end, UNTRIED);
@@ -467,7 +472,7 @@ impl<'a, M: Model> Search<'a, M> {
         let number = self.states.number(state);
         self.made += words;
         if self.states.len() > known {
-            self.held += words;
+            self.held += footprint(self.states.get(number), words as usize);
         }
         Some(number)
     }

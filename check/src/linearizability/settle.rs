@@ -8,16 +8,23 @@
 //! none ([`Model::may_see`]).
 
 use crate::finding::Budget;
+use crate::history::Operation;
 use crate::model::Model;
 
+use super::candidate;
 use super::consistency::Consistency;
+use super::reduced::Reduced;
 use super::search::{Answer, OperationOf, Search};
+use super::shortcut::explains;
 use super::visibility::{Visibility, is_over};
 
 /// The number of steps that the plain search may take before anything else is tried: a fixed
 /// number, plus some for each operation.
 const FIRST: u64 = 100_000;
 const FIRST_EACH: u64 = 20;
+
+/// The fixed number of steps after which the automaton takes over, if the model has one.
+const UNREDUCED: u64 = 10_000;
 
 /// How often operations are added that a response turned out to need, and the divisor of the budget
 /// for each attempt.
@@ -49,29 +56,89 @@ pub(super) fn settle<M: Model>(
     consistency: Consistency,
     budget: Budget,
 ) -> (Found, u64) {
-    let mut search = Search::new(model, operations, consistency);
-    let first = FIRST + FIRST_EACH * operations.len() as u64;
-    let mut answer = search.run(Budget { steps: budget.steps.min(first), ..budget });
-    let mut steps = 0;
-    if answer == Answer::Spent && search.steps() < budget.steps {
+    let without_unseen = || {
         let visibility = Visibility::new(model, operations);
         let mut attempt = Attempt { model, operations, visibility, consistency, budget, steps: 0 };
-        if let Some(found) = attempt.without_unseen() {
-            return (found, search.steps() + attempt.steps);
+        (attempt.without_unseen(), attempt.steps)
+    };
+    let limit = |fixed: u64| Budget {
+        steps: budget.steps.min(fixed + FIRST_EACH * operations.len() as u64),
+        ..budget
+    };
+    let mut search = Search::new(model, operations, consistency);
+    let mut answer = search.run(limit(UNREDUCED));
+    if answer == Answer::Spent
+        && search.steps() < budget.steps
+        && consistency == Consistency::Linearizable
+        && let Some(reduced) = Reduced::new(model, operations)
+    {
+        let steps = search.steps();
+        drop(search);
+        let explains = |order: &[usize]| explains(model, operations, order);
+        let (found, more) =
+            settle_reduced(&reduced, (limit(FIRST), budget), &explains, &without_unseen);
+        return (found, steps + more);
+    }
+    if answer == Answer::Spent {
+        answer = search.run(limit(FIRST));
+    }
+    let is_exact = consistency == Consistency::Sequential || !search.knows_later_answers();
+    let since = if is_exact { Since::Exactly } else { Since::NotBefore };
+    finish(search, answer, since, budget, &without_unseen)
+}
+
+/// Like [`settle`], by the automaton. `explains` verifies an order against the model itself.
+fn settle_reduced(
+    reduced: &Reduced,
+    (first, budget): (Budget, Budget),
+    explains: &dyn Fn(&[usize]) -> bool,
+    without_unseen: &dyn Fn() -> (Option<Found>, u64),
+) -> (Found, u64) {
+    let operations: Vec<_> = reduced.operations.iter().collect();
+    let steps = operations.len() as u64;
+    match reduced.by_zones() {
+        Answer::Order(order) if explains(&order) => return (Found::Order(order), steps),
+        Answer::None => return (Found::None(last_response(&operations), Since::NotAfter), steps),
+        Answer::Order(_) | Answer::Spent => {}
+    }
+    let mut search = Search::new(reduced, &operations, Consistency::Linearizable);
+    let answer = search.run(first);
+    match finish(search, answer, Since::NotBefore, budget, without_unseen) {
+        (Found::Order(order), steps) if !explains(&order) => (Found::Spent, steps),
+        settled => settled,
+    }
+}
+
+/// Continues a search whose first steps gave this answer.
+fn finish<M: Model>(
+    mut search: Search<'_, M>,
+    mut answer: Answer,
+    since: Since,
+    budget: Budget,
+    without_unseen: &dyn Fn() -> (Option<Found>, u64),
+) -> (Found, u64) {
+    let mut steps = 0;
+    if answer == Answer::Spent && search.steps() < budget.steps {
+        match without_unseen() {
+            (Some(found), more) => return (found, search.steps() + more),
+            (None, more) => steps = more,
         }
-        steps = attempt.steps;
         answer = search.run(budget);
     }
     let found = match answer {
         Answer::Order(order) => Found::Order(order),
         Answer::None => {
-            let last = search.furthest().expect("a failed search was blocked somewhere");
-            let is_exact = consistency == Consistency::Sequential || !search.knows_later_answers();
-            Found::None(last, if is_exact { Since::Exactly } else { Since::NotBefore })
+            Found::None(search.furthest().expect("a failed search was blocked somewhere"), since)
         }
         Answer::Spent => Found::Spent,
     };
     (found, search.steps() + steps)
+}
+
+/// Returns the operation that returned last.
+fn last_response<I, O>(operations: &[&Operation<I, O>]) -> usize {
+    let returned = |index: &usize| operations[*index].completed().map(|at| (at.time, at.position));
+    (0..operations.len()).max_by_key(returned).expect("a violation has a response")
 }
 
 struct Attempt<'a, M: Model> {
@@ -135,9 +202,16 @@ impl<M: Model> Attempt<'_, M> {
         let kept = places(&is_kept);
         match self.search(&kept) {
             (Answer::None, Some(stuck)) => {
-                let is_timed = self.consistency == Consistency::Linearizable;
-                let since = if is_timed { Since::NotAfter } else { Since::Exactly };
-                Some(Found::None(kept[stuck], since))
+                let has_guard =
+                    || self.model.guard(&candidate::calls::<M>(self.operations)).is_some();
+                Some(match self.consistency {
+                    Consistency::Sequential => Found::None(kept[stuck], Since::Exactly),
+                    // A guard can block the search before the response that is wrong.
+                    Consistency::Linearizable if has_guard() => {
+                        Found::None(last_response(self.operations), Since::NotAfter)
+                    }
+                    Consistency::Linearizable => Found::None(kept[stuck], Since::NotAfter),
+                })
             }
             _ => None,
         }

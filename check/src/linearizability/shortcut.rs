@@ -34,7 +34,11 @@ pub(super) fn shortcut<M: Model>(
 
 /// Returns whether the order explains every response, contains every completed operation and
 /// respects real time.
-fn explains<M: Model>(model: &M, operations: &[&OperationOf<M>], order: &[usize]) -> bool {
+pub(super) fn explains<M: Model>(
+    model: &M,
+    operations: &[&OperationOf<M>],
+    order: &[usize],
+) -> bool {
     let mut is_placed = vec![false; operations.len()];
     let mut latest_of = BTreeMap::new();
     let mut latest = 0;

@@ -106,10 +106,18 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
                 && self.model.answers(&initial, &other.input, other.output())
         };
         let between = *operations.iter().rev().find(is_between)?;
+        // A deletion only restores the initial state, which explains nothing without other sources.
+        let is_reset = |writer: &OperationOf<M>| {
+            self.model.replaces(&writer.input, writer.output())
+                && self.model.step(&initial, &writer.input, writer.output()).as_ref()
+                    == Some(&initial)
+                && !self.model.answers(&initial, &last.input, last.output())
+        };
         let is_source = |writer: &&&OperationOf<M>| {
             ![last.id, between.id].contains(&writer.id)
                 && !is_over(last, writer)
                 && self.visibility.promised(last, writer)
+                && !is_reset(writer)
         };
         let mut sources = operations.iter().filter(is_source).peekable();
         if sources.peek().is_none() || !sources.all(|source| is_over(source, between)) {

@@ -330,6 +330,8 @@ impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
         let operations = candidate.operations();
         let budget = Budget { steps: self.budget.steps.min(self.most), ..self.budget };
         let (found, steps) = settle(self.model, &operations, self.consistency, budget);
+        // Large states exhaust a budget in few steps.
+        let steps = if matches!(found, Found::Spent) { steps.max(budget.steps) } else { steps };
         // Building a search takes about as long as one step for each operation.
         self.budget.steps = self.budget.steps.saturating_sub(steps + operations.len() as u64);
         self.is_minimal &= !matches!(found, Found::Spent);

@@ -1,5 +1,6 @@
 //! Models: the sequential specification against which a history is checked.
 
+pub(crate) mod automaton;
 mod follower;
 
 use std::borrow::Cow;
@@ -8,6 +9,8 @@ use std::hash::Hash;
 
 use crate::history::ProcessId;
 
+#[doc(hidden)]
+pub use automaton::Automaton;
 pub use follower::{End, Flaw, Follower};
 
 /// An operation, as a [`Model`] receives it in [`shortcut`](Model::shortcut),
@@ -254,6 +257,12 @@ pub trait Model {
     /// responses together. For example, if a read returned the text of an append, the append can
     /// only have found what the read returned before that text.
     fn guard(&self, _calls: &[Call<'_, Self::Input, Self::Output>]) -> Option<Guard<Self::State>> {
+        None
+    }
+
+    /// Returns these calls as a finite automaton, which takes over when a search is slow.
+    #[doc(hidden)]
+    fn automaton(&self, _calls: &[Call<'_, Self::Input, Self::Output>]) -> Option<Automaton> {
         None
     }
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::model::{self, Asked, Call, Guard, Remainder, Shortcut};
+use crate::model::{self, Asked, Automaton, Call, Guard, Remainder, Shortcut};
 
 /// One object for each key. Each behaves like the inner model.
 ///
@@ -102,6 +102,10 @@ impl<M: model::Model> model::Model for Keyed<M> {
 
     fn guard(&self, calls: &[Call<'_, Self::Input, M::Output>]) -> Option<Guard<M::State>> {
         self.0.guard(&inner(calls))
+    }
+
+    fn automaton(&self, calls: &[Call<'_, Self::Input, M::Output>]) -> Option<Automaton> {
+        self.0.automaton(&inner(calls))
     }
 
     fn remainder(

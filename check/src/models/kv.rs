@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::history::History;
-use crate::model::{self, Asked, Call, Guard, Remainder, Rest, Shortcut};
+use crate::model::{self, Asked, Automaton, Call, Guard, Remainder, Rest, Shortcut};
 use crate::models::monitors::zones::{self, Kind};
 use crate::models::pieces::{Left, Pieces, Writer};
-use crate::models::provenance;
+use crate::models::{prefixes, provenance};
 
 /// A store in which every key is absent at first.
 ///
@@ -337,6 +337,10 @@ impl model::Model for From {
         Some(Box::new(move |index, state| met.allows(index, state.as_deref().unwrap_or_default())))
     }
 
+    fn automaton(&self, calls: &[Call<'_, Input, Output>]) -> Option<Automaton> {
+        prefixes::automaton(self.initial.as_deref(), calls)
+    }
+
     /// Returns a remainder if there are appends but no comparisons and deletes, and if every value
     /// read consists of written texts in only one way.
     fn remainder(&self, calls: &[Call<'_, Input, Output>]) -> Option<Remainder<Output>> {
@@ -466,6 +470,10 @@ impl model::Model for Model {
 
     fn guard(&self, calls: &[Call<'_, Input, Output>]) -> Option<Guard<Option<String>>> {
         ABSENT.guard(calls)
+    }
+
+    fn automaton(&self, calls: &[Call<'_, Input, Output>]) -> Option<Automaton> {
+        ABSENT.automaton(calls)
     }
 
     fn remainder(&self, calls: &[Call<'_, Input, Output>]) -> Option<Remainder<Output>> {

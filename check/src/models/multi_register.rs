@@ -79,6 +79,10 @@ impl<V: Clone + Eq + Hash + Debug> model::Model for Model<V> {
         BTreeMap::new()
     }
 
+    fn weight(&self, state: &BTreeMap<String, V>) -> usize {
+        state.len() * size_of::<(String, V)>().div_ceil(8)
+    }
+
     fn step(
         &self,
         state: &BTreeMap<String, V>,

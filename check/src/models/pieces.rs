@@ -5,6 +5,11 @@
 //! hundred texts in the same values. As for [`provenance`](super::provenance), there must be only
 //! one way to split a value.
 
+use std::collections::BTreeSet;
+
+/// The most texts in a value that is easy to read.
+const SHORT: usize = 24;
+
 /// An operation that writes a text.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Writer {
@@ -54,10 +59,21 @@ impl Pieces {
         }
         texts.sort_unstable();
         let begins = |pair: &[(String, Vec<Writer>)]| pair[1].0.starts_with(&pair[0].0);
-        if texts.first().is_none_or(|(text, _)| text.is_empty()) || texts.windows(2).any(begins) {
+        if texts.first().is_none_or(|(text, _)| text.is_empty()) {
             return None;
         }
-        let found = found.iter().map(|&(index, value)| (index, read(value, &texts))).collect();
+        let lengths: BTreeSet<usize> = texts.iter().map(|(text, _)| text.len()).collect();
+        let split = |&(index, value): &(usize, &str)| {
+            let (ways, pieces) = read(value, &texts, &lengths);
+            (ways < 2).then(|| (index, (ways == 1).then_some(pieces)))
+        };
+        let found: Vec<_> = found.iter().map(split).collect::<Option<_>>()?;
+        // If one text begins with another, a reader cannot tell where `..` cuts. Short values then stay whole.
+        let is_short =
+            found.iter().flat_map(|(_, pieces)| pieces).all(|pieces| pieces.len() <= SHORT);
+        if is_short && texts.windows(2).any(begins) {
+            return None;
+        }
         Some(Self { texts, found })
     }
 
@@ -90,15 +106,25 @@ impl Pieces {
     }
 }
 
-/// Returns the numbers of the texts of which the value consists.
-fn read(value: &str, texts: &[(String, Vec<Writer>)]) -> Option<Vec<u32>> {
-    let (mut rest, mut pieces) = (value, Vec::new());
-    while !rest.is_empty() {
-        // No text is a prefix of another one. So the only candidate is the last text that does not
-        // sort after the rest.
-        let next = texts.partition_point(|(text, _)| text.as_str() <= rest).checked_sub(1)?;
-        rest = rest.strip_prefix(texts[next].0.as_str())?;
-        pieces.push(next as u32);
+/// Returns in how many ways the value consists of texts, up to 255, and the numbers of the texts of one way.
+fn read(value: &str, texts: &[(String, Vec<Writer>)], lengths: &BTreeSet<usize>) -> (u8, Vec<u32>) {
+    // By the length of a prefix: its ways, and the last text of one.
+    let mut prefixes = vec![(0_u8, 0); value.len() + 1];
+    prefixes[0].0 = 1;
+    for start in 0..value.len() {
+        let (ways @ 1.., _) = prefixes[start] else { continue };
+        for piece in lengths.iter().filter_map(|length| value.get(start..start + length)) {
+            if let Ok(text) = texts.binary_search_by(|(text, _)| text.as_str().cmp(piece)) {
+                let longer = &mut prefixes[start + piece.len()];
+                *longer = (longer.0.saturating_add(ways), text as u32);
+            }
+        }
     }
-    Some(pieces)
+    let (mut end, mut pieces) = (value.len(), Vec::new());
+    while let (1.., (1.., text)) = (end, prefixes[end]) {
+        pieces.push(text);
+        end -= texts[text as usize].0.len();
+    }
+    pieces.reverse();
+    (prefixes[value.len()].0, pieces)
 }

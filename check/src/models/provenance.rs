@@ -214,6 +214,9 @@ impl<'a> Beginnings<'a> {
 }
 
 /// Returns the length of the common prefix of two values in bytes.
-fn shared_prefix(one: &str, other: &str) -> usize {
+pub(super) fn shared_prefix(one: &str, other: &str) -> usize {
+    if other.starts_with(one) {
+        return one.len();
+    }
     one.bytes().zip(other.bytes()).take_while(|(a, b)| a == b).count()
 }

@@ -20,6 +20,9 @@ pub(crate) struct Dependencies {
     pub(crate) nodes: Node,
 }
 
+/// If more transactions overwrite one version, its readers reach them through hubs, not by an edge for each pair.
+const CROWD: usize = 16;
+
 /// The kinds write-write and write-read.
 pub(crate) const DEPENDS: u8 = Kind::WriteWrite.mask() | Kind::WriteRead.mask();
 
@@ -111,13 +114,14 @@ impl Dependencies {
 
     fn reads(&mut self, facts: &Facts) {
         let mut last_readers: Vec<(u32, Txn)> = Vec::new();
+        let mut crowded = Vec::new();
         for read in &facts.reads {
             if read.from != INITIAL {
                 self.add(read.from, read.txn, Kind::WriteRead);
             }
             let chain = &facts.chains[read.key as usize];
             if !chain.is_known {
-                self.unplaced(facts, read, &mut last_readers);
+                self.unplaced(facts, read, &mut last_readers, &mut crowded);
                 continue;
             }
             match chain.writers.get(read.seen as usize) {
@@ -131,17 +135,37 @@ impl Dependencies {
         for readers in last_readers.chunk_by(|a, b| a.0 == b.0) {
             self.overwritten(readers, &facts.chains[readers[0].0 as usize].loose);
         }
+        crowded.sort_unstable();
+        crowded.dedup();
+        for readers in crowded.chunk_by(|a, b| a.0 == b.0) {
+            let updates = &facts.updates[readers[0].0 as usize..];
+            let of_version =
+                updates.iter().take_while(|it| (it.0, it.1) == (updates[0].0, updates[0].1));
+            let writers: Vec<Txn> = of_version.map(|&(.., by)| by).collect();
+            self.overwritten(readers, &writers);
+        }
     }
 
     /// Adds the edges of a read of a key whose version order is not known. A reader of the initial value comes before
     /// all writers. A reader of another version comes before those that have read and overwritten that version.
-    fn unplaced(&mut self, facts: &Facts, read: &ReadFrom, first_readers: &mut Vec<(u32, Txn)>) {
+    /// If these are many, it joins `crowded`, with the place of their first update.
+    fn unplaced(
+        &mut self,
+        facts: &Facts,
+        read: &ReadFrom,
+        first_readers: &mut Vec<(u32, Txn)>,
+        crowded: &mut Vec<(u32, Txn)>,
+    ) {
         if read.from == INITIAL {
             first_readers.push((read.key, read.txn));
             return;
         }
         let version = (read.key, read.from);
         let start = facts.updates.partition_point(|&(key, from, _)| (key, from) < version);
+        if facts.updates.get(start + CROWD).is_some_and(|&(key, from, _)| (key, from) == version) {
+            crowded.push((start as u32, read.txn));
+            return;
+        }
         let updates = facts.updates[start..].iter();
         for &(.., by) in updates.take_while(|&&(key, from, _)| (key, from) == version) {
             self.add(read.txn, by, Kind::ReadWrite);

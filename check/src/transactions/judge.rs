@@ -265,13 +265,15 @@ impl Judge<'_> {
             causal::causal(history, facts, written, level.order, self.budget)
         } else {
             let by_step = level.rule == ReadCommitted;
-            Some(weak::direct(history, facts, written, by_step, level.order))
+            Some(weak::direct(history, facts, written, by_step, level.order, self.budget))
         };
         // `None` means that the budget did not suffice. The level stays undecided.
         if let Some(inferred) = inferred {
             self.finder.steps += inferred.arcs.len() as u64;
             let found = self.inferred(level, &inferred);
-            self.settle(level, found);
+            if found.is_some() || !inferred.is_partial {
+                self.settle(level, found);
+            }
         }
     }
 
@@ -291,7 +293,7 @@ impl Judge<'_> {
         let mask = DEPENDS | order_mask(level.order);
         let graph = self.finder.dependencies.graph_with(mask, &inferred.arcs);
         let found = self.finder.in_graph(level, &graph);
-        if found.is_none() {
+        if found.is_none() && !inferred.is_partial {
             self.show(level, &graph);
         }
         found.map(|cycle| Cycle { name, ..cycle })

@@ -25,6 +25,8 @@ pub(crate) struct Inferred {
     pub(crate) arcs: Vec<Arc>,
     /// A read of the initial value by a transaction that had seen a write of the key.
     pub(crate) missed: Option<Missed>,
+    /// Whether edges are missing. The others can then only show a violation.
+    pub(crate) is_partial: bool,
 }
 
 impl Inferred {
@@ -64,13 +66,14 @@ impl Written {
 
 /// Applies the axiom for read committed (`by_step`) or read atomic. For read committed, a transaction has seen
 /// what its earlier steps read. For read atomic, it has seen what any of its steps read and, if the level
-/// includes session order, the earlier transactions of its session.
+/// includes session order, the earlier transactions of its session. Stops when the edges exceed the budget.
 pub(crate) fn direct(
     history: &Transactions,
     facts: &Facts,
     written: &Written,
     by_step: bool,
     order: Order,
+    budget: u64,
 ) -> Inferred {
     let mut inferred = Inferred::default();
     let mut last: BTreeMap<(u64, Key), Txn> = BTreeMap::new();
@@ -85,6 +88,10 @@ pub(crate) fn direct(
         sources.sort_unstable();
         sources.dedup_by_key(|source| source.0);
         within(reads, &sources, written, by_step, &mut inferred);
+        if inferred.arcs.len() as u64 > budget.saturating_add(facts.reads.len() as u64) {
+            inferred.is_partial = true;
+            break;
+        }
         if order == Order::None || by_step {
             continue;
         }

@@ -125,7 +125,7 @@ fn history(plans: &[Plan]) -> History<Input, Output> {
     History::from_entries(entries.into_iter().map(|(.., entry)| entry)).unwrap()
 }
 
-fn answer(state: Option<&String>, input: &Input) -> Output {
+pub(crate) fn answer(state: Option<&String>, input: &Input) -> Output {
     match input {
         Input::Put { .. } | Input::Append { .. } => Output::Written,
         Input::Get { .. } => Output::Value(state.cloned()),
@@ -152,14 +152,14 @@ fn precedes(first: &Op, second: &Op) -> bool {
 }
 
 /// Tries every order of every subset that contains all completed operations, over all keys at once.
-struct Plain<'a> {
+pub(crate) struct Plain<'a> {
     operations: Vec<&'a Op>,
     /// The configurations that were tried, for longer histories. `None` means that plain permutations are tried.
     tried: Option<BTreeSet<(u64, Store)>>,
 }
 
 impl<'a> Plain<'a> {
-    fn is_linearizable(operations: Vec<&'a Op>, remembers: bool) -> bool {
+    pub(crate) fn is_linearizable(operations: Vec<&'a Op>, remembers: bool) -> bool {
         let mut plain = Self { operations, tried: remembers.then(BTreeSet::new) };
         plain.search(0, &BTreeMap::new())
     }

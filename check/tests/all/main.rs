@@ -2,6 +2,7 @@
 
 mod aggregates;
 mod agreement;
+mod appends;
 mod causal;
 mod causal_scale;
 mod checking_page;
@@ -12,6 +13,7 @@ mod formats;
 mod hierarchy;
 mod jepsen;
 mod manifest;
+mod memory;
 mod models;
 mod monitors;
 mod own_histories;

@@ -3,12 +3,12 @@
 //! Its type does not depend on the model, so the search and the explanations are compiled only once for it. A search
 //! refers to the operations of the history by their indexes and to the states of keys by numbers.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fmt;
 
 use crate::history::{History, Operation};
 use crate::model::Model;
-use crate::table::States;
+use crate::table::{States, footprint};
 
 /// The index of an operation, and whether its output is included in addition to its input.
 type Asked = (u32, bool);
@@ -17,6 +17,7 @@ type Asked = (u32, bool);
 trait Object {
     fn step(&self, state: u32, asked: Asked) -> Option<u32>;
     fn answers(&self, state: u32, asked: Asked) -> bool;
+    fn take_stored(&self) -> usize;
     fn is_pure(&self, asked: Asked) -> bool;
     fn may_see(&self, reader: Asked, writer: Asked, in_parts: bool) -> Option<bool>;
     fn builds_on_state(&self, operation: u32) -> bool;
@@ -32,6 +33,8 @@ struct Typed<'a, M: Model> {
     operations: &'a [Operation<M::Input, M::Output>],
     /// The states of single keys. The first one is the initial state.
     states: RefCell<States<M::State>>,
+    /// The words of memory that the last step stored, until a search is charged for them.
+    stored: Cell<usize>,
 }
 
 impl<M: Model> Typed<'_, M> {
@@ -45,7 +48,15 @@ impl<M: Model> Object for Typed<'_, M> {
     fn step(&self, state: u32, asked: Asked) -> Option<u32> {
         let (input, output) = self.asked(asked);
         let after = self.model.step(self.states.borrow().get(state), input, output)?;
-        Some(self.states.borrow_mut().number(after))
+        let (mut states, weight) = (self.states.borrow_mut(), self.model.weight(&after));
+        let known = states.len();
+        let number = states.number(after);
+        let is_new = states.len() > known;
+        self.stored.set(if is_new { footprint(states.get(number), weight) as usize } else { 0 });
+        Some(number)
+    }
+    fn take_stored(&self) -> usize {
+        self.stored.take()
     }
     fn answers(&self, state: u32, asked: Asked) -> bool {
         let (input, output) = self.asked(asked);
@@ -100,7 +111,7 @@ pub(super) fn judge<M: Model, T>(
     let operations = history.operations();
     let mut states = States::new();
     states.number(model.initial());
-    let object = Typed { model, operations, states: RefCell::new(states) };
+    let object = Typed { model, operations, states: RefCell::new(states), stored: Cell::new(0) };
     let mut keys: Vec<_> = operations.iter().filter_map(|o| model.key(&o.input)).collect();
     keys.sort_unstable();
     keys.dedup();
@@ -214,8 +225,9 @@ impl<'a> Model for Whole<'a> {
         self.object.answers(before, asked(input, output))
     }
 
+    /// The state of a key is stored once, so it counts for the first state that contains it.
     fn weight(&self, states: &Self::State) -> usize {
-        states.len()
+        states.len() + self.object.take_stored()
     }
 
     fn is_pure(&self, input: &Input<'a>, output: Option<&Output<'a>>) -> bool {

@@ -10,7 +10,7 @@ use std::mem;
 
 use crate::history::OperationId;
 use crate::model::Model;
-use crate::table::{States, Visited};
+use crate::table::{States, Visited, footprint};
 
 use super::CallOf;
 
@@ -22,6 +22,9 @@ const MOST_STEPS: u32 = 1 << 20;
 
 /// How many failed configurations are stored. Forgetting them costs only time.
 const MOST_FAILURES: usize = 1 << 16;
+
+/// How many words of memory the states and the lists of pending calls may take: 200 MB.
+const MOST_WORDS: u64 = 25_000_000;
 
 /// Why there is no path that is known to explain every response.
 pub(super) enum Failure {
@@ -91,6 +94,8 @@ pub(super) struct Object<M: Model> {
     ends: Vec<usize>,
     path: Vec<Node>,
     states: States<M::State>,
+    /// How many words of memory the states take.
+    held: u64,
     /// Identifies the calls that take effect on the path: the exclusive or of two random words for
     /// each.
     digest: [u64; 2],
@@ -113,6 +118,7 @@ impl<M: Model> Object<M> {
             ends: Vec::new(),
             path: vec![Node { state, base: 0, taken: NONE, first_pure: NONE, cursor: 0, entry: 0 }],
             states,
+            held: 0,
             digest: [0; 2],
             failed: Visited::new(),
             builds_on_state: false,
@@ -166,6 +172,7 @@ impl<M: Model> Object<M> {
         call.phase = Phase::Returned;
         call.output = Some(output);
         let (node, is_pure) = (call.node, call.is_pure);
+        self.require_memory()?;
         self.want(model, at, rank + 1);
         if node == NONE {
             let node = if is_pure { self.node_for(model, at) } else { None };
@@ -320,11 +327,21 @@ impl<M: Model> Object<M> {
                     self.pop();
                 }
             }
+            self.require_memory()?;
             steps += 1;
             if steps == MOST_STEPS {
                 return Err(Failure::Unknown("too many orders may explain what was answered"));
             }
         }
+    }
+
+    fn require_memory(&self) -> Result<(), Failure> {
+        // Each call may take some memory, so that the length of a history alone is no limit.
+        let allowed = MOST_WORDS + 64 * self.calls.len() as u64;
+        if self.held + self.beside.len() as u64 / 2 > allowed {
+            return Err(Failure::Unknown("the check has reached its memory limit"));
+        }
+        Ok(())
     }
 
     fn key(&self) -> [u64; 3] {
@@ -426,7 +443,13 @@ impl<M: Model> Object<M> {
             return model.answers(before, &call.input, output).then_some(state);
         }
         let after = model.step(before, &call.input, output)?;
-        Some(self.states.number(after))
+        let known = self.states.len();
+        let number = self.states.number(after);
+        if self.states.len() > known {
+            let after = self.states.get(number);
+            self.held += footprint(after, model.weight(after));
+        }
+        Some(number)
     }
 
     fn is_placed(&self, at: u32) -> bool {
