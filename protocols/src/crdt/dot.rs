@@ -1,14 +1,16 @@
 //! Names of updates, and sets of them.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::hash::{Hash, Hasher};
 
 use serde::{Serialize, Serializer};
 
 use orrery_sim::NodeId;
 
 /// A replica and its restart count. A node that lost its state in a crash must not reuse its old name.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ReplicaId {
     /// The node.
     pub node: NodeId,
@@ -45,12 +47,42 @@ impl ReplicaId {
 }
 
 /// The name of an update: the replica that made it, and its number.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Dot {
     /// The replica.
     pub replica: ReplicaId,
     /// The number of the update at its replica, from 1.
     pub number: u64,
+}
+
+impl Dot {
+    /// Its fields as one number, which is compared without a branch.
+    #[inline]
+    fn key(self) -> u128 {
+        let ReplicaId { node, incarnation } = self.replica;
+        u128::from(node.0) << 96 | u128::from(incarnation) << 64 | u128::from(self.number)
+    }
+}
+
+impl Ord for Dot {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.key().cmp(&other.key())
+    }
+}
+
+impl PartialOrd for Dot {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Hash for Dot {
+    #[inline]
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u128(self.key());
+    }
 }
 
 impl fmt::Debug for Dot {
@@ -65,12 +97,14 @@ impl Serialize for Dot {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let short = if serializer.is_human_readable() { None } else { self.replica.short() };
         match (short, self.number) {
-            (Some([n, node, mark, life]), number @ ..10) => {
-                serializer.serialize_bytes(&[n, node, mark, life, b'.', b'0' + number as u8])
-            }
-            (Some([n, node, mark, life]), number @ ..100) => {
-                let (tens, ones) = (b'0' + number as u8 / 10, b'0' + number as u8 % 10);
-                serializer.serialize_bytes(&[n, node, mark, life, b'.', tens, ones])
+            (Some(replica), number @ ..100) => {
+                // The text is made in one word, because a wide load right after narrower stores would stall.
+                let (digits, length) =
+                    if number < 10 { (number, 6) } else { ((number / 10) | (number % 10) << 8, 7) };
+                let text = u64::from(u32::from_le_bytes(replica))
+                    | u64::from_le_bytes(*b"\0\0\0\0.00\0")
+                    | digits << 40;
+                serializer.serialize_bytes(&text.to_le_bytes()[..length])
             }
             _ => serializer.collect_str(&format_args!("{self:?}")),
         }
@@ -78,7 +112,7 @@ impl Serialize for Dot {
 }
 
 /// A version vector: for each replica, how many of its updates are included, from the first on.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Versions(BTreeMap<ReplicaId, u64>);
 
 impl Versions {

@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::step::Event;
-use orrery_sim::{Digest, Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
 use crate::undisturbed::{require_elapsed, require_repaired};
 
 use super::dot::{Dot, ReplicaId, Versions};
+use super::fingerprint::Fingerprint;
 use super::meaning::{AddWins, Made, meaning};
 use super::message::{Note, Value};
-use super::parameters::Kind;
+use super::parameters::{Exchange, Kind};
 use super::registration::Crdt;
 use super::replica::Replica;
 use super::state::State;
@@ -29,13 +30,17 @@ pub struct Meaning {
     /// What the updates of each replica meant at that time, if they are those of an observed-remove set.
     #[serde(skip)]
     sets: Vec<AddWins>,
+    /// The fingerprint of each replica at that time.
+    #[serde(skip)]
+    fingerprints: Vec<Option<Fingerprint>>,
 }
 
 impl Meaning {
     /// For this type and this many nodes.
     pub fn new(kind: Kind, nodes: u32) -> Self {
         let sets = vec![AddWins::default(); nodes as usize];
-        Self { kind, made: BTreeMap::new(), seen: vec![None; nodes as usize], sets }
+        let fingerprints = vec![None; nodes as usize];
+        Self { kind, made: BTreeMap::new(), seen: vec![None; nodes as usize], sets, fingerprints }
     }
 
     fn make(&mut self, id: NodeId, step: &Step<Crdt>) -> Result<(), Violation> {
@@ -71,6 +76,11 @@ impl Monitor<Replica> for Meaning {
         let Some(id) = step.handled_by else { return Ok(()) };
         self.make(id, step)?;
         let Some(replica) = world.node(id) else { return Ok(()) };
+        // If operations are exchanged, the value does not come from the state.
+        let now = (replica.settings.exchange != Exchange::Op).then(|| Fingerprint::of(replica));
+        if std::mem::replace(&mut self.fingerprints[id.index()], now) == now && now.is_some() {
+            return Ok(());
+        }
         let (seen, value) = (&mut self.seen[id.index()], replica.value());
         if seen.as_ref().is_some_and(|seen| seen.0 == replica.known && seen.1 == value) {
             return Ok(());
@@ -104,34 +114,15 @@ struct Held {
     known: Versions,
 }
 
-/// The digest of what [`Held`] copies. Most events change nothing, and this shows it faster than a comparison.
-fn fingerprint(replica: &Replica) -> Option<Digest> {
-    let mut digest = Digest::default();
-    let word = |of: ReplicaId| u64::from(of.node.0) << 32 | u64::from(of.incarnation);
-    digest.word(word(replica.id));
-    replica.known.entries().for_each(|(of, count)| digest.pair(word(of), count));
-    let State::Observed { added, removed } = &replica.state else {
-        return digest.feed(&replica.state).ok().map(|()| digest);
-    };
-    let added = added.iter().map(|(element, dots)| (Some(element), dots));
-    for (element, dots) in added.chain([(None, removed)]) {
-        digest.feed(&(element, dots.len())).ok()?;
-        for dot in dots {
-            digest.pair(word(dot.replica), dot.number);
-        }
-    }
-    Some(digest)
-}
-
 /// States Only Grow: everything that happens to a replica moves its state up in the lattice. So joining its earlier
 /// state to the current one changes nothing.
 #[derive(Clone, Debug, Serialize)]
 pub struct StatesOnlyGrow {
     /// By node.
     held: Vec<Option<Held>>,
-    /// The [`fingerprint`] of each.
+    /// The fingerprint of each.
     #[serde(skip)]
-    fingerprints: Vec<Option<Digest>>,
+    fingerprints: Vec<Option<Fingerprint>>,
 }
 
 impl StatesOnlyGrow {
@@ -149,8 +140,8 @@ impl Monitor<Replica> for StatesOnlyGrow {
     fn after(&mut self, step: &Step<Crdt>, world: WorldRef<'_, Replica>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let Some(replica) = world.node(id) else { return Ok(()) };
-        let now = fingerprint(replica);
-        if now.is_some() && now == self.fingerprints[id.index()] {
+        let now = Some(Fingerprint::of(replica));
+        if now == self.fingerprints[id.index()] {
             return Ok(());
         }
         let held = &mut self.held[id.index()];

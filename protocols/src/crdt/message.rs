@@ -71,7 +71,7 @@ pub enum Output {
 }
 
 /// The id of an element of a sequence. It uses Lamport's clock, so it is greater than all ids that its author had seen.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ElementId {
     /// One more than the highest that its author had seen.
     pub clock: u64,

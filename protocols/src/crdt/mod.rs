@@ -37,6 +37,7 @@ mod bugs;
 mod deltas;
 mod dot;
 mod figure;
+mod fingerprint;
 mod invariants;
 mod meaning;
 mod message;

@@ -12,7 +12,7 @@ use super::message::{ElementId, Update, Value};
 use super::parameters::Kind;
 
 /// The state of a replica, or a delta of it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum State {
     /// A counter (specifications 6 and 7): for each replica, how much it has added and subtracted.
     Counter {
@@ -49,7 +49,7 @@ pub enum State {
 }
 
 /// A write to the last-writer-wins register. Writes are ordered by time, then by replica.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Written {
     /// The time of the write, in ticks.
     pub time: u64,
@@ -197,9 +197,7 @@ impl State {
                 Value::Elements(added.difference(removed).cloned().collect())
             }
             Self::Observed { added, removed } => {
-                let is_there =
-                    |dots: &BTreeSet<Dot>| dots.iter().rev().any(|dot| !removed.contains(dot));
-                let there = added.iter().filter(|(_, dots)| is_there(dots));
+                let there = added.iter().filter(|(_, dots)| !dots.is_subset(removed));
                 Value::Elements(there.map(|(element, _)| element.clone()).collect())
             }
             Self::Last(written) => {
