@@ -146,7 +146,7 @@ impl Checker {
 
     fn question(&self, world: &World<AnyNode>, observed: &Observed) -> String {
         let (counters, mut run) = (world.counters(), self.scenario.clone());
-        if self.event_budget <= world.events() || run["end"] == SimTime::MAX.as_nanos() {
+        if self.event_budget <= world.budgeted_events() || run["end"] == SimTime::MAX.as_nanos() {
             // The run was cut short, or it is an episode of a hunt, so the nodes did not have the rest of the time.
             run["end"] = world.now().as_nanos().into();
         }

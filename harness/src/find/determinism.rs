@@ -122,6 +122,8 @@ fn with_and_without_copies(
         let is_same = digest(&WITH_COPIES)? == digest(&RunOptions::default())?;
         if is_same { same = middle } else { event = middle }
     }
+    // Not every event of a connection counts against the budget.
+    let event = subject.run(&Case { event_budget: event, ..case.clone() }, &WITH_COPIES)?.events;
     let shown = subject.trace(case, event..event + 1)?.shown;
     let mut facts: Vec<String> =
         shown.iter().map(|shown| format!("a copy does not do this: {shown}")).collect();

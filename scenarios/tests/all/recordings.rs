@@ -2,10 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use orrery_harness::case::RunOptions;
 use orrery_harness::definition::{definition, erased};
 use orrery_harness::recording::{self, Line, Part, RecordedSession, Recorder, Retained, Source};
 use orrery_harness::session::{NodeView, WorldView};
-use orrery_harness::{Case, Session};
+use orrery_harness::{Case, Session, Verdict};
 use orrery_protocols::ping::Ping;
 use orrery_scenarios::registry;
 use orrery_sim::plan::{Action, Behaviour, DiskFault, Item, Target, Trigger};
@@ -182,4 +183,35 @@ fn a_recorder_holds_no_more_of_a_longer_run() {
     let most = held_of_short.known * 3 / 2;
     assert!(0 < held_of_short.known && held_of_long.known <= most, "{held_of_long:?} {most}");
     assert!(held_of_long.text <= held_of_short.text * 2, "{held_of_long:?} {held_of_short:?}");
+}
+
+/// Many messages are due at once. They wait at a cut, and are released or lost with their connection.
+#[test]
+fn so_are_connections_that_break() {
+    for (seed, tie) in [(1, "tie=fifo"), (2, "tie=shuffled")] {
+        assert_same(&case_with("raft/connections", Some(seed), &[tie, "stop_at=4s"], &[]));
+        let overrides = [tie, "nodes=6", "cycles=8", "mode=push-pull", "link.connection=1500ms"];
+        let mut case = case_with("gossip/simple", Some(seed), &overrides, &[]);
+        case.plan = case_with("raft/connections", None, &[], &[]).plan;
+        // The first item fires a timer of Raft.
+        case.plan.items.remove(0);
+        assert_same(&case);
+    }
+}
+
+#[test]
+fn connections_do_not_use_up_the_event_budget() {
+    let run = |budget| {
+        let case = case_with(
+            "gossip/simple",
+            None,
+            &["nodes=80", "cycles=20", "link.connection=true", budget],
+            &[],
+        );
+        registry().get(&case.protocol).unwrap().run(&case, &RunOptions::default()).unwrap()
+    };
+    let report = run("event_budget=6000");
+    assert_eq!(report.verdict, Verdict::Pass);
+    assert!(80 * 79 < report.events);
+    assert_eq!(run("event_budget=1500").verdict, Verdict::Unknown);
 }

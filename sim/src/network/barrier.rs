@@ -113,7 +113,7 @@ impl Barriers {
     /// The messages from `from` to `to` up to this number do not arrive any more.
     pub(crate) fn sever(&mut self, from: NodeId, to: NodeId, through: u64) {
         self.severed.insert((from, to), through);
-        self.refresh();
+        mark(&mut self.closed, from, to);
     }
 
     /// Whether a message was lost with its connection.
@@ -135,16 +135,21 @@ impl Barriers {
         self.closed.clear();
         let closed = self.active.iter().flat_map(|active| &active.pairs);
         for (from, to) in closed.chain(self.severed.keys()) {
-            if self.closed.len() <= from.index() {
-                self.closed.resize(from.index() + 1, vec![]);
-            }
-            let row = &mut self.closed[from.index()];
-            if row.len() <= to.index() / 64 {
-                row.resize(to.index() / 64 + 1, 0);
-            }
-            row[to.index() / 64] |= 1 << (to.index() % 64);
+            mark(&mut self.closed, *from, *to);
         }
     }
+}
+
+/// Sets the bit of a link.
+fn mark(closed: &mut Vec<Vec<u64>>, from: NodeId, to: NodeId) {
+    if closed.len() <= from.index() {
+        closed.resize(from.index() + 1, vec![]);
+    }
+    let row = &mut closed[from.index()];
+    if row.len() <= to.index() / 64 {
+        row.resize(to.index() / 64 + 1, 0);
+    }
+    row[to.index() / 64] |= 1 << (to.index() % 64);
 }
 
 #[cfg(test)]

@@ -115,8 +115,10 @@ impl<T> Queue<T> {
         self.agenda.first_time(&self.slab)
     }
 
-    fn sorted(&self) -> Vec<(Key, &T)> {
-        let mut entries: Vec<(Key, &T)> = self.slab.iter().collect();
+    /// The entries that `wanted` accepts, in order.
+    pub(crate) fn sorted(&self, wanted: impl Fn(&T) -> bool) -> Vec<(Key, &T)> {
+        let mut entries: Vec<(Key, &T)> =
+            self.slab.iter().filter(|(_, entry)| wanted(entry)).collect();
         entries.sort_unstable_by_key(|(key, _)| *key);
         entries
     }
@@ -124,13 +126,13 @@ impl<T> Queue<T> {
     /// All entries with their times, in order. This sorts the entries, so it is meant for display and not for every
     /// step.
     pub fn entries(&self) -> Vec<(SimTime, &T)> {
-        self.sorted().into_iter().map(|(key, entry)| (key.time(), entry)).collect()
+        self.sorted(|_| true).into_iter().map(|(key, entry)| (key.time(), entry)).collect()
     }
 
     /// Removes the first entry that `wanted` accepts, out of turn. This sorts the entries, so it is meant for
     /// interventions.
     pub fn take(&mut self, wanted: impl Fn(&T) -> bool) -> Option<T> {
-        let (key, _) = self.sorted().into_iter().find(|(_, entry)| wanted(entry))?;
+        let (key, _) = self.sorted(wanted).into_iter().next()?;
         self.taken += 1;
         self.slab.take(key)
     }

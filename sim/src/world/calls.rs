@@ -226,7 +226,7 @@ impl<N: Node> World<N> {
         slot.issued.0 += writes.count() as u64;
         slot.node = Some(node);
         self.step.handled_by = Some(id);
-        self.note_reach();
+        self.note_start(id);
         self.settle(id)
     }
 

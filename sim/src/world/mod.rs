@@ -478,9 +478,7 @@ impl<N: Node> World<N> {
     /// Does the work that is due after the last event.
     #[cold]
     fn halt(&mut self) -> Result<(), QueueError> {
-        if self.connections.take_due() {
-            self.review_connections(None)?;
-        }
+        self.review_due_connections()?;
         if self.next_checkpoint <= self.step.number {
             self.checkpoint_digest();
         }

@@ -89,7 +89,9 @@ impl<N: Node> World<N> {
     pub(crate) fn incarnation_in_event(&self, id: NodeId) -> u32 {
         let is_its_crash =
             |urgent: &Urgent| matches!(urgent, Urgent::CrashedInside { node, .. } if *node == id);
-        self.incarnation(id) - u32::from(self.urgent.iter().any(is_its_crash))
+        // The crash comes before all news of connections, of which there can be a million.
+        let mut first = self.urgent.iter().take_while(|urgent| !matches!(urgent, Urgent::News(_)));
+        self.incarnation(id) - u32::from(first.any(is_its_crash))
     }
 
     /// When a node last went down.
@@ -166,9 +168,10 @@ impl<N: Node> World<N> {
     /// The messages in transit with their arrival times, earliest first. This sorts all of them.
     pub fn in_flight(&self) -> Vec<(SimTime, MessageAddress, &<N::Protocol as Protocol>::Message)> {
         self.stage_access.look_for("the messages on the wire");
-        let messages = self.queue.entries().into_iter().filter_map(|(time, pending)| {
+        let entries = self.queue.sorted(|pending| pending.message().is_some());
+        let messages = entries.into_iter().filter_map(|(key, pending)| {
             let (address, message) = pending.message()?;
-            Some((time, address, message))
+            Some((key.time(), address, message))
         });
         messages.collect()
     }
@@ -180,6 +183,21 @@ impl<N: Node> World<N> {
         self.tie == crate::tie::TiePolicy::Fifo
             && self.connections.is_empty()
             && self.script.is_none()
+    }
+
+    /// The order of simultaneous events; `None` if a real run dictates all events.
+    #[doc(hidden)]
+    pub fn tie_policy(&self) -> Option<crate::tie::TiePolicy> {
+        self.script.is_none().then_some(self.tie)
+    }
+
+    /// Those of [`kept_back`](Self::kept_back) after the first `count`; `None` if there are fewer.
+    #[doc(hidden)]
+    pub fn kept_back_after(
+        &self,
+        count: usize,
+    ) -> Option<impl Iterator<Item = (MessageAddress, &<N::Protocol as Protocol>::Message)>> {
+        Some(self.kept_back.get(count..)?.iter().filter_map(|held| held.pending.message()))
     }
 
     /// The messages that a hold or a clog keeps back, in the order in which it stopped them.

@@ -124,8 +124,11 @@ impl<N: Node> World<N> {
 
     /// Schedules `urgent` before the next entry of the queue, and before the events that wait for resumed nodes.
     pub(super) fn interrupt(&mut self, urgent: Urgent) {
+        self.urgent.insert(self.interruption_place(), urgent);
+    }
+
+    pub(super) fn interruption_place(&self) -> usize {
         let is_catching_up = |urgent: &Urgent| matches!(urgent, Urgent::CatchUp(_));
-        let place = self.urgent.iter().position(is_catching_up).unwrap_or(self.urgent.len());
-        self.urgent.insert(place, urgent);
+        self.urgent.iter().position(is_catching_up).unwrap_or(self.urgent.len())
     }
 }

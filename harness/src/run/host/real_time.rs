@@ -90,7 +90,7 @@ fn run(
     interrupts: &mut Vec<Interrupt>,
 ) -> Result<(), QueueError> {
     let mut last_events = vec![0; world.node_count() as usize];
-    while world.events() < case.event_budget
+    while world.budgeted_events() < case.event_budget
         && !is_decided(world, case)
         && why_cut(world, outside).is_none()
     {

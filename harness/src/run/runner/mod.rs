@@ -269,7 +269,7 @@ impl Runner {
         if self.has_ended {
             return false;
         }
-        if self.case.event_budget <= self.world.events() {
+        if self.case.event_budget <= self.world.budgeted_events() {
             self.doubts.push(format!(
                 "the budget of {} events was spent at {}: a node may be running away; raise `event_budget` if not",
                 self.case.event_budget,

@@ -6,7 +6,9 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::journal::Damage;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::{Arrival, Event, Outcome, Passage};
-use orrery_sim::{Clock, Node, NodeId, Position, Protocol, SimTime, Value, WallRun, World};
+use orrery_sim::{
+    Clock, Node, NodeId, Position, Protocol, SimTime, TiePolicy, Value, WallRun, World,
+};
 
 use crate::view::describe;
 use crate::view::live;
@@ -89,9 +91,10 @@ impl<N: Node> Tracker<N> {
     pub(super) fn event(&mut self, world: &World<N>, has_panicked: bool) -> Change {
         let step = world.last();
         let (may_move, node) = match &step.event {
+            _ if has_panicked => return self.everything(world),
+            Event::Deed(action) if world.is_connection_event() => (false, action.node),
             // An action of the plan may change any node.
             Event::Deed(_) => return self.everything(world),
-            _ if has_panicked => return self.everything(world),
             Event::Arrive { message, .. } => (true, Some(message.to)),
             Event::Start { node }
             | Event::Timer { node, .. }
@@ -101,7 +104,13 @@ impl<N: Node> Tracker<N> {
             Event::GiveUp { .. } => (false, None),
         };
         let sends = step.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Sent { .. }));
-        let in_flight = if may_move || sends { self.moved(world) } else { None };
+        let (in_flight, kept_back) = if self.may_have_released(world) {
+            (self.in_flight(world), self.kept_back(world))
+        } else if may_move || sends {
+            (self.moved(world), self.newly_kept_back(world))
+        } else {
+            (None, None)
+        };
         let other = step.handled_by.filter(|handled| Some(*handled) != node);
         let touched = node.into_iter().chain(other);
         let mut nodes: Vec<_> = touched.filter_map(|id| self.node(world, id)).collect();
@@ -111,11 +120,31 @@ impl<N: Node> Tracker<N> {
         Change {
             nodes,
             in_flight,
-            kept_back: if may_move || sends { self.kept_back(world) } else { None },
+            kept_back,
             closed: None,
             operations: self.operations(world),
             all_operations: None,
         }
+    }
+
+    /// Whether the last event may have released messages that were kept back. Connections do that when they time out,
+    /// and when a node starts or stops.
+    fn may_have_released(&self, world: &World<N>) -> bool {
+        let step = world.last();
+        !self.kept_back.is_empty()
+            && (world.kept_back_after(self.kept_back.len()).is_none()
+                || matches!(step.event, Event::Start { .. })
+                || step.handled_by.is_some_and(|id| world.node(id).is_none()))
+    }
+
+    /// Like [`Self::kept_back`], after an event that released nothing.
+    fn newly_kept_back(&mut self, world: &World<N>) -> Option<(usize, usize, Vec<FlightLine>)> {
+        let (start, mut put) = (self.kept_back.len(), vec![]);
+        for (address, message) in world.kept_back_after(start)? {
+            put.push(flight(address, message, None));
+            self.kept_back.push((address, message.clone()));
+        }
+        (!put.is_empty()).then_some((start, 0, put))
     }
 
     fn everything(&mut self, world: &World<N>) -> Change {
@@ -205,12 +234,20 @@ impl<N: Node> Tracker<N> {
                 Passage::Lost | Passage::QueueFull | Passage::NoLink | Passage::Held => {}
             }
         }
+        sent.sort_by_key(|(at, ..)| *at);
+        let is_taken = |at| self.in_flight.binary_search_by_key(at, |(due, ..)| *due).is_ok();
+        // The step does not show the drawn order of simultaneous messages.
+        if world.tie_policy() != Some(TiePolicy::Fifo)
+            && (sent.windows(2).any(|pair| pair[0].0 == pair[1].0)
+                || sent.iter().any(|(at, ..)| is_taken(at)))
+        {
+            return self.in_flight(world);
+        }
         let mut change = FlightsChange::default();
         if has_arrived {
             self.in_flight.pop_front();
             change.gone.push(0);
         }
-        sent.sort_by_key(|(at, ..)| *at);
         for (at, address, message) in sent {
             let place = self.in_flight.partition_point(|(due, ..)| *due <= at);
             change.new.push((place, flight(address, message, Some(at))));
@@ -221,7 +258,7 @@ impl<N: Node> Tracker<N> {
 
     /// Whether the last event took the first message out of transit; `None` if its step does not show that.
     fn has_first_arrived(&self, world: &World<N>) -> Option<bool> {
-        let step = Some(world.last()).filter(|_| world.is_transit_a_queue())?;
+        let step = world.tie_policy().map(|_| world.last())?;
         let Event::Arrive { message, arrival, .. } = &step.event else { return Some(false) };
         let is_it = |place: usize| {
             let known = self.in_flight.get(place);

@@ -24,9 +24,25 @@ use crate::world::{What, World};
 pub(in crate::world) struct Connections {
     /// Sorted by their nodes.
     all: Vec<Connection>,
-    /// Whether they are to be reviewed after this event.
-    is_due: bool,
+    /// Those that are to be reviewed after this event.
+    due: Option<Due>,
+    /// What nodes are to be told, until it is scheduled all at once.
+    news: Vec<News>,
+    /// How many events were timeouts or news, and the number of the last one.
+    events: u64,
+    last_event: u64,
 }
+
+/// The connections that an event may have changed.
+#[derive(Clone, Copy, Debug)]
+enum Due {
+    All,
+    Of(NodeId),
+}
+
+/// How many events of connections count against a run's budget. Their number grows with the square of the number of
+/// nodes, and no node can cause them.
+const BUDGETED: u64 = 1_000;
 
 /// The connection between two nodes.
 #[derive(Clone, Debug)]
@@ -71,12 +87,12 @@ impl Connections {
             let timeout = timeout(one, other).or_else(|| timeout(other, one))?;
             Some(Connection { ends, timeout, up: Some([0; 2]), is_told: false, apart_since: None })
         };
-        Self { all: pairs.filter_map(connection).collect(), is_due: false }
+        Self { all: pairs.filter_map(connection).collect(), ..Self::default() }
     }
 
-    /// Whether they are to be reviewed after this event. They no longer are afterwards.
-    pub(in crate::world) const fn take_due(&mut self) -> bool {
-        std::mem::replace(&mut self.is_due, false)
+    fn place(&self, from: NodeId, to: NodeId) -> Option<usize> {
+        let ends = [from.min(to), from.max(to)];
+        self.all.binary_search_by_key(&ends, |connection| connection.ends).ok()
     }
 
     pub(in crate::world) const fn is_empty(&self) -> bool {
@@ -85,25 +101,63 @@ impl Connections {
 
     /// Whether the two nodes have a connection, and it is up.
     pub(in crate::world) fn is_up(&self, from: NodeId, to: NodeId) -> bool {
-        let ends = [from.min(to), from.max(to)];
-        let place = self.all.binary_search_by_key(&ends, |connection| connection.ends);
-        place.is_ok_and(|place| self.all[place].up.is_some())
+        self.place(from, to).is_some_and(|place| self.all[place].up.is_some())
     }
 
     /// Whether the two nodes have a connection, and it is broken.
     pub(in crate::world) fn is_broken(&self, from: NodeId, to: NodeId) -> bool {
-        let ends = [from.min(to), from.max(to)];
-        let place = self.all.binary_search_by_key(&ends, |connection| connection.ends);
-        place.is_ok_and(|place| self.all[place].up.is_none())
+        self.place(from, to).is_some_and(|place| self.all[place].up.is_none())
     }
 }
 
 impl<N: Node> World<N> {
+    /// The number of events that count against the budget of a run.
+    #[doc(hidden)]
+    pub const fn budgeted_events(&self) -> u64 {
+        self.step.number.saturating_sub(self.connections.events.saturating_sub(BUDGETED))
+    }
+
+    /// Whether the last event was the timeout of a connection, or told a node about one. It changed no other node.
+    #[doc(hidden)]
+    pub const fn is_connection_event(&self) -> bool {
+        self.connections.last_event == self.step.number
+    }
+
+    fn begin_connection_event(&mut self, cause: u64) {
+        self.begin(Some(cause));
+        self.connections.events += 1;
+        self.connections.last_event = self.step.number;
+    }
+
     /// Schedules a review of connections after this event, because it may change which nodes reach each other.
     pub(in crate::world) const fn note_reach(&mut self) {
         if !self.connections.is_empty() {
-            self.connections.is_due = true;
+            self.connections.due = Some(Due::All);
             self.next_halt = 0;
+        }
+    }
+
+    /// Schedules a review of the connections of a node that has started.
+    pub(in crate::world) const fn note_start(&mut self, id: NodeId) {
+        if !self.connections.is_empty() {
+            let is_alone = self.connections.due.is_none();
+            self.connections.due = Some(if is_alone { Due::Of(id) } else { Due::All });
+            self.next_halt = 0;
+        }
+    }
+
+    /// Makes the review that the last event has scheduled.
+    pub(in crate::world) fn review_due_connections(&mut self) -> Result<(), QueueError> {
+        match self.connections.due.take() {
+            None => Ok(()),
+            Some(Due::All) => self.review_connections(None),
+            Some(Due::Of(id)) => {
+                let peers = NodeId::all(self.node_count());
+                self.review(
+                    peers.filter_map(|peer| self.connections.place(id, peer)).collect(),
+                    None,
+                )
+            }
         }
     }
 
@@ -113,8 +167,12 @@ impl<N: Node> World<N> {
         &mut self,
         starting: Option<NodeId>,
     ) -> Result<(), QueueError> {
+        self.review((0..self.connections.all.len()).collect(), starting)
+    }
+
+    fn review(&mut self, places: Vec<usize>, starting: Option<NodeId>) -> Result<(), QueueError> {
         let mut reopened = false;
-        for place in 0..self.connections.all.len() {
+        for place in places {
             let known = &self.connections.all[place];
             let ends = known.ends;
             let is_up =
@@ -139,6 +197,7 @@ impl<N: Node> World<N> {
                 self.push(self.after(timeout), What::Timeout { connection: place, since })?;
             }
         }
+        self.schedule_news();
         if reopened {
             self.release_clogged()?;
         }
@@ -157,8 +216,9 @@ impl<N: Node> World<N> {
             return Ok(false);
         }
         let ([one, other], timeout) = (connection.ends, connection.timeout);
-        self.begin(Some(since));
+        self.begin_connection_event(since);
         self.break_connection(place)?;
+        self.schedule_news();
         let (pairs, detail) =
             (vec![(one, other), (other, one)], format!("no answer for {timeout}"));
         self.record(ActionOutcome { pairs, detail, ..outcome("disconnect", None) });
@@ -184,6 +244,7 @@ impl<N: Node> World<N> {
                 broken += 1;
             }
         }
+        self.schedule_news();
         self.note_reach();
         let detail = match broken {
             _ if self.connections.is_empty() => String::from("these links are no connections"),
@@ -243,8 +304,13 @@ impl<N: Node> World<N> {
         let [one, other] = ends;
         let cause = self.step.number;
         for (node, peer, incarnation) in [(one, other, crashes[0]), (other, one, crashes[1])] {
-            self.interrupt(Urgent::News(News { node, incarnation, peer, is_up, cause }));
+            self.connections.news.push(News { node, incarnation, peer, is_up, cause });
         }
+    }
+
+    fn schedule_news(&mut self) {
+        let later = self.urgent.split_off(self.interruption_place());
+        self.urgent.extend(self.connections.news.drain(..).map(Urgent::News).chain(later));
     }
 
     /// Tells a node about a connection. Returns false if the node has crashed since. A node that is paused or slow
@@ -254,7 +320,7 @@ impl<N: Node> World<N> {
         if !self.is_current(node, incarnation) {
             return Ok(false);
         }
-        self.begin(Some(cause));
+        self.begin_connection_event(cause);
         let word = if is_up { "connected" } else { "disconnected" };
         let is_waiting = !is_late && self.nodes[node.index()].is_held;
         let way = if is_up { "to" } else { "from" };
