@@ -304,6 +304,11 @@ impl<'a, R: Data> JournalRef<'a, R> {
         either!(self.0, journal => journal.is_damaged())
     }
 
+    /// What [`Node::keeps_unsynced_writes`] returned at the node's last crash.
+    pub const fn kept_unsynced_writes(self) -> bool {
+        either!(self.0, journal => journal.kept_unsynced)
+    }
+
     /// As [`Journal::synced`].
     pub const fn synced(self) -> Position {
         either!(self.0, journal => journal.synced())

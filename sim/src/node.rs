@@ -194,6 +194,12 @@ pub trait Node: Sized + Serialize + 'static {
         None
     }
 
+    /// Whether all unsynced writes survive if the node crashes now, as those of a killed process do in the page cache. The next
+    /// start learns that from [`JournalRef::kept_unsynced_writes`](crate::JournalRef::kept_unsynced_writes).
+    fn keeps_unsynced_writes(&self) -> bool {
+        false
+    }
+
     /// Whether the node still lacks data that it lost in a crash. Such a node counts as down: randomly drawn crashes
     /// spare the other nodes meanwhile.
     fn is_recovering(&self) -> bool {

@@ -351,6 +351,10 @@ impl<N: Node> Node for Replayed<N> {
         N::crash_message(self)
     }
 
+    fn keeps_unsynced_writes(&self) -> bool {
+        N::keeps_unsynced_writes(self)
+    }
+
     fn is_recovering(&self) -> bool {
         N::is_recovering(self)
     }

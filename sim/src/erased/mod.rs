@@ -73,6 +73,7 @@ trait DynNode: Any + Send + Sync {
     fn call(&mut self, call: Call<AnyProtocol>, ctx: &mut Context<'_, AnyProtocol>);
     fn forge(&self, to: NodeId, message: &AnyMessage, draw: &mut Draw<'_>) -> Option<AnyMessage>;
     fn crash_message(&self) -> Option<AnyMessage>;
+    fn keeps_unsynced_writes(&self) -> bool;
     fn is_recovering(&self) -> bool;
     fn role(&self) -> &'static str;
     fn epoch(&self) -> u64;
@@ -112,6 +113,10 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     }
     fn crash_message(&self) -> Option<AnyMessage> {
         self.node.crash_message().map(AnyMessage::new)
+    }
+
+    fn keeps_unsynced_writes(&self) -> bool {
+        self.node.keeps_unsynced_writes()
     }
     fn is_recovering(&self) -> bool {
         self.node.is_recovering()
@@ -260,6 +265,10 @@ impl Node for AnyNode {
 
     fn crash_message(&self) -> Option<AnyMessage> {
         self.0.crash_message()
+    }
+
+    fn keeps_unsynced_writes(&self) -> bool {
+        self.0.keeps_unsynced_writes()
     }
 
     fn is_datagram(config: &AnyConfig, message: &AnyMessage) -> bool {

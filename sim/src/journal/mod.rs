@@ -50,6 +50,8 @@ pub struct Journal<R> {
     synced: Position,
     /// The changes after `durable`.
     pending: VecDeque<Change<R>>,
+    /// Whether the node asked to keep its unsynced writes in its last crash.
+    pub(crate) kept_unsynced: bool,
 }
 
 impl<R> Default for Journal<R> {
@@ -61,6 +63,7 @@ impl<R> Default for Journal<R> {
             durable: Position::default(),
             synced: Position::default(),
             pending: VecDeque::new(),
+            kept_unsynced: false,
         }
     }
 }

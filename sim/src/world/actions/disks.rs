@@ -21,16 +21,18 @@ const NO_ITEM: u32 = (1 << 28) - 1;
 
 impl<N: Node> World<N> {
     /// Decides which unsynced writes survive a crash.
-    pub(in crate::world) fn crash_disk(&mut self, id: NodeId) {
+    pub(in crate::world) fn crash_disk(&mut self, id: NodeId, keeps_all: bool) {
         let slot = &mut self.nodes[id.index()];
+        slot.journal.kept_unsynced = keeps_all;
         let words = slot.disk.stream.group(&mut self.randomness);
         let unsynced = slot.journal.unsynced().len() as u64;
         let survivors = match &self.script {
             Some(script) => script.surviving(id).saturating_sub(slot.journal.durable().0),
+            None if keeps_all => unsynced,
             None => scale(join(words[0], words[1]), unsynced + 1),
         };
         let is_torn = self.disk.torn.holds(words[2]);
-        let is_reordered = self.disk.reordered.holds(words[3]) && 0 < unsynced;
+        let is_reordered = self.disk.reordered.holds(words[3]) && 0 < unsynced && !keeps_all;
         // The group has too few words for one per write, so each crash of a node has a separate stream for them.
         let mut draw = is_reordered.then(|| {
             self.randomness.at(StreamId::new(Domain::Disk, id.0, slot.incarnation + 1), 0)

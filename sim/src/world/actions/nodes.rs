@@ -91,11 +91,12 @@ impl<N: Node> World<N> {
         let Some(role) = self.nodes[id.index()].node.as_ref().map(Node::role) else { return false };
         let had_role = self.with_role(role) == Some(id);
         let state = self.nodes[id.index()].node.take();
+        let keeps_writes = state.as_ref().is_some_and(Node::keeps_unsynced_writes);
         if let Some(earlier) = self.fallen.take().filter(|_| self.is_tracing) {
             self.fallen_earlier.insert(earlier.node, earlier.state);
         }
         self.fallen = state.map(|state| LastCrashed { node: id, role, had_role, state });
-        self.crash_disk(id);
+        self.crash_disk(id, keeps_writes);
         let now = self.now();
         let slot = &mut self.nodes[id.index()];
         slot.timers.clear();
