@@ -264,7 +264,10 @@ fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> 
     let keeps_workload = checks.lasting(&search.wanted.rule) == Some(Lasting::Recurs)
         || search.is_cautious() && clients.workload.is_some();
     for planned in EXTENTS {
-        let extent = Extent { operations: planned.operations && !keeps_workload, ..planned };
+        // The end of a fault may change nothing only because of another fault, which shrinking removes.
+        let effective = planned.effective && !search.is_late_panic;
+        let extent =
+            Extent { operations: planned.operations && !keeps_workload, effective, ..planned };
         let mut case = explicit::explicit(witness, extent, search.heal.as_ref());
         search.judge_only_what_failed(&mut case);
         if search.attempt(case) {

@@ -9,12 +9,13 @@ use serde_json::Value as Json;
 use crate::find::adversary;
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::report::{Report, Verdict};
+use crate::run::report::{FailureKind, Report, Verdict};
 use crate::view::why;
 
 use super::edit::{self, down_at_once, groups, is_in_order, lasting, until, with_nodes, without};
 use super::explicit::time_of;
 use super::heal::Heal;
+use super::values::raise_loss;
 use super::{Fingerprint, ShrinkOptions, Witness, end_after};
 
 /// How the first run ends without its planted bugs. A candidate must end no worse without them.
@@ -32,6 +33,8 @@ pub(super) struct Search<'a> {
     pub wanted: Fingerprint,
     /// Whether the failure is a missed goal. A smaller run must then leave enough time and opportunity to reach it.
     is_goal: bool,
+    /// Whether a node panicked after the whole plan. Its assertion may be one of progress, which any endless fault violates.
+    pub is_late_panic: bool,
     /// `None` if no planted bug causes the failure.
     pub control: Option<Control>,
     /// The largest number of nodes that the plan of the first run kept down at one time. A run with more would be a
@@ -57,7 +60,12 @@ impl<'a> Search<'a> {
         control: Option<Control>,
         options: &'a ShrinkOptions<'a>,
     ) -> Self {
+        let last = witness.case.plan.items.iter().filter_map(time_of).max();
+        let failure = witness.report.violation.as_ref().filter(|_| control.is_none());
         Self {
+            is_late_panic: failure.zip(last).is_some_and(|(failure, last)| {
+                failure.kind() == FailureKind::Panic && last.as_nanos() < failure.time_ns
+            }),
             subject,
             options,
             is_due: &|| false,
@@ -138,7 +146,7 @@ impl<'a> Search<'a> {
         let Some(down_at_most) = self.down_at_most else { return false };
         let (plan, best) = (&candidate.plan, &self.best.plan);
         down_at_most < down_at_once(candidate)
-            || (self.is_cautious()
+            || ((self.is_cautious() || self.is_late_panic)
                 && !lasting(plan, SimTime::MAX).is_subset(&lasting(best, SimTime::MAX)))
             || self
                 .heal
@@ -385,6 +393,9 @@ impl<'a> Search<'a> {
                 let mut candidate = without(&self.best, |place, _| out.contains(&place));
                 candidate.seed = candidate.seed.wrapping_add(seed);
                 candidate.stop_at = if self.is_goal { candidate.stop_at } else { end };
+                if seed % 2 == 1 && !self.is_goal {
+                    raise_loss(&mut candidate);
+                }
                 if self.attempt(candidate) {
                     self.shorten();
                     return true;

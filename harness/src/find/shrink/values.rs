@@ -2,7 +2,7 @@
 
 use orrery_sim::plan::{Action, Flapping, LinkFault, PartMut, Trigger};
 use orrery_sim::{
-    Clock, Duration, DurationRange, Law, Link, Probability, SimTime, TiePolicy, WallClock,
+    Clock, Duration, DurationRange, Law, Link, Order, Probability, SimTime, TiePolicy, WallClock,
 };
 
 use super::edit::until;
@@ -140,6 +140,21 @@ fn reliable(link: &mut Link) {
     link.corruption = Probability::NEVER;
     link.duplicate = Probability::NEVER;
     link.bandwidth = None;
+}
+
+/// Makes rare loss on connections frequent. Loss hits a message by its number, so a run with rare loss needs all operations before
+/// that message. Other links are left alone: there, the adversary can drop single messages.
+pub(super) fn raise_loss(case: &mut Case) {
+    if !matches!(case.links.default.order, Order::Connection(_)) {
+        return;
+    }
+    for part in case.plan.items.iter_mut().flat_map(|item| item.action.parts_mut()) {
+        if let PartMut::Disturbance(disturbance) = part
+            && let LinkFault::Loss(rate) | LinkFault::Corruption(rate) = &mut disturbance.fault
+        {
+            *rate = Probability::from_ppb(rate.as_ppb().max(200_000_000));
+        }
+    }
 }
 
 /// Rounds all times of the item at `place`.
