@@ -1,4 +1,18 @@
-//! Ends a build without `--cfg tokio_unstable` early, with the remedy.
+//! Ends a build without `--cfg tokio_unstable` or with an earlier tokio, with the remedy.
+
+/// Cargo tells a build script no versions, but gives it the same tokio. A method of `Builder` hides that of this trait.
+#[allow(dead_code, reason = "only an earlier tokio uses it")]
+trait Missing {
+    fn build_event_loop() {}
+}
+
+impl Missing for tokio::runtime::Builder {}
+
+/// With `--target`, the build script does not get the flag, and cannot tell.
+fn is_tokio_too_old() -> bool {
+    let method = std::any::type_name_of_val(&tokio::runtime::Builder::build_event_loop);
+    cfg!(tokio_unstable) && method.contains("Missing")
+}
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -8,6 +22,12 @@ fn main() {
         .map(|part| std::env::var(format!("CARGO_CFG_TARGET_{part}")).unwrap_or_default());
     if let ["linux", "gnu", "x86_64" | "aarch64"] = target.each_ref().map(String::as_str) {
         println!("cargo::rustc-cfg=sealed");
+    }
+    if is_tokio_too_old() {
+        println!(
+            "cargo::error=orrery-tokio needs tokio 1.55.x, but this build has an earlier version. \
+            Run `cargo update tokio`. If that changes nothing, allow 1.55 in your `Cargo.toml`."
+        );
     }
     if std::env::var_os("CARGO_CFG_TOKIO_UNSTABLE").is_some() {
         return;

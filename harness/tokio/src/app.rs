@@ -20,9 +20,10 @@ pub trait App: Sized + 'static {
     /// Further host names of nodes, as in `&[("db.internal", NodeId(1))]`. The names `n1`, `n2` and so on always exist.
     const HOSTS: &'static [(&'static str, NodeId)] = &[];
 
-    /// Files and folders of the real disk that `std::fs` and `tokio::fs` may read, as in `&["tests/certificates"]`. Write each as the
-    /// program does. The system's folders, such as `/etc`, need no entry.
-    const REAL_FILES: &'static [&'static str] = &[];
+    /// The real files and directories that `std::fs` and `tokio::fs` may read, where the node's disk has nothing at that path. By
+    /// default these are all. `&["tests/certificates"]` hides the others, such as data that a real run has left. The system's
+    /// directories, such as `/etc`, need no entry. A node that tries to change a visible real file fails the run.
+    const REAL_FILES: &'static [&'static str] = &["/"];
 
     /// Resets what a library keeps for the whole process, such as [SQLite's random generator](crate::reset_sqlite). It is called
     /// before each event. Nodes that have such a function take turns, so their tests use one core.

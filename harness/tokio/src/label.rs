@@ -1,6 +1,6 @@
 //! Describes packets and records in a few words, each from its own bytes.
 
-use crate::wire::{Packet, Record, Scope};
+use crate::wire::{Item, Packet, Record, Scope};
 
 /// The most characters of a text, and the most other bytes, that a label shows.
 const TEXT: usize = 100;
@@ -35,7 +35,12 @@ pub(crate) fn record(record: &Record) -> String {
     match record {
         Record::Entry(bytes) => content(&bytes.0),
         Record::CreateDir { path } => format!("mkdir {path}"),
-        Record::Create { file } => format!("create {}", file.path),
+        Record::Create { file } => match file {
+            Item::File(file) => format!("create {}", file.path),
+            Item::Link { file, target } => format!("symlink {} to {target}", file.path),
+            Item::Folder { path, .. } | Item::RealFolder { path } => format!("mkdir {path}"),
+            Item::Mode { file, mode } => format!("chmod {mode:o} {}", file.path),
+        },
         Record::Rename { from, to } => format!("rename {from} to {to}"),
         Record::Remove { path } => format!("remove {path}"),
         Record::Write { file, offset, bytes } => {

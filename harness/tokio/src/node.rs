@@ -1,6 +1,7 @@
 //! A program as a [`Node`]: each handler is one turn of the node's thread.
 
 use std::ops::Deref;
+use std::panic::AssertUnwindSafe;
 use std::sync::LazyLock;
 
 use orrery::sim::erased::AnyData;
@@ -14,7 +15,7 @@ use serde::{Serialize, Serializer};
 use crate::journal::Disk;
 use crate::kernel::{self, Effect, Hosts, Input, Kernel};
 use crate::runtime::{Runtime, Turn};
-use crate::wire::{Packet, Scope, Wake, Wire};
+use crate::wire::{Packet, Record, Scope, Wake, Wire};
 use crate::{App, Host, label};
 
 /// What `Instant` reads at the start of a run, in seconds. Programs subtract from it.
@@ -34,9 +35,11 @@ pub struct Process<A: App> {
     deadline: Option<LocalTime>,
     /// Whether a crash ends only the process, so that its peers are told.
     machine_survives: bool,
+    /// Whether its files are in the page cache. The program's journal bypasses that, and a failed sync discards it.
+    has_cache: bool,
     blocked: Option<Blocked<A::View>>,
     /// What has arrived while it was blocked.
-    inputs: Vec<Input>,
+    inputs: AssertUnwindSafe<Vec<Input>>,
 }
 
 /// A sync that blocks the node. Its call has returned at once, so what followed it stays hidden until the disk answers. The engine
@@ -62,7 +65,7 @@ impl<A: App> Process<A> {
     }
 
     fn run(&mut self, ctx: &mut Ctx<'_, A>) {
-        let inputs = std::mem::take(&mut self.inputs);
+        let inputs = std::mem::take(&mut *self.inputs);
         let Turn { effects, sleep, view, printed } = match self.runtime.turn(clocks(ctx), inputs) {
             Ok(turn) => turn,
             // `panic!` would add this place to the message.
@@ -97,7 +100,10 @@ impl<A: App> Process<A> {
     fn carry_out(&mut self, effect: Effect, ctx: &mut Ctx<'_, A>) {
         match effect {
             Effect::Send(to, packet) => ctx.send(to, packet),
-            Effect::Append(record) => drop(ctx.append(record)),
+            Effect::Append(record) => {
+                self.has_cache |= is_of_file(&record);
+                ctx.append(record);
+            }
             Effect::Checkpoint(records) => drop(ctx.checkpoint(records)),
             // Other tasks go on meanwhile. So a message that is sent too early shows as a bug.
             Effect::Sync => ctx.sync_in_background(),
@@ -116,6 +122,10 @@ impl<A: App> Process<A> {
             },
         }
     }
+}
+
+const fn is_of_file(record: &Record) -> bool {
+    !matches!(record, Record::Entry(_))
 }
 
 fn clocks<P: orrery::sim::Protocol>(ctx: &Context<'_, P>) -> Clocks {
@@ -164,8 +174,9 @@ impl<A: App> Node for Process<A> {
             printed: String::new(),
             deadline: None,
             machine_survives: ctx.below(2) == 0,
+            has_cache: journal.as_written().any(is_of_file),
             blocked: None,
-            inputs: vec![],
+            inputs: AssertUnwindSafe(vec![]),
         };
         process.turn(Input::Time, ctx);
         process
@@ -201,6 +212,7 @@ impl<A: App> Node for Process<A> {
     }
 
     fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_, A>) {
+        self.has_cache = false;
         if A::HANDLES_DISK_ERRORS && self.blocked.is_none() {
             self.turn(Input::Synced(through, Err(error)), ctx);
         } else {
@@ -230,6 +242,10 @@ impl<A: App> Node for Process<A> {
 
     fn crash_message(&self) -> Option<Packet> {
         self.machine_survives.then_some(Packet::Reset { flow: Scope::Process })
+    }
+
+    fn keeps_unsynced_writes(&self) -> bool {
+        self.machine_survives && self.has_cache
     }
 
     fn role(&self) -> &'static str {

@@ -70,6 +70,8 @@ impl Runtime {
         let (caller, server) = remote::pair();
         event_loop.handle().clone().spawn_blocking(move || {
             orrery_seal::enter(seed, clocks);
+            // It would seed itself from the id of the thread. tempfile names files with it.
+            fastrand::seed(seed);
             failure::watch();
             print::capture();
             kernel::install(kernel());
@@ -79,7 +81,8 @@ impl Runtime {
                 spawn_main(main);
             }
             let (now, polls) = (clocks.monotonic, A::POLLS);
-            Worker { event_loop, server, now, polls, polled: 0, jobs_due: None }.serve(false);
+            Box::new(Worker { event_loop, server, now, polls, polled: 0, jobs_due: None })
+                .serve(false);
         });
         Self { caller: Some(caller), reset: A::RESET }
     }
@@ -155,7 +158,7 @@ struct Worker {
 
 impl Worker {
     /// The blocking job that makes the turns. It ends when the node crashes, or queues itself again behind the program's jobs.
-    fn serve(mut self, mut is_in_turn: bool) {
+    fn serve(mut self: Box<Self>, mut is_in_turn: bool) {
         loop {
             if !std::mem::take(&mut is_in_turn) {
                 let Some((clocks, inputs)) = self.server.next() else { return self.shut_down() };
@@ -196,6 +199,7 @@ impl Worker {
             // The first poll moves the clock. The second one would only yield.
             let _ =
                 pin!(tokio::time::advance(passed)).poll(&mut Context::from_waker(Waker::noop()));
+            kernel::with(|kernel| kernel.wall = clocks.wall);
             for input in inputs {
                 kernel::with(|kernel| kernel.deliver(now, input));
             }

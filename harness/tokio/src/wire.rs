@@ -3,6 +3,7 @@
 use std::fmt;
 use std::marker::PhantomData;
 use std::net::IpAddr;
+use std::time::Duration;
 
 use orrery::sim::{Data, Protocol};
 use serde::{Serialize, Serializer};
@@ -149,7 +150,7 @@ pub enum Record {
         path: String,
     },
     Create {
-        file: Inode,
+        file: Item,
     },
     Rename {
         from: String,
@@ -173,6 +174,23 @@ pub enum Record {
     },
 }
 
+/// What [`Record::Create`] puts on the disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub enum Item {
+    /// A name for a symbolic link.
+    Link { file: Inode, target: String },
+    /// A folder with other permissions than the usual ones.
+    Folder { path: String, mode: u32 },
+    /// An empty copy of a real folder. It needs no sync, because the program has not created it.
+    RealFolder { path: String },
+    /// New permissions.
+    Mode { file: Inode, mode: u32 },
+    /// A name for a file.
+    #[serde(untagged)]
+    File(Inode),
+}
+
 /// A file, whatever its present name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Inode {
@@ -180,6 +198,9 @@ pub struct Inode {
     pub(crate) number: Option<u64>,
     /// The path by which it was opened.
     pub(crate) path: String,
+    /// The wall clock at the change.
+    #[serde(skip)]
+    pub(crate) time: Duration,
 }
 
 /// Bytes that people see as text with escapes.

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::io::Result;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
+use std::time::Duration;
 
 /// The descriptor of the runtime's epoll and of its waker. All higher ones are simulated too. No real descriptor is this high, so
 /// a call that is not replaced fails with `EBADF`.
@@ -12,8 +13,25 @@ pub const RUNTIME: i32 = 1 << 30;
 /// A path, and the descriptor of the folder in which it begins.
 pub type Place<'a> = (i32, &'a Path);
 
-/// The device, the inode, the mode, the number of names and the length of a file.
-pub type Status = (u64, u64, u32, u32, u64);
+/// The metadata of a file.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Status {
+    /// `st_dev`.
+    pub device: u64,
+    /// `st_ino`.
+    pub inode: u64,
+    /// The type and the permissions.
+    pub mode: u32,
+    /// The number of hard links.
+    pub names: u32,
+    /// In bytes.
+    pub length: u64,
+    /// Since 1970.
+    pub created: Duration,
+    /// Since 1970.
+    pub modified: Duration,
+}
 
 /// What a node cannot do.
 #[derive(Clone, Copy, Debug)]
@@ -83,15 +101,21 @@ pub trait System {
     /// Whether calls that only read go to the real disk.
     fn is_real(&self, place: Place<'_>) -> bool;
     /// `openat`.
-    fn open(&self, place: Place<'_>, flags: i32) -> Result<i32>;
+    fn open(&self, place: Place<'_>, flags: i32, mode: u32) -> Result<i32>;
     /// `fstatat`. An empty path means the descriptor itself.
-    fn status(&self, place: Place<'_>) -> Result<Status>;
+    fn status(&self, place: Place<'_>, flags: i32) -> Result<Status>;
+    /// `fchmodat`. An empty path means the descriptor itself.
+    fn set_mode(&self, place: Place<'_>, mode: u32) -> Result<()>;
+    /// `symlinkat`.
+    fn symlink(&self, target: &Path, place: Place<'_>) -> Result<()>;
+    /// `readlinkat`.
+    fn read_link(&self, place: Place<'_>) -> Result<String>;
     /// `realpath`.
     fn canonical(&self, place: Place<'_>) -> Result<String>;
     /// The names in a folder.
     fn list(&self, fd: i32) -> Result<Vec<(String, Status)>>;
     /// `mkdirat`.
-    fn create_folder(&self, place: Place<'_>) -> Result<()>;
+    fn create_folder(&self, place: Place<'_>, mode: u32) -> Result<()>;
     /// `unlinkat`.
     fn remove(&self, place: Place<'_>, is_folder: bool) -> Result<()>;
     /// `renameat2`.

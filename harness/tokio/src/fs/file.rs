@@ -8,9 +8,9 @@ use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf};
 
-use super::OpenOptions;
+use super::{Metadata, OpenOptions, Permissions};
 use crate::Journal;
-use crate::kernel::{Delay, Entry, Fd, Kernel, Owned, Tree};
+use crate::kernel::{Delay, Fd, Kernel, Owned};
 
 /// The most bytes that tokio reads or writes in one call.
 const CHUNK: usize = 2 << 20;
@@ -70,9 +70,37 @@ impl File {
         self.call(|kernel, fd| kernel.resize(fd, length)).await
     }
 
-    /// Its kind and length.
+    /// Its metadata.
     pub async fn metadata(&self) -> io::Result<Metadata> {
         self.call(|kernel, fd| Ok(Metadata::of(kernel.files.get(fd)?.entry, &kernel.tree))).await
+    }
+
+    /// Changes its permissions.
+    pub async fn set_permissions(&self, permissions: impl Into<Permissions>) -> io::Result<()> {
+        let mode = permissions.into().mode();
+        self.call(|kernel, fd| kernel.opened(fd).and_then(|file| kernel.set_mode(file, mode))).await
+    }
+
+    /// Takes a file of the node's disk. It exists only on Linux with glibc.
+    ///
+    /// # Panics
+    /// If the file is a real one.
+    #[cfg(sealed)]
+    #[track_caller]
+    pub fn from_std(file: std::fs::File) -> Self {
+        use std::os::fd::{AsRawFd, IntoRawFd};
+        assert!(
+            crate::kernel::with(|kernel| kernel.files.get(file.as_raw_fd()).is_ok()),
+            "this file is not on the node's disk: read it with `std::fs` or `tokio::fs`"
+        );
+        Self::new(file.into_raw_fd())
+    }
+
+    /// The same open file, for blocking calls. It exists only on Linux with glibc.
+    #[cfg(sealed)]
+    pub async fn into_std(self) -> std::fs::File {
+        self.call(|_, _| ()).await;
+        std::fs::File::open(format!("/dev/fd/{}", self.descriptor.0)).expect("the file is open")
     }
 
     /// Another handle, which shares the position with this one.
@@ -139,37 +167,5 @@ impl AsyncSeek for File {
 
     fn poll_complete(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<u64>> {
         Poll::Ready(self.descriptor.call(|kernel, fd| kernel.seek(fd, SeekFrom::Current(0))))
-    }
-}
-
-/// Stands in for `std::fs::Metadata`, which only the operating system can make.
-#[derive(Clone, Debug)]
-pub struct Metadata {
-    /// `None` for a folder.
-    length: Option<u64>,
-}
-
-impl Metadata {
-    pub(super) fn of(entry: Entry, tree: &Tree) -> Self {
-        match entry {
-            Entry::File(_) => Self { length: Some(tree.content(entry).len() as u64) },
-            Entry::Folder(_) => Self { length: None },
-        }
-    }
-
-    /// The length of a file in bytes.
-    #[expect(clippy::len_without_is_empty, reason = "the standard type has none")]
-    pub fn len(&self) -> u64 {
-        self.length.unwrap_or(0)
-    }
-
-    /// Whether it is a file.
-    pub const fn is_file(&self) -> bool {
-        self.length.is_some()
-    }
-
-    /// Whether it is a folder.
-    pub const fn is_dir(&self) -> bool {
-        self.length.is_none()
     }
 }

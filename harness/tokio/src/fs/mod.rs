@@ -1,7 +1,8 @@
 //! Files on the node's disk, shaped like `tokio::fs`. On Linux with glibc, `std::fs` and `tokio::fs` reach the same files.
 //!
-//! Each node starts with an empty root folder, which is also its working directory. There are no symbolic links, permissions or times.
-//! A call takes a drawn time of up to 20 ms, and a sync that of the disk. A crash does this:
+//! Each node starts with an empty root folder, which is also its working directory. This module sees no real files.
+//! A call takes a drawn time of up to 20 ms, and a sync that of the disk. A killed process loses nothing: its changes stay in the page cache,
+//! and are not durable until they are synced. A crash of the machine does this:
 //!
 //! | what | after a crash |
 //! |---|---|
@@ -13,6 +14,7 @@
 
 mod file;
 mod folder;
+mod metadata;
 mod options;
 
 use std::io::{self, ErrorKind};
@@ -21,10 +23,12 @@ use std::path::{Path, PathBuf};
 use crate::failure;
 use crate::kernel::{self, At, Delay, Kernel, ROOT};
 
-pub use file::{File, Metadata};
+pub use file::File;
 pub use folder::{
-    DirEntry, ReadDir, create_dir, create_dir_all, read_dir, remove_dir, remove_dir_all,
+    DirBuilder, DirEntry, ReadDir, create_dir, create_dir_all, read_dir, remove_dir,
+    remove_dir_all, sync_dir,
 };
+pub use metadata::{FileType, Metadata, Permissions};
 pub use options::OpenOptions;
 
 /// The content of a file.
@@ -48,10 +52,12 @@ pub async fn write(path: impl AsRef<Path>, content: impl AsRef<[u8]>) -> io::Res
 /// Copies a file, and returns its length. This does not sync the copy.
 pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u64> {
     let from = File::open(from).await?;
-    if from.metadata().await?.is_dir() {
+    let metadata = from.metadata().await?;
+    if metadata.is_dir() {
         return Err(ErrorKind::InvalidInput.into());
     }
     File::create(to).await?.descriptor.call(|kernel, to| {
+        kernel.opened(to).and_then(|to| kernel.set_mode(to, metadata.permissions().mode()))?;
         let content = kernel.read(from.descriptor.0, usize::MAX, None)?;
         Ok(kernel.write(to, &content, None)? as u64)
     })
@@ -74,18 +80,39 @@ pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
     call(path.as_ref(), |kernel, at| kernel.remove(at, false)).await
 }
 
-/// The kind and length of what `path` names.
+/// The metadata of what `path` names.
 pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     call(path.as_ref(), |kernel, at| Ok(Metadata::of(kernel.find(at)?.existing()?, &kernel.tree)))
         .await
 }
 
-/// The same as [`metadata`].
+/// Like [`metadata`], but a symbolic link at the end of `path` is not followed.
 pub async fn symlink_metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
-    metadata(path).await
+    call(path.as_ref(), |kernel, at| Ok(Metadata::of(kernel.look_up(at, false)?, &kernel.tree)))
+        .await
 }
 
-/// The path from the root, without `.` and `..`.
+/// Creates a symbolic link to `target`, which need not exist.
+pub async fn symlink(target: impl AsRef<Path>, link: impl AsRef<Path>) -> io::Result<()> {
+    let target = target.as_ref();
+    call(link.as_ref(), |kernel, at| kernel.symlink(target, at)).await
+}
+
+/// The target of a symbolic link.
+pub async fn read_link(path: impl AsRef<Path>) -> io::Result<PathBuf> {
+    call(path.as_ref(), |kernel, at| kernel.read_link(at)).await.map(Into::into)
+}
+
+/// Changes the permissions of a file or directory. On Unix, it also takes those of `std`.
+pub async fn set_permissions(
+    path: impl AsRef<Path>,
+    permissions: impl Into<Permissions>,
+) -> io::Result<()> {
+    let mode = permissions.into().mode();
+    call(path.as_ref(), |kernel, at| kernel.set_mode(kernel.find(at)?, mode)).await
+}
+
+/// The path from the root, without `.`, `..` and symbolic links.
 pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     let found = call(path.as_ref(), |kernel, at| kernel.find(at)).await?;
     found.existing().map(|_| found.path.into())

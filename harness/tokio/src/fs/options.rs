@@ -35,6 +35,20 @@ impl OpenOptions {
         truncate "Empties a file that exists."
         create "Creates the file if it does not exist."
         create_new "Creates the file, and fails if it exists."
+        direct_io "Requires offsets and lengths to be multiples of 512, as `O_DIRECT` does. Writes still need a sync."
+    }
+
+    /// Sets the permissions of a new file. The umask is `0o022`.
+    pub fn mode(&mut self, mode: u32) -> &mut Self {
+        self.flags.mode = Some(mode);
+        self
+    }
+
+    /// Adds flags of `open`, such as `O_NOFOLLOW`. With `O_SYNC`, each write blocks the node until it is durable.
+    #[cfg(unix)]
+    pub fn custom_flags(&mut self, flags: i32) -> &mut Self {
+        self.flags.add(flags);
+        self
     }
 
     /// Opens a file. A folder can be opened for reading, in order to sync it.

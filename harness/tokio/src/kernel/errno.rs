@@ -33,6 +33,7 @@ errors! {
     FileTooLarge EFBIG FileTooLarge,
     Invalid EINVAL InvalidInput,
     IsFolder EISDIR IsADirectory,
+    Loop ELOOP InvalidInput,
     MessageTooLong EMSGSIZE InvalidInput,
     NameTooLong ENAMETOOLONG InvalidFilename,
     NoDestination EDESTADDRREQ NotConnected,

@@ -3,12 +3,16 @@
 use std::io::{self, SeekFrom};
 use std::path::Path;
 
-use super::tree::{Entry, Found};
-use super::{Errno, Fd, Kernel};
-use crate::wire::{Bytes, Inode, Record};
+use super::tree::{Entry, FILE_MODE, Found};
+use super::{Effect, Errno, Fd, Kernel};
+use crate::wire::{Bytes, Inode, Item, Record};
 
 /// The length of the longest file. Files are kept in memory, holes included.
 const LONGEST: u64 = 1 << 30;
+/// The permissions that the usual umask leaves to a new file or folder.
+pub(super) const PERMITTED: u32 = 0o7755;
+/// The unit of direct I/O.
+const SECTOR: u64 = 512;
 
 /// A path, and the folder in which it begins.
 pub(crate) type At<'a> = (usize, &'a Path);
@@ -24,6 +28,36 @@ pub(crate) struct Flags {
     pub(crate) create_new: bool,
     /// Whether each write is followed by a sync.
     pub(crate) sync: bool,
+    pub(crate) direct_io: bool,
+    pub(crate) no_follow: bool,
+    /// Whether it must be a folder.
+    pub(crate) folder: bool,
+    /// The permissions of a new file.
+    pub(crate) mode: Option<u32>,
+}
+
+impl Flags {
+    /// Adds the flags of `open`, apart from the access mode.
+    #[cfg(unix)]
+    pub(crate) fn add(&mut self, bits: i32) {
+        let has = |flag| bits & flag == flag;
+        self.append |= has(libc::O_APPEND);
+        self.truncate |= has(libc::O_TRUNC);
+        self.create |= has(libc::O_CREAT);
+        self.create_new |= self.create && has(libc::O_EXCL);
+        self.sync |= has(libc::O_DSYNC) || has(libc::O_SYNC);
+        self.no_follow |= has(libc::O_NOFOLLOW);
+        self.folder |= has(libc::O_DIRECTORY);
+        #[cfg(target_os = "linux")]
+        {
+            self.direct_io |= has(libc::O_DIRECT);
+        }
+    }
+
+    fn check_alignment(self, offset: u64, length: usize) -> io::Result<()> {
+        let is_aligned = (offset | length as u64).is_multiple_of(SECTOR);
+        if self.direct_io && !is_aligned { Errno::Invalid.fail() } else { Ok(()) }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,28 +75,30 @@ pub(crate) struct OpenFile {
     lock: Option<Lock>,
 }
 
-impl OpenFile {
-    /// The file, if it is open for writing.
-    fn writable(&self) -> Option<Inode> {
-        let Entry::File(number) = self.entry else { return None };
-        self.flags.write.then(|| Inode { number: Some(number), path: self.path.clone() })
-    }
-}
-
 impl Kernel {
-    fn change(&mut self, record: Record) {
+    pub(super) fn change(&mut self, record: Record) {
         self.tree.apply(&record);
         self.disk.append(record, &mut self.outbox);
     }
 
-    pub(crate) fn find(&self, (folder, path): At<'_>) -> io::Result<Found> {
-        self.tree.find(folder, path)
+    /// How a record refers to `entry`, which was found at `path`.
+    pub(super) fn inode(&self, entry: Entry, path: String) -> io::Result<Inode> {
+        let (number, path) = match entry {
+            Entry::File(number) | Entry::Link(number) => (Some(number), path),
+            Entry::Folder(folder) => (None, self.tree.path_of(folder)?),
+        };
+        Ok(Inode { number, path, time: self.wall })
     }
 
-    /// The whole path of a name that must not exist yet.
-    fn vacant(&self, at: At<'_>) -> io::Result<String> {
-        let Found { path, entry: None } = self.find(at)? else { return Errno::Exists.fail() };
-        Ok(path)
+    pub(crate) fn opened(&mut self, fd: Fd) -> io::Result<Found> {
+        self.files.get(fd).map(|file| Found { path: file.path.clone(), entry: Some(file.entry) })
+    }
+
+    /// The file, if it is open for writing.
+    fn writable(&mut self, fd: Fd, otherwise: Errno) -> io::Result<Inode> {
+        let file = self.files.get(fd)?;
+        let (entry, path) = (file.entry, file.path.clone());
+        if file.flags.write { self.inode(entry, path) } else { otherwise.fail() }
     }
 
     pub(crate) fn open(&mut self, at: At<'_>, flags: Flags) -> io::Result<Fd> {
@@ -70,26 +106,42 @@ impl Kernel {
         if creates && at.1.to_string_lossy().ends_with('/') {
             return Errno::IsFolder.fail();
         }
-        let Found { path, entry } = self.find(at)?;
-        let inode = |number| Inode { number: Some(number), path: path.clone() };
+        let Found { path, entry } =
+            self.tree.find(at.0, at.1, !flags.no_follow && !flags.create_new)?;
         let entry = match entry {
             Some(_) if flags.create_new => return Errno::Exists.fail(),
             Some(Entry::Folder(_)) if flags.write || flags.create => return Errno::IsFolder.fail(),
-            Some(Entry::File(number)) if flags.truncate => {
-                self.change(Record::Resize { file: inode(number), length: 0 });
-                Entry::File(number)
+            Some(Entry::File(_) | Entry::Link(_)) if flags.folder => {
+                return Errno::NotFolder.fail();
+            }
+            Some(Entry::Link(_)) => return Errno::Loop.fail(),
+            Some(entry @ Entry::File(_)) if flags.truncate => {
+                self.change(Record::Resize { file: self.inode(entry, path.clone())?, length: 0 });
+                entry
             }
             Some(entry) => entry,
             None if !creates => return Errno::NotFound.fail(),
             None => {
-                let number = self.tree.unused_number();
-                self.change(Record::Create { file: inode(number) });
-                Entry::File(number)
+                let entry = Entry::File(self.tree.unused_number());
+                // The permissions come first, so that no crash leaves the name without them.
+                let mode = flags.mode.unwrap_or(FILE_MODE) & PERMITTED;
+                self.set_mode(Found { path: path.clone(), entry: Some(entry) }, mode)?;
+                self.change(Record::Create { file: Item::File(self.inode(entry, path.clone())?) });
+                entry
             }
         };
         let fd = self.new_descriptor();
         self.files.insert(fd, OpenFile { entry, path, flags, position: 0, lock: None });
         Ok(fd)
+    }
+
+    pub(crate) fn set_mode(&mut self, found: Found, mode: u32) -> io::Result<()> {
+        let (entry, mode) = (found.existing()?, mode & 0o7777);
+        if mode != self.tree.mode(entry) {
+            let file = self.inode(entry, found.path)?;
+            self.change(Record::Create { file: Item::Mode { file, mode } });
+        }
+        Ok(())
     }
 
     /// Reads at an offset, or else at the file's position.
@@ -98,8 +150,9 @@ impl Kernel {
         let content = match file.entry {
             _ if !file.flags.read => return Errno::BadDescriptor.fail(),
             Entry::Folder(_) => return Errno::IsFolder.fail(),
-            Entry::File(_) => self.tree.content(file.entry),
+            entry => self.tree.content(entry),
         };
+        file.flags.check_alignment(at.unwrap_or(file.position), most)?;
         let rest = content.get(at.unwrap_or(file.position) as usize..).unwrap_or_default();
         let bytes = rest[..rest.len().min(most)].to_vec();
         file.position += if at.is_none() { bytes.len() as u64 } else { 0 };
@@ -107,10 +160,10 @@ impl Kernel {
     }
 
     pub(crate) fn write(&mut self, fd: Fd, bytes: &[u8], at: Option<u64>) -> io::Result<usize> {
-        let open = self.files.get(fd)?;
-        let file = open.writable().ok_or(Errno::BadDescriptor)?;
+        let (file, open) = (self.writable(fd, Errno::BadDescriptor)?, self.files.get(fd)?);
         let length = self.tree.content(open.entry).len() as u64;
         let offset = if open.flags.append { length } else { at.unwrap_or(open.position) };
+        open.flags.check_alignment(offset, bytes.len())?;
         let end = offset.saturating_add(bytes.len() as u64);
         if LONGEST < end {
             return Errno::FileTooLarge.fail();
@@ -118,6 +171,9 @@ impl Kernel {
         if !bytes.is_empty() {
             open.position = if at.is_none() { end } else { open.position };
             self.change(Record::Write { file, offset, bytes: Bytes(bytes.to_vec()) });
+        }
+        if self.files.get(fd)?.flags.sync {
+            self.sync(fd)?;
         }
         Ok(bytes.len())
     }
@@ -136,7 +192,7 @@ impl Kernel {
     }
 
     pub(crate) fn resize(&mut self, fd: Fd, length: u64) -> io::Result<()> {
-        let file = self.files.get(fd)?.writable().ok_or(Errno::Invalid)?;
+        let file = self.writable(fd, Errno::Invalid)?;
         if LONGEST < length {
             return Errno::FileTooLarge.fail();
         }
@@ -146,12 +202,16 @@ impl Kernel {
 
     /// Lets the disk's next sync cover this file or folder.
     pub(crate) fn flush(&mut self, fd: Fd) -> io::Result<()> {
-        let open = self.files.get(fd)?;
-        let file = match open.entry {
-            Entry::File(number) => Inode { number: Some(number), path: open.path.clone() },
-            Entry::Folder(folder) => Inode { number: None, path: self.tree.path_of(folder)? },
-        };
-        self.change(Record::Flush { file });
+        let found = self.opened(fd)?;
+        self.change(Record::Flush { file: self.inode(found.existing()?, found.path)? });
+        Ok(())
+    }
+
+    /// A sync that blocks the node.
+    pub(crate) fn sync(&mut self, fd: Fd) -> io::Result<()> {
+        self.flush(fd)?;
+        self.outbox.push(Effect::BlockingSync(self.disk.written));
+        self.is_blocked = true;
         Ok(())
     }
 
@@ -164,60 +224,6 @@ impl Kernel {
             return Errno::WouldBlock.fail();
         }
         self.files.get(fd)?.lock = lock;
-        Ok(())
-    }
-
-    /// What is in a folder. The order is random, because real file systems promise none.
-    pub(crate) fn list(&self, folder: Entry) -> io::Result<Vec<(String, Entry)>> {
-        let Entry::Folder(folder) = folder else { return Errno::NotFolder.fail() };
-        let mut all: Vec<_> =
-            self.tree.inside(folder).map(|(name, it)| (name.clone(), it)).collect();
-        all.sort_by_cached_key(|_| orrery_seal::random());
-        Ok(all)
-    }
-
-    pub(crate) fn create_folder(&mut self, at: At<'_>) -> io::Result<()> {
-        self.change(Record::CreateDir { path: self.vacant(at)? });
-        Ok(())
-    }
-
-    pub(crate) fn link(&mut self, from: At<'_>, to: At<'_>) -> io::Result<()> {
-        let Entry::File(number) = self.find(from)?.existing()? else {
-            return Errno::NotPermitted.fail();
-        };
-        self.change(Record::Create {
-            file: Inode { number: Some(number), path: self.vacant(to)? },
-        });
-        Ok(())
-    }
-
-    /// Checks that `entry` is an empty folder, or else that it is a file.
-    fn expect_removable(&self, entry: Entry, is_folder: bool) -> io::Result<()> {
-        match entry {
-            Entry::File(_) if is_folder => Errno::NotFolder.fail(),
-            Entry::Folder(_) if !is_folder => Errno::IsFolder.fail(),
-            Entry::Folder(it) if self.tree.inside(it).next().is_some() => Errno::NotEmpty.fail(),
-            _ => Ok(()),
-        }
-    }
-
-    pub(crate) fn remove(&mut self, at: At<'_>, is_folder: bool) -> io::Result<()> {
-        let found = self.find(at)?;
-        self.expect_removable(found.existing()?, is_folder)?;
-        self.change(Record::Remove { path: found.path });
-        Ok(())
-    }
-
-    pub(crate) fn rename(&mut self, from: At<'_>, to: At<'_>) -> io::Result<()> {
-        let (from, to) = (self.find(from)?, self.find(to)?);
-        let entry = from.existing()?;
-        match to.entry {
-            Some(other) if other == entry => return Ok(()),
-            _ if Path::new(&to.path).starts_with(&from.path) => return Errno::Invalid.fail(),
-            Some(other) => self.expect_removable(other, matches!(entry, Entry::Folder(_)))?,
-            None => {}
-        }
-        self.change(Record::Rename { from: from.path, to: to.path });
         Ok(())
     }
 }

@@ -22,7 +22,9 @@ pub(crate) struct Hosts {
 
 impl Hosts {
     pub(crate) fn resolve(self, name: &str) -> io::Result<IpAddr> {
-        if let Ok(ip) = name.trim_matches(['[', ']']).parse() {
+        if name.contains(['.', ':'])
+            && let Ok(ip) = name.trim_matches(['[', ']']).parse()
+        {
             return Ok(ip);
         }
         let is = |known: &str| known.eq_ignore_ascii_case(name.trim_end_matches('.'));

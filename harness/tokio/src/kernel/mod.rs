@@ -11,6 +11,7 @@ mod descriptors;
 mod errno;
 mod files;
 mod hosts;
+mod names;
 mod pipe;
 mod recovery;
 mod sockets;
@@ -86,6 +87,8 @@ pub(crate) struct Kernel {
     pub(crate) real_files: &'static [&'static str],
     /// The monotonic clock.
     now: Duration,
+    /// The wall clock, since 1970.
+    pub(crate) wall: Duration,
     alarms: BTreeMap<Duration, Waiters>,
     last_descriptor: Fd,
     last_port: usize,
@@ -109,6 +112,7 @@ impl Kernel {
             uses_tcp: A::USES_TCP,
             real_files: A::REAL_FILES,
             now: Duration::ZERO,
+            wall: Duration::ZERO,
             alarms: BTreeMap::new(),
             last_descriptor: RESERVED,
             // A new process seldom gets the ports of the last one.
@@ -220,7 +224,9 @@ pub(crate) fn try_with<T>(call: impl FnOnce(&mut Kernel) -> T) -> Option<T> {
         let mut kernel = kernel.try_borrow_mut().ok()?;
         let kernel = kernel.as_mut()?;
         let result = call(kernel);
-        kernel.loop_back();
+        if matches!(kernel.outbox.last(), Some(Effect::Send(to, _)) if *to == kernel.hosts.own) {
+            kernel.loop_back();
+        }
         Some(result)
     });
     called.ok().flatten()

@@ -2,7 +2,7 @@
 //!
 //! The engine has decided which unsynced records survive the crash, and which are torn or missing. But its sync covers all
 //! records, and that of a file covers only this file. So more of a file's unsynced changes may be lost here. So may
-//! changes of names whose folder was not synced.
+//! changes of names whose folder was not synced. After the death of only the process, all of them are still in the page cache.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use orrery::sim::JournalRef;
 use orrery::sim::journal::Damage;
 
 use super::tree::{Move, Tree};
-use crate::wire::{Bytes, Record};
+use crate::wire::{Bytes, Item, Record};
 
 pub(crate) struct Recovered {
     /// The records of the program's journal.
@@ -31,7 +31,8 @@ pub(crate) fn recover(
     let records: Vec<(&Record, Option<Damage>)> = (journal.as_written().zip(damage))
         .take_while(|(record, damage)| damage.is_none() || matches!(record, Record::Write { .. }))
         .collect();
-    let unsynced = unsynced(records.iter().map(|(record, _)| *record));
+    let is_cached = journal.kept_unsynced_writes() && !journal.is_damaged();
+    let unsynced = unsynced(records.iter().map(|(record, _)| *record).filter(|_| !is_cached));
     let lost: BTreeSet<usize> =
         unsynced.values().flat_map(|places| lost_end(places, below)).copied().collect();
     let (mut entries, mut tree) = (vec![], Tree::default());
@@ -43,6 +44,9 @@ pub(crate) fn recover(
             (Record::Flush { file }, _) if file.number.is_none() => {
                 let folder = tree.entry(&file.path);
                 loose.retain(|place| !folder.is_some_and(|folder| moves[*place].is_in(folder)));
+            }
+            (record @ Record::Create { file: Item::RealFolder { .. } }, None) => {
+                moves.extend(tree.apply(record))
             }
             (record, None) => {
                 if let Some(change) = tree.apply(record) {
@@ -61,7 +65,7 @@ pub(crate) fn recover(
             (_, Some(_)) => {}
         }
     }
-    if !journal.is_damaged() && unsynced.is_empty() && loose.is_empty() {
+    if is_cached || !journal.is_damaged() && unsynced.is_empty() && loose.is_empty() {
         return Recovered { entries, tree, image: None };
     }
     let lost = lost_end(&loose, below);

@@ -3,13 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{self, Path};
+use std::time::Duration;
+
+use orrery_seal::system::Status;
 
 use super::Errno;
-use crate::wire::{Bytes, Inode, Record};
+use crate::wire::{Bytes, Inode, Item, Record};
 
 /// The most bytes in a name and in a path, as on Linux.
 const LONGEST_NAME: usize = 255;
 const LONGEST_PATH: usize = 4095;
+/// The most symbolic links that Linux follows in one path.
+const MOST_LINKS: usize = 40;
+
+/// The usual permissions.
+pub(super) const FILE_MODE: u32 = 0o644;
+const FOLDER_MODE: u32 = 0o755;
 
 /// The number of the root folder, which is also the working directory.
 pub(crate) const ROOT: usize = 0;
@@ -19,6 +28,8 @@ pub(crate) const ROOT: usize = 0;
 pub(crate) enum Entry {
     Folder(usize),
     File(u64),
+    /// A symbolic link. It is numbered like a file, and its content is its target.
+    Link(u64),
 }
 
 /// A name in a folder.
@@ -39,7 +50,7 @@ impl Move {
 
 /// Where a path leads.
 pub(crate) struct Found {
-    /// The path from the root, without `.` and `..`.
+    /// The path from the root, without `.`, `..` and symbolic links.
     pub(crate) path: String,
     /// `None` if only its folder exists.
     pub(crate) entry: Option<Entry>,
@@ -60,11 +71,14 @@ pub(crate) struct Tree {
     last_folder: usize,
     /// A file without a name stays until the node restarts, because it may be open.
     contents: BTreeMap<u64, Vec<u8>>,
+    modes: BTreeMap<Entry, u32>,
+    /// When each file or link was created, and when it was modified.
+    times: BTreeMap<u64, [Duration; 2]>,
 }
 
 impl Tree {
-    /// Follows a path from the folder `start`, name by name.
-    pub(crate) fn find(&self, start: usize, path: &Path) -> io::Result<Found> {
+    /// Follows a path from the folder `start`, name by name. A symbolic link at its end is followed only if it `follows`.
+    pub(crate) fn find(&self, start: usize, path: &Path, follows: bool) -> io::Result<Found> {
         let text = path.to_string_lossy();
         match text.len() {
             0 => return Errno::NotFound.fail(),
@@ -74,7 +88,8 @@ impl Tree {
         }
         let start = if path.has_root() { ROOT } else { start };
         let (mut entry, mut last) = (Some(Entry::Folder(start)), (start, ""));
-        for name in text.split(path::is_separator).filter(|name| !name.is_empty()) {
+        let (mut names, mut links) = (backwards(&text).collect::<Vec<_>>(), 0);
+        while let Some(name) = names.pop() {
             let Entry::Folder(folder) = entry.ok_or(Errno::NotFound)? else {
                 return Errno::NotFolder.fail();
             };
@@ -85,9 +100,19 @@ impl Tree {
                 _ if LONGEST_NAME < name.len() => return Errno::NameTooLong.fail(),
                 _ => self.names.get(&(folder, name.into())).copied(),
             };
+            if let Some(link @ Entry::Link(_)) = entry.filter(|_| follows || !names.is_empty()) {
+                links += 1;
+                if MOST_LINKS < links {
+                    return Errno::Loop.fail();
+                }
+                let target = self.target(link);
+                entry =
+                    Some(Entry::Folder(if Path::new(target).has_root() { ROOT } else { folder }));
+                names.extend(backwards(target));
+            }
         }
         let path = match entry {
-            Some(Entry::File(_)) if text.ends_with(path::is_separator) => {
+            Some(Entry::File(_) | Entry::Link(_)) if text.ends_with(path::is_separator) => {
                 return Errno::NotFolder.fail();
             }
             Some(Entry::Folder(folder)) => self.path_of(folder)?,
@@ -110,7 +135,7 @@ impl Tree {
 
     /// What the path of a record names.
     pub(crate) fn entry(&self, path: &str) -> Option<Entry> {
-        self.find(ROOT, path.as_ref()).ok()?.entry
+        self.find(ROOT, path.as_ref(), false).ok()?.entry
     }
 
     pub(super) fn inside(&self, folder: usize) -> impl Iterator<Item = (&String, Entry)> {
@@ -118,12 +143,43 @@ impl Tree {
         names.map(|((_, name), entry)| (name, *entry))
     }
 
-    pub(crate) fn name_count(&self, entry: Entry) -> usize {
-        self.names.values().filter(|other| **other == entry).count()
+    pub(crate) fn mode(&self, entry: Entry) -> u32 {
+        self.modes.get(&entry).copied().unwrap_or(match entry {
+            Entry::Folder(_) => FOLDER_MODE,
+            Entry::File(_) => FILE_MODE,
+            Entry::Link(_) => 0o777,
+        })
+    }
+
+    /// The metadata, without a device.
+    pub(crate) fn status(&self, entry: Entry) -> Status {
+        let (mut status, kind) = (
+            Status::default(),
+            match entry {
+                Entry::Folder(_) => 0o04,
+                Entry::File(_) => 0o10,
+                Entry::Link(_) => 0o12,
+            },
+        );
+        (status.mode, status.length) =
+            (kind << 12 | self.mode(entry), self.content(entry).len() as u64);
+        match entry {
+            Entry::Folder(number) => (status.inode, status.names) = (2 * number as u64 + 2, 1),
+            Entry::File(number) | Entry::Link(number) => {
+                status.inode = 2 * number + 3;
+                status.names = self.names.values().filter(|other| **other == entry).count() as u32;
+                [status.created, status.modified] = self.times[&number];
+            }
+        }
+        status
+    }
+
+    pub(super) fn target(&self, link: Entry) -> &str {
+        str::from_utf8(self.content(link)).expect("a target is stored as text")
     }
 
     pub(crate) fn content(&self, entry: Entry) -> &[u8] {
-        let Entry::File(file) = entry else { return &[] };
+        let (Entry::File(file) | Entry::Link(file)) = entry else { return &[] };
         self.contents.get(&file).map_or(&[], Vec::as_slice)
     }
 
@@ -134,25 +190,35 @@ impl Tree {
     /// Makes the change of a record. Returns what it did to names.
     pub(super) fn apply(&mut self, record: &Record) -> Option<Move> {
         let (entry, from, to) = match record {
-            Record::CreateDir { path } => {
-                self.last_folder += 1;
-                (Entry::Folder(self.last_folder), None, Some(path))
+            Record::CreateDir { path } | Record::Create { file: Item::RealFolder { path } } => {
+                (self.add_folder(FOLDER_MODE), None, Some(path))
             }
-            Record::Create { file } => {
-                self.contents.entry(file.number?).or_default();
-                (Entry::File(file.number?), None, Some(&file.path))
+            Record::Create { file: Item::Folder { path, mode } } => {
+                (self.add_folder(*mode), None, Some(path))
+            }
+            Record::Create { file: Item::File(file) } => {
+                (Entry::File(self.add_file(file, "")?), None, Some(&file.path))
+            }
+            Record::Create { file: Item::Link { file, target } } => {
+                (Entry::Link(self.add_file(file, target)?), None, Some(&file.path))
+            }
+            Record::Create { file: Item::Mode { file, mode } } => {
+                let entry =
+                    self.add_file(file, "").map(Entry::File).or_else(|| self.entry(&file.path))?;
+                self.modes.insert(entry, *mode);
+                return None;
             }
             Record::Rename { from, to } => (self.entry(from)?, Some(from), Some(to)),
             Record::Remove { path } => (self.entry(path)?, Some(path), None),
             Record::Write { file, offset, bytes } => {
-                let content = self.contents.entry(file.number?).or_default();
+                let content = self.modify(file)?;
                 let (start, end) = (*offset as usize, *offset as usize + bytes.0.len());
                 grow(content, end);
                 content[start..end].copy_from_slice(&bytes.0);
                 return None;
             }
             Record::Resize { file, length } => {
-                let content = self.contents.entry(file.number?).or_default();
+                let content = self.modify(file)?;
                 content.truncate(*length as usize);
                 grow(content, *length as usize);
                 return None;
@@ -167,6 +233,24 @@ impl Tree {
         let change = Move { entry, from: from.and_then(name), to: to.and_then(name) };
         self.rename(&change);
         Some(change)
+    }
+
+    fn add_folder(&mut self, mode: u32) -> Entry {
+        self.last_folder += 1;
+        self.modes.insert(Entry::Folder(self.last_folder), mode);
+        Entry::Folder(self.last_folder)
+    }
+
+    /// Gives a file or link its first content, unless it exists.
+    fn add_file(&mut self, file: &Inode, content: &str) -> Option<u64> {
+        self.contents.entry(file.number?).or_insert_with(|| content.into());
+        self.times.entry(file.number?).or_insert([file.time; 2]);
+        file.number
+    }
+
+    fn modify(&mut self, file: &Inode) -> Option<&mut Vec<u8>> {
+        self.times.get_mut(&file.number?)?[1] = file.time;
+        self.contents.get_mut(&file.number?)
     }
 
     fn rename(&mut self, Move { entry, from, to }: &Move) {
@@ -184,7 +268,7 @@ impl Tree {
 
     /// Records that build the tree in which only these changes of names have happened, with everything synced.
     pub(super) fn image(self, moves: impl Iterator<Item = Move>) -> Vec<Record> {
-        let mut tree = Self { contents: self.contents, ..Self::default() };
+        let mut tree = Self { names: BTreeMap::new(), folders: BTreeMap::new(), ..self };
         moves.for_each(|change| tree.rename(&change));
         let (mut records, mut seen) = (vec![], BTreeSet::new());
         let mut folders = vec![(ROOT, String::from("/"))];
@@ -194,24 +278,55 @@ impl Tree {
                 match entry {
                     Entry::Folder(_) if !seen.insert(entry) => {}
                     Entry::Folder(inner) => {
-                        records.push(Record::CreateDir { path: path.clone() });
+                        records.push(new_folder(path.clone(), tree.mode(entry)));
                         folders.push((inner, path));
                     }
-                    Entry::File(number) => {
-                        let file = || Inode { number: Some(number), path: path.clone() };
-                        let bytes = Bytes(tree.content(entry).to_vec());
-                        records.extend([
-                            Record::Create { file: file() },
-                            Record::Write { file: file(), offset: 0, bytes },
-                            Record::Flush { file: file() },
-                        ]);
+                    Entry::File(number) | Entry::Link(number) => {
+                        let at = |time| Inode { number: Some(number), path: path.clone(), time };
+                        records.extend(tree.image_of_file(entry, tree.times[&number].map(at)));
                     }
                 }
             }
-            records.push(Record::Flush { file: Inode { number: None, path: above } });
+            records.push(Record::Flush {
+                file: Inode { number: None, path: above, time: Duration::ZERO },
+            });
         }
         records
     }
+
+    fn image_of_file(&self, entry: Entry, [created, file]: [Inode; 2]) -> Vec<Record> {
+        if let Entry::Link(_) = entry {
+            return vec![Record::Create {
+                file: Item::Link { file, target: self.target(entry).into() },
+            }];
+        }
+        let mut records = vec![
+            Record::Create { file: Item::File(created) },
+            Record::Write {
+                file: file.clone(),
+                offset: 0,
+                bytes: Bytes(self.content(entry).to_vec()),
+            },
+            Record::Flush { file: file.clone() },
+        ];
+        records.extend(
+            self.modes.get(&entry).map(|&mode| Record::Create { file: Item::Mode { file, mode } }),
+        );
+        records
+    }
+}
+
+pub(super) const fn new_folder(path: String, mode: u32) -> Record {
+    if mode == FOLDER_MODE {
+        Record::CreateDir { path }
+    } else {
+        Record::Create { file: Item::Folder { path, mode } }
+    }
+}
+
+/// The names in a path, from the last one on.
+fn backwards(path: &str) -> impl Iterator<Item = &str> {
+    path.rsplit(path::is_separator).filter(|name| !name.is_empty())
 }
 
 /// Unoptimised, `Vec::resize` writes byte by byte.

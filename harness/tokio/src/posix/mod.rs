@@ -3,23 +3,26 @@
 mod epoll;
 mod files;
 mod options;
+mod real;
 mod refusal;
 
 use std::io::{Error, ErrorKind, Result, SeekFrom};
 use std::net::{IpAddr, Ipv4Addr, Shutdown, SocketAddr};
 use std::os::fd::AsRawFd;
+use std::path::Path;
 use std::task::Waker;
 
 use orrery_seal::system::{Place, RUNTIME, Refused, Status, System};
 
 use crate::failure;
 use crate::kernel::{self, Errno, Fd, Kernel, Lock};
+use real::before_change;
 use refusal::refuse;
 
 pub(crate) use epoll::has_events;
 
 pub(crate) fn install() {
-    std::sync::LazyLock::force(&files::PROGRAM);
+    std::sync::LazyLock::force(&real::PROGRAM);
     orrery_seal::system::install(&Posix);
     if !std::fs::File::open("/dev/null").is_ok_and(|file| RUNTIME < file.as_raw_fd()) {
         failure::report(String::from(
@@ -225,15 +228,27 @@ impl System for Posix {
     }
 
     fn is_real(&self, place: Place<'_>) -> bool {
-        files::is_real(place)
+        real::is_real(place)
     }
 
-    fn open(&self, place: Place<'_>, flags: i32) -> Result<Fd> {
-        files::open(place, flags)
+    fn open(&self, place: Place<'_>, flags: i32, mode: u32) -> Result<Fd> {
+        files::open(place, flags, mode)
     }
 
-    fn status(&self, place: Place<'_>) -> Result<Status> {
-        files::status(place)
+    fn status(&self, place: Place<'_>, flags: i32) -> Result<Status> {
+        files::status(place, flags & libc::AT_SYMLINK_NOFOLLOW == 0)
+    }
+
+    fn set_mode(&self, place: Place<'_>, mode: u32) -> Result<()> {
+        files::set_mode(place, mode)
+    }
+
+    fn symlink(&self, target: &Path, place: Place<'_>) -> Result<()> {
+        files::at(before_change(place)?, |kernel, at| kernel.symlink(target, at))
+    }
+
+    fn read_link(&self, place: Place<'_>) -> Result<String> {
+        files::at(place, |kernel, at| kernel.read_link(at))
     }
 
     fn canonical(&self, place: Place<'_>) -> Result<String> {
@@ -249,25 +264,25 @@ impl System for Posix {
         })
     }
 
-    fn create_folder(&self, place: Place<'_>) -> Result<()> {
-        files::at(place, Kernel::create_folder)
+    fn create_folder(&self, place: Place<'_>, mode: u32) -> Result<()> {
+        files::at(before_change(place)?, |kernel, at| kernel.create_folder(at, mode))
     }
 
     fn remove(&self, place: Place<'_>, is_folder: bool) -> Result<()> {
-        files::at(place, |kernel, at| kernel.remove(at, is_folder))
+        files::at(before_change(place)?, |kernel, at| kernel.remove(at, is_folder))
     }
 
     fn rename(&self, from: Place<'_>, to: Place<'_>, flags: u32) -> Result<()> {
-        let to = files::at(to, |_, at| Ok(at))?;
-        files::at(from, |kernel, from| match flags {
-            libc::RENAME_NOREPLACE if kernel.find(to)?.entry.is_some() => Errno::Exists.fail(),
+        let to = files::at(before_change(to)?, |_, at| Ok(at))?;
+        files::at(before_change(from)?, |kernel, from| match flags {
+            libc::RENAME_NOREPLACE if kernel.find_name(to)?.entry.is_some() => Errno::Exists.fail(),
             0 | libc::RENAME_NOREPLACE => kernel.rename(from, to),
             _ => Errno::Invalid.fail(),
         })
     }
 
     fn link(&self, from: Place<'_>, to: Place<'_>) -> Result<()> {
-        let to = files::at(to, |_, at| Ok(at))?;
+        let to = files::at(before_change(to)?, |_, at| Ok(at))?;
         files::at(from, |kernel, from| kernel.link(from, to))
     }
 
@@ -286,7 +301,7 @@ impl System for Posix {
     }
 
     fn allocate(&self, fd: Fd, mode: i32, end: u64) -> Result<()> {
-        let (.., length) = self.status((fd, "".as_ref()))?;
+        let length = self.status((fd, "".as_ref()), 0)?.length;
         match mode {
             0 if length < end => self.resize(fd, end),
             0 | libc::FALLOC_FL_KEEP_SIZE => Ok(()),
@@ -295,7 +310,7 @@ impl System for Posix {
     }
 
     fn sync(&self, fd: Fd) -> Result<()> {
-        call(|kernel| files::sync(kernel, fd))
+        call(|kernel| if fd < RUNTIME { real::sync(kernel, fd) } else { kernel.sync(fd) })
     }
 
     fn lock(&self, fd: Fd, how: i32) -> Result<()> {

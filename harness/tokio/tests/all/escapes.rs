@@ -53,6 +53,7 @@ fn no_call_changes_a_real_folder() {
         say!("{}", std::fs::remove_dir_all(path("")).is_ok());
         std::fs::create_dir_all(path("new"))?;
         tokio::fs::write(path("kept"), "x").await?;
+        std::os::unix::fs::symlink("kept", path("link"))?;
         std::fs::rename(path("kept"), path("moved"))?;
         say!("{}", orrery_tokio::fs::read_to_string(path("moved")).await?);
         std::future::pending::<()>().await;
@@ -73,9 +74,9 @@ fn no_call_changes_a_real_folder() {
         ),
         (
             program!(|_| {
-                let _ = std::os::unix::fs::symlink("kept", path("link"));
+                let _ = std::env::set_current_dir(path(""));
             }),
-            "`symlink`",
+            "`chdir`",
         ),
         (
             program!(|_| {

@@ -5,13 +5,27 @@ use std::collections::BTreeSet;
 use orrery_tokio::fs::{self, File};
 use orrery_tokio::orrery::sim::plan::{Action, DiskFault};
 use orrery_tokio::orrery::sim::testing::{crash, item, node, restart};
-use orrery_tokio::orrery::sim::{Probability, World};
+use orrery_tokio::orrery::sim::{Node, Probability, World};
 use tokio::io::AsyncWriteExt;
 
-use crate::support::{Program, diaries, diary, program, run_until, say, setup, sleep};
+use crate::support::{N1, Program, diaries, diary, program, run_until, say, setup, sleep};
 
-/// What `n1` says after a crash, for many seeds. A second crash must not change it.
+/// What `n1` says after a crash, for many seeds. A second crash may change only what was in the page cache.
 fn after_a_crash(program: Program, torn: Probability, reordered: Probability) -> Vec<String> {
+    let mut said = BTreeSet::new();
+    for [(was_killed, first), (is_killed, second)] in after_two_crashes(program, torn, reordered) {
+        assert!(first == second || was_killed && !is_killed, "{first}, and then {second}");
+        said.extend([first, second]);
+    }
+    said.into_iter().collect()
+}
+
+/// For each crash, whether it left the page cache, and what `n1` says then.
+fn after_two_crashes(
+    program: Program,
+    torn: Probability,
+    reordered: Probability,
+) -> BTreeSet<[(bool, String); 2]> {
     let outcome = |seed| {
         let plan = vec![
             item(100, crash(1)),
@@ -22,14 +36,14 @@ fn after_a_crash(program: Program, torn: Probability, reordered: Probability) ->
         let mut setup = setup(program, plan);
         (setup.seed, setup.disk.torn, setup.disk.reordered) = (seed, torn, reordered);
         let mut world = World::new(setup).unwrap();
-        let [first, second] = [299, 499].map(|millis| {
+        [99, 299].map(|millis| {
             run_until(&mut world, millis);
-            diary(&world, 1).join(" ")
-        });
-        assert_eq!(first, second);
-        first
+            let is_killed = world.node(N1).unwrap().keeps_unsynced_writes();
+            run_until(&mut world, millis + 200);
+            (is_killed, diary(&world, 1).join(" "))
+        })
     };
-    (0..80).map(outcome).collect::<BTreeSet<_>>().into_iter().collect()
+    (0..160).map(outcome).collect()
 }
 
 const NEVER: Probability = Probability::NEVER;
@@ -52,6 +66,46 @@ fn unsynced_writes_are_lost_torn_or_reordered_as_the_disk_says() {
     assert_eq!(after_a_crash(APPENDS, NEVER, NEVER), ["A", "Abb", "Abbcc"]);
     assert_eq!(after_a_crash(APPENDS, always, NEVER), ["A", "Ab", "Abb", "Abbc", "Abbcc"]);
     assert_eq!(after_a_crash(APPENDS, NEVER, always), ["A", "A\0\0cc", "Abb", "Abbcc"]);
+}
+
+#[test]
+fn unsynced_writes_survive_the_process_but_not_the_machine() {
+    let mut outcomes = after_two_crashes(APPENDS, Probability::ratio(1, 1), NEVER);
+    outcomes.retain(|[(is_killed, _), _]| *is_killed);
+    assert!(outcomes.iter().all(|[(_, first), _]| first == "Abbcc"), "{outcomes:?}");
+    assert!(outcomes.iter().any(|[_, (_, second)]| second == "A"), "{outcomes:?}");
+}
+
+#[test]
+fn synced_links_permissions_and_times_survive_a_crash() {
+    let program = program!(|host| {
+        if host.incarnation() == 0 {
+            fs::DirBuilder::new().mode(0o700).create("d").await?;
+            let file = File::options().write(true).create(true).mode(0o600).open("f").await?;
+            sleep(1).await;
+            file.set_len(1).await?;
+            file.sync_all().await?;
+            fs::symlink("f", "synced").await?;
+            fs::sync_dir(".").await?;
+            fs::symlink("f", "unsynced").await?;
+        }
+        let (folder, file) = (fs::metadata("d").await?, fs::metadata("synced").await?);
+        assert!(file.created()? < file.modified()?);
+        say!("{:o} {:o}", folder.permissions().mode(), file.permissions().mode());
+        say!("{}", fs::try_exists("unsynced").await?);
+    });
+    assert_eq!(after_a_crash(program, NEVER, NEVER), ["40700 100600 false", "40700 100600 true"]);
+}
+
+#[test]
+fn direct_io_needs_whole_sectors() {
+    let program = program!(|_| {
+        let file = File::options().write(true).create(true).direct_io(true).open("f").await?;
+        for (length, offset) in [(512, 512), (511, 0), (512, 1)] {
+            say!("{}", file.write_at(&vec![0; length], offset).await.is_ok());
+        }
+    });
+    assert_eq!(diaries(program, vec![])[0], ["true", "false", "false"]);
 }
 
 #[test]

@@ -174,3 +174,12 @@ fn memory_that_nodes_share_is_reported_although_whole_runs_repeat() {
         &["replayed alone differs at event 6", "of n1", "shared 2", "shared 1", "nodes share"],
     );
 }
+
+#[test]
+#[cfg(sealed)]
+fn the_names_of_temporary_files_are_seeded() {
+    calm(program!(|_| {
+        tempfile::NamedTempFile::new_in(".")?;
+    }))
+    .run(0..1);
+}

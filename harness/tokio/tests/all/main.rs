@@ -10,6 +10,8 @@ mod manual;
 mod mistakes;
 #[cfg(sealed)]
 mod parity;
+#[cfg(sealed)]
+mod released;
 mod sockets;
 mod support;
 mod tools;

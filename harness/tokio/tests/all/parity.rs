@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::io::{IoSlice, SeekFrom};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 use std::time::Duration;
 
@@ -154,6 +155,52 @@ same! { [orrery_tokio]
         see!(fs::read(path("link")).await, fs::copy(path("link"), path("link")).await);
     }
 
+    fn symbolic_links(folder) {
+        let path = |name: &str| folder.join(name);
+        fs::create_dir_all(path("d/e")).await?;
+        fs::write(path("d/f"), "12").await?;
+        for (target, link) in [("d/f", "f"), ("d/e", "e"), ("new", "open"), ("loop", "loop"), ("../f", "d/up"), ("x", "open"), ("", "x")] {
+            see!(fs::symlink(target, path(link)).await);
+        }
+        see!(fs::symlink(path("d"), path("whole")).await, fs::hard_link(path("f"), path("twin")).await);
+        for name in ["f", "f/", "e", "e/", "e/../f", "open", "loop", "loop/x", "whole/up", "twin"] {
+            let path = &path(name);
+            see!(name, fs::read(path).await, fs::read_link(path).await, fs::try_exists(path).await);
+            see!(fs::symlink_metadata(path).await.map(|it| (it.is_symlink(), it.is_dir(), it.is_file())));
+            see!(fs::canonicalize(path).await.map(|it| it.ends_with("d/f")), fs::remove_dir(path).await);
+        }
+        see!(fs::File::options().read(true).custom_flags(libc::O_NOFOLLOW).open(path("f")).await.err());
+        see!(fs::File::create_new(path("open")).await.err(), fs::create_dir(path("open")).await, fs::create_dir_all(path("e")).await);
+        see!(fs::write(path("open"), "3").await, fs::rename(path("open"), path("f")).await, fs::read(path("f")).await);
+        see!(fs::remove_dir_all(path("e")).await, fs::rename(path("whole"), path("d/e/whole")).await);
+        see!(fs::read_dir(path("d/e")).await?.next_entry().await?.unwrap().file_type().await?.is_symlink());
+        see!(fs::remove_dir_all(path("d/e")).await, fs::remove_file(path("twin")).await, fs::read(path("d/f")).await);
+    }
+
+    fn permissions_and_times(folder) {
+        let path = |name: &str| folder.join(name);
+        see!(fs::DirBuilder::new().create(path("a/b")).await, fs::DirBuilder::new().recursive(true).mode(0o700).create(path("a/b")).await);
+        let file = fs::File::options().write(true).create(true).mode(0o600).open(path("f")).await?;
+        let before = file.metadata().await?;
+        let mut permissions = before.permissions();
+        see!(permissions.mode(), permissions.readonly());
+        permissions.set_readonly(true);
+        see!(file.set_permissions(permissions).await, fs::copy(path("f"), path("copy")).await);
+        see!(fs::set_permissions(path("a"), std::fs::Permissions::from_mode(0o770)).await, fs::hard_link(path("f"), path("twin")).await);
+        for name in ["a", "a/b", "copy", "twin"] {
+            see!(fs::metadata(path(name)).await.map(|it| (it.mode(), it.ino() == before.ino())));
+        }
+        tokio::time::sleep(Duration::from_millis(30)).await;
+        see!(file.metadata().await?.modified()? == before.modified()?, file.set_len(1).await);
+        let after = file.metadata().await?;
+        see!(after.nlink(), before.modified()? < after.modified()?, before.modified()?.elapsed()?.as_secs() < 60);
+    }
+
+    fn files_of_std(folder) {
+        let mut file = fs::File::from_std(std::fs::File::create(folder.join("f"))?);
+        see!(file.write(b"ab").await, std::io::Write::write(&mut file.into_std().await, b"c"), fs::read(folder.join("f")).await);
+    }
+
     fn open_files(folder) {
         let path = &folder.join("f");
         see!(fs::File::options().truncate(true).open(path).await.unwrap_err().kind());
@@ -175,6 +222,12 @@ same! { []
         see!(one.try_lock(), other.try_lock_shared(), one.write_at(b"abc", 2), other.read_at(&mut [0; 9], 3));
         drop(one);
         see!(other.try_lock(), other.metadata()?.len());
+    }
+
+    fn rustix_calls_the_c_library(folder) {
+        see!(tempfile::NamedTempFile::new_in(folder)?.persist(folder.join("f")).is_ok());
+        see!(tempfile::NamedTempFile::new_in(folder)?.persist_noclobber(folder.join("f")).unwrap_err().error);
+        see!(tempfile::tempfile_in(folder)?.set_len(1), std::fs::read_dir(folder)?.count());
     }
 
     fn options_pairs_and_signals(_) {

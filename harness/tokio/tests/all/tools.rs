@@ -121,3 +121,29 @@ fn a_claim_after_the_faults_needs_no_further_event() {
     let never = calm(idle).after_heal("twice", secs(1), |w| w.up().all(|node| node.len() == 2));
     assert!(never.find(0..1).unwrap().is_some());
 }
+
+/// `n1` sends nothing after a restart. Without the restart, `n2` would time out too, but that is no bug.
+#[test]
+fn a_late_assertion_shrinks_to_faults_that_end() {
+    use orrery_tokio::orrery::sim::plan::Action;
+    use orrery_tokio::orrery::sim::testing::{crash, node, restart};
+    let program = program!(|host| {
+        let socket = orrery_tokio::net::UdpSocket::bind("0.0.0.0:9").await?;
+        sleep(500).await;
+        if host.id() != N1 {
+            tokio::time::timeout(std::time::Duration::from_secs(1), socket.recv(&mut []))
+                .await?
+                .ok();
+        } else if host.incarnation() == 0 {
+            socket.send_to(b"", "n2:9").await?;
+        }
+    });
+    let plan = vec![
+        item(10, Action::Pause(node(1))),
+        item(20, crash(1)),
+        item(30, restart(1)),
+        item(40, Action::Resume(node(1))),
+    ];
+    let test = calm(program).plan(Just(plan)).stays_after_heal("runs", secs(2), |_| true);
+    assert_has(&test.find(0..1).unwrap().unwrap().story.concat(), &["crash n1", "restart n1"]);
+}

@@ -58,10 +58,8 @@ fn each_request_counts_once_over_http2() {
     under_faults(Config { uses_http2: true, keeps_key: true }).run(0..10);
 }
 
-/// Random loss hits a message by its number, so a run that needs it also needs the operations before that message.
 fn with_new_keys() -> PropertyTest<Hosted<Counter>> {
     under_faults(Config { keeps_key: false, uses_http2: false })
-        .faults(faults::all().except(Message))
 }
 
 #[test]

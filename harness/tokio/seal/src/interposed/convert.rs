@@ -149,12 +149,15 @@ pub(super) unsafe fn put_address(address: SocketAddr, to: *mut u8, size: *mut so
     if to.is_null() {
         return 0;
     }
-    let (family, rest) = match address {
-        SocketAddr::V4(it) => (AF_INET, [&it.ip().octets()[..], &[0; 8]].concat()),
-        SocketAddr::V6(it) => (AF_INET6, [&[0; 4], &it.ip().octets()[..], &[0; 4]].concat()),
+    let (family, length, start, ip): (_, _, _, &[u8]) = match address {
+        SocketAddr::V4(it) => (AF_INET, size_of::<sockaddr_in>(), 4, &it.ip().octets()),
+        SocketAddr::V6(it) => (AF_INET6, size_of::<sockaddr_in6>(), 8, &it.ip().octets()),
     };
-    let bytes = [&(family as u16).to_ne_bytes(), &address.port().to_be_bytes(), &rest[..]].concat();
+    let mut bytes = [0; size_of::<sockaddr_in6>()];
+    bytes[..2].copy_from_slice(&(family as u16).to_ne_bytes());
+    bytes[2..4].copy_from_slice(&address.port().to_be_bytes());
+    bytes[start..start + ip.len()].copy_from_slice(ip);
     // SAFETY: The caller promises this.
-    unsafe { put(&bytes, to, size.replace(bytes.len() as socklen_t) as usize) };
+    unsafe { put(&bytes[..length], to, size.replace(length as socklen_t) as usize) };
     0
 }

@@ -5,7 +5,7 @@ use std::ptr::null;
 use libc::*;
 
 use super::convert::*;
-use crate::system::{SYSTEM, Status};
+use crate::system::{Place, SYSTEM, Status};
 
 const BLOCK: u16 = 4096;
 
@@ -13,29 +13,61 @@ fn is_node() -> bool {
     SYSTEM.get().is_some()
 }
 
-fn plain((device, inode, mode, names, length): Status) -> libc::stat {
+fn is_real(place: Place<'_>) -> bool {
+    let system = SYSTEM.take();
+    let is_real = system.is_none_or(|system| system.is_real(place));
+    SYSTEM.set(system);
+    is_real
+}
+
+/// Whether `path` begins with a slash, and names a real file only without it. A node's working directory is `/`, so that is what
+/// `current_dir().join(..)` gives. The path is then not empty, and its rest is a [`Text`] too.
+///
+/// # Safety
+/// As for [`text`].
+pub(super) unsafe fn is_in_package(at: c_int, path: Text) -> bool {
+    // SAFETY: The caller promises this, and the first byte is not the last.
+    is_node()
+        && at == AT_FDCWD
+        && unsafe {
+            place(at, path).1.has_root()
+                && !is_real(place(at, path))
+                && is_real(place(at, path.add(1)))
+        }
+}
+
+fn plain(status: Status) -> libc::stat {
+    let Status { device, inode, mode, names, length, modified, .. } = status;
     // SAFETY: It consists of integers.
     let mut it: libc::stat = unsafe { std::mem::zeroed() };
     (it.st_dev, it.st_ino, it.st_mode, it.st_nlink) = (device, inode, mode, nlink_t::from(names));
     (it.st_size, it.st_blocks, it.st_blksize) =
         (length as i64, length.div_ceil(512) as i64, BLOCK.into());
+    [it.st_atime, it.st_mtime, it.st_ctime] = [modified.as_secs() as i64; 3];
+    [it.st_atime_nsec, it.st_mtime_nsec, it.st_ctime_nsec] = [modified.subsec_nanos().into(); 3];
     it
 }
 
-fn extended((device, inode, mode, names, length): Status) -> libc::statx {
+fn extended(status: Status) -> libc::statx {
+    let Status { device, inode, mode, names, length, created, modified } = status;
     // SAFETY: It consists of integers.
     let mut it: libc::statx = unsafe { std::mem::zeroed() };
     (it.stx_mask, it.stx_dev_major, it.stx_dev_minor) =
         (STATX_BASIC_STATS | STATX_BTIME, major(device), minor(device));
     (it.stx_ino, it.stx_mode, it.stx_nlink) = (inode, mode as u16, names);
     (it.stx_size, it.stx_blocks, it.stx_blksize) = (length, length.div_ceil(512), BLOCK.into());
+    for (to, time) in [(&mut it.stx_btime, created), (&mut it.stx_mtime, modified)] {
+        (to.tv_sec, to.tv_nsec) = (time.as_secs() as i64, time.subsec_nanos());
+    }
+    [it.stx_atime, it.stx_ctime] = [it.stx_mtime; 2];
     it
 }
 
 replace! {
     fn openat | openat64(at: c_int, path: Text, flags: c_int, mode: mode_t) -> c_int {
+        when is_in_package(at, path) => openat(at, path.add(1), flags, mode),
         |system| flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0 || !system.is_real(place(at, path)) => {
-            system.open(place(at, path), flags)
+            system.open(place(at, path), flags, if flags & O_CREAT == 0 { 0 } else { mode })
         },
     }
     fn open | open64(path: Text, flags: c_int, mode: mode_t) -> c_int {
@@ -66,7 +98,7 @@ replace! {
         when is_simulated(fd) => 0,
     }
     fn fsync | fdatasync(fd: c_int) -> c_int {
-        |system| is_simulated(fd) => done(system.sync(fd)),
+        |system| true => done(system.sync(fd)),
     }
     fn flock(fd: c_int, how: c_int) -> c_int {
         |system| true => done(system.lock(fd, how)),
@@ -80,10 +112,11 @@ replace! {
 
     // Before 2.33, glibc has no `stat` that could be looked up. So real files get the system call.
     fn fstatat | fstatat64(at: c_int, path: Text, to: *mut libc::stat, flags: c_int) -> c_int {
-        when SYSTEM.get().is_none_or(|system| system.is_real(place(at, path))) => {
+        when is_in_package(at, path) => fstatat(at, path.add(1), to, flags),
+        when !is_node() || is_real(place(at, path)) => {
             syscall(SYS_newfstatat, c_long::from(at), path, to, c_long::from(flags)) as c_int
         },
-        |system| true => done(system.status(place(at, path)).map(|it| to.write(plain(it)))),
+        |system| true => done(system.status(place(at, path), flags).map(|it| to.write(plain(it)))),
     }
     fn stat | stat64(path: Text, to: *mut libc::stat) -> c_int {
         when true => fstatat(AT_FDCWD, path, to, 0),
@@ -96,18 +129,21 @@ replace! {
     }
     // The standard library passes null to see whether the call exists.
     fn statx(at: c_int, path: Text, flags: c_int, mask: c_uint, to: *mut libc::statx) -> c_int {
+        when is_in_package(at, path) => statx(at, path.add(1), flags, mask, to),
         |system| !to.is_null() && !system.is_real(place(at, path)) => {
-            done(system.status(place(at, path)).map(|it| to.write(extended(it))))
+            done(system.status(place(at, path), flags).map(|it| to.write(extended(it))))
         },
     }
     fn faccessat(at: c_int, path: Text, mode: c_int, flags: c_int) -> c_int {
-        |system| !system.is_real(place(at, path)) => done(system.status(place(at, path))),
+        when is_in_package(at, path) => faccessat(at, path.add(1), mode, flags),
+        |system| !system.is_real(place(at, path)) => done(system.status(place(at, path), flags)),
     }
     fn access(path: Text, mode: c_int) -> c_int {
         when is_node() => faccessat(AT_FDCWD, path, mode, 0),
     }
     fn readlinkat(at: c_int, path: Text, to: *mut u8, room: usize) -> isize {
-        |system| !system.is_real(place(at, path)) => system.status(place(at, path)).and(error(EINVAL)),
+        when is_in_package(at, path) => readlinkat(at, path.add(1), to, room),
+        |system| !system.is_real(place(at, path)) => Ok(put(system.read_link(place(at, path))?.as_bytes(), to, room)),
     }
     fn readlink(path: Text, to: *mut u8, room: usize) -> isize {
         when is_node() => readlinkat(AT_FDCWD, path, to, room),
@@ -119,6 +155,7 @@ replace! {
             let found = realpath(path, buffer.as_mut_ptr());
             if found.is_null() { found } else { strdup(found.cast()).cast() }
         },
+        when is_in_package(AT_FDCWD, path) => realpath(path.add(1), to),
         |system| !system.is_real(place(AT_FDCWD, path)) => {
             put_text(&system.canonical(place(AT_FDCWD, path))?, to, PATH_MAX as usize)
         },
@@ -132,7 +169,7 @@ replace! {
     }
 
     fn mkdirat(at: c_int, path: Text, mode: mode_t) -> c_int {
-        |system| true => done(system.create_folder(place(at, path))),
+        |system| true => done(system.create_folder(place(at, path), mode)),
     }
     fn mkdir(path: Text, mode: mode_t) -> c_int {
         when is_node() => mkdirat(AT_FDCWD, path, mode),
@@ -164,33 +201,39 @@ replace! {
     fn link(from: Text, to: Text) -> c_int {
         when is_node() => linkat(AT_FDCWD, from, AT_FDCWD, to, 0),
     }
-
-    // Files have no permissions, owners or times. These calls only need the file to exist.
+    fn symlinkat(target: Text, at: c_int, path: Text) -> c_int {
+        |system| true => done(system.symlink(text(target).as_ref(), place(at, path))),
+    }
+    fn symlink(target: Text, path: Text) -> c_int {
+        when is_node() => symlinkat(target, AT_FDCWD, path),
+    }
     fn fchmodat(at: c_int, path: Text, mode: mode_t, flags: c_int) -> c_int {
-        |system| true => done(system.status(place(at, path))),
+        |system| true => done(system.set_mode(place(at, path), mode)),
     }
     fn chmod(path: Text, mode: mode_t) -> c_int {
-        when is_node() => fchmodat(AT_FDCWD, path, 0, 0),
+        when is_node() => fchmodat(AT_FDCWD, path, mode, 0),
     }
     fn fchmod(fd: c_int, mode: mode_t) -> c_int {
-        when is_node() => fchmodat(fd, null(), 0, 0),
+        when is_node() => fchmodat(fd, null(), mode, 0),
     }
+
+    // Owners and times cannot be set. These calls only need the file to exist.
     fn fchownat(at: c_int, path: Text, user: uid_t, group: gid_t, flags: c_int) -> c_int {
-        when is_node() => fchmodat(at, path, 0, 0),
+        |system| true => done(system.status(place(at, path), flags)),
     }
     fn chown | lchown(path: Text, user: uid_t, group: gid_t) -> c_int {
-        when is_node() => chmod(path, 0),
+        when is_node() => fchownat(AT_FDCWD, path, 0, 0, AT_SYMLINK_NOFOLLOW),
     }
     fn fchown(fd: c_int, user: uid_t, group: gid_t) -> c_int {
-        when is_node() => fchmod(fd, 0),
+        when is_node() => fchownat(fd, null(), 0, 0, 0),
     }
     fn utimensat(at: c_int, path: Text, times: *const c_void, flags: c_int) -> c_int {
-        when is_node() => fchmodat(at, path, 0, 0),
+        when is_node() => fchownat(at, path, 0, 0, flags),
     }
     fn utime | utimes | lutimes(path: Text, times: *const c_void) -> c_int {
-        when is_node() => chmod(path, 0),
+        when is_node() => chown(path, 0, 0),
     }
     fn futimens | futimes(fd: c_int, times: *const c_void) -> c_int {
-        when is_node() => fchmod(fd, 0),
+        when is_node() => fchown(fd, 0, 0),
     }
 }

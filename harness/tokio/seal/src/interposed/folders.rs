@@ -22,11 +22,15 @@ fn listing(folder: *mut DIR) -> *mut Listing {
     folder.map_addr(|address| address & !1).cast()
 }
 
-fn entry((name, (_, inode, mode, ..)): (String, Status)) -> dirent64 {
+fn entry((name, Status { inode, mode, .. }): (String, Status)) -> dirent64 {
     // SAFETY: It consists of integers.
     let mut it: dirent64 = unsafe { std::mem::zeroed() };
     (it.d_ino, it.d_reclen) = (inode, size_of::<dirent64>() as u16);
-    it.d_type = if mode & S_IFMT == S_IFDIR { DT_DIR } else { DT_REG };
+    it.d_type = match mode & S_IFMT {
+        S_IFDIR => DT_DIR,
+        S_IFLNK => DT_LNK,
+        _ => DT_REG,
+    };
     for (to, byte) in it.d_name[..255].iter_mut().zip(name.bytes()) {
         *to = byte as c_char;
     }

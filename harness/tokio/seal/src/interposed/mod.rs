@@ -36,7 +36,7 @@ macro_rules! original {
     }};
 }
 
-/// Defines replacements. Each has up to two clauses, and calls its original if neither applies.
+/// Defines replacements. Each has clauses, and calls its original if none applies.
 ///
 /// - `when CONDITION => RESULT,` applies on any thread.
 /// - `|system| CONDITION => RESULT,` applies on a thread with a system. An `Err` becomes `errno`.
@@ -48,7 +48,7 @@ macro_rules! replace {
         $(replace!(@one $name $arguments $result, $clauses);)+
     };
     (@one $name:ident ($($argument:ident: $type:ty),*) $result:ty, {
-        $(when $always:expr => $value:expr,)?
+        $(when $always:expr => $value:expr,)*
         $(|$system:ident| $applies:expr => $body:expr,)?
     }) => {
         #[unsafe(no_mangle)]
@@ -57,7 +57,7 @@ macro_rules! replace {
             unsafe {
                 $(if $always {
                     return $value;
-                })?
+                })*
                 $(if let Some($system) = crate::system::SYSTEM.take() {
                     let applies: bool = $applies;
                     let result: Option<std::io::Result<$result>> = applies.then(|| $body);

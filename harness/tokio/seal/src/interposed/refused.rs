@@ -3,6 +3,7 @@
 use libc::*;
 
 use super::convert::*;
+use super::files::is_in_package;
 use crate::system::Refused;
 
 /// An argument that is only passed on: a pointer or an integer, in its register.
@@ -21,7 +22,7 @@ macro_rules! refuse {
 
 refuse!(Process -> c_int: fork system execv execve execvp kill killpg);
 refuse!(Process -> Word: popen);
-refuse!(Call -> c_int: symlink symlinkat truncate truncate64 chdir fchdir chroot mkfifo mkfifoat getifaddrs getnameinfo);
+refuse!(Call -> c_int: truncate truncate64 chdir fchdir chroot mkfifo mkfifoat getifaddrs getnameinfo);
 refuse!(Call -> c_int: mkstemp mkstemp64 mkostemp mkostemp64 shm_open setxattr lsetxattr fsetxattr removexattr);
 refuse!(Call -> c_int: gethostbyname_r inotify_add_watch);
 refuse!(Call -> Word: mkdtemp tmpfile tmpfile64 freopen freopen64 gethostbyname);
@@ -36,7 +37,11 @@ replace! {
     }
     // A `FILE` makes its system calls inside the C library.
     fn fopen | fopen64(path: Text, mode: Text) -> Word {
+        when is_in_package(AT_FDCWD, path) => fopen(path.add(1), mode),
         |os| text(mode).to_string_lossy().contains(['w', 'a', '+']) || !os.is_real(place(AT_FDCWD, path)) => {
+            if text(mode).to_string_lossy().starts_with('r') {
+                os.status(place(AT_FDCWD, path), 0)?;
+            }
             Err(os.refuse("fopen", Refused::Call))
         },
     }

@@ -1,0 +1,70 @@
+//! The real disk lies below the node's, read-only: a node sees a real file if it has nothing at that path.
+
+use std::fs::Metadata;
+use std::io::{ErrorKind, Result};
+use std::path::{Path, PathBuf, absolute};
+use std::sync::LazyLock;
+
+use orrery_seal::system::{Place, RUNTIME};
+
+use super::refusal::{self, refuse};
+use crate::kernel::{self, Fd, Flags, Kernel, ROOT};
+
+/// Libraries read certificates, time zones and limits there.
+const SYSTEM_FOLDERS: [&str; 6] = ["/etc", "/lib", "/lib64", "/proc", "/sys", "/usr"];
+
+pub(super) static PROGRAM: LazyLock<Option<PathBuf>> =
+    LazyLock::new(|| std::env::current_exe().ok());
+
+pub(super) fn is_real((fd, path): Place<'_>) -> bool {
+    if fd != libc::AT_FDCWD && path.is_relative() {
+        return fd < RUNTIME;
+    }
+    // A backtrace reads the program.
+    PROGRAM.as_deref() == Some(path) || visible(path).is_some()
+}
+
+/// The real file or folder that the node sees at `path`.
+fn visible(path: &Path) -> Option<Metadata> {
+    let allowed = kernel::try_with(|kernel| {
+        let error = kernel.look_up((ROOT, path), false).err()?;
+        (error.kind() == ErrorKind::NotFound).then_some(kernel.real_files)
+    })??;
+    let whole = absolute(path).ok()?;
+    SYSTEM_FOLDERS.iter().chain(allowed).flat_map(absolute).find(|real| whole.starts_with(real))?;
+    let is_plain =
+        |it: &Metadata| (it.is_file() || it.is_dir()) && whole.parent() != Some("/dev".as_ref());
+    path.metadata().ok().filter(is_plain)
+}
+
+/// Prepares a change at `place`. The node gets its own copy of a real folder there, but a real file cannot change.
+pub(super) fn before_change(place @ (fd, path): Place<'_>) -> Result<Place<'_>> {
+    if fd != libc::AT_FDCWD && path.is_relative() {
+        return Ok(place);
+    }
+    // The node's working directory is `/`.
+    let seen = |path: &Path| visible(path).or_else(|| visible(path.strip_prefix("/").ok()?));
+    if seen(path).is_some_and(|it| it.is_file()) {
+        return Err(refuse(
+            &format!("would change the real file `{}`", path.display()),
+            refusal::CHANGE,
+        ));
+    }
+    if let Some(folder) = path.ancestors().take(2).find(|it| seen(it).is_some_and(|it| it.is_dir()))
+    {
+        kernel::try_with(|kernel| kernel.copy_real_folder(folder));
+    }
+    Ok(place)
+}
+
+/// Syncs the node's copy of a real folder, which it has opened before it had that copy.
+pub(super) fn sync(kernel: &mut Kernel, fd: Fd) -> Result<()> {
+    let whole = std::fs::read_link(format!("/proc/self/fd/{fd}"))?;
+    for path in whole.strip_prefix(absolute(".")?).into_iter().chain([&*whole]) {
+        if let Ok(copy) = kernel.open((ROOT, path), Flags { folder: true, ..Flags::default() }) {
+            kernel.sync(copy)?;
+            kernel.close(copy);
+        }
+    }
+    Ok(())
+}
