@@ -26,7 +26,7 @@ fn main() {
     if is_tokio_too_old() {
         println!(
             "cargo::error=orrery-tokio needs tokio 1.55.x, but this build has an earlier version. \
-            Run `cargo update tokio`. If that changes nothing, allow 1.55 in your `Cargo.toml`."
+            Allow 1.55 in your `Cargo.toml`, and run `cargo update tokio --precise 1.55.0`."
         );
     }
     if std::env::var_os("CARGO_CFG_TOKIO_UNSTABLE").is_some() {

@@ -41,6 +41,6 @@ impl Delay {
 
     pub(crate) async fn pass() {
         let mut delay = Self::default();
-        poll_fn(|cx| delay.poll(cx)).await;
+        poll_fn(move |cx| delay.poll(cx)).await;
     }
 }
