@@ -46,7 +46,7 @@ pub(crate) fn recover(
                 loose.retain(|place| !folder.is_some_and(|folder| moves[*place].is_in(folder)));
             }
             (record @ Record::Create { file: Item::RealFolder { .. } }, None) => {
-                moves.extend(tree.apply(record))
+                moves.extend(tree.apply(record));
             }
             (record, None) => {
                 if let Some(change) = tree.apply(record) {

@@ -180,7 +180,7 @@ same! { [orrery_tokio]
     fn permissions_and_times(folder) {
         let path = |name: &str| folder.join(name);
         see!(fs::DirBuilder::new().create(path("a/b")).await, fs::DirBuilder::new().recursive(true).mode(0o700).create(path("a/b")).await);
-        let file = fs::File::options().write(true).create(true).mode(0o600).open(path("f")).await?;
+        let file = fs::File::options().write(true).create_new(true).mode(0o600).open(path("f")).await?;
         let before = file.metadata().await?;
         let mut permissions = before.permissions();
         see!(permissions.mode(), permissions.readonly());
