@@ -142,16 +142,18 @@ fn reliable(link: &mut Link) {
     link.bandwidth = None;
 }
 
-/// Makes rare loss on connections frequent. Loss hits a message by its number, so a run with rare loss needs all operations before
-/// that message. Other links are left alone: there, the adversary can drop single messages.
+/// Turns rare or bursty loss on connections into frequent loss. Loss hits a message by its number, so a run with rare loss needs all operations before
+/// that message.
 pub(super) fn raise_loss(case: &mut Case) {
     if !matches!(case.links.default.order, Order::Connection(_)) {
         return;
     }
     for part in case.plan.items.iter_mut().flat_map(|item| item.action.parts_mut()) {
-        if let PartMut::Disturbance(disturbance) = part
-            && let LinkFault::Loss(rate) | LinkFault::Corruption(rate) = &mut disturbance.fault
-        {
+        let PartMut::Disturbance(disturbance) = part else { continue };
+        if let LinkFault::Burst(_) = disturbance.fault {
+            disturbance.fault = LinkFault::Loss(Probability::NEVER);
+        }
+        if let LinkFault::Loss(rate) | LinkFault::Corruption(rate) = &mut disturbance.fault {
             *rate = Probability::from_ppb(rate.as_ppb().max(200_000_000));
         }
     }

@@ -68,7 +68,8 @@ fn a_crash_loses_an_order_without_syncs() {
 #[test]
 fn a_retried_post_counts_twice() {
     let test = under_faults(Config { retries_post: true, ..RIGHT });
-    let test = test.faults_for(secs(2));
+    // Runs that need random loss take long to shrink.
+    let test = test.faults(faults::all().except(Message)).faults_for(secs(2));
     let failing = test.find(0..100).unwrap().expect("this client is wrong");
     assert!(failing.summary().starts_with("linearizab"), "{failing}");
     assert!(failing.story.iter().any(|line| line.contains("POST /orders")), "{failing}");
