@@ -113,6 +113,7 @@ pub mod subject {
 pub use find::{determinism, hunt, inevitable, saved, search, shrink, sweep};
 pub use run::{
     case, definition, history, host, properties, report, runner, service, statistics, swarm,
+    upgrade,
 };
 #[doc(hidden)]
 pub use support::content::digest_of_bytes;

@@ -171,7 +171,7 @@ impl Host for Processes {
         parameters.real_time = run.program.is_real_time().then_some(true);
         let prepared =
             Self { shared: Arc::clone(&self.shared), parameters, run: Some(Arc::new(run)) };
-        case.parameters = prepared.parameters()?;
+        case.set_initial_parameters(prepared.parameters()?);
         Ok(erased(Arc::new(prepared)))
     }
 

@@ -258,6 +258,13 @@ impl<'a, R: Data> JournalRef<'a, R> {
         })
     }
 
+    /// The journal of a starting node, with each record converted.
+    #[doc(hidden)]
+    pub fn converted<S: Data>(self, convert: impl FnMut(&R) -> S) -> Journal<S> {
+        let records = self.as_written().map(convert).collect();
+        either!(self.0, journal => journal.with_records(records))
+    }
+
     /// As [`Journal::records`].
     pub fn records(self) -> Records<'a, R> {
         let readable = either!(self.0, journal => journal.records().len());

@@ -434,6 +434,24 @@ impl<P: Protocol> Context<'_, P> {
         strikes
     }
 
+    /// Runs a handler of a node that this one wraps, and takes over its effects.
+    #[doc(hidden)]
+    pub fn nested<Q: Protocol, T>(
+        &mut self,
+        handler: impl FnOnce(&mut Context<'_, Q>) -> T,
+        wrap: impl Fn(Effect<Q>) -> Effect<P>,
+    ) -> T {
+        let mut effects = vec![];
+        let mut inner = self.rewired(self.tape, |_| Effects::Known(&mut effects));
+        let result = handler(&mut inner);
+        let (written, counted) = inner.results();
+        self.take_results(written, counted);
+        for effect in effects {
+            self.effects.push(wrap(effect));
+        }
+        result
+    }
+
     fn words(&mut self) -> Draw<'_> {
         Draw::new(self.stream, self.randomness)
     }

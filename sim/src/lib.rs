@@ -73,6 +73,7 @@ pub mod bug;
 pub mod buggify;
 pub mod client;
 pub mod clock;
+mod compat;
 pub mod context;
 pub mod data;
 pub mod digest;

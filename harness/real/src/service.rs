@@ -80,6 +80,11 @@ impl Service {
 
 /// The definition with the parameters of `case`, and with its program started once.
 pub(crate) fn prepared(of: &dyn Definition, case: &Case) -> Result<Arc<dyn Definition>, Error> {
+    if case.new_version().is_some() {
+        return Err(Error(String::from(
+            "only the simulator can upgrade nodes: remove `new_version` to run a real cluster",
+        )));
+    }
     let definition = of.with(&case.parameters).map_err(Error)?;
     let Some(host) = definition.host() else { return Ok(definition) };
     let case = &mut without_faults(case, CLIENTS);

@@ -9,3 +9,4 @@ pub(crate) mod effect;
 pub(crate) mod failure;
 pub(crate) mod recordings;
 mod row;
+pub(crate) mod upgrade;

@@ -177,6 +177,11 @@ fn search(
             "an exploration cannot check conformance rules: add `--set check.conformance=false`, or use a sweep",
         )));
     }
+    if case.new_version().is_some() {
+        return Err(CaseError(String::from(
+            "an exploration cannot upgrade nodes: use a hunt or a sweep, or remove `new_version`",
+        )));
+    }
     let (calm, planned) = &begin(definition, case, options.from)?;
     let nodes = &nodes(case, calm, options, checks_ends)?;
     let mut explorer = Explorer::new(nodes).order(options.order).max_states(options.states);

@@ -46,6 +46,8 @@ const STREAMS: u32 = 1 << 10;
 pub(super) struct Claims<N: Testable> {
     name: &'static str,
     config: ConfigOf<N>,
+    /// The configuration of upgraded nodes.
+    pub upgraded: Option<ConfigOf<N>>,
     /// Changes the configuration of single nodes.
     pub configure: Option<Configure<N>>,
     pub completion: Option<Completion<N::Protocol>>,
@@ -65,6 +67,7 @@ impl<N: Testable> Claims<N> {
         Self {
             name,
             config,
+            upgraded: None,
             configure: None,
             completion: None,
             faults: faults::all(),
@@ -76,6 +79,14 @@ impl<N: Testable> Claims<N> {
             sometimes: vec![],
             watchdog: None,
         }
+    }
+
+    fn configs(&self, config: &ConfigOf<N>, nodes: u32) -> Vec<ConfigOf<N>> {
+        let mut configs = vec![config.clone(); nodes as usize];
+        if let Some(configure) = &self.configure {
+            NodeId::all(nodes).zip(&mut configs).for_each(|(id, config)| configure(id, config));
+        }
+        configs
     }
 }
 
@@ -129,11 +140,10 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         &[]
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
-        let mut configs = vec![self.config.clone(); nodes as usize];
-        if let Some(configure) = &self.configure {
-            NodeId::all(nodes).zip(&mut configs).for_each(|(id, config)| configure(id, config));
-        }
-        Ok(configs)
+        Ok(self.configs(&self.config, nodes))
+    }
+    fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
+        Ok(self.configs(self.upgraded.as_ref().ok_or("the test has no `.upgrade_to`")?, nodes))
     }
     fn monitors(&self, _: u32) -> Box<dyn Panel<N>> {
         let watched = self.monitors.iter().map(|monitor| Box::new(Watched(monitor.copy())) as _);

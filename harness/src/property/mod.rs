@@ -45,6 +45,7 @@ use crate::registered::defined;
 use crate::run::case::{Case, Checks, Clients, Goal, Lasting, Liveness, Swarm};
 use crate::run::definition::{ConfigOf, OperationOf, Testable};
 use crate::run::report::Verdict;
+use crate::run::upgrade::NewVersion;
 use crate::view::session::Session;
 
 pub use crate::run::model;
@@ -62,6 +63,7 @@ pub use seen::{Answered, Answers, Held, Seen};
 pub mod prelude {
     pub use super::faults::{self, Group::*};
     pub use super::{PropertyTest, Seen, model, ms, ppm, secs, strategies};
+    pub use crate::run::upgrade::Versioned;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof};
 }
 
@@ -230,6 +232,20 @@ impl<N: Testable> PropertyTest<N> {
         configure: impl Fn(NodeId, &mut ConfigOf<N>) + Send + Sync + 'static,
     ) -> Self {
         self.claims.configure = Some(Arc::new(configure));
+        self
+    }
+
+    /// Upgrades the nodes one by one to this configuration while the faults occur, and rolls them back in half of the runs. Each
+    /// restarts on its journal. With [`Versioned`](crate::upgrade::Versioned), the new version is another type.
+    pub fn upgrade_to(mut self, config: ConfigOf<N>) -> Self {
+        self.claims.upgraded = Some(config);
+        self.case.set_new_version(&self.case.new_version().unwrap_or_default());
+        self
+    }
+
+    /// Never rolls an [upgraded](Self::upgrade_to) node back.
+    pub fn without_rollbacks(mut self) -> Self {
+        self.case.set_new_version(&NewVersion { is_one_way: true, ..NewVersion::default() });
         self
     }
 

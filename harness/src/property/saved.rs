@@ -115,6 +115,10 @@ impl Test<'_> {
             CaseError("the test has other nodes, clients, links, faults or time limits now".into())
         };
         let (settings, test) = (settings.ok_or_else(other)?, self.case.clone());
+        let mut installed = case.plan.items.iter().filter_map(|item| item.action.installed());
+        if let Some((_, version)) = installed.find(|(_, it)| !test.installable().contains(it)) {
+            return Err(CaseError(format!("the test has no {}s", version.action())));
+        }
         for operation in operations(&mut case) {
             let read = serde_json::from_str(operation.as_str().unwrap_or_default());
             *operation =

@@ -29,7 +29,7 @@ pub struct Case {
     pub seed: u64,
     /// The number of nodes.
     pub nodes: u32,
-    /// The protocol's parameters.
+    /// The protocol's parameters. They also record the [new version](Self::new_version).
     pub parameters: Json,
     /// The planted bugs, by id.
     pub bugs: Vec<String>,

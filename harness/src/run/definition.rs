@@ -84,6 +84,11 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     /// # Errors
     /// If the parameters contradict each other.
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String>;
+    /// The configurations of nodes that are upgraded to these parameters.
+    #[doc(hidden)]
+    fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
+        self.set_up(nodes)
+    }
     /// As [`Registration::monitors`].
     fn monitors(&self, nodes: u32) -> Box<dyn Panel<N>>;
     /// As [`Registration::conformance`].
@@ -358,7 +363,7 @@ struct AnyDefinition<N: Node>(Arc<dyn Definition<N>>);
 
 impl<N: Testable> Definition for AnyDefinition<N> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition>, String> {
-        self.0.with(parameters).map(erased)
+        self.0.with(&crate::compat::upgrade::of_protocol(parameters)).map(erased)
     }
     fn parameters(&self) -> Result<Json, String> {
         self.0.parameters()
@@ -395,6 +400,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<AnyConfig>, String> {
         Ok(self.0.set_up(nodes)?.into_iter().map(AnyConfig::new::<N>).collect())
+    }
+    fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<AnyConfig>, String> {
+        Ok(self.0.set_up_upgraded(nodes)?.into_iter().map(AnyConfig::new::<N>).collect())
     }
     fn monitors(&self, nodes: u32) -> Box<dyn Panel> {
         erased::panel(self.0.monitors(nodes), self.0.summarize())

@@ -17,4 +17,6 @@ pub mod service;
 pub mod statistics;
 mod stuck;
 pub mod swarm;
+pub mod upgrade;
+mod versioned;
 pub(crate) mod words;

@@ -1,5 +1,6 @@
 //! Catches the panics of nodes, so that a panicking node fails its run and not the whole program.
 
+use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_hook};
 use std::sync::Once;
@@ -20,6 +21,11 @@ mod heard {
 /// # Errors
 /// The panic's message, and file and line.
 pub(crate) fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
+    catch_payload(call).map_err(message)
+}
+
+/// Like [`catch`], but returns what `call` has unwound with.
+pub(super) fn catch_payload<T>(call: impl FnOnce() -> T) -> Result<T, Box<dyn Any + Send>> {
     static HOOK: Once = Once::new();
     if cfg!(panic = "abort") {
         // Nothing can be caught, so the usual hook must tell of the panic.
@@ -29,12 +35,15 @@ pub(crate) fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     let outer = heard::IS_CATCHING.replace(true);
     let result = catch_unwind(AssertUnwindSafe(call));
     heard::IS_CATCHING.set(outer);
-    result.map_err(|payload| {
-        // `resume_unwind` calls no hook. A node passes on the panic of another thread with it.
-        let resumed = || payload.downcast().ok().map(|message: Box<String>| *message);
-        let message = heard::LAST.take().or_else(resumed);
-        message.unwrap_or_else(|| String::from("a panic without a message"))
-    })
+    result
+}
+
+/// The message of the panic that was just caught.
+pub(super) fn message(payload: Box<dyn Any + Send>) -> String {
+    // `resume_unwind` calls no hook. A node passes on the panic of another thread with it.
+    let resumed = || payload.downcast().ok().map(|message: Box<String>| *message);
+    let message = heard::LAST.take().or_else(resumed);
+    message.unwrap_or_else(|| String::from("a panic without a message"))
 }
 
 fn install() {

@@ -48,9 +48,10 @@ pub enum MarkKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultWord(u8);
 
-/// Words for events that are drawn as faults but are no actions. They are numbered after the actions. The last one
+/// Words for events that are drawn as faults but have no [`ActionKind`]. They are numbered after the actions. The last one
 /// stands for unknown words.
-const OTHERS: [&str; 5] = ["sync", "refused", "connected", "disconnected", ""];
+const OTHERS: [&str; 7] =
+    ["sync", "refused", "connected", "disconnected", "upgrade", "rollback", ""];
 
 impl FaultWord {
     /// The fault with this word.

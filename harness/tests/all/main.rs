@@ -21,4 +21,5 @@ mod shrinking_orders;
 mod support;
 mod swarms;
 mod sweeps;
+mod upgrades;
 mod workloads;

@@ -152,7 +152,7 @@ fn elections(code: Code) -> PropertyTest<Voter> {
         .after_heal("decided", secs(1), |w| w.up().all(|voter| voter.votes.is_empty()))
 }
 
-fn hunted(test: PropertyTest<Voter>) -> Case {
+pub(crate) fn hunted<N: orrery_harness::Testable>(test: PropertyTest<N>) -> Case {
     let (subject, case) = test.built();
     let (definition, worlds) = (subject.definition().unwrap(), |_| Ok(case.clone()));
     let search = Search::new(&*definition, &worlds).events(200_000).jobs(1);

@@ -14,6 +14,7 @@ mod posix;
 mod print;
 mod remote;
 mod runtime;
+mod upgrade;
 mod wire;
 
 use orrery::harness::property::{Adapter, PropertyTest, secs};

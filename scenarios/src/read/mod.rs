@@ -18,6 +18,7 @@ mod predicate;
 pub(crate) mod settings;
 mod size;
 mod swarm;
+mod upgrade;
 
 use std::collections::BTreeMap;
 
@@ -288,6 +289,7 @@ pub(crate) fn case(
     plan::no_places(&others, problems);
     written.extend(others);
     order::check(&written, stop_at, problems);
+    let new_version = upgrade::new_version(&mut fields, &written, counted, subject, problems);
     let mut items: Vec<Item<Json>> = written.into_iter().map(|(item, _)| item).collect();
     let interventions = items.split_off(count);
     items.extend(swarm::moments(fields.get("swarm"), &around, problems));
@@ -298,7 +300,7 @@ pub(crate) fn case(
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &around, problems);
     fields.finish_with(|| subject.map(parameter_names).unwrap_or_default(), problems);
-    Some(Case {
+    let mut case = Case {
         scenario: String::new(),
         title: header.title,
         protocol: header.protocol,
@@ -323,7 +325,11 @@ pub(crate) fn case(
         expect,
         narration,
         token: String::new(),
-    })
+    };
+    if let Some(version) = new_version {
+        case.set_new_version(&version);
+    }
+    Some(case)
 }
 
 /// Reads `bugs`: the planted bugs of every run.

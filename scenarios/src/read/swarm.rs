@@ -75,6 +75,7 @@ pub(super) fn swarm(
     if let Some(tree) = fields.get("nodes") {
         swarm.nodes_at_least = least_nodes(tree, nodes, problems);
     }
+    fields.get(super::upgrade::ROLLBACKS);
     check_aimed(&mut fields, &swarm, problems);
     fields.finish(problems);
     if until <= from || end < until {

@@ -155,6 +155,8 @@ fn machines() -> Map<String, Json> {
             "fault": { "enum": ["stall", "full", "error", "lie", "corrupt", "misdirect"] },
             "record": whole("Which record, from 0; a random one by default."),
         })),
+        "upgrade": described("target", "The node restarts on its journal as `new_version`. A node that is down stays down."),
+        "rollback": described("target", "The node restarts on its journal as the old version. A node that is down stays down."),
         "mend": described("target", "Repairs the node's disk."),
         "sync": described("target", "The node's disk answers its earliest open sync now."),
     }))

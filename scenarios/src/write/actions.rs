@@ -39,6 +39,7 @@ pub(crate) fn action(action: &Action<Json>) -> (&'static str, String) {
         Action::Disk { node: whose, fault: DiskFault::Mend } => return ("mend", node(whose)),
         Action::Disk { node: whose, fault: DiskFault::Answer } => return ("sync", node(whose)),
         Action::Disk { node: whose, fault } => return ("disk", disk(whose, *fault)),
+        _ if let Some((whose, _)) = action.installed() => return (action.word(), node(whose)),
         _ => {}
     }
     let names = action.kind().declaration().parts.iter().map(|text| text.name);

@@ -40,8 +40,14 @@ pub(crate) fn scenario(case: &Case, words: &Words<'_>) -> String {
     if case.event_budget != EVENT_BUDGET {
         lines.push(format!("event_budget = {}", case.event_budget));
     }
-    if case.parameters.as_object().is_some_and(|parameters| !parameters.is_empty()) {
-        lines.push(format!("parameters = {}", json(&case.parameters)));
+    let parameters = case.initial_parameters();
+    if parameters.as_object().is_some_and(|parameters| !parameters.is_empty()) {
+        lines.push(format!("parameters = {}", json(&parameters)));
+    }
+    // Shrinking may have removed all upgrades.
+    let is_used = case.plan.items.iter().any(|item| item.action.installed().is_some());
+    if let Some(new) = case.new_version().filter(|_| is_used) {
+        lines.push(format!("new_version = {}", json(&new.parameters.into())));
     }
     if case.tie == TiePolicy::Shuffled {
         lines.push(String::from("tie = \"shuffled\""));

@@ -72,6 +72,17 @@ impl<R: Data> Journal<R> {
         Self { records, vouched, durable: position, synced: position, ..Self::default() }
     }
 
+    /// The same disk, with other records in the same places.
+    pub(crate) fn with_records<S: Data>(&self, records: Vec<S>) -> Journal<S> {
+        let (damage, Self { vouched, synced, .. }) = (self.damage.clone(), self);
+        Journal {
+            damage,
+            vouched: *vouched,
+            synced: *synced,
+            ..Journal::recovered(records, self.durable)
+        }
+    }
+
     /// The durable records, oldest first, up to the first that cannot be read. A starting node gets only these, unless
     /// its protocol [handles damage](crate::Node::recovers_from).
     pub fn records(&self) -> Iter<'_, R> {

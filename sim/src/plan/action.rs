@@ -116,7 +116,10 @@ impl ActionKind {
 impl<O> Action<O> {
     /// Its word in plans and stories.
     pub const fn word(&self) -> &'static str {
-        self.kind().word()
+        match self.installed() {
+            Some((_, version)) => version.action(),
+            None => self.kind().word(),
+        }
     }
 
     /// The targets that it names, in the order in which they are written.

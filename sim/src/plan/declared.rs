@@ -244,7 +244,7 @@ actions! {
         node: Target as Node = N1,
         /// The name of the timer's kind.
         timer: String as Timer = String::from("Election"),
-    } => Some(Family::Intervention), is_told: false;
+    } => Some(crate::compat::family_of_fire(timer.as_str())), is_told: false;
 
     /// The client invokes this operation as soon as it has no other operation open.
     "request" Request {

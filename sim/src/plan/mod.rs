@@ -8,6 +8,7 @@ mod disturbance;
 mod family;
 mod part;
 mod reach;
+mod version;
 
 use std::ops::Range;
 
@@ -24,6 +25,7 @@ pub use disturbance::{Disturbance, LinkFault, MessageFilter};
 pub use family::{Drawn, FamilyTraits, Group, Strikes};
 pub use part::{Part, PartMut};
 pub use reach::{Cut, Flapping};
+pub use version::Version;
 
 /// The faults and requests of a run, in the order in which they were written. `O` is the protocol's operation, or its
 /// text.

@@ -126,6 +126,8 @@ pub struct World<N: Node> {
     held: Vec<Hold>,
     /// The nodes that deviate from their protocol.
     byzantine: BTreeMap<NodeId, Byzantine<N::Protocol>>,
+    /// The versions of each node; empty if the run has only one.
+    versions: Vec<actions::upgrades::Installed<<N::Protocol as Protocol>::Config>>,
     disturbances: Vec<ActiveDisturbance>,
     /// Whether a hold or disturbance is active. Messages on plain links check only this flag.
     is_tampered: bool,
@@ -231,7 +233,10 @@ impl<N: Node> World<N> {
                         return Ok(true);
                     }
                 }
-                Urgent::Item(_) | Urgent::CrashedInside { .. } | Urgent::Stopped { .. } => {
+                Urgent::Item(_)
+                | Urgent::CrashedInside { .. }
+                | Urgent::Stopped { .. }
+                | Urgent::Upgrading(_) => {
                     self.begin(None);
                     self.urgently(urgent)?;
                     return Ok(true);

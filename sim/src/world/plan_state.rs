@@ -11,6 +11,7 @@ use crate::predicate::Occurrences;
 use crate::time::SimTime;
 
 use super::actions::connections::News;
+use super::actions::upgrades::Upgrading;
 
 /// The progress of the plan.
 #[derive(Clone, Debug)]
@@ -63,6 +64,8 @@ pub(super) enum Urgent {
     CrashedInside { item: Option<usize>, node: NodeId, after: u32, event: u64 },
     /// A node stopped itself inside this event. If the event was a failed sync, `error` is its error.
     Stopped { node: NodeId, event: u64, error: Option<DiskError> },
+    /// An upgrade stops or starts its node.
+    Upgrading(Upgrading),
     /// A node is told about a connection.
     News(News),
     /// A resumed node handles the events that waited for it, one after the other.

@@ -159,6 +159,7 @@ impl<N: Node> World<N> {
             network: Network::new(setup.links, count as usize),
             held: vec![],
             byzantine: BTreeMap::new(),
+            versions: vec![],
             disturbances: vec![],
             is_tampered: setup.tie == TiePolicy::Shuffled,
             flaps: vec![],

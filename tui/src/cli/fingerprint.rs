@@ -25,7 +25,8 @@ pub(super) fn of(
     }
     if let Some(definition) = subject.definition().filter(|_| subject.runs_programs()) {
         let mut seen = BTreeSet::new();
-        for case in cases.into_iter().filter(|case| seen.insert(case.parameters.to_string())) {
+        let versions = cases.into_iter().flat_map(|case| case.upgraded().into_iter().chain([case]));
+        for case in versions.filter(|case| seen.insert(case.parameters.to_string())) {
             if let Some(host) = definition.with(&case.parameters).map_err(CliError::Input)?.host() {
                 digests.extend(host.fingerprint(&case).map_err(CliError::Input)?);
             }

@@ -14,6 +14,12 @@ impl Resolved {
     pub(super) fn fitted(mut self) -> Result<Self, CliError> {
         let is_saved_run = !self.case.only_interventions && !self.is_real_time();
         let Some(saved) = self.scenario.saved_failure().filter(|_| is_saved_run) else {
+            if is_saved_run
+                && self.case.interventions.is_empty()
+                && self.case.seed == self.scenario.default_seed()
+            {
+                self.fit = Fit::of_story(self.scenario.about(), &*self.subject, &self.case)?;
+            }
             return Ok(self);
         };
         let interventions = std::mem::take(&mut self.case.interventions);

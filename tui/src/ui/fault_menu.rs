@@ -3,6 +3,7 @@
 use orrery_harness::marks::leads;
 use orrery_sim::NodeId;
 use orrery_sim::plan::Action as Intervention;
+use orrery_sim::plan::{Target, Version};
 
 use super::action::Action;
 use super::interventions::{self, intervention};
@@ -24,10 +25,21 @@ impl Model {
         self.has_fault_menu = true;
     }
 
+    /// The version of a node at the cursor; `None` if the run has only one.
+    pub(super) fn version(&self, node: NodeId) -> Option<Version> {
+        let declared = || self.session().case()?.new_version().map(|_| Version::Old);
+        self.index().version(node, self.cursor()).or_else(declared)
+    }
+
     fn fault_menu(&self, node: NodeId) -> Menu {
         let header = self.session().header();
         let seed = header.seed.wrapping_add(self.reseeds + 1);
         let mut menu = interventions::menu(self.session().view(), node, header.clients, seed);
+        if let Some(version) = self.version(node).map(Version::other) {
+            let text = format!("{} {node} to the {version} version", version.action());
+            let action = Intervention::install(Target::Node(node), version);
+            menu.entries.insert(1, intervention(text, action));
+        }
         if self.is_free_play() {
             menu.entries.extend(self.requests().iter().map(|request| {
                 intervention(
@@ -98,7 +110,7 @@ impl Model {
 fn target(entry: &Entry) -> Option<NodeId> {
     let Then::Do(action) = &entry.then else { return None };
     match action.targets()[..] {
-        [orrery_sim::plan::Target::Node(node)] => Some(*node),
+        [Target::Node(node)] => Some(*node),
         _ => None,
     }
 }

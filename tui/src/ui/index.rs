@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use orrery_harness::session::Session;
 use orrery_harness::{Mark, MarkKind, NodeChange};
+use orrery_sim::plan::Version;
 use orrery_sim::step::Arrival;
 use orrery_sim::{NodeId, Sequence, SimTime};
 
@@ -44,6 +45,8 @@ pub struct Index {
     /// For each event, from 0, the next event with the same cause; 0 if there is none.
     next_effect: Vec<u64>,
     lanes: Vec<Vec<(u64, Lane)>>,
+    /// The events of upgrades and rollbacks, in order.
+    installs: Vec<(u64, NodeId, Version)>,
     lines: Vec<DiagramLine>,
     /// The position in `lines` of each event, from 0.
     line_of: Vec<usize>,
@@ -97,6 +100,8 @@ impl Index {
 
     /// Takes the state of the lanes after the forgotten events from an index that knew them.
     pub(super) fn continue_lanes(&mut self, earlier: &Self) {
+        let forgotten = earlier.installs.iter().filter(|(event, ..)| *event <= self.oldest);
+        self.installs.splice(..0, forgotten.copied());
         for (lane, id) in self.lanes.iter_mut().zip(1..) {
             lane.insert(0, (self.oldest, earlier.lane(NodeId(id), self.oldest)));
         }
@@ -139,6 +144,9 @@ impl Index {
         let changed = mark.node.and_then(|node| self.lanes.get_mut(node.index()));
         if let (Some(lane), Some(now)) = (changed, lane_after(mark)) {
             lane.push((number, now));
+        }
+        if let (MarkKind::Fault(word), Some(node)) = (mark.kind, mark.node) {
+            self.installs.extend(Version::of_action(word.word()).map(|it| (number, node, it)));
         }
         self.line_of.push(self.lines.len());
         self.lines.push(DiagramLine { event: number, is_lost: false });
@@ -207,6 +215,13 @@ impl Index {
         };
         let first = at(&self.first_effect, event);
         std::iter::successors(first, move |effect| at(&self.next_effect, *effect))
+    }
+
+    /// The version of `node` directly after `event`; `None` if the run has no upgrades.
+    pub(super) fn version(&self, node: NodeId, event: u64) -> Option<Version> {
+        self.installs.first()?;
+        let last = self.installs.iter().rfind(|(number, id, _)| *id == node && *number <= event);
+        Some(last.map_or(Version::Old, |(.., version)| *version))
     }
 
     /// The state of the lane of `node` directly after `event`.

@@ -9,4 +9,5 @@ mod real;
 mod real_folders;
 mod support;
 mod unmodified;
+mod upgrades;
 mod verdicts;

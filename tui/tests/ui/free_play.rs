@@ -190,3 +190,22 @@ fn a_cluster_that_is_down_waits_for_a_restart() {
     act(model, "restart");
     until(model, "leads term 1");
 }
+
+#[test]
+fn a_node_is_upgraded_and_rolled_back_and_shows_its_version() {
+    let model = &mut opened("raft/election", &["new_version.pre_vote=true"], &[]);
+    let upgraded = |model: &mut Model| {
+        let shown = screen(model, (160, 50));
+        assert!(shown.contains(" version "), "{shown}");
+        shown.matches(" new     ").count()
+    };
+    act(model, "upgrade");
+    make_all(model);
+    let event = model.cursor();
+    model.go(event - 1);
+    assert_eq!(upgraded(model), 0);
+    model.go(event + 2);
+    assert_eq!(upgraded(model), 1);
+    act(model, "rollback");
+    assert_eq!(upgraded(model), 0);
+}

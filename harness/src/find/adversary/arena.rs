@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, Plan};
+use orrery_sim::plan::{Action, Plan, Version};
 use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
 
 use super::SLACK;
@@ -31,6 +31,7 @@ pub(in crate::find) struct Arena {
     /// The most disks that an episode loses.
     pub wipes: u32,
     pub crashes_inside: bool,
+    pub installable: &'static [Version],
     /// Whether the messages of a link arrive in order.
     pub is_fifo: bool,
     /// Whether links are connections, which lose messages only when they break.
@@ -68,7 +69,7 @@ impl Arena {
     ) -> Result<Option<Self>, CaseError> {
         let Some((definition, case)) = &prepared(definition, case)? else { return Ok(None) };
         let (nodes, runs_programs) = (case.nodes, definition.host().is_some());
-        let model = definition.fault_model(nodes);
+        let model = crate::run::upgrade::fault_model(&**definition, case);
         if !model.families.contains(&Family::Delay) || NODES_AT_MOST < nodes {
             return Ok(None);
         }
@@ -114,6 +115,7 @@ impl Arena {
             wipes: if families.contains(&Family::Amnesia) { wipes_of(case) } else { 0 },
             crashes_inside: families.contains(&Family::Crash) && has_crashes_inside(case),
             families,
+            installable: case.installable(),
             oracle: None,
             suspect: None,
             down_at_most: model.down_at_most as usize,
@@ -247,6 +249,7 @@ fn families_of(case: &Case) -> Vec<Family> {
     let family = |action: &Action<_>| match action {
         Action::Hold(filter) if filter.selects_requests() => Some(Family::Pause),
         Action::Duplicate(_) if case.is_episode() => Some(Family::Duplication),
+        _ if action.installed().is_some() => None,
         _ => action.family(),
     };
     let mut families: Vec<Family> = actions(case).filter_map(family).collect();

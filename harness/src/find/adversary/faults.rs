@@ -1,7 +1,7 @@
 //! The faults of nodes, disks, connections and requests.
 
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, Cut, DiskFault, Item, MessageFilter, Target, Trigger};
+use orrery_sim::plan::{Action, Cut, DiskFault, Item, MessageFilter, Target, Trigger, Version};
 use orrery_sim::predicate::EventKind;
 use orrery_sim::step::{Arrival, Event};
 use orrery_sim::{Node, NodeId};
@@ -23,6 +23,8 @@ pub(super) enum Fault {
     /// The clients' requests of this kind do not reach it yet.
     HoldRequests(&'static str),
     ReleaseRequests,
+    /// An upgrade or a rollback.
+    Install(Version),
 }
 
 /// What an episode remembers of its faults.
@@ -84,6 +86,7 @@ impl Game<'_> {
                 let now = self.world().now();
                 while self.world().next_time() == Some(now) && self.step() {}
             }
+            Fault::Install(version) => self.install(version, id),
             _ => return,
         }
         self.hear_news();
@@ -103,7 +106,7 @@ impl Game<'_> {
     }
 
     /// Whether enough other nodes are up.
-    fn may_be_down(&self, id: NodeId) -> bool {
+    pub(super) fn may_be_down(&self, id: NodeId) -> bool {
         let is_down = |id| self.world().node(id).is_none_or(Node::is_recovering);
         let others = self.nodes().filter(|other| *other != id && is_down(*other));
         id.0 <= self.arena.case.nodes && others.count() < self.arena.down_at_most
@@ -186,7 +189,7 @@ impl Game<'_> {
     }
 
     /// Loses the letters between two nodes, or all letters of one, because their connection has broken.
-    fn sever(&mut self, one: NodeId, other: Option<NodeId>) {
+    pub(super) fn sever(&mut self, one: NodeId, other: Option<NodeId>) {
         for place in 0..if self.arena.has_connections { self.episode.letters.len() } else { 0 } {
             let Letter { address, is_kept, .. } = self.episode.letters[place];
             let ends = [address.from, address.to];

@@ -27,13 +27,15 @@ pub(super) enum Opening {
     Repair,
     /// Time passes and the group works as usual.
     Work,
+    /// An upgrade or a rollback.
+    Upgrade,
 }
 
 /// The habits of an adversary. They are drawn, so that some episodes lack what would hide a bug (Groce et al., "Swarm
 /// Testing", ISSTA 2012). Shares are in percent.
 #[derive(Clone)]
 pub(super) struct Habits {
-    pub openings: [(Opening, usize); 14],
+    pub openings: [(Opening, usize); 15],
     /// The share of the messages that an exchange skips.
     pub loss: u32,
     /// The share of the rounds after which old messages arrive.
@@ -81,6 +83,8 @@ impl Habits {
             (Opening::Stall, some(1, 3)),
             (Opening::Repair, 8),
             (Opening::Work, some(4, 3)),
+            // Other worlds draw nothing here, so they keep their episodes.
+            (Opening::Upgrade, if game.arena.installable.is_empty() { 0 } else { 4 + some(4, 3) }),
         ];
         openings[0].1 = dice.scaled(20, 2);
         Self {

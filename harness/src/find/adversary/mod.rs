@@ -22,6 +22,7 @@ mod rounds;
 mod script;
 mod suspicion;
 mod transcript;
+mod upgrades;
 mod work;
 
 use crate::run::case::{Case, CaseError};

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::erased::AnyProtocol;
-use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::plan::{ActionKind, MessageAddress, Version};
 use orrery_sim::step::{Arrival, Event};
 use orrery_sim::{Protocol, SimTime};
 
@@ -101,6 +101,8 @@ fn inputs(definition: &dyn Definition, case: &Case) -> Result<Vec<(SimTime, Inpu
         if let Event::Timer { node, timer, is_waiting: false } = &step.event {
             let due = Due::Timer(*node, AnyProtocol::kind(timer).name);
             timers.push((step.time, Input::Other(Choice::Await(due))));
+        } else if runner.world().is_upgrading() && step.cause.is_some() {
+            // The upgrade repeats its own crash.
         } else if let Some(input) = input(&step.event, &mut waiting) {
             inputs.append(&mut timers);
             inputs.push((step.time, input));
@@ -121,6 +123,9 @@ fn input(event: &Event<AnyProtocol>, waiting: &mut BTreeSet<MessageAddress>) -> 
         }
         Event::Ask { operation, node, attempt: 1, payload, .. } => {
             Choice::Ask { client: operation.client, operation: payload.clone()?, to: Some(*node) }
+        }
+        Event::Deed(outcome) if let Some(version) = Version::of_action(outcome.word) => {
+            Choice::Fault(Fault::Install(version), outcome.node.filter(|_| outcome.changed)?)
         }
         Event::Deed(outcome) if outcome.changed => {
             let fault = match outcome.kind()? {

@@ -42,7 +42,8 @@ pub(super) fn run(
     arena: Option<&Arena>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Find>, CaseError> {
-    let model = definition.with(&case.parameters).map_err(CaseError)?.fault_model(case.nodes);
+    let initial = definition.with(&case.parameters).map_err(CaseError)?;
+    let model = crate::run::upgrade::fault_model(&*initial, case);
     let start = |case: &Case| Runner::new(definition, case, &RunOptions::default());
     for style in STYLES.into_iter().cycle() {
         if !campaign.goes_on() {

@@ -260,6 +260,8 @@ impl<'a> Follower<'a> {
     fn keep_order(&mut self, action: &Action<Json>) {
         let kept: Vec<MessageAddress> =
             self.world().kept_back().map(|(address, _)| address).collect();
+        let disconnects = matches!(action, Action::Restart(_) | Action::Disconnect(_))
+            || action.installed().is_some();
         for other in kept {
             let order = self.runner.case().links.law(other.from, other.to).order;
             let is_end =
@@ -273,9 +275,9 @@ impl<'a> Follower<'a> {
                     self.act(Action::Deliver(other));
                     self.step();
                 }
-                Action::Restart(_) | Action::Disconnect(_)
-                    if matches!(order, Order::Connection(_))
-                        && action.targets().into_iter().all(is_end) =>
+                _ if disconnects
+                    && matches!(order, Order::Connection(_))
+                    && action.targets().into_iter().all(is_end) =>
                 {
                     self.act(Action::Drop(other));
                 }

@@ -7,6 +7,7 @@
 mod follow;
 mod network;
 mod record;
+mod story;
 mod way;
 
 use std::sync::Arc;

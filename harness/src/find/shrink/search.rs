@@ -403,7 +403,7 @@ impl<'a> Search<'a> {
             let mut candidate = with_nodes(&self.best, count);
             let completed = self.subject.complete_parameters(&candidate.parameters, count);
             let Ok(parameters) = completed else { continue };
-            candidate.parameters = parameters;
+            candidate.set_initial_parameters(parameters);
             let idle = without(&candidate, |_, _| true);
             let larger = (self.best.clone(), self.report.clone());
             if !self.attempt(candidate) {

@@ -53,6 +53,8 @@ impl Durability {
             *memory = Memory::default();
         }
         let Some(node) = world.node(id) else {
+            // It may restart as another version.
+            memory.blank.take_if(|_| world.installed(id).is_some());
             // A crash inside an event interrupts the handler's writes.
             let was_idle = std::mem::take(&mut memory.open_syncs) == 0 && step.handled_by.is_none();
             if memory.started_from.take().is_some() && was_idle && samples(Oracle::Restart, id, "")

@@ -30,6 +30,8 @@ use crate::run::properties::PropertyResult;
 use crate::run::report::{self, Failure, FailureKind, GoalReport, Report, Verdict};
 use crate::run::statistics;
 use crate::run::stuck;
+use crate::run::upgrade;
+use crate::run::versioned::Unreadable;
 use crate::run::words::Words;
 
 use setup::{conformance, drawn, monitors, set_up, typed_item};
@@ -76,6 +78,8 @@ struct Sometimes {
 #[derive(Clone)]
 pub struct Runner {
     definition: Arc<dyn Definition>,
+    /// The definition that upgrades install.
+    new_version: Option<Arc<dyn Definition>>,
     case: Arc<Case>,
     world: World<AnyNode>,
     monitors: Box<dyn Panel>,
@@ -141,6 +145,7 @@ impl Runner {
             Some(Sometimes { name: name.clone(), watch, is_seen: false })
         });
         let mut runner = Self {
+            new_version: upgrade::set_up(&*definition, &case, &mut world)?,
             goals,
             sometimes: sometimes.collect(),
             monitors: monitors(&*definition, &case)?,
@@ -219,6 +224,7 @@ impl Runner {
 
     /// Adds one intervention.
     pub(crate) fn add_item(&mut self, item: Item<Json>) -> Result<(), CaseError> {
+        upgrade::check(&self.case, &item)?;
         let typed = typed_item(&*self.definition, &item)?;
         self.world.add_item(typed).map_err(|error| CaseError(error.to_string()))?;
         let case = Arc::make_mut(&mut self.case);
@@ -287,7 +293,7 @@ impl Runner {
             }
             self.world.step(until).map(|step| step.is_some()).map_err(|error| error.to_string())
         };
-        match panics::catch(step) {
+        match panics::catch_payload(step) {
             Ok(Ok(true)) => self.judge(),
             Ok(Ok(false)) => {
                 self.doubts.splice(..0, self.world.divergence().map(String::from));
@@ -299,19 +305,29 @@ impl Runner {
                 self.has_ended = true;
                 return false;
             }
-            Err(panic) => self.panicked(&panic),
+            Err(panic) => self.panicked(panic),
         }
         true
     }
 
-    fn panicked(&mut self, panic: &str) {
+    fn panicked(&mut self, panic: Box<dyn std::any::Any + Send>) {
         let step = self.world.last();
         let place = step.event.node().map_or_else(String::new, |node| format!("{node} "));
+        let (rule, facts) = match panic.downcast_ref() {
+            Some(Unreadable { problem, data }) => (
+                "each version reads what the other wrote",
+                vec![format!("{place}{problem}"), data.clone()],
+            ),
+            None => (
+                "a node never panics",
+                vec![format!("{place}panicked at {}: {}", step.time, panics::message(panic))],
+            ),
+        };
         self.failure = Some(Failure {
-            facts: vec![format!("{place}panicked at {}: {panic}", step.time)],
+            facts,
             event: step.number,
             time_ns: step.time.as_nanos(),
-            ..Failure::new(FailureKind::Panic, "a node never panics", "the node's own code")
+            ..Failure::new(FailureKind::Panic, rule, "the node's own code")
         });
         self.has_panicked = true;
         self.has_ended = true;
@@ -506,6 +522,9 @@ impl Runner {
             stats: self.measure(),
             message_kinds: report::message_kinds(world.counters()),
         };
+        if let Some(failure) = &mut report.violation {
+            failure.facts.extend(upgrade::fact(world, case.nodes));
+        }
         if let Some((host, hosted)) = self.definition.host().zip(self.hosted.as_ref()) {
             host.amend(world, &hosted.observed, &mut report);
         }

@@ -57,7 +57,7 @@ pub(super) fn drawn(
     if case.swarm.is_some() {
         definition.draw(&mut case);
     }
-    let model = definition.fault_model(nodes);
+    let model = crate::run::upgrade::fault_model(&*definition, &case);
     let is_core = |set: &[NodeId]| definition.is_core(nodes, set);
     let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
     let names = Names { moments: definition.moments(), vocabulary: definition.vocabulary() };

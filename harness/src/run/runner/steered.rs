@@ -15,14 +15,14 @@ impl Runner {
             return;
         }
         self.observe_programs();
-        match panics::catch(|| self.world.intervene(action)) {
+        match panics::catch_payload(|| self.world.intervene(action)) {
             Ok(Ok(true)) => self.judge(),
             Ok(Ok(false)) => {}
             Ok(Err(error)) => {
                 self.doubts.push(error.to_string());
                 self.has_ended = true;
             }
-            Err(panic) => self.panicked(&panic),
+            Err(panic) => self.panicked(panic),
         }
     }
 

@@ -20,7 +20,8 @@ impl Runner {
     pub fn conclude(&mut self) -> Report {
         self.has_ended = true;
         // Any other failure of a program that is not deterministic could not be repeated.
-        if let Some(failure) = self.definition.host().and_then(|host| host.verify(&self.world)) {
+        let mut versions = std::iter::once(&self.definition).chain(&self.new_version);
+        if let Some(failure) = versions.find_map(|version| version.host()?.verify(&self.world)) {
             self.failure = Some(failure);
         }
         // If a run ended early, nothing is known about what its rest would have reached.
@@ -44,6 +45,7 @@ impl Runner {
             self.properties.push(self.goal_result(state, goal, early_end));
         }
         self.doubt_triggers();
+        self.doubts.extend(crate::run::upgrade::doubt(&self.case));
         self.doubt_skipped_checks();
         let verdict = self.verdict();
         let mut report = self.report(verdict, goals);

@@ -5,6 +5,7 @@ mod core;
 mod links;
 mod moments;
 mod outages;
+mod upgrades;
 
 use orrery_sim::buggify::Site;
 use orrery_sim::ledger::Family;
@@ -26,6 +27,7 @@ mod purpose {
     pub(super) const WORKLOAD: u32 = 3;
     pub(super) const NODES: u32 = 4;
     pub(super) const SWIZZLES: u32 = 5;
+    pub(super) const UPGRADES: u32 = 6;
     /// The stream of a family has this number plus the family's own, so switching off one family changes no other.
     pub(super) const FAMILIES: u32 = 16;
 }
@@ -77,6 +79,7 @@ pub(crate) fn draw_with(
         if 0 < swarm.aimed() {
             faults.aim(&Moments::new(chosen, names)?);
         }
+        faults.upgrades();
         let items = first..drawn.plan.items.len();
         drawn.plan.crash_limit = Some(CrashLimit { items, nodes: model.down_at_most });
     }

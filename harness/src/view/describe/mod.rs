@@ -306,9 +306,10 @@ fn output<P: Protocol>(timer: &P::Timer) -> Option<String> {
     None
 }
 
-/// The word of an action. A restart that fails gets a word of its own, because the node stays down.
+/// The word of an action. A restart or an upgrade that fails gets a word of its own, because the node stays as it is.
 fn word(performed: &ActionOutcome) -> &'static str {
-    if performed.kind() == Some(ActionKind::Restart) && !performed.changed {
+    let installs = orrery_sim::plan::Version::of_action(performed.word).is_some();
+    if (installs || performed.kind() == Some(ActionKind::Restart)) && !performed.changed {
         "refused"
     } else {
         performed.word
@@ -329,7 +330,7 @@ pub fn action<O>(action: &Action<O>) -> String {
     parts.extend(action.ended_item().map(String::from));
     parts.extend(action.parts().into_iter().filter_map(|part| match part {
         Part::Later(by) => Some(format!("by {by}")),
-        Part::Timer(timer) => Some(timer.clone()),
+        Part::Timer(timer) if action.installed().is_none() => Some(timer.clone()),
         Part::Client(client) => Some(client.to_string()),
         Part::Seed(seed) => Some(seed.to_string()),
         _ => None,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::plan::ActionKind;
+use orrery_sim::plan::{ActionKind, Version};
 
 use super::{Arrivals, Lines, Story, arrival, has_answer, stamped};
 use crate::view::session::{Row, RowKind};
@@ -113,6 +113,7 @@ fn is_overdue(sent: &Row, arrived: &Row, rows: &[Row]) -> bool {
 fn is_decision(row: &Row) -> bool {
     use ActionKind::{Crash, Disk, Pause, Restart, Resume, Wipe};
     matches!(action(row), Some(Crash | Wipe | Restart | Pause | Resume | Disk))
+        || matches!(row.kind, RowKind::Fault { word, .. } if Version::of_action(word).is_some())
         || matches!(row.kind, RowKind::Ask { attempt: 1, .. } | RowKind::GiveUp { .. })
 }
 

@@ -21,10 +21,15 @@ pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Cas
     let Some(definition) = definition else { return vec![] };
     let Ok(given) = definition.with(&case.parameters) else { return vec![] };
     let values = given.parameters().unwrap_or_default();
-    if given.host().is_some() {
-        return differences("config", &values["config"], &Json::Null);
+    let mut changed = if given.host().is_some() {
+        differences("config", &values["config"], &Json::Null)
+    } else {
+        differences("", &values, &definition.parameters().unwrap_or_default())
+    };
+    if let Some(new) = case.new_version().filter(|new| !new.parameters.is_empty()) {
+        changed.extend(differences("new_version", &new.parameters.into(), &Json::Null));
     }
-    differences("", &values, &definition.parameters().unwrap_or_default())
+    changed
 }
 
 fn differences(path: &str, value: &Json, default: &Json) -> Vec<String> {

@@ -13,3 +13,4 @@ mod parity;
 mod sockets;
 mod support;
 mod tools;
+mod upgrades;

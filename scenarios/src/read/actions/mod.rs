@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value as Json;
 
-use orrery_sim::plan::{Action, ActionKind, Part};
+use orrery_sim::plan::{Action, ActionKind, Part, Version};
 
 use crate::error::{Problem, Problems};
 use crate::tree::{Entry, Tree};
@@ -24,11 +24,17 @@ pub(super) use parts::operation;
 type Read = fn(&Tree, &Surroundings<'_>, &mut Problems) -> Option<Action<Json>>;
 
 /// Keys that are not read part by part.
-const OTHERS: [(&str, Read); 4] = [
+const OTHERS: [(&str, Read); 6] = [
     ("clock", machines::clock),
     ("disk", machines::disk),
     ("mend", machines::mend),
     ("sync", machines::sync),
+    ("upgrade", |tree, around, problems| {
+        Some(Action::install(target::target(tree, around, problems)?, Version::New))
+    }),
+    ("rollback", |tree, around, problems| {
+        Some(Action::install(target::target(tree, around, problems)?, Version::Old))
+    }),
 ];
 
 /// The kinds of actions with their own key. The jump of a wall clock is written as `clock`.

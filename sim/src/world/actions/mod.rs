@@ -13,6 +13,7 @@ pub(super) mod requests;
 pub(super) mod shapes;
 pub(super) mod slow;
 pub(super) mod targets;
+pub(super) mod upgrades;
 
 use crate::id::NodeId;
 use crate::ledger::{Family, Strikes};
@@ -83,6 +84,7 @@ impl<N: Node> World<N> {
             Urgent::Item(place) => self.plan.is_behind(*place, event),
             Urgent::CrashedInside { .. }
             | Urgent::Stopped { .. }
+            | Urgent::Upgrading(_)
             | Urgent::News(_)
             | Urgent::CatchUp(_)
             | Urgent::Dictated => false,
@@ -130,6 +132,7 @@ impl<N: Node> World<N> {
                 self.record(ActionOutcome { detail, ..outcome("crash", Some(node)) });
                 self.announce_crash(node)
             }
+            Urgent::Upgrading(next) => self.continue_upgrade(next),
             Urgent::CatchUp(_) | Urgent::News(_) | Urgent::Dictated => Ok(()),
         }
     }
@@ -141,6 +144,9 @@ impl<N: Node> World<N> {
         action: &Action<<N::Protocol as crate::Protocol>::Operation>,
     ) -> Result<Option<()>, QueueError> {
         let outcome = match action {
+            _ if let Some((node, version)) = action.installed() => {
+                self.resolve(node).map(|id| self.do_install(item, id, version))
+            }
             Action::Crash { node, .. } => {
                 self.resolve(node).map(|id| self.do_crash(item, id)).transpose()?
             }
@@ -162,10 +168,9 @@ impl<N: Node> World<N> {
                 Some(id) => Some(self.do_wipe(id)?),
                 None => None,
             },
-            Action::Slow { node, service } => match self.resolve(node) {
-                Some(id) => Some(self.do_slow(id, service)?),
-                None => None,
-            },
+            Action::Slow { node, service } => {
+                self.resolve(node).map(|id| self.do_slow(id, service)).transpose()?
+            }
             Action::Byzantine { node, behaviour } => {
                 self.resolve(node).map(|id| self.do_byzantine(id, *behaviour))
             }
@@ -185,10 +190,9 @@ impl<N: Node> World<N> {
             }
             Action::Reseed(seed) => Some(self.do_reseed(*seed)),
             Action::Buggify { site, share } => Some(self.do_buggify(item, site, *share)),
-            Action::Fire { node, timer } => match self.resolve(node) {
-                Some(id) => Some(self.do_fire(item, id, timer)?),
-                None => None,
-            },
+            Action::Fire { node, timer } => {
+                self.resolve(node).map(|id| self.do_fire(item, id, timer)).transpose()?
+            }
             Action::Request { client, operation, to } => {
                 let to = match to {
                     None => None,

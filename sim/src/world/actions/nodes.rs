@@ -39,7 +39,7 @@ impl<N: Node> World<N> {
     }
 
     /// Whether a node counts for the crash limit.
-    fn is_away(&self, slot: &Slot<N>) -> bool {
+    pub(super) fn is_away(&self, slot: &Slot<N>) -> bool {
         let DiskCondition { is_stalled, room, is_failing, .. } = slot.disk.condition;
         // A paused or slow node learns late that its sync has failed, even after its disk is repaired.
         let is_failure = |pending: &Pending<_>| matches!(pending.what, What::SyncFailed { .. });

@@ -55,6 +55,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 fn table(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let nodes = &model.session().view().nodes;
     let mut columns = vec![roles(model, nodes, theme), health(model, nodes, theme)];
+    columns.extend(versions(model, nodes));
     columns.extend(clocks(model, nodes));
     columns.extend(fields(model, nodes, theme));
     let mut room = width.saturating_sub(5);
@@ -100,6 +101,11 @@ fn roles(model: &Model, nodes: &[NodeView], theme: &Theme) -> Column {
         (format!("{}{star}", node.role), is_changed)
     };
     Column { name: "role".into(), cells: nodes.iter().map(cell).collect() }
+}
+
+fn versions(model: &Model, nodes: &[NodeView]) -> Option<Column> {
+    let cell = |node: &NodeView| Some((model.version(node.id)?.to_string(), false));
+    Some(Column { name: "version".into(), cells: nodes.iter().map(cell).collect::<Option<_>>()? })
 }
 
 fn health(model: &Model, nodes: &[NodeView], theme: &Theme) -> Column {

@@ -1,0 +1,132 @@
+//! Runs in which nodes are upgraded to a new version, and rolled back.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value as Json};
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::plan::Item;
+use orrery_sim::registration::FaultModel;
+use orrery_sim::{NodeId, World};
+
+pub use orrery_sim::plan::Version;
+
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+use crate::run::host::{Host, REAL_TIME};
+pub use crate::run::versioned::Versioned;
+
+/// The version that upgrades install. Swarms and hunts upgrade the nodes of a case that [has one](Case::set_new_version).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct NewVersion {
+    /// The parameters that it replaces.
+    pub parameters: Map<String, Json>,
+    /// Whether swarms and hunts never roll a node back.
+    pub is_one_way: bool,
+}
+
+impl Case {
+    /// The case in which all nodes start with the parameters of the new version, if there is one.
+    pub fn upgraded(&self) -> Option<Self> {
+        let changes = self.new_version()?.parameters;
+        let mut parameters = self.initial_parameters().into_owned();
+        parameters.as_object_mut()?.extend(changes);
+        Some(Self { parameters, ..self.clone() })
+    }
+
+    /// The versions that a hunt may install. Without a swarm, it rolls back only if the plan does.
+    pub(crate) fn installable(&self) -> &'static [Version] {
+        let Some(new) = self.new_version() else { return &[] };
+        let mut planned = self.plan.items.iter().filter_map(|item| item.action.installed());
+        let rolls_back =
+            self.swarm.is_some() || planned.any(|(_, version)| version == Version::Old);
+        if rolls_back && !new.is_one_way { &[Version::New, Version::Old] } else { &[Version::New] }
+    }
+}
+
+/// The faults that all versions of `case` tolerate. `old` has its initial parameters.
+pub(crate) fn fault_model(old: &dyn Definition, case: &Case) -> FaultModel {
+    let mut model = old.fault_model(case.nodes);
+    if let Some(Ok(new)) = case.upgraded().map(|case| old.with(&case.parameters)) {
+        let new = new.fault_model(case.nodes);
+        model.families.retain(|family| new.families.contains(family));
+        model.down_at_most = model.down_at_most.min(new.down_at_most);
+        model.drift_ppb = model.drift_ppb.min(new.drift_ppb);
+        model.bears_harsh &= new.bears_harsh;
+    }
+    model
+}
+
+/// Refuses an upgrade in a case without a new version.
+pub(super) fn check(case: &Case, item: &Item<Json>) -> Result<(), CaseError> {
+    if item.action.installed().is_some() && case.new_version().is_none() {
+        return Err(CaseError(format!(
+            "`{}` needs a new version: add `new_version` to the scenario, or `.upgrade_to` to the test",
+            item.action.word()
+        )));
+    }
+    Ok(())
+}
+
+/// Gives `world` the new version of `case`, if there is one, and returns its definition.
+pub(super) fn set_up(
+    old: &dyn Definition,
+    case: &Case,
+    world: &mut World<AnyNode>,
+) -> Result<Option<Arc<dyn Definition>>, CaseError> {
+    let Some(mut upgraded) = case.upgraded() else {
+        return case.plan.items.iter().try_for_each(|item| check(case, item)).map(|()| None);
+    };
+    let wrong = |problem: String| CaseError(format!("`new_version`: {problem}"));
+    let mut new = old.with(&upgraded.parameters).map_err(wrong)?;
+    if let Some(host) = new.host() {
+        new = host.prepare(&mut upgraded).map_err(wrong)?;
+        if [case, &upgraded].iter().any(|case| case.parameters[REAL_TIME] == true) {
+            return Err(wrong(String::from(
+                "a program that runs in real time cannot be upgraded; add `--turns` for Python or Node.js, or use a library in both versions",
+            )));
+        }
+    }
+    let configs = new.set_up_upgraded(case.nodes).map_err(wrong)?;
+    let shape = |it: &dyn Definition| (it.parts(), it.host().and_then(Host::workload));
+    if configs.len() != world.node_count() as usize || shape(old) != shape(&*new) {
+        return Err(wrong("it must have the nodes and the workload of the old version".into()));
+    }
+    let checked = old.monitors(case.nodes).names();
+    let mut claimed = new.monitors(case.nodes).names().into_iter();
+    if let Some(name) = claimed.find(|name| !checked.contains(name))
+        && case.checks.invariants().is_none()
+    {
+        return Err(wrong(format!(
+            "its invariant `{name}` cannot be checked, because the old version lacks it; list the others in `check.always`"
+        )));
+    }
+    world.set_new_version(configs);
+    Ok(Some(new))
+}
+
+/// Why a run says nothing about the new version that its case has.
+pub(super) fn doubt(case: &Case) -> Option<String> {
+    let is_planned = || case.plan.items.iter().any(|item| item.action.installed().is_some());
+    (case.new_version().is_some() && !is_planned())
+        .then(|| "no node runs `new_version`: add an `upgrade` to the plan, or a `swarm`".into())
+}
+
+/// The version of each node, as a fact of a failure. `None` if no node was upgraded.
+pub(super) fn fact(world: &World<AnyNode>, nodes: u32) -> Option<String> {
+    NodeId::all(nodes).find_map(|id| world.installed(id))?;
+    let groups = [
+        (Some(Version::New), "upgraded from the old to the new version"),
+        (Some(Version::Old), "rolled back from the new to the old version"),
+        (None, "never upgraded"),
+    ];
+    let told = groups.into_iter().filter_map(|(installed, words)| {
+        let ids = NodeId::all(nodes).filter(|id| world.installed(*id) == installed);
+        let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
+        (!ids.is_empty()).then(|| format!("{words}: {}", ids.join(", ")))
+    });
+    Some(told.collect::<Vec<_>>().join("; "))
+}
