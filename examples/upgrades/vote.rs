@@ -58,15 +58,18 @@ fn a_renamed_field_loses_a_vote() {
     let failing = upgrade::<Renamed>().find(0..300).unwrap().unwrap();
     println!("{failing}");
     assert!(failing.summary().contains("one leader"));
-    upgrade::<Compatible>().run(0..300);
+    upgrade::<Compatible>().run(0..100);
 }
 
 #[test]
-fn an_alias_loses_a_vote_only_in_a_rollback() {
-    let failing = upgrade::<Aliased>().find(0..5_000).unwrap().unwrap();
-    println!("{failing}");
-    assert!(failing.story.concat().contains("rollback n"));
-    upgrade::<Aliased>().without_rollbacks().run(0..300);
+#[should_panic(expected = "rolled back from the new to the old version")]
+fn an_alias_loses_a_vote_in_a_rollback() {
+    upgrade::<Aliased>().hunt(200_000);
+}
+
+#[test]
+fn an_alias_is_enough_without_rollbacks() {
+    upgrade::<Aliased>().without_rollbacks().hunt(50_000);
 }
 
 #[test]

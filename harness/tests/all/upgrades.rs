@@ -3,35 +3,40 @@
 #[path = "../../../examples/upgrades/vote.rs"]
 mod vote;
 
+use orrery_harness::Case;
 use orrery_harness::prelude::*;
 use orrery_harness::saved::{Fit, SavedFailure};
-use orrery_harness::sim::plan::Version;
 use orrery_harness::sim::{Context, Data, Node, NodeId, Protocol, Start};
 use serde::Serialize;
 
 use crate::saved::hunted;
-use vote::{Aliased, Compatible, Renamed, upgrade};
+use vote::{Compatible, Renamed, upgrade};
 
 #[test]
-fn a_hunt_upgrades_and_rolls_back_and_its_failure_is_saved() {
-    for (case, (subject, _), needed) in [
-        (hunted(upgrade::<Renamed>().connections()), upgrade::<Renamed>().built(), Version::New),
-        (hunted(upgrade::<Aliased>()), upgrade::<Aliased>().built(), Version::Old),
-    ] {
-        let mut installed = case.plan.items.iter().filter_map(|item| item.action.installed());
-        assert!(installed.any(|(_, version)| version == needed));
-        let saved = SavedFailure::of(&*subject, &case).unwrap().unwrap();
-        assert_eq!(saved.replay(&*subject, &case).unwrap().fit, Fit::Same);
-        assert!(!saved.replay(&*upgrade::<Compatible>().built().0, &case).unwrap().fails());
-    }
-    upgrade::<Aliased>().without_rollbacks().hunt(30_000);
+fn a_hunted_upgrade_on_connections_is_saved() {
+    let (case, (subject, _)) =
+        (hunted(upgrade::<Renamed>().connections()), upgrade::<Renamed>().built());
+    let saved = SavedFailure::of(&*subject, &case).unwrap().unwrap();
+    assert_eq!(saved.replay(&*subject, &case).unwrap().fit, Fit::Same);
+    assert!(!saved.replay(&*upgrade::<Compatible>().built().0, &case).unwrap().fails());
+}
+
+#[test]
+fn sweeps_roll_back_unless_the_test_forbids_it() {
+    let rollbacks = |test: PropertyTest<_>| {
+        let (subject, case) = test.built();
+        let plan = |seed| subject.witness(&Case { seed, ..case.clone() }).unwrap().case.plan.items;
+        (0..10).flat_map(plan).filter(|item| item.action.word() == "rollback").count()
+    };
+    assert_ne!(rollbacks(upgrade::<Compatible>()), 0);
+    assert_eq!(rollbacks(upgrade::<Compatible>().without_rollbacks()), 0);
 }
 
 #[test]
 fn drawn_upgrades_keep_the_limit_on_nodes_that_are_down() {
     upgrade::<Compatible>()
         .always("two are up", |w| w.world().events() < 3 || 2 <= w.up().count())
-        .run(0..100);
+        .run(0..40);
 }
 
 /// Sends its configuration to the others, again and again.

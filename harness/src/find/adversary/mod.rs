@@ -97,6 +97,9 @@ fn failing_episode(
         let mut game = Game::resume(arena, episode, Some(campaign.observer()));
         let (before, history) = (game.world().events(), game.world().history().len());
         game.play(Choice::Reseed(dice.0.word().into()));
+        if is_new {
+            game.draw_first_version(&mut dice);
+        }
         let habits = Habits::after(habits, &game, &mut dice);
         let mut player = Player::new(&game, habits, dice);
         if is_new && player.dice.percent(70) {

@@ -113,7 +113,7 @@ impl Player {
                     game.play(Choice::Fault(Fault::Restart, actor));
                 }
             }
-            Opening::Upgrade => game.change_version(actor),
+            Opening::Upgrade => game.change_version(actor, &mut self.dice),
             Opening::Pause => game.play(Choice::Fault(Fault::Pause, actor)),
             Opening::Stall => game.play(Choice::Fault(Fault::Stall, actor)),
             Opening::Repair => {

@@ -3,6 +3,7 @@
 use orrery_sim::plan::{Action, Target, Version};
 use orrery_sim::{Node, NodeId};
 
+use super::dice::Dice;
 use super::episode::{Choice, Game};
 use super::faults::Fault;
 
@@ -11,9 +12,21 @@ impl Game<'_> {
         self.world().installed(id).map_or(Version::New, Version::other)
     }
 
-    /// Upgrades a node, or rolls it back.
-    pub(super) fn change_version(&mut self, id: NodeId) {
-        self.play(Choice::Fault(Fault::Install(self.other_version(id)), id));
+    /// Upgrades all nodes at the start of some episodes. Otherwise the new version would rarely write what is written only once.
+    pub(super) fn draw_first_version(&mut self, dice: &mut Dice) {
+        if !self.arena.installable.is_empty() && dice.percent(30) {
+            for id in self.nodes() {
+                self.play(Choice::Fault(Fault::Install(Version::New), id));
+            }
+        }
+    }
+
+    /// Upgrades the actor, or rolls it back. Some other nodes may follow.
+    pub(super) fn change_version(&mut self, actor: NodeId, dice: &mut Dice) {
+        let (version, share) = (self.other_version(actor), dice.pick(&[0, 0, 50, 100]));
+        for id in self.nodes().filter(|id| *id == actor || dice.percent(share)) {
+            self.play(Choice::Fault(Fault::Install(version), id));
+        }
     }
 
     /// Installs a version if the rules allow it. A healthy cluster is upgraded even if it tolerates no fault.
