@@ -50,7 +50,9 @@ impl Case {
 /// The faults that all versions of `case` tolerate. `old` has its initial parameters.
 pub(crate) fn fault_model(old: &dyn Definition, case: &Case) -> FaultModel {
     let mut model = old.fault_model(case.nodes);
-    if let Some(Ok(new)) = case.upgraded().map(|case| old.with(&case.parameters)) {
+    if let Some(Ok(new)) = case.upgraded().map(|case| old.with(&case.parameters))
+        && new.set_up(case.nodes).is_ok()
+    {
         let new = new.fault_model(case.nodes);
         model.families.retain(|family| new.families.contains(family));
         model.down_at_most = model.down_at_most.min(new.down_at_most);
@@ -109,9 +111,11 @@ pub(super) fn set_up(
 }
 
 /// Why a run says nothing about the new version that its case has.
-pub(super) fn doubt(case: &Case) -> Option<String> {
-    let is_planned = || case.plan.items.iter().any(|item| item.action.installed().is_some());
-    (case.new_version().is_some() && !is_planned())
+pub(super) fn doubt(case: &Case, world: &World<AnyNode>) -> Option<String> {
+    // The upgrades of a swarm may all be skipped in one of its runs.
+    let is_drawn = case.swarm.is_some() && !case.only_interventions;
+    let is_old = |id| world.installed(id).is_none();
+    (case.new_version().is_some() && !is_drawn && NodeId::all(case.nodes).all(is_old))
         .then(|| "no node runs `new_version`: add an `upgrade` to the plan, or a `swarm`".into())
 }
 

@@ -45,7 +45,7 @@ impl Runner {
             self.properties.push(self.goal_result(state, goal, early_end));
         }
         self.doubt_triggers();
-        self.doubts.extend(crate::run::upgrade::doubt(&self.case));
+        self.doubts.extend(crate::run::upgrade::doubt(&self.case, &self.world));
         self.doubt_skipped_checks();
         let verdict = self.verdict();
         let mut report = self.report(verdict, goals);
