@@ -102,7 +102,7 @@ fn code(cell: &str) -> Vec<&str> {
 fn action(word: &str, written: &str) -> Action<Json> {
     let named = if word == "release" { "hold = {}" } else { "cut = \"halves\"" };
     let text = format!(
-        "{}clients = {{ count = 1 }}\nplan = [\n\
+        "{}clients = {{ count = 1 }}\nnew_version = {{}}\nplan = [\n\
          {{ name = \"crash\", at = \"0s\", crash = \"n2\" }},\n\
          {{ name = \"NAME\", at = \"0s\", {named} }},\n\
          {{ when = \"deliver AppendEntries\", {word} = {written} }},\n]\n",
