@@ -11,4 +11,5 @@ mod real_folders;
 mod runtimes;
 mod support;
 mod unmodified;
+mod upgrades;
 mod verdicts;

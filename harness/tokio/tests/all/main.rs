@@ -15,3 +15,4 @@ mod released;
 mod sockets;
 mod support;
 mod tools;
+mod upgrades;

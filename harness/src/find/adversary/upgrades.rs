@@ -1,0 +1,46 @@
+//! Upgrades and rollbacks in episodes.
+
+use orrery_sim::plan::{Action, Target, Version};
+use orrery_sim::{Node, NodeId};
+
+use super::dice::Dice;
+use super::episode::{Choice, Game};
+use super::faults::Fault;
+
+impl Game<'_> {
+    fn other_version(&self, id: NodeId) -> Version {
+        self.world().installed(id).map_or(Version::New, Version::other)
+    }
+
+    /// Upgrades all nodes at the start of some episodes. Otherwise the new version would rarely write what is written only once.
+    pub(super) fn draw_first_version(&mut self, dice: &mut Dice) {
+        if !self.arena.installable.is_empty() && dice.percent(30) {
+            for id in self.nodes() {
+                self.play(Choice::Fault(Fault::Install(Version::New), id));
+            }
+        }
+    }
+
+    /// Upgrades the actor, or rolls it back. Some other nodes may follow.
+    pub(super) fn change_version(&mut self, actor: NodeId, dice: &mut Dice) {
+        let (version, share) = (self.other_version(actor), dice.pick(&[0, 0, 50, 100]));
+        for id in self.nodes().filter(|id| *id == actor || dice.percent(share)) {
+            self.play(Choice::Fault(Fault::Install(version), id));
+        }
+    }
+
+    /// Installs a version if the rules allow it. A healthy cluster is upgraded even if it tolerates no fault.
+    pub(super) fn install(&mut self, version: Version, id: NodeId) {
+        let works = |id| self.world().node(id).is_some_and(|node| !node.is_recovering());
+        if self.arena.installable.contains(&version)
+            && self.other_version(id) == version
+            && (self.may_be_down(id) || self.nodes().all(works))
+        {
+            self.act(&Action::install(Target::Node(id), version));
+            if self.world().is_upgrading() && self.step() {
+                self.sever(id, None);
+                self.step();
+            }
+        }
+    }
+}
