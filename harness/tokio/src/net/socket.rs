@@ -140,6 +140,11 @@ macro_rules! options {
 /// The methods that streams, their halves and sockets of UDP have. A half names its field with the stream.
 macro_rules! readiness {
     ($($field:tt)?) => {
+        /// The address of this end.
+        pub fn local_addr(&self) -> io::Result<std::net::SocketAddr> {
+            self$(.$field)?.socket.address(false)
+        }
+
         /// The address to which it is connected.
         pub fn peer_addr(&self) -> io::Result<std::net::SocketAddr> {
             self$(.$field)?.socket.address(true)

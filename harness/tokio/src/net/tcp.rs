@@ -2,7 +2,6 @@
 
 use std::fmt;
 use std::io::{self, IoSlice};
-use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -149,11 +148,6 @@ macro_rules! half {
 
         impl $type {
             readiness!($field);
-
-            /// The address of this end.
-            pub fn local_addr(&self) -> io::Result<SocketAddr> {
-                self.$field.local_addr()
-            }
         }
 
         impl AsRef<TcpStream> for $type {
@@ -166,11 +160,6 @@ macro_rules! half {
 
 impl TcpStream {
     readiness!();
-
-    /// The address of this end.
-    pub fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.socket.address(false)
-    }
 }
 
 reader!(TcpStream);

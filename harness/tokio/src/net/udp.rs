@@ -15,28 +15,17 @@ use crate::kernel::{Kernel, Owned};
 #[derive(Debug)]
 pub struct UdpSocket {
     socket: Owned,
-    address: SocketAddr,
 }
 
 impl UdpSocket {
     /// Opens a socket at this address. Other nodes cannot reach a loopback address.
     pub async fn bind(address: impl ToSocketAddrs) -> io::Result<Self> {
-        Self::new(Owned::bound(true, &address)?)
+        Ok(Self { socket: Owned::bound(true, &address)? })
     }
 
     /// Takes a socket that this node has opened. This needs Linux with glibc.
     pub fn from_std(socket: std::net::UdpSocket) -> io::Result<Self> {
-        Self::new(Owned::from_std(socket)?)
-    }
-
-    fn new(socket: Owned) -> io::Result<Self> {
-        Ok(Self { address: socket.address(false)?, socket })
-    }
-
-    /// The address to which it is bound. Unlike tokio's, it stays `0.0.0.0` after [`connect`](Self::connect), because a `const fn`
-    /// cannot read what changes. [`ip`](super::ip) gives the node's address.
-    pub const fn local_addr(&self) -> io::Result<SocketAddr> {
-        Ok(self.address)
+        Ok(Self { socket: Owned::from_std(socket)? })
     }
 
     /// Sets the address to which [`send`](Self::send) sends. Datagrams from others are discarded.

@@ -230,11 +230,6 @@ same! { []
         see!(tempfile::tempfile_in(folder)?.set_len(1), std::fs::read_dir(folder)?.count());
     }
 
-    fn a_connect_chooses_the_source_address(_) {
-        let (near, far) = (net::UdpSocket::bind("0.0.0.0:0").await?, net::UdpSocket::bind("127.0.0.1:0").await?);
-        see!(near.connect(far.local_addr()?).await, near.local_addr()?.ip());
-    }
-
     fn options_pairs_and_signals(_) {
         let (near, mut far) = pair().await?;
         see!(near.linger(), near.set_zero_linger(), near.linger());

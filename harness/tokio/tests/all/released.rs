@@ -16,10 +16,6 @@ const _: () = {
     has_auto_traits::<(net::TcpListener, net::UdpSocket, net::tcp::OwnedWriteHalf)>();
 };
 
-const fn _address(socket: &net::UdpSocket) -> std::io::Result<std::net::SocketAddr> {
-    socket.local_addr()
-}
-
 /// Reads real files, and writes the file of its configuration into a real folder.
 struct Reader;
 
