@@ -256,6 +256,9 @@ where
     fn crash_message(&self) -> Option<Message<P, Q>> {
         self.either(|it| it.crash_message().map(Old), |it| it.crash_message().map(New))
     }
+    fn keeps_unsynced_writes(&self) -> bool {
+        self.either(A::keeps_unsynced_writes, B::keeps_unsynced_writes)
+    }
     fn is_recovering(&self) -> bool {
         self.either(A::is_recovering, B::is_recovering)
     }

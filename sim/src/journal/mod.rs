@@ -82,6 +82,7 @@ impl<R: Data> Journal<R> {
             damage,
             vouched: *vouched,
             synced: *synced,
+            kept_unsynced: self.kept_unsynced,
             ..Journal::recovered(records, self.durable)
         }
     }
