@@ -90,7 +90,8 @@ impl Trial {
         let mut report = runner.conclude();
         // A plan has faults for more elections than most runs have.
         if report.verdict != Verdict::Fail {
-            report.verdict = if progress.is_reached { Verdict::Pass } else { Verdict::Unknown };
+            let has_passed = progress.is_reached && report.verdict != Verdict::Error;
+            report.verdict = if has_passed { Verdict::Pass } else { Verdict::Unknown };
         }
         let is_idle = runner.world().counters().total().sent == 0
             && report.violation.as_ref().is_some_and(|it| {

@@ -110,6 +110,14 @@ fn the_layout_since_2025_builds_without_its_tester() {
 }
 
 #[test]
+fn a_part_with_a_rule_that_was_not_checked_is_unknown() {
+    let Some(folder) = lab("lab-unchecked") else { return };
+    edit(&folder, "raft/raft.go", "RequestVote", "Canvass");
+    let parts = ["unknown  elections", "not checked: One Vote"];
+    folder.run("cd lab; orrery test elections --seeds 1", 3, &parts);
+}
+
+#[test]
 fn bad_input_gets_one_clear_message() {
     let Some(folder) = lab("lab-2018") else { return };
     let refuses =

@@ -39,6 +39,9 @@ struct Outcome {
     story: Vec<String>,
     /// The scenario of the run that did not pass.
     file: Option<String>,
+    /// Whether each run has passed. The verdict also requires that each rule was checked.
+    #[serde(skip)]
+    have_runs_passed: bool,
 }
 
 pub(super) fn once(
@@ -55,7 +58,7 @@ pub(super) fn once(
             tell(&outcome, output)?;
             output.flush()?;
         }
-        let goes_on = arguments.all || outcome.verdict == Verdict::Pass;
+        let goes_on = arguments.all || outcome.have_runs_passed;
         outcomes.push(outcome);
         if !goes_on {
             break;
@@ -72,7 +75,7 @@ pub(super) fn once(
         output.json(&BTreeMap::from([("parts", &outcomes)]))?;
     } else if outcomes.len() < parts.len() {
         output.line(format!("`{command} test --all` goes on after a failure."))?;
-    } else if matches!(exit, Exit::AsExpected) {
+    } else if outcomes.iter().all(|outcome| outcome.have_runs_passed) {
         let more = outcomes.iter().map(|it| it.runs.next_multiple_of(100) * 5).max().unwrap_or(0);
         let text = format!(
             "These runs found no bug. `{command} test --seeds {more}` searches longer. Run `go test -race` too."
@@ -125,9 +128,12 @@ fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome
         failure,
         story: vec![],
         file: None,
+        have_runs_passed: last.report.verdict == Verdict::Pass,
     };
-    if outcome.verdict != Verdict::Pass {
+    if !outcome.have_runs_passed {
         explain(cli, lab, &mut outcome, arguments.json)?;
+    } else if !outcome.not_checked.is_empty() {
+        outcome.verdict = Verdict::Unknown;
     }
     Ok(outcome)
 }
@@ -216,10 +222,12 @@ fn save(lab: &Path, part: Part, text: &str) -> Result<String, String> {
 }
 
 fn tell(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
-    let Outcome { part, verdict, runs, events, not_checked, failure, story, file } = outcome;
+    let Outcome { part, verdict, runs, events, not_checked, failure, story, file, .. } = outcome;
     let (name, command) = (part.name(), environment::command());
-    if *verdict == Verdict::Pass {
-        let (word, plural) = (output.paint(Tone::Good, "pass"), if *runs == 1 { "" } else { "s" });
+    if outcome.have_runs_passed {
+        let tone = if *verdict == Verdict::Pass { Tone::Good } else { Tone::Doubtful };
+        let (word, plural) =
+            (output.paint(tone, verdict.word()), if *runs == 1 { "" } else { "s" });
         output
             .line(format!("{word}  {name:<12} {runs} run{plural}, {} events", grouped(*events)))?;
         return (not_checked.iter()).try_for_each(|(rule, why)| {
