@@ -85,7 +85,7 @@
 //!
 //! # Features
 //!
-//! All are on by default. Property tests and the debugger need none, and build much faster with
+//! All but `wasmtime` are on by default. Property tests and the debugger need none, and build much faster with
 //! `default-features = false`.
 //!
 //! | feature | what it adds |
@@ -95,6 +95,7 @@
 //! | `course` | the commands for students and lecturers |
 //! | `real` | nodes on real sockets and disks |
 //! | `allocator` | mimalloc, for the program `orrery` alone |
+//! | `wasmtime` | a compiler for nodes in Go and other WebAssembly |
 
 #![forbid(unsafe_code)]
 
