@@ -106,7 +106,9 @@ fn the_layout_since_2025_builds_without_its_tester() {
         "tester.Annotate(``, ``, ``)",
     );
     folder.run("cd lab/src; mkdir tester1; mv raft/[cp]*.go tester1; mv raft raft1", 0, &[]);
-    folder.run("cd lab; orrery test 3D --seeds 1 --json", 0, &["\"snapshots\"", "\"pass\""]);
+    // The first seed has no faults, so no follower needs a snapshot.
+    let parts = ["\"unknown\"", "no snapshot arrived", "\"failure\":null", "\"file\":null"];
+    folder.run("cd lab; orrery test 3D --seeds 1 --json", 3, &parts);
 }
 
 #[test]
