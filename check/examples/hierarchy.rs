@@ -35,7 +35,7 @@ const SINGLE: [Rung; 8] = [
     },
     Rung {
         title: "Sequential, not linearizable",
-        lesson: "One order explains all answers and keeps the order of each process. It puts the read before a write\n\
+        lesson: "One order explains all responses and keeps the order of each process. It puts the read before a write\n\
                  that had already returned. Only real time shows the difference.",
         history: "p1: write x 1\np2: read x nil\np2: read x 1",
         asked: &[("kv", "linearizable", false), ("kv", "sequential", true), ("causal", "CM", true)],
