@@ -3,9 +3,10 @@
 use std::any::Any;
 use std::cmp::Ordering;
 use std::fmt;
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use serde::{Serialize, Serializer};
+use triomphe::Arc;
 
 use crate::data::Data;
 use crate::measure::{Kind, size_of};
@@ -16,11 +17,12 @@ use super::data::{DynData, known_as};
 #[derive(Clone)]
 pub struct AnyTimer(Name);
 
+/// Each variant has one thin pointer, so that a name is moved in two registers. A copy through memory would stall the processor.
 #[derive(Clone)]
 enum Name {
     /// A name without data, such as `Timer::Election`. Its address is copied and compared.
     Interned(&'static Interned),
-    Counted(Arc<dyn DynTimer>),
+    Counted(Arc<Box<dyn DynTimer>>),
 }
 
 trait DynTimer: DynData {
@@ -35,7 +37,7 @@ impl<T: Data + Ord> DynTimer for T {
 
 /// An element of a list that only grows. Threads read it without a lock.
 struct Interned {
-    timer: Arc<dyn DynTimer>,
+    timer: Box<dyn DynTimer>,
     next: OnceLock<Box<Self>>,
 }
 
@@ -49,7 +51,7 @@ const USED_AT_MOST: usize = 8;
 impl AnyTimer {
     /// Wraps a timer of a protocol.
     pub fn new<T: Data + Ord>(timer: T) -> Self {
-        Self(Name::Counted(Arc::new(timer)))
+        Self(Name::Counted(Arc::new(Box::new(timer))))
     }
 
     /// Like [`new`](Self::new), but allocates nothing for a name that is interned or among those that a node has `used`.
@@ -60,7 +62,7 @@ impl AnyTimer {
             for _ in 0..INTERNED_AT_MOST {
                 let known = match place.get() {
                     Some(known) => known,
-                    None => intern(place, Arc::new(timer.clone())),
+                    None => intern(place, Box::new(timer.clone())),
                 };
                 if (&*known.timer as &dyn Any).downcast_ref() == Some(&timer) {
                     return Self(Name::Interned(known));
@@ -68,15 +70,19 @@ impl AnyTimer {
                 place = &known.next;
             }
         }
-        for known in &*used {
-            if *known.get::<T>() == timer {
-                return known.clone();
-            }
+        Self::recent(timer, used)
+    }
+
+    /// A node mostly cancels or moves a timer that it has set lately.
+    fn recent<T: Data + Ord>(timer: T, used: &mut Vec<Self>) -> Self {
+        if let Some(known) = used.iter().rfind(|known| *known.get::<T>() == timer) {
+            return known.clone();
+        }
+        if used.len() == USED_AT_MOST {
+            used.remove(0);
         }
         let new = Self::new(timer);
-        if used.len() < USED_AT_MOST {
-            used.push(new.clone());
-        }
+        used.push(new.clone());
         new
     }
 
@@ -88,8 +94,10 @@ impl AnyTimer {
 
     #[inline]
     fn timer(&self) -> &dyn DynTimer {
-        let (Name::Interned(Interned { timer, .. }) | Name::Counted(timer)) = &self.0;
-        &**timer
+        match &self.0 {
+            Name::Interned(known) => &*known.timer,
+            Name::Counted(timer) => &***timer,
+        }
     }
 
     #[inline]
@@ -100,7 +108,7 @@ impl AnyTimer {
 
 /// Fills `place`, unless another thread has just done so.
 #[cold]
-fn intern(place: &OnceLock<Box<Interned>>, timer: Arc<dyn DynTimer>) -> &Interned {
+fn intern(place: &OnceLock<Box<Interned>>, timer: Box<dyn DynTimer>) -> &Interned {
     place.get_or_init(|| Box::new(Interned { timer, next: OnceLock::new() }))
 }
 

@@ -38,12 +38,12 @@ impl<N: Node> World<N> {
                     Some(Effect::Send { to, message }) => self.send(id, to, message)?,
                     other => never(other),
                 },
-                Some(Effect::SetTimer { .. }) => match self.effects.pop() {
-                    Some(Effect::SetTimer { timer, deadline }) => {
-                        self.set_timer_here(id, timer, deadline)?;
-                    }
-                    other => never(other),
-                },
+                // Copying the name is cheaper than moving the whole effect.
+                Some(Effect::SetTimer { timer, deadline }) => {
+                    let (timer, deadline) = (timer.clone(), *deadline);
+                    self.effects.truncate(self.effects.len() - 1);
+                    self.set_timer_here(id, timer, deadline)?;
+                }
                 Some(_) => {
                     if let Some(effect) = self.effects.pop() {
                         self.carry_out(id, effect)?;
