@@ -3,9 +3,10 @@
 
 use std::fmt;
 use std::ops::{Index, Range};
-use std::sync::Arc;
 
 use serde::{Serialize, Serializer};
+// It has no weak references, so a push needs no atomic write to learn that its chunk is not shared.
+use triomphe::Arc;
 
 /// The number of elements in a full chunk. A copy costs one reference count per chunk, and the first push after it
 /// copies the last chunk, so chunks should be neither short nor long.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 const CHUNK: usize = 16;
 
 /// A list whose copies share all but the last few elements.
+#[derive(Clone)]
 pub(crate) struct Log<T> {
     full: Vec<Arc<[T]>>,
     rest: Vec<T>,
@@ -33,16 +34,16 @@ impl<T: Clone> Log<T> {
         (0..self.len()).map(|place| &self[place])
     }
 
+    /// The place of the last element that `is_it`.
+    pub(crate) fn rposition(&self, is_it: impl Fn(&T) -> bool) -> Option<usize> {
+        (0..=self.full.len()).rev().find_map(|index| {
+            let chunk = self.full.get(index).map_or(&self.rest[..], |chunk| chunk);
+            Some(index * CHUNK + chunk.iter().rposition(&is_it)?)
+        })
+    }
+
     pub(crate) fn into_vec(self) -> Vec<T> {
         self.iter().cloned().collect()
-    }
-}
-
-impl<T: Clone> Clone for Log<T> {
-    fn clone(&self) -> Self {
-        let mut rest = Vec::with_capacity(CHUNK);
-        rest.extend_from_slice(&self.rest);
-        Self { full: self.full.clone(), rest }
     }
 }
 
@@ -82,6 +83,7 @@ mod tests {
             plain[number * 2 / 3] += 100;
         }
         for (log, plain) in copies {
+            assert_eq!(log.rposition(|it| 150 < *it), plain.iter().rposition(|it| 150 < *it));
             assert_eq!(log.into_vec(), plain);
         }
     }

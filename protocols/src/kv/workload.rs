@@ -36,7 +36,7 @@ pub fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         return Err(String::from("`keys` is 0: the operations need at least one key"));
     }
     Ok(Arc::new(move |client, number, draw| {
-        let key = String::from("k") + &(draw.below(keys) + 1).to_string();
+        let key = format!("k{}", draw.below(keys) + 1);
         let mut rest = draw.below(total);
         let drawn = KINDS.into_iter().zip(weights).find(|(_, weight)| {
             let is_it = rest < u64::from(*weight);
@@ -53,13 +53,16 @@ fn operation(
     (client, number): (ClientId, u64),
     draw: &mut Draw<'_>,
 ) -> Operation {
-    // Room for most values, because a string that grows while it is written is reallocated twice.
-    let mut value = String::with_capacity(16);
-    write!(value, "{client}.{number}").expect("writing to a string cannot fail");
+    let value = || {
+        // Room for most values, because a string that grows while it is written is reallocated twice.
+        let mut value = String::with_capacity(16);
+        write!(value, "{client}.{number}").expect("writing to a string cannot fail");
+        value
+    };
     match kind {
-        "put" => Operation::Put { key, value },
+        "put" => Operation::Put { key, value: value() },
         "get" => Operation::Get { key },
-        "append" => Operation::Append { key, value: value + ";" },
+        "append" => Operation::Append { key, value: value() + ";" },
         "delete" => Operation::Delete { key },
         // Expects what this client wrote a little earlier, or nothing, so that some swaps
         // succeed.
@@ -67,7 +70,7 @@ fn operation(
             let back = draw.below(3) + 1;
             let expected = number.checked_sub(back).filter(|earlier| 0 < *earlier);
             let expected = expected.map(|earlier| format!("{client}.{earlier}"));
-            Operation::Cas { key, expected, new: value }
+            Operation::Cas { key, expected, new: value() }
         }
         unknown => unreachable!("`{unknown}` was refused before the run"),
     }

@@ -105,7 +105,7 @@ impl Messages {
     }
 
     fn place(&self, address: MessageAddress) -> Option<usize> {
-        self.sent.iter().rposition(|sent| sent.address == address)
+        self.sent.rposition(|sent| sent.address == address)
     }
 
     fn lateness(&self, world: &World<AnyNode>, place: usize) -> Option<Lateness> {

@@ -66,7 +66,7 @@ impl Decision {
     }
 }
 
-/// The history of one transaction.
+/// The history of one transaction. A monitor records only what its rule reads.
 #[derive(Clone, Debug, Default, Serialize)]
 struct Ghost {
     participants: Vec<NodeId>,
@@ -121,8 +121,8 @@ impl Decisions {
         &mut self,
         (tx, operation): (TxId, OperationId),
         new: Decision,
-        world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
+        let rule = self.rule;
         let ghost = self.ghost(operation);
         // A reader leaves with its vote, and the outcome does not concern it (Mohan, Lindsay & Obermarck 1986, §3). It
         // is told to abort if the coordinator loses the end record of a transaction without writers (§4).
@@ -135,10 +135,12 @@ impl Decisions {
         if ghost.decisions.iter().all(|old| old.outcome != new.outcome) {
             ghost.decisions.push(new);
         }
-        ghost.by_node.entry(new.by).or_insert(new);
+        if rule == Rule::Irrevocable {
+            ghost.by_node.entry(new.by).or_insert(new);
+        }
         let missing = ghost.participants.iter().find(|id| !ghost.consents.contains(id)).copied();
         let is_known = !ghost.participants.is_empty();
-        let conflict = match self.rule {
+        let conflict = match rule {
             Rule::Agreement => other.filter(|old| old.by != new.by),
             Rule::Irrevocable => earlier,
             Rule::Unanimity => {
@@ -149,9 +151,6 @@ impl Decisions {
                 return Err(self.violation(vec![fact, new.fact(operation)], vec![missing, new.by]));
             }
             Rule::NonTriviality => {
-                if has_failed(world) {
-                    return Ok(());
-                }
                 self.is_checked = true;
                 let is_late = self.deadlines.as_ref().is_some_and(|it| it.is_missed(tx));
                 let is_ground = missing.is_some() || !is_known || is_late;
@@ -181,32 +180,36 @@ impl Monitor<Site> for Decisions {
 
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(by) = step.handled_by else { return Ok(()) };
-        if matches!(step.event, Event::Deed(_)) {
-            self.restarts(by, world);
-        }
-        if self.rule == Rule::NonTriviality && !has_failed(world) {
+        if self.rule == Rule::NonTriviality {
+            if has_failed(world) {
+                return Ok(());
+            }
             self.deadlines.get_or_insert_default().watch(by, step, world);
+        }
+        let needs_votes = matches!(self.rule, Rule::Unanimity | Rule::NonTriviality);
+        if needs_votes && matches!(step.event, Event::Deed(_)) {
+            self.restarts(by, world);
         }
         for note in &step.notes {
             match note {
-                Note::Began { operation, participants, .. } => {
+                Note::Began { operation, participants, .. } if needs_votes => {
                     let ghost = self.ghost(*operation);
                     ghost.participants.clone_from(participants);
                 }
                 Note::Voted { operation, vote, .. } => {
-                    let ghost = self.ghost(*operation);
-                    if *vote != Vote::No {
-                        ghost.consents.insert(by);
+                    if needs_votes && *vote != Vote::No {
+                        self.ghost(*operation).consents.insert(by);
                     }
                     if matches!(vote, Vote::ReadOnly { .. }) {
-                        ghost.readers.insert(by);
+                        self.ghost(*operation).readers.insert(by);
                     }
                 }
                 Note::Decided { tx, operation, outcome } => {
                     let decision = Decision { outcome: *outcome, by, at: step.time };
-                    self.decides((*tx, *operation), decision, world)?;
+                    self.decides((*tx, *operation), decision)?;
                 }
-                Note::Waits { .. }
+                Note::Began { .. }
+                | Note::Waits { .. }
                 | Note::Prepared { .. }
                 | Note::Counted { .. }
                 | Note::TookOver { .. }

@@ -125,8 +125,8 @@ impl Monitor<Server> for LeaderCompleteness {
             server.is_leader()
                 || step.notes.contains(&Note::SteppedDown { term: server.current_term() })
         };
+        let Some(leader) = world.node(id).filter(has_led) else { return Ok(()) };
         for note in &step.notes {
-            let Some(leader) = world.node(id).filter(has_led) else { continue };
             match note {
                 Note::Elected { .. } => self.leads(id, leader, step.time)?,
                 Note::Committed { index, term } => {

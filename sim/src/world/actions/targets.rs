@@ -11,10 +11,12 @@ use crate::world::actions::shapes::{self, Pairs};
 impl<N: Node> World<N> {
     /// Whether the action has a node to act on.
     pub(in crate::world) fn finds_target<O>(&self, action: &Action<O>) -> bool {
-        if let Action::Restart(node) = action {
-            return self.resolve_down(node).is_some();
+        match action {
+            Action::Restart(node) => self.resolve_down(node).is_some(),
+            // These are most of a hunt's actions, and listing their parts would allocate.
+            Action::Deliver(_) | Action::Duplicate(_) => true,
+            _ => action.targets().into_iter().all(|target| self.resolve(target).is_some()),
         }
-        action.targets().into_iter().all(|target| self.resolve(target).is_some())
     }
 
     /// The node that `target` selects now; `None` if no node has the role.
