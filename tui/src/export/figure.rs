@@ -3,7 +3,7 @@
 use orrery_harness::figure::chart::{scaled, seconds};
 use orrery_harness::figure::circle::{Circle, RADIUS, point};
 use orrery_harness::figure::{Chart, Figure, Grid, Layout, Shape, Span};
-use orrery_sim::figure::{Stage, Tone};
+use orrery_sim::figure::{Stage, TURN, Tone};
 
 use crate::ui::model::Model;
 use crate::ui::text::Line;
@@ -168,6 +168,27 @@ fn shape(span: &Span, top: usize, height: usize) -> String {
     }
 }
 
+/// The centre and the width of each small text in a picture.
+#[derive(Default)]
+struct Labels(Vec<((i64, i64), usize)>);
+
+impl Labels {
+    /// Writes `text` at the first of `places` where it covers no other. Without such a place, it becomes a tooltip.
+    fn put(&mut self, class: &str, text: &str, places: &[(i64, i64)]) -> String {
+        let (width, text) = (9 * text.chars().count() + 2, escaped(text));
+        let is_free = |(x, y): &(i64, i64)| {
+            self.0.iter().all(|((its_x, its_y), its_width)| {
+                width + its_width <= 2 * x.abs_diff(*its_x) as usize || 14 <= y.abs_diff(*its_y)
+            })
+        };
+        let Some((x, y)) = places.iter().copied().find(is_free) else {
+            return format!("<title>{text}</title>");
+        };
+        self.0.push(((x, y), width));
+        format!("<text class='{class}' x='{x}' y='{y}' dy='5'>{text}</text>")
+    }
+}
+
 fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
     let centre = CIRCLE + 50;
     let size = 2 * centre.unsigned_abs() as usize;
@@ -180,6 +201,7 @@ fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
         let ring = format!("<circle class='edge' cx='{centre}' cy='{centre}' r='{CIRCLE}'/>");
         picture.add(Tone::Faint, &ring);
     }
+    let mut labels = Labels::default();
     for (from, to, label) in &circle.edges {
         let ((x, y), (to_x, to_y)) = (at(*from, CIRCLE), at(*to, CIRCLE));
         let (right, down) = (to_x - x, to_y - y);
@@ -187,23 +209,21 @@ fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
         // A point that lies `back` pixels before the end, and `aside` pixels beside the edge.
         let near = |back: i64, aside: i64| {
             let x = to_x - (right * back + down * aside) / length;
-            format!("{x} {}", to_y - (down * back - right * aside) / length)
+            (x, to_y - (down * back - right * aside) / length)
         };
-        let [tip, left, right] = [near(9, 0), near(19, 4), near(19, -4)];
-        let (name, middle) = (escaped(&label.text), near(length / 2, 12));
-        let words = match circle.edges.len() {
-            0..=8 => format!("<text class='c s' transform='translate({middle})'>{name}</text>"),
-            _ => format!("<title>{name}</title>"),
-        };
+        let [tip, left, right] =
+            [near(9, 0), near(19, 4), near(19, -4)].map(|(x, y)| format!("{x} {y}"));
+        let places = [26, -26, 44].map(|aside| near(length / 2, aside));
+        let words =
+            labels.put("c s", &label.text, if circle.edges.len() <= 8 { &places } else { &[] });
         let arrow = format!("<path class='edge' d='M{x} {y}L{tip}M{left}L{tip}L{right}'/>");
         picture.add(label.tone, &(words + &arrow));
     }
     let is_legible = figure.marks().count() <= 40;
     for (position, mark) in figure.marks() {
-        let [(x, y), (to_x, to_y), (text_x, text_y)] =
-            [0, 10, 25].map(|depth| at(*position, CIRCLE - depth));
-        let name = escaped(if is_legible { &mark.text } else { "" });
-        let text = format!("<text class='c s' x='{text_x}' y='{text_y}' dy='5'>{name}</text>");
+        let [(x, y), (to_x, to_y), places @ ..] =
+            [0, 10, 25, 42, 59].map(|depth| at(*position, CIRCLE - depth));
+        let text = labels.put("c s", &mark.text, if is_legible { &places } else { &[] });
         picture.add(mark.tone, &format!("{text}<path class='edge' d='M{x} {y}L{to_x} {to_y}'/>"));
     }
     if let Some((_, path)) = figure.path() {
@@ -213,11 +233,15 @@ fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
         picture.height += MARGIN;
     }
     for (position, node, tone) in &circle.places {
-        let ((x, y), (name_x, name_y)) = (at(*position, CIRCLE), at(*position, CIRCLE + 27));
-        let name = match circle.places.len() {
-            0..=40 => format!("<text class='c s h' x='{name_x}' y='{name_y}' dy='5'>{node}</text>"),
-            _ => format!("<title>{node}</title>"),
-        };
+        let (x, y) = at(*position, CIRCLE);
+        // A name moves along the circle, in hundredths of a turn.
+        let places =
+            [0, 1, 99, 2, 98, 3, 97].map(|by| at(position % TURN + by * TURN / 100, CIRCLE + 27));
+        let name = labels.put(
+            "c s h",
+            &node.to_string(),
+            if circle.places.len() <= 40 { &places } else { &[] },
+        );
         picture.add(*tone, &format!("{name}<circle class='solid' cx='{x}' cy='{y}' r='6'/>"));
     }
     picture
@@ -250,4 +274,17 @@ fn chart(chart: &Chart<'_>) -> Picture {
         picture.add(Tone::Series(0), &bar);
     }
     picture
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_takes_its_first_free_place_or_becomes_a_tooltip() {
+        let (mut labels, places) = (Labels::default(), [(0, 0), (10, 0), (0, 14)]);
+        assert!(labels.put("c", "n1", &places).contains("x='0' y='0'"));
+        assert!(labels.put("c", "n2", &places).contains("x='0' y='14'"));
+        assert_eq!(labels.put("c", "<n3>", &places), "<title>&lt;n3&gt;</title>");
+    }
 }
