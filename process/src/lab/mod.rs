@@ -55,7 +55,7 @@ impl Part {
 
     /// The number of events after which its default test begins no further run.
     pub const fn budget(self) -> u64 {
-        [10_000, 25_000, 25_000, 45_000][self as usize]
+        [15_000, 45_000, 45_000, 75_000][self as usize]
     }
 
     pub(crate) fn monitors(self) -> Vec<Box<dyn Monitor<Member>>> {

@@ -28,6 +28,8 @@ pub(super) struct Progress {
     target: Option<i64>,
     first_command: Option<i64>,
     unexported: BTreeSet<String>,
+    /// Since when the goal of the part holds. Each server must then show that it is not deadlocked.
+    recovered: Option<SimTime>,
     pub is_reached: bool,
 }
 
@@ -41,6 +43,7 @@ impl Progress {
             target: None,
             first_command: None,
             unexported: BTreeSet::new(),
+            recovered: None,
             is_reached: false,
         }
     }
@@ -53,6 +56,7 @@ impl Progress {
     ) {
         if matches!(event, Event::Deed(outcome) if outcome.changed) {
             (self.calm, self.reign, self.target, self.is_reached) = (None, None, None, false);
+            self.recovered = None;
             self.started.clear();
         }
         self.calm = self.calm.or_else(|| is_calm(world).then(|| world.now()));
@@ -80,15 +84,16 @@ impl Progress {
         let term = term.filter(|term| all().all(|(node, _)| node.epoch == *term));
         self.reign =
             term.map(|term| self.reign.filter(|it| it.0 == term).unwrap_or((term, world.now())));
-        self.is_reached = all().all(|(_, server)| server.blocked == 0)
-            && match self.part {
-                Part::Elections => {
-                    self.reign.is_some_and(|(_, since)| REIGN <= world.now().since(since))
-                }
-                _ => {
-                    all().all(|(_, server)| self.has_caught_up(server) && self.has_trimmed(server))
-                }
-            };
+        let has_recovered = match self.part {
+            Part::Elections => {
+                self.reign.is_some_and(|(_, since)| REIGN <= world.now().since(since))
+            }
+            _ => all().all(|(_, server)| self.has_caught_up(server) && self.has_trimmed(server)),
+        };
+        self.recovered = has_recovered.then(|| self.recovered.unwrap_or(world.now()));
+        self.is_reached = self.recovered.is_some_and(|since| {
+            all().all(|(_, server)| server.has_answered_within(world.now().since(since)))
+        });
     }
 
     fn has_caught_up(&self, server: &Server) -> bool {
@@ -159,8 +164,9 @@ impl Monitor<Member> for Progress {
         // A leader that is elected in time gets the time to last.
         let patience =
             if self.part == Part::Elections { PATIENCE.saturating_add(REIGN) } else { PATIENCE };
-        let overdue =
-            self.calm.filter(|since| !self.is_reached && patience < step.time.since(*since));
+        let overdue = self
+            .calm
+            .filter(|since| self.recovered.is_none() && patience < step.time.since(*since));
         overdue.map_or(Ok(()), |since| Err(self.violation(since, world)))
     }
 

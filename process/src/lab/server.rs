@@ -4,7 +4,7 @@ use std::fmt;
 
 use orrery_sim::erased::{AnyData, AnyProtocol};
 use orrery_sim::figure::{Combine, Slot, Stage, Tone};
-use orrery_sim::{Sketch, Step, WorldRef};
+use orrery_sim::{Duration, Sketch, Step, WorldRef};
 use serde::Deserialize;
 use serde_json::Value as Json;
 
@@ -34,6 +34,12 @@ pub(crate) struct Server {
 }
 
 impl Server {
+    /// Whether `GetState` has returned during this last stretch of time. A server whose lock is nearly always held is blocked
+    /// after every event, but each time in a new call. Its report is less than a second old.
+    pub(super) fn has_answered_within(&self, time: Duration) -> bool {
+        self.blocked == 0 || self.blocked < time.as_nanos() / Duration::from_secs(1).as_nanos()
+    }
+
     pub(super) fn term_of(&self, command: i64) -> Option<u64> {
         self.log.iter().find(|entry| entry.1 == command).map(|entry| entry.0)
     }

@@ -48,8 +48,9 @@ fn each_rule_holds_for_the_fixture_and_fails_for_its_twin() {
     let (Trial { report, properties, .. }, _) = run(0);
     assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violation);
     assert!(properties.iter().all(|it| it.status == PropertyStatus::Held), "{properties:?}");
-    let harmless = run(TWINS.len() + 1).0.report;
-    assert_eq!(harmless.verdict, Verdict::Pass, "{:?}", harmless.violation);
+    for harmless in [1, 2].map(|number| run(TWINS.len() + number).0.report) {
+        assert_eq!(harmless.verdict, Verdict::Pass, "{:?}", harmless.violation);
+    }
     for (mistake, (rule, part)) in (1..).zip(TWINS) {
         let (trial, case) = run(mistake);
         let failure = trial.report.violation.expect(rule);
@@ -130,7 +131,7 @@ fn bad_input_gets_one_clear_message() {
     edit(&folder, "raft/raft.go", "go rf.run(peers, applyCh)", "rf.mistake = neverLeads");
     refuses("orrery test", "does nothing yet");
     edit(&folder, "raft/raft.go", "const boss = 1", "const boss = one");
-    refuses("orrery test", "raft/raft.go:37:14: undefined: one\n      37 | const boss = one");
+    refuses("orrery test", "raft/raft.go:38:14: undefined: one\n      38 | const boss = one");
     edit(&folder, "raft/raft.go", "CommandValid", "IsCommand");
     refuses("orrery test", "from 2018 to 2026");
 }

@@ -31,7 +31,8 @@ const (
 	followersNeverApply
 	keepsLog
 	countsOutsideLock
-	alsoVotesForLeader // This one is harmless.
+	alsoVotesForLeader // This one and the next are harmless.
+	keepsLockBusy
 )
 
 const boss = 1
@@ -116,6 +117,15 @@ func (rf *Raft) by(mistake int) int {
 	return 0
 }
 
+// occupyLock releases the lock only for an instant, after a time that differs among the servers.
+func (rf *Raft) occupyLock() {
+	for {
+		rf.mu.Lock()
+		time.Sleep(time.Duration([]int{1100, 30, 200}[rf.me]) * time.Millisecond)
+		rf.mu.Unlock()
+	}
+}
+
 func (rf *Raft) GetState() (int, bool) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
@@ -124,7 +134,9 @@ func (rf *Raft) GetState() (int, bool) {
 
 func (rf *Raft) Start(command any) (int, int, bool) {
 	if command.(int) < 100 {
-		rf.mistake = command.(int)
+		if rf.mistake = command.(int); rf.mistake == keepsLockBusy {
+			go rf.occupyLock()
+		}
 		return 0, 1, false
 	}
 	if rf.me != boss || rf.mistake == neverLeads {
