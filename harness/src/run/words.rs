@@ -30,6 +30,13 @@ impl<'a, P: Protocol> Words<'a, P> {
         label.unwrap_or_else(|| data.value().to_string())
     }
 
+    /// The tree of `Value(None)` is that of a variant without content, which would hide that a read found nothing.
+    pub(crate) fn output(&self, output: &P::Output) -> String {
+        let text = self.of(Labelled::Output(output));
+        let empty = format!("{text}(None)");
+        if self.0.is_some() && format!("{output:?}") == empty { empty } else { text }
+    }
+
     pub(crate) fn outcome(&self, outcome: &Outcome<P>) -> String {
         match outcome {
             Outcome::Sent { message, payload, passage, .. } => {
@@ -89,7 +96,7 @@ impl<'a, P: Protocol> Words<'a, P> {
 
     fn ending(&self, ending: &Ending<P::Output>) -> String {
         match ending {
-            Ending::Ok(output) => self.of(Labelled::Output(output)),
+            Ending::Ok(output) => self.output(output),
             Ending::Fail => String::from(FAILED),
             Ending::Unknown => String::from("unknown"),
             Ending::Elsewhere(Some(node)) => format!("ask {node} instead"),

@@ -121,7 +121,7 @@ pub(crate) fn operations<P: Protocol>(
                 views.push(invoked(entry, words.of(Labelled::Operation(operation))));
                 continue;
             }
-            HistoryKind::Ok(output) => words.of(Labelled::Output(output)),
+            HistoryKind::Ok(output) => words.output(output),
             HistoryKind::Fail => String::from("fail"),
             HistoryKind::Info => String::from("unknown"),
         };
