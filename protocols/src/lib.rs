@@ -1,6 +1,13 @@
 //! Distributed protocols, implemented close to their papers so that both can be read side by side. Each has its own
 //! file or folder, with the paper's names for its rules, and with its invariants and planted bugs.
 //!
+//! The program `orrery` runs them. These commands show a planted bug of Raft beside its rule, and a run in which it does harm:
+//!
+//! ```sh
+//! orrery bugs R1
+//! orrery run raft/figure-8 --bug R1
+//! ```
+//!
 //! - [`ping`]: an introduction. Thirty lines of protocol, with which every tool is demonstrated.
 //! - [`raft`]: consensus with a leader and a replicated log.
 //! - [`paxos`]: consensus on a single value by a majority.

@@ -5,6 +5,16 @@
 //! from a seed and from simulated clocks, and refuse sockets. `orrery-tokio` also gives the thread simulated sockets and files.
 //! On all other threads they call the C library.
 //!
+//! ```
+//! use std::time::{Duration, SystemTime, UNIX_EPOCH};
+//!
+//! let minute = Duration::from_secs(60);
+//! orrery_seal::enter(1, orrery_seal::Clocks::new(Duration::ZERO, minute));
+//! let now = SystemTime::now();
+//! orrery_seal::leave();
+//! assert_eq!(now == UNIX_EPOCH + minute, orrery_seal::works());
+//! ```
+//!
 //! This works on Linux with glibc, on `x86_64` and `aarch64`. Elsewhere, sealing a thread has no effect. Code that makes system
 //! calls without the C library is not affected either.
 
