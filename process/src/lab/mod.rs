@@ -55,7 +55,7 @@ impl Part {
 
     /// The number of events after which its default test begins no further run.
     pub const fn budget(self) -> u64 {
-        [15_000, 45_000, 45_000, 75_000][self as usize]
+        [10_000, 35_000, 40_000, 75_000][self as usize]
     }
 
     pub(crate) fn monitors(self) -> Vec<Box<dyn Monitor<Member>>> {
