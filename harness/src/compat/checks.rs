@@ -1,12 +1,14 @@
 //! What [`Checks::always`] carries beside the names of invariants.
 
-use crate::run::case::{Checks, Lasting};
+use crate::run::case::{Checks, Lasting, StateCheck};
 
 const ALL_INVARIANTS: &str = "(all invariants)";
 const CONFORMANCE: &str = "(conformance rules)";
 const ORACLES: &str = "(oracles)";
 /// The beginning of an entry for a harmless kind of suspect.
 const HARMLESS: &str = "(harmless) ";
+/// The beginning of an entry for a check of fields. Its JSON follows.
+const STATE: &str = "(state) ";
 
 /// The beginning of an entry for a goal that must last. The goal's name follows.
 const fn prefix(lasting: Lasting) -> &'static str {
@@ -24,6 +26,7 @@ struct Selection {
     has_conformance: bool,
     has_oracles: bool,
     harmless: Vec<String>,
+    state: Vec<StateCheck>,
     lasting: Vec<(Lasting, String)>,
 }
 
@@ -33,6 +36,7 @@ impl Selection {
             Self { invariants: checks.always.as_ref().map(|_| vec![]), ..Self::default() };
         for entry in checks.always.iter().flatten() {
             let of_goal = |lasting| Some((lasting, entry.strip_prefix(prefix(lasting))?.into()));
+            let of_state = || serde_json::from_str(entry.strip_prefix(STATE)?).ok();
             if entry == ALL_INVARIANTS {
                 selection.invariants = None;
             } else if entry == CONFORMANCE {
@@ -41,6 +45,8 @@ impl Selection {
                 selection.has_oracles = true;
             } else if let Some(kind) = entry.strip_prefix(HARMLESS) {
                 selection.harmless.push(kind.into());
+            } else if let Some(check) = of_state() {
+                selection.state.push(check);
             } else if let Some(goal) = Lasting::ALL.into_iter().find_map(of_goal) {
                 selection.lasting.push(goal);
             } else if let Some(names) = &mut selection.invariants {
@@ -56,6 +62,8 @@ impl Selection {
         entries.extend(self.has_oracles.then(|| ORACLES.into()));
         entries.extend(self.harmless.iter().map(|kind| format!("{HARMLESS}{kind}")));
         entries.extend(self.lasting.iter().map(|(how, goal)| format!("{}{goal}", prefix(*how))));
+        entries
+            .extend(self.state.iter().map(|check| format!("{STATE}{}", serde_json::json!(check))));
         (entries != [ALL_INVARIANTS]).then_some(entries)
     }
 }
@@ -100,6 +108,20 @@ impl Checks {
     pub fn add_harmless_suspect(&mut self, kind: &str) {
         let mut selection = Selection::decode(self);
         selection.harmless.push(kind.into());
+        self.always = selection.encode();
+    }
+
+    /// The invariants over fields of the nodes. They are checked in addition to [`invariants`](Self::invariants).
+    pub fn state_checks(&self) -> Vec<StateCheck> {
+        Selection::decode(self).state
+    }
+
+    /// Adds an invariant over fields of the nodes, unless it is there.
+    pub fn add_state_check(&mut self, check: StateCheck) {
+        let mut selection = Selection::decode(self);
+        if !selection.state.contains(&check) {
+            selection.state.push(check);
+        }
         self.always = selection.encode();
     }
 

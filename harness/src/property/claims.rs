@@ -159,9 +159,13 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn operation(&self, written: &Json) -> Result<OperationOf<N>, String> {
         definition::read(written)
     }
-    fn generator(&self, _: &Workload) -> Result<Generator<OperationOf<N>>, String> {
-        let operations = self.operations.clone().ok_or("nothing says what clients request")?;
-        Ok(Arc::new(move |_, _, draw| Some(operations(draw))))
+    fn generator(&self, workload: &Workload) -> Result<Generator<OperationOf<N>>, String> {
+        match self.operations.clone() {
+            Some(operations) => Ok(Arc::new(move |_, _, draw| Some(operations(draw)))),
+            None => workload.generator().map_err(|problem| {
+                format!("{problem}; for other operations, give the test a strategy with `.clients`")
+            }),
+        }
     }
     fn completion(&self) -> Option<Completion<N::Protocol>> {
         self.completion.clone()

@@ -26,8 +26,10 @@ mod run;
 mod saved;
 mod seen;
 mod settings;
+mod state;
 mod watchdog;
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::Location;
 use std::sync::Arc;
@@ -36,6 +38,7 @@ use proptest::strategy::Strategy;
 
 use orrery_sim::client::Completion;
 use orrery_sim::ledger::Family;
+use orrery_sim::registration::Workload;
 use orrery_sim::{Bug, Clock, Disk, Duration, Links, Monitor, NodeId, Order, SimTime};
 
 use crate::find::hunt::{Coverage, Oracle};
@@ -165,6 +168,9 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
     }
 }
 
+/// The number of keys of a [workload](PropertyTest::workload). Few keys make operations conflict.
+const KEYS: u32 = 2;
+
 /// How many connections break at random in a run at most.
 const DISCONNECTS: u32 = 4;
 
@@ -193,6 +199,23 @@ impl<N: Testable> PropertyTest<N> {
         self.case.clients.count = count;
         self.case.clients.workload = Some(claims::any_workload());
         self.claims.operations = Some(Arc::new(move |draw| drawn(&operations, draw)));
+        self
+    }
+
+    /// Like [`clients`](Self::clients), with operations that are [made from their names](Workload::generator), and that write
+    /// unique values: `.workload(3, ["put", "get"])`. A name that is given twice is twice as frequent.
+    pub fn workload<'a>(
+        mut self,
+        clients: u32,
+        operations: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        let mut workload = Workload { keys: KEYS, mix: BTreeMap::new() };
+        for name in operations {
+            *workload.mix.entry(name.into()).or_default() += 1;
+        }
+        self.case.clients.count = clients;
+        self.case.clients.workload = Some(workload);
+        self.claims.operations = None;
         self
     }
 

@@ -83,7 +83,7 @@ impl Test<'_> {
         }
         saved.test = Some(TestSettings {
             conditions: self.conditions(&saved.rule),
-            workload: written.clients.workload.take().is_some(),
+            workload: written.clients.workload.take_if(|it| it.mix.is_empty()).is_some(),
             within: case.checks.goals.first().and_then(|goal| goal.within),
             message: Some(message.into()),
             command: Some(command.into()),
@@ -130,7 +130,9 @@ impl Test<'_> {
         if case.checks.has_oracles() {
             checks.add_oracles();
         }
-        case.clients.workload = test.clients.workload.filter(|_| settings.workload);
+        if settings.workload {
+            case.clients.workload = test.clients.workload;
+        }
         Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
     }
 

@@ -15,6 +15,7 @@ use orrery_sim::{
 
 use crate::run::history;
 use crate::run::report::Verdict;
+pub use crate::run::state_checks::{LogFields, StateCheck};
 
 /// The complete description of one run.
 #[derive(Clone, Debug)]

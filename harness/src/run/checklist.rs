@@ -53,6 +53,9 @@ impl Checklist {
         for name in case.checks.invariants().iter().flatten() {
             list.require(PropertyKind::Invariant, name, Self::NO_RESULT);
         }
+        for check in case.checks.state_checks() {
+            list.require(PropertyKind::Invariant, &check.name(), Self::NO_RESULT);
+        }
         for (model, consistency) in case.checks.judged() {
             list.require(PropertyKind::History, &history_name(model, consistency), Self::NO_RESULT);
         }

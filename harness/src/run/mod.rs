@@ -16,6 +16,7 @@ pub mod report;
 pub mod runner;
 pub(crate) mod sample;
 pub mod service;
+pub(crate) mod state_checks;
 pub mod statistics;
 mod stuck;
 pub mod swarm;

@@ -3,5 +3,6 @@
 pub(crate) mod atomic_file;
 pub(crate) mod content;
 pub(crate) mod log;
+pub(crate) mod names;
 pub mod text;
 pub mod traceback;

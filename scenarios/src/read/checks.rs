@@ -60,6 +60,9 @@ pub(super) fn checks(
             .filter_map(|tree| suspect(tree, problems))
             .for_each(|kind| checks.add_harmless_suspect(kind));
     }
+    for check in super::state_checks::state_checks(&mut fields, problems) {
+        checks.add_state_check(check);
+    }
     if let Some(history) = fields.get("history") {
         history_checks(history, &mut checks, subject, problems);
     }

@@ -17,6 +17,7 @@ mod play;
 mod predicate;
 pub(crate) mod settings;
 mod size;
+mod state_checks;
 mod swarm;
 mod upgrade;
 

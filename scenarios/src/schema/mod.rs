@@ -358,6 +358,14 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
     map(json!({
         "check": table("The properties that are checked.", &[], json!({
             "always": { "description": "The invariants that are checked; `all` by default.", "anyOf": [{ "const": "all" }, names] },
+            "agree": {
+                "description": "The logs and values on which the nodes must agree, at all times and across restarts.",
+                "anyOf": [reference("agreement"), list(reference("agreement"), "")],
+            },
+            "durable": {
+                "description": "The fields of a node that a restart must restore, unless a sync is in progress.",
+                "anyOf": [{ "type": "string" }, names],
+            },
             "oracles": flag("Whether a run or a hunt fails when a checkpoint resets a durable field or an epoch falls."),
             "harmless_suspects": {
                 "description": "The kinds of suspects that the protocol intends, such as `late-duplicate/Heartbeat`, or whole oracles.",
@@ -375,6 +383,12 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
             "sometimes": list(json!({ "type": "string" }), "Probes that some run of a sweep must reach."),
             "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "Families of faults that may change nothing in any run of a sweep."),
             "stats": list(json!({ "type": "string" }), "The statistics that are shown; all by default."),
+        })),
+        "agreement": table("A `log` or a `value`. Each key names a field of the nodes' state.", &[], json!({
+            "value": text("A decision. It is null while the node knows none."),
+            "log": text("A list, whose positions count from 1, or a map from positions to entries."),
+            "committed": text("The last committed position of the log. By default all entries are committed."),
+            "compacted": text("The number of entries that were removed from the front of the list."),
         })),
         "goal": table("Something that must happen in every run.", &["name", "when"], json!({
             "name": text("Its name in reports."),

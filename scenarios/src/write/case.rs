@@ -1,7 +1,7 @@
 //! Writes a case as a scenario file that people can read.
 
 use orrery_harness::Case;
-use orrery_harness::case::{Checks, Clients, Goal, HistoryCheck};
+use orrery_harness::case::{Checks, Clients, Goal, HistoryCheck, StateCheck};
 use orrery_harness::report::Verdict;
 use orrery_harness::shrink::draws;
 use orrery_sim::plan::{Item, Trigger};
@@ -297,6 +297,7 @@ fn checks(checks: &Checks) -> String {
     lines.extend(checks.has_oracles().then(|| String::from("oracles = true")));
     let suspects = Some(checks.harmless_suspects()).filter(|kinds| !kinds.is_empty());
     lines.extend(suspects.map(|kinds| format!("harmless_suspects = {}", names(&kinds))));
+    state_checks(checks, &mut lines);
     let mut history = Vec::new();
     history.extend(checks.linearizable.iter().map(|model| ("linearizable", quoted(model))));
     history.extend(checks.at_once.then(|| ("at_once", String::from("true"))));
@@ -323,6 +324,28 @@ fn checks(checks: &Checks) -> String {
         lines.push(format!("stats = {}", names(&checks.statistics)));
     }
     lines.join("\n")
+}
+
+fn state_checks(checks: &Checks, lines: &mut Vec<String>) {
+    let mut agreements = vec![];
+    let mut durable = vec![];
+    for check in checks.state_checks() {
+        match check {
+            StateCheck::Durable(field) => durable.push(quoted(&field)),
+            StateCheck::AgreedValue(field) => agreements.push(table(&[("value", quoted(&field))])),
+            StateCheck::AgreedLog(log) => {
+                let mut entries = vec![("log", quoted(&log.entries))];
+                entries.extend(log.committed.map(|field| ("committed", quoted(&field))));
+                entries.extend(log.compacted.map(|field| ("compacted", quoted(&field))));
+                agreements.push(table(&entries));
+            }
+            _ => {}
+        }
+    }
+    rows("agree", &agreements, lines);
+    if !durable.is_empty() {
+        lines.push(format!("durable = {}", list(durable)));
+    }
 }
 
 fn goal(goal: &Goal, checks: &Checks) -> String {

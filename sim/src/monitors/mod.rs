@@ -3,4 +3,5 @@
 pub(crate) mod erased;
 pub mod monitor;
 pub mod registration;
+mod workload;
 pub(crate) mod world_ref;

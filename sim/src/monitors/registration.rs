@@ -41,14 +41,14 @@ pub trait Registration: Send + Sync + 'static {
     /// The name in scenario files, such as `raft`.
     const NAME: &'static str;
     /// One line that says what the protocol is and where it comes from.
-    const SUMMARY: &'static str;
+    const SUMMARY: &'static str = Self::NAME;
     /// The names of its roles, messages, timers, notes and operations. Scenarios and breakpoints that use any other
     /// name are refused. Without a vocabulary, every name is accepted.
     const VOCABULARY: Option<Vocabulary> = None;
     /// Its planted bugs.
-    const BUGS: &'static [Bug];
+    const BUGS: &'static [Bug] = &[];
     /// The probes that its code has.
-    const PROBES: &'static [&'static str];
+    const PROBES: &'static [&'static str] = &[];
     /// The sites at which its nodes can be made to take rare paths more often.
     const SITES: &'static [Site] = &[];
     /// The moments at which a fault is most likely to reveal a bug, as [predicates](crate::predicate) with an event:
@@ -58,7 +58,7 @@ pub trait Registration: Send + Sync + 'static {
     /// leader. Consistency checkers skip them.
     const ADMINISTRATIVE: &'static [&'static str] = &[];
     /// The statistics that it reports in addition to the engine's own.
-    const STATISTICS: &'static [Statistic];
+    const STATISTICS: &'static [Statistic] = &[];
     /// The statistics that it reports for each of its [parts](Self::parts), under names such as `db.utilisation`.
     const PART_STATISTICS: &'static [Statistic] = &[];
 
@@ -80,7 +80,9 @@ pub trait Registration: Send + Sync + 'static {
     ) -> Result<Vec<<ProtocolOf<Self> as Protocol>::Config>, String>;
 
     /// The monitors, which check the protocol's invariants after every event.
-    fn monitors(parameters: &Self::Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Self::Node>>>;
+    fn monitors(_parameters: &Self::Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Self::Node>>> {
+        vec![]
+    }
 
     /// The checker of its conformance rules, if it has any. Only runs that ask for them check them.
     fn conformance() -> Option<Box<dyn Conformance>> {
@@ -113,12 +115,14 @@ pub trait Registration: Send + Sync + 'static {
         true
     }
 
-    /// Makes the generator of the operations that clients invoke on their own, without a request in the plan.
+    /// Makes the generator of the operations that clients invoke on their own, without a request in the plan. By default it is
+    /// [`Workload::generator`].
     ///
     /// # Errors
     /// If the workload names an operation that the protocol does not have: a message that lists the existing ones.
-    fn generator(_workload: &Workload) -> Result<Generator<OperationOf<Self>>, String> {
-        Err(format!("`{}` has no operations that clients can generate", Self::NAME))
+    fn generator(workload: &Workload) -> Result<Generator<OperationOf<Self>>, String> {
+        let remedy = "write requests into the plan, or implement `Registration::generator`";
+        workload.generator().map_err(|problem| format!("{problem}; for other operations, {remedy}"))
     }
 
     /// The nodes that clients may contact. By default all of them.

@@ -34,6 +34,13 @@ impl<'a, N: Node> From<&'a World<N>> for WorldRef<'a, N> {
 }
 
 impl<'a> WorldRef<'a, AnyNode> {
+    /// The state that a node would have if it restarted now from its durable records. The run does not change.
+    #[doc(hidden)]
+    pub fn restarted_copy(self, id: NodeId) -> AnyNode {
+        let (Form::Known(world) | Form::Erased(world)) = self.world;
+        world.restarted_copy(id, world.journal(id).records().cloned().collect())
+    }
+
     /// Restores the type `N` of the nodes. Accessing a node panics if it has another type.
     pub const fn known<N: Node>(self) -> WorldRef<'a, N> {
         match self.world {
@@ -121,6 +128,24 @@ impl<'a, N: Node> WorldRef<'a, N> {
     /// Whether effects of a node wait for its disk.
     pub fn waits_for_disk(self, id: NodeId) -> bool {
         either!(self.world, world => world.waiting_for_disk(id).next().is_some())
+    }
+
+    /// Whether a sync in the foreground holds back what a node does next.
+    #[doc(hidden)]
+    pub fn is_blocked_by_sync(self, id: NodeId) -> bool {
+        either!(self.world, world => world.is_blocked_by_sync(id))
+    }
+
+    /// Whether a node has requested a sync that has not succeeded yet.
+    #[doc(hidden)]
+    pub fn is_syncing(self, id: NodeId) -> bool {
+        either!(self.world, world => world.is_syncing(id))
+    }
+
+    /// Whether this is a state of an exploration, and not of a run.
+    #[doc(hidden)]
+    pub const fn is_explored(self) -> bool {
+        either!(self.world, world => world.is_stage())
     }
 
     /// A node's configuration.

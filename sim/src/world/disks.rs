@@ -40,6 +40,8 @@ pub(super) struct DiskState {
     pub condition: DiskCondition,
     /// How many syncs were requested.
     syncs: u64,
+    /// The position that the last of them covers, since the node has started.
+    pub requested: Position,
     /// The last sync that has succeeded or failed.
     decided: u64,
     last_sync_done: SimTime,
@@ -67,6 +69,7 @@ impl DiskState {
             stream: Stream::new(StreamId::new(Domain::Disk, id.0, 0)),
             condition: DiskCondition::default(),
             syncs: 0,
+            requested: Position::default(),
             decided: 0,
             last_sync_done: SimTime::ZERO,
             last_tie: LastOrder::default(),
@@ -79,6 +82,7 @@ impl DiskState {
     /// Drops all open syncs, because the node crashed.
     pub(super) fn forget_syncs(&mut self, now: SimTime) {
         self.decided = self.syncs;
+        self.requested = Position::default();
         self.last_sync_done = now;
         self.stalled.clear();
         self.blocking_sync_failed = false;
@@ -104,6 +108,7 @@ impl<N: Node> World<N> {
         let slot = &mut self.nodes[id.index()];
         let disk = &mut slot.disk;
         disk.syncs += 1;
+        disk.requested = slot.journal.written();
 
         // A lying disk draws too, so that this fault does not change the latency of later syncs.
         let words = disk.stream.group(&mut self.randomness);

@@ -40,6 +40,12 @@ impl StageAccess {
     }
 }
 
+impl<N: Node> World<N> {
+    pub(crate) const fn is_stage(&self) -> bool {
+        self.stage_access.is_stage
+    }
+}
+
 /// A world that shows nodes, journals and a history from elsewhere. Its time and the numbers of its events never
 /// change, so monitors that remember them cannot distinguish states by them.
 #[derive(Clone, Debug)]
@@ -60,6 +66,10 @@ impl<N: Node + Clone> Stage<N> {
         slot.journal.clone_from(&lone.journal);
         slot.outbox.clone_from(&lone.outbox);
         slot.incarnation = lone.incarnation;
+        slot.issued = lone.issued;
+        // A stage completes no sync, so any number will do.
+        slot.blocking_sync = lone.has_barrier.then_some(0);
+        slot.disk.requested = lone.asked.back().map(|sync| sync.through).unwrap_or_default();
     }
 
     /// Swaps a node with the one that is shown.

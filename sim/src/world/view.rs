@@ -162,6 +162,17 @@ impl<N: Node> World<N> {
         self.nodes[id.index()].timers.armed().map(|(timer, _, due)| (timer, due))
     }
 
+    /// Whether a sync in the foreground holds back what a node does next.
+    pub(crate) fn is_blocked_by_sync(&self, id: NodeId) -> bool {
+        self.read_slot(id).blocking_sync.is_some()
+    }
+
+    /// Whether a node has requested a sync that has not succeeded yet.
+    pub(crate) fn is_syncing(&self, id: NodeId) -> bool {
+        let slot = self.read_slot(id);
+        slot.blocking_sync.is_some() || slot.disk.requested > slot.journal.synced()
+    }
+
     /// The effects of a node that wait for its disk, in order.
     pub fn waiting_for_disk(&self, id: NodeId) -> impl Iterator<Item = &Effect<N::Protocol>> {
         self.read_slot(id).outbox.iter()

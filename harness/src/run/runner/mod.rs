@@ -31,7 +31,7 @@ use crate::run::host::Hosted;
 use crate::run::oracles::Oracles;
 use crate::run::properties::{Checklist, PropertyResult};
 use crate::run::report::{self, Failure, Report, Verdict};
-use crate::run::{panics, statistics, upgrade};
+use crate::run::{panics, state_checks, statistics, upgrade};
 
 use goals::GoalState;
 use setup::typed_item;
@@ -153,6 +153,9 @@ impl Runner {
             properties: vec![],
             checklist: Checklist::default(),
         };
+        let runs_programs = runner.hosted.is_some();
+        runner.monitors =
+            state_checks::add(runner.monitors, &runner.case, &runner.world, runs_programs)?;
         runner.review_assertions();
         Ok(runner)
     }

@@ -16,7 +16,7 @@ use crate::view::marks::{FaultWord, Mark, MarkKind};
 use crate::view::session::{Header, Row, RowKind, SentRow};
 use orrery_sim::step::Arrival;
 
-use super::names::constant;
+use crate::support::names::constant;
 
 /// The first line: everything that is needed to run the case again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

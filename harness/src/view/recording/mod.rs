@@ -10,7 +10,6 @@ mod error;
 mod file;
 mod follow;
 mod lines;
-mod names;
 mod patch;
 mod read;
 mod recorder;

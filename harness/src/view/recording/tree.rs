@@ -16,7 +16,7 @@ use serde_json::{Map, Value as Json};
 
 use orrery_sim::Value;
 
-use super::names::constant;
+use crate::support::names::constant;
 
 const STRUCT: &str = "$";
 const VARIANT: &str = "@";

@@ -41,24 +41,31 @@ impl Value {
 
     /// The tree of what the digest of `data` covers. The form that people read may leave parts out.
     pub fn whole<T: Serialize + ?Sized>(data: &T) -> Self {
-        Self::built_by(
-            data,
-            TreeSerializer { most: usize::MAX, is_wanted: None, is_readable: false },
-        )
+        Self::built_by(data, TreeSerializer { is_readable: false, ..TreeSerializer::READABLE })
     }
 
     /// The tree of `data` for display. Lists and maps of more than twice `most` elements are shortened: the first
     /// elements are replaced by their number, and at least `most` are left. The number left out changes rarely while a
     /// list grows, so that the trees of two moments can be compared.
     pub fn brief<T: Serialize + ?Sized>(data: &T, most: usize) -> Self {
-        Self::built_by(data, TreeSerializer { most, is_wanted: None, is_readable: true })
+        Self::built_by(data, TreeSerializer { most, ..TreeSerializer::READABLE })
     }
 
     /// The tree of `data`. If it is a struct, only the wanted fields are included.
     pub(crate) fn of_fields<T: Serialize>(data: &T, is_wanted: &dyn Fn(&str) -> bool) -> Self {
         Self::built_by(
             data,
-            TreeSerializer { most: usize::MAX, is_wanted: Some(is_wanted), is_readable: true },
+            TreeSerializer { is_wanted: Some(is_wanted), ..TreeSerializer::READABLE },
+        )
+    }
+
+    /// The tree of `data`, in which a struct has at least the wanted fields. One that `skip_serializing_if` leaves out is `Null`.
+    #[doc(hidden)]
+    pub fn of_declared_fields<T: Serialize>(data: &T, is_wanted: &dyn Fn(&str) -> bool) -> Self {
+        let is_wanted = Some(is_wanted);
+        Self::built_by(
+            data,
+            TreeSerializer { is_wanted, shows_skipped: true, ..TreeSerializer::READABLE },
         )
     }
 

@@ -33,9 +33,15 @@ pub(super) struct TreeSerializer<'w> {
     pub(super) is_wanted: Option<&'w dyn Fn(&str) -> bool>,
     /// Whether data takes the form that people read, or that of its digest.
     pub(super) is_readable: bool,
+    /// Whether a field that `skip_serializing_if` leaves out appears, as `Null`.
+    pub(super) shows_skipped: bool,
 }
 
 impl TreeSerializer<'_> {
+    /// Keeps everything, in the form that people read.
+    pub(super) const READABLE: Self =
+        Self { most: usize::MAX, is_wanted: None, is_readable: true, shows_skipped: false };
+
     /// The serializer for the parts of the value.
     const fn inner(self) -> Self {
         Self { is_wanted: None, ..self }
@@ -298,6 +304,12 @@ macro_rules! structs {
             ) -> Result<(), TreeError> {
                 if self.is_wanted.is_none_or(|is_wanted| is_wanted(key)) {
                     self.fields.push((key, value.serialize(self.serializer)?));
+                }
+                Ok(())
+            }
+            fn skip_field(&mut self, key: &'static str) -> Result<(), TreeError> {
+                if self.serializer.shows_skipped {
+                    self.fields.push((key, Value::Null));
                 }
                 Ok(())
             }

@@ -1,4 +1,4 @@
-//! Interns the names of types, fields and actions that come from a file. In a live run they are constants of the
+//! Interns the names of types, fields, actions and invariants that come from a file. In a live run they are constants of the
 //! program, and [`Value`](orrery_sim::Value) requires constants.
 
 use std::collections::BTreeSet;
@@ -14,7 +14,7 @@ static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 ///
 /// # Errors
 /// If there are too many names.
-pub(super) fn constant(name: &str) -> Result<&'static str, String> {
+pub(crate) fn constant(name: &str) -> Result<&'static str, String> {
     let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(known) = names.get(name) {
         return Ok(known);

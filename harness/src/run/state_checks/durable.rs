@@ -1,0 +1,194 @@
+//! A restart restores a field, unless a sync of its node is in progress.
+//!
+//! A Rust node is compared with a restarted copy whenever the field or the journal has changed, so a missing write fails at once.
+//! A copy of a program would cost a replay of all its calls. So a program is compared with itself, at the restarts of the run.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::monitor::MonitorState;
+use orrery_sim::{Digest, Monitor, NodeId, Position, Step, Value, Violation, WorldRef};
+
+use super::fields::{self, quoted};
+use crate::run::panics;
+
+/// A node after an event that left no sync in progress.
+#[derive(PartialEq)]
+struct Snapshot {
+    incarnation: u32,
+    durable: Position,
+    records: usize,
+    has_unsynced_writes: bool,
+    value: Value,
+}
+
+#[derive(Clone)]
+pub(super) struct Durable {
+    rule: &'static str,
+    field: &'static str,
+    runs_programs: bool,
+    /// The value with which each node began. Any node restores that, so it proves nothing.
+    initial: BTreeMap<NodeId, Arc<Value>>,
+    last: BTreeMap<NodeId, Arc<Snapshot>>,
+    was_checked: bool,
+    /// Why the field could not be read.
+    unreadable: Option<String>,
+}
+
+impl Durable {
+    pub(super) const fn new(rule: &'static str, field: &'static str, runs_programs: bool) -> Self {
+        Self {
+            rule,
+            field,
+            runs_programs,
+            initial: BTreeMap::new(),
+            last: BTreeMap::new(),
+            was_checked: false,
+            unreadable: None,
+        }
+    }
+
+    /// The field in `state`. One that is absent counts as null.
+    fn read<'a>(&mut self, state: &'a Value) -> &'a Value {
+        let found = fields::at(state, self.field).unwrap_or_else(|problem| {
+            self.unreadable = Some(problem);
+            None
+        });
+        found.unwrap_or(&Value::Null)
+    }
+
+    fn compare_with_copy(
+        &mut self,
+        id: NodeId,
+        now: &Snapshot,
+        world: WorldRef<'_, AnyNode>,
+    ) -> Result<(), Violation> {
+        match panics::catch(|| fields::state(&world.restarted_copy(id), &[self.field])) {
+            Ok(state) => {
+                let restored = self.read(&state);
+                self.compare(id, now, restored)
+            }
+            Err(panic) => {
+                Err(self.violation(id, vec![format!("a restart of {id} would panic: {panic}")]))
+            }
+        }
+    }
+
+    fn compare(
+        &mut self,
+        id: NodeId,
+        before: &Snapshot,
+        restored: &Value,
+    ) -> Result<(), Violation> {
+        if before.value == *restored {
+            self.was_checked |= *self.initial[&id] != *restored;
+            return Ok(());
+        }
+        let (path, had, restored) = fields::difference(self.field.into(), &before.value, restored);
+        let had = quoted(had);
+        let restored = quoted(restored);
+        let mut facts = vec![if self.runs_programs {
+            format!("{id} had `{path}` = {had} before its crash, but has restored {restored}")
+        } else {
+            format!("{id} has `{path}` = {had}, but a restart would restore {restored}")
+        }];
+        if before.has_unsynced_writes {
+            facts.push(format!("{id} wrote to its journal without a sync"));
+        }
+        Err(self.violation(id, facts))
+    }
+
+    fn violation(&self, id: NodeId, facts: Vec<String>) -> Violation {
+        Violation {
+            rule: self.rule,
+            source: "a restart restores the field",
+            facts,
+            nodes: vec![id],
+        }
+    }
+}
+
+impl Monitor<AnyNode> for Durable {
+    fn name(&self) -> &'static str {
+        self.rule
+    }
+
+    fn after(
+        &mut self,
+        step: &Step<AnyProtocol>,
+        world: WorldRef<'_, AnyNode>,
+    ) -> Result<(), Violation> {
+        let Some(id) = step.handled_by else { return Ok(()) };
+        // A crash inside this event or during a sync may or may not keep the new writes. So no snapshot remains in these cases.
+        let last = self.last.remove(&id);
+        let Some(node) = world.node(id) else { return Ok(()) };
+        let journal = world.journal(id);
+        // The node is not to blame for a disk that rots or lies.
+        if journal.is_damaged() || journal.synced() > journal.durable() {
+            return Ok(());
+        }
+        let is_syncing = world.is_syncing(id);
+        if is_syncing && !self.runs_programs && self.initial.contains_key(&id) {
+            return Ok(());
+        }
+        let state = fields::state(node, &[self.field]);
+        let now = Snapshot {
+            incarnation: world.incarnation(id),
+            durable: journal.durable(),
+            records: journal.records().len(),
+            has_unsynced_writes: journal.written() > journal.durable(),
+            value: self.read(&state).clone(),
+        };
+        self.initial.entry(id).or_insert_with(|| Arc::new(now.value.clone()));
+        if self.runs_programs {
+            // A node that starts with fewer records has lost its disk.
+            if let Some(last) = last
+                && now.incarnation > last.incarnation
+                && now.records >= last.records
+            {
+                self.compare(id, &last, &now.value)?;
+            }
+        } else if !is_syncing && last.as_deref() != Some(&now) {
+            self.compare_with_copy(id, &now, world)?;
+        }
+        if !is_syncing {
+            self.last.insert(id, Arc::new(now));
+        }
+        Ok(())
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, AnyNode>) -> Option<String> {
+        if self.was_checked || world.is_explored() {
+            return None;
+        }
+        let field = self.field;
+        Some(match &self.unreadable {
+            Some(problem) => problem.clone(),
+            None if self.runs_programs => format!("no node restarted after a change of `{field}`"),
+            None => format!("no node changed `{field}`"),
+        })
+    }
+}
+
+impl MonitorState<AnyNode> for Durable {
+    fn copy(&self) -> Box<dyn Monitor<AnyNode>> {
+        Box::new(self.clone())
+    }
+
+    fn memory(&self) -> Digest {
+        Digest::of(&self.memory_tree()).unwrap_or_default()
+    }
+
+    fn memory_tree(&self) -> Value {
+        // With copies, the snapshots only save work.
+        if !self.runs_programs {
+            return Value::Null;
+        }
+        let snapshots = self.last.iter().map(|(id, last)| {
+            let disk = Value::of(&(last.incarnation, last.records, last.has_unsynced_writes));
+            (Value::of(id), Value::List(vec![disk, last.value.clone()]))
+        });
+        Value::Map(snapshots.collect())
+    }
+}
