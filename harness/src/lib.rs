@@ -102,6 +102,17 @@ mod view;
 #[doc(hidden)]
 pub mod workloads;
 
+/// Everything that a node needs: `use orrery::node::*`. The derives need `serde` among the crate's dependencies.
+pub mod node {
+    pub use crate::property::{ms, secs};
+    pub use orrery_sim::journal::DiskError;
+    pub use orrery_sim::{
+        ClientId, Context, Duration, DurationRange, LocalTime, Node, NodeId, OperationId, Position,
+        Protocol, Start,
+    };
+    pub use serde::{Deserialize, Serialize};
+}
+
 /// A registered protocol without its types, for scenario files, the command line and the debugger.
 pub mod subject {
     pub use crate::find::subject::{Registry, Subject};

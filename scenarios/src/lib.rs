@@ -23,6 +23,7 @@ mod knobs;
 pub mod lesson;
 mod overrides;
 mod plan_file;
+mod property_test;
 mod quantity;
 mod read;
 mod saved;
@@ -48,6 +49,8 @@ pub use golden::Golden;
 pub use orrery_sim::suggest::did_you_mean;
 pub use overrides::{Override, OverrideError};
 pub use plan_file::{PlanFile, PlanFileError};
+#[doc(hidden)]
+pub use property_test::write_test_scenario;
 #[doc(hidden)]
 pub use saved::{read_test_failure, write_test_failure};
 pub use scenario::Scenario;

@@ -13,6 +13,7 @@ use crate::error::{Place, Problem, Problems, ScenarioErrors};
 use crate::knobs::Knobs;
 use crate::overrides::{Override, check_bugs};
 use crate::plan_file::PlanFile;
+use crate::property_test;
 use crate::read::settings::{NUMBERS, SETTINGS};
 use crate::read::{self, Header};
 use crate::text::plain as plain_text;
@@ -181,7 +182,11 @@ impl Scenario {
     ) -> Result<Case, ScenarioErrors> {
         let mut problems = Problems::default();
         let mut document = compare::choose(&self.document, overrides, &mut problems);
-        let subject = subject(&plain(&document), registry, &mut problems);
+        let of_test = self.saved_failure().filter(|saved| saved.is_of_test());
+        let subject = match of_test {
+            Some(_) => property_test::owner(&document, self.title(), registry, &mut problems),
+            None => subject(&plain(&document), registry, &mut problems),
+        };
         if subject.is_some_and(|subject| {
             read::parameter_names(subject).iter().any(|name| name == command::COMMAND)
         }) {
@@ -196,7 +201,12 @@ impl Scenario {
         if let Some(file) = plan_file {
             file.check_scenario(&self.name, &mut problems);
         }
-        let case = ready.and_then(|ready| read::case(&ready, plan_file, subject, &mut problems));
+        let mut case =
+            ready.and_then(|ready| read::case(&ready, plan_file, subject, &mut problems));
+        if let Some((saved, subject)) = of_test.zip(subject) {
+            case =
+                case.and_then(|case| property_test::complete(case, saved, subject, &mut problems));
+        }
         if let Some(subject) = subject {
             check_bugs(bugs, subject, &mut problems);
         }

@@ -5,9 +5,9 @@ use orrery_harness::subject::Registry;
 use orrery_harness::{Case, CaseError, RunOptions};
 
 use crate::error::ScenarioErrors;
-use crate::folders;
 use crate::scenario::Scenario;
 use crate::write::case::{Words, scenario};
+use crate::{folders, property_test};
 
 /// Why a case cannot be written as a scenario.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -43,6 +43,8 @@ pub fn write_case(
 ) -> Result<String, WriteError> {
     let subject = registry.get(&case.protocol);
     let subject = subject.ok_or_else(|| WriteError::NoProtocol(case.protocol.clone()))?;
+    let of_test = property_test::case_of(&**subject).map(|_| property_test::without_nulls(case));
+    let case = of_test.as_ref().unwrap_or(case);
     let read = |with_notes| {
         let words = Words { title, about, with_notes, has_relative_folders: false };
         let text = scenario(case, &words);

@@ -5,9 +5,8 @@
 //! ```
 //! use std::collections::BTreeSet;
 //!
+//! use orrery::node::*;
 //! use orrery::prelude::*;
-//! use orrery::sim::{Context, Node, NodeId, OperationId, Protocol, Start};
-//! use serde::Serialize;
 //!
 //! orrery::sweep::<Server>(())
 //!     .nodes(3)
@@ -84,7 +83,7 @@
 //!
 //! | to | use |
 //! |---|---|
-//! | write a node | [`sim::Protocol`], [`sim::Node`], [`sim::Start`], [`sim::Context`], [`sim::Journal`] |
+//! | write a node | [`node`], which has [`sim::Protocol`], [`sim::Node`], [`sim::Start`], [`sim::Context`], [`sim::Journal`] |
 //! | name nodes, requests and times | [`sim::NodeId`], [`sim::OperationId`], [`sim::Duration`], [`sim::LocalTime`] |
 //! | wrap a library whose state has no `Clone` | [`sim::Replayed`] |
 //! | test a node | [`sweep()`], and the methods of [`prelude::PropertyTest`] |
@@ -92,7 +91,8 @@
 //! | choose requests and faults | [`prelude::strategies`], [`prelude::faults`] |
 //! | describe the environment | [`sim::Link`], [`sim::Disk`], [`sim::Clock`] |
 //! | test an upgrade | [`prelude::Versioned`] |
-//! | add a protocol to the command line | [`sim::Registration`], [`harness::registered()`], [`Cli::with`] |
+//! | give a test the command line | [`Cli::with_test`] |
+//! | add a protocol with parameters and statistics | [`sim::Registration`], [`harness::registered()`], [`Cli::with`] |
 //! | show it in the debugger | [`sim::Summarize`], [`sim::Labelled`], [`sim::Sketch`] |
 //! | run a scenario from Rust | [`scenarios::Scenario`], [`scenarios::Catalogue`], [`harness::Report`], [`harness::Verdict`] |
 //! | check a history of clients | [`harness::check`] |
@@ -134,8 +134,9 @@ use orrery_harness::{
 
 #[cfg(feature = "cli")]
 #[doc(inline)]
-pub use cli::Cli;
+pub use cli::{Cli, CommandLine};
 pub use orrery_harness as harness;
+pub use orrery_harness::node;
 #[cfg(feature = "real")]
 pub use orrery_real as real;
 pub use orrery_scenarios as scenarios;

@@ -1,7 +1,9 @@
-//! The command line of Orrery for this protocol: `cargo run -- run scenarios/first.toml`.
+//! The command line of Orrery for this protocol: `cargo run -- --help`.
 
 mod protocol;
 
+use orrery::CommandLine;
+
 fn main() -> std::process::ExitCode {
-    orrery::Cli::new().with(orrery::harness::registered::<protocol::Rumors>()).main()
+    protocol::Rumors::cli().main()
 }

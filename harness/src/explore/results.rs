@@ -176,7 +176,9 @@ impl Evidence<'_> {
 
     fn wide_draw(&self) -> Option<String> {
         let node = self.runs.nodes.draws.incomplete.get()?;
-        Some(format!("{node} draws from too many random values to try them all"))
+        Some(format!(
+            "{node} draws from too many random values to try them all; for a random timeout, call `set_timer_between`"
+        ))
     }
 
     /// Why some states within the requested depth were not visited.

@@ -27,7 +27,7 @@ use super::seen::Seen;
 use super::watchdog::{self, Watchdog};
 use crate::run::case::{Case, Lasting};
 use crate::run::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
-use crate::run::history::Judgement;
+use crate::run::history::{Judgement, MODELS};
 use crate::run::model::Judge;
 
 /// Draws a part of a case.
@@ -44,7 +44,9 @@ const STREAMS: u32 = 1 << 10;
 
 /// The properties of nodes of type `N`.
 pub(super) struct Claims<N: Testable> {
-    name: &'static str,
+    pub name: &'static str,
+    /// The case of the test, if a command line offers it.
+    pub offered: Option<Case>,
     config: ConfigOf<N>,
     /// The configuration of upgraded nodes.
     pub upgraded: Option<ConfigOf<N>>,
@@ -68,6 +70,7 @@ impl<N: Testable> Claims<N> {
             name,
             config,
             upgraded: None,
+            offered: None,
             configure: None,
             completion: None,
             faults: faults::all(),
@@ -109,7 +112,10 @@ pub(super) const fn any_workload() -> Workload {
 }
 
 impl<N: Testable> Definition<N> for Arc<Claims<N>> {
-    fn with(&self, _: &Json) -> Result<Arc<dyn Definition<N>>, String> {
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String> {
+        if self.offered.is_some() && parameters.as_object().is_some_and(|it| !it.is_empty()) {
+            return Err("a test has no parameters: add another test with that configuration".into());
+        }
         Ok(Arc::new(Self::clone(self)))
     }
     fn parameters(&self) -> Result<Json, String> {
@@ -157,12 +163,18 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         vec![]
     }
     fn operation(&self, written: &Json) -> Result<OperationOf<N>, String> {
-        definition::read(written)
+        definition::read(written).or_else(|error| {
+            // TOML has no null, so a file may have an operation as JSON in a string.
+            written.as_str().and_then(|text| serde_json::from_str(text).ok()).ok_or(error)
+        })
     }
     fn generator(&self, workload: &Workload) -> Result<Generator<OperationOf<N>>, String> {
+        let has_mix_of_file = self.offered.is_some() && !workload.mix.is_empty();
         match self.operations.clone() {
-            Some(operations) => Ok(Arc::new(move |_, _, draw| Some(operations(draw)))),
-            None => workload.generator().map_err(|problem| {
+            Some(operations) if !has_mix_of_file => {
+                Ok(Arc::new(move |_, _, draw| Some(operations(draw))))
+            }
+            _ => workload.generator().map_err(|problem| {
                 format!("{problem}; for other operations, give the test a strategy with `.clients`")
             }),
         }
@@ -172,6 +184,13 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     }
     fn is_property_test(&self) -> bool {
         true
+    }
+    fn test_case(&self) -> Option<&Case> {
+        self.offered.as_ref()
+    }
+    fn models(&self) -> Vec<String> {
+        let names = self.model.iter().map(|model| model.name());
+        names.filter(|name| !MODELS.contains(&name.as_str())).collect()
     }
     fn entries(&self, nodes: u32) -> Vec<NodeId> {
         NodeId::all(nodes).collect()
@@ -199,10 +218,10 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
 
     fn linearizable(
         &self,
-        _: &str,
+        name: &str,
         history: HistoryRef<'_, N::Protocol>,
     ) -> Option<Result<Judgement, String>> {
-        self.model.as_ref()?.judge(history)
+        self.model.as_ref().filter(|model| model.name() == name)?.judge(history)
     }
 
     fn watch(&self, name: &str) -> Option<Box<dyn Watch<N>>> {

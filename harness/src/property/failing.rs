@@ -5,6 +5,7 @@ use std::fmt;
 use orrery_sim::NodeId;
 
 use super::{adapter, watchdog};
+use crate::find::hunt::Finding;
 use crate::find::shrink::{self, ShrinkOptions, Size};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
@@ -66,6 +67,13 @@ impl Failing {
         Ok((Self { seed, token, case, report, size, runs, story }, is_spent))
     }
 
+    /// What failed, in one line.
+    pub fn summary(&self) -> String {
+        summary(&self.report)
+    }
+}
+
+impl Finding {
     /// What failed, in one line.
     pub fn summary(&self) -> String {
         summary(&self.report)

@@ -106,3 +106,25 @@ fn complete_evidence(test: &Test<'_>, coverage: &Coverage) -> Result<(), String>
     }
     Ok(())
 }
+
+/// Searches the world of `case`, and returns the smallest form of a failure.
+pub(super) fn find(
+    subject: &dyn Subject,
+    case: &Case,
+    events: u64,
+    adapter: Option<Adapter>,
+) -> Result<Option<crate::find::hunt::Finding>, CaseError> {
+    let definition =
+        subject.definition().ok_or_else(|| CaseError("the test has no definition".into()))?;
+    let worlds = |_| Ok(case.clone());
+    let search = Search::new(&*definition, &worlds);
+    let (coverage, found) =
+        search.seed(1).events(events).run(&mut |_| ControlFlow::Continue(()))?;
+    if let Some(found) = found {
+        return found.shrink(subject).map(Some);
+    }
+    let settings = Settings::read().map_err(CaseError)?;
+    let test = Test { subject, case, settings, viewer: None, adapter, store: None };
+    complete_evidence(&test, &coverage).map_err(CaseError)?;
+    Ok(None)
+}

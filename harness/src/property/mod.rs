@@ -18,6 +18,7 @@ pub mod strategies;
 
 mod adapter;
 mod claims;
+mod explore;
 mod failing;
 mod hunt;
 mod kept;
@@ -28,6 +29,7 @@ mod seen;
 mod settings;
 mod state;
 mod watchdog;
+mod wording;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -41,11 +43,11 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::Workload;
 use orrery_sim::{Bug, Clock, Disk, Duration, Links, Monitor, NodeId, Order, SimTime};
 
-use crate::find::hunt::{Coverage, Oracle};
+use crate::find::hunt::{Coverage, Finding, Oracle};
 use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
 use crate::registered::defined;
-use crate::run::case::{Case, Checks, Clients, Goal, Lasting, Liveness, Swarm};
+use crate::run::case::{Case, CaseError, Checks, Clients, Goal, Lasting, Liveness, Swarm};
 use crate::run::definition::{ConfigOf, OperationOf, Testable};
 use crate::run::report::Verdict;
 use crate::run::upgrade::NewVersion;
@@ -59,13 +61,14 @@ use watchdog::Watchdog;
 
 #[doc(hidden)]
 pub use adapter::Adapter;
+pub use explore::Bounds;
 pub use failing::Failing;
 pub use seen::{Answered, Answers, Held, Seen};
 
 /// Everything that a property test needs apart from its own protocol.
 pub mod prelude {
     pub use super::faults::{self, Group::*};
-    pub use super::{PropertyTest, Seen, model, ms, ppm, secs, strategies};
+    pub use super::{Bounds, PropertyTest, Seen, model, ms, ppm, secs, strategies};
     pub use crate::run::upgrade::Versioned;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof};
 }
@@ -576,11 +579,22 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// # Errors
     /// If the test cannot be run, if no run has checked one of its properties, or if a handler [does not return](Self::hangs_after).
-    pub fn find(self, seeds: Range<u64>) -> Result<Option<Failing>, crate::run::case::CaseError> {
+    pub fn find(self, seeds: Range<u64>) -> Result<Option<Failing>, CaseError> {
         let adapter = self.adapter;
         let found =
             self.watched(None, move |subject, case| run::find(subject, case, seeds, adapter));
-        found.map_err(crate::run::case::CaseError)?
+        found.map_err(CaseError)?
+    }
+
+    /// Like [`find`](Self::find), with a [hunt](Self::hunt) of this many events.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn find_by_hunting(self, events: u64) -> Result<Option<Finding>, CaseError> {
+        let adapter = self.adapter;
+        let found =
+            self.watched(None, move |subject, case| hunt::find(subject, case, events, adapter));
+        found.map_err(CaseError)?
     }
 
     /// Does `work` with the [built](Self::built) test. Returns a message if its settings are wrong, or if a call does
@@ -626,6 +640,27 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// Panics if the [outages](Self::outages) do not fit into the time of the faults.
     pub fn built(self) -> (Arc<dyn Subject>, Case) {
+        let (claims, case) = self.into_parts();
+        (defined(Arc::new(Arc::new(claims))), case)
+    }
+
+    /// Like [`built`](Self::built), as a protocol with this name for a command line.
+    #[doc(hidden)]
+    pub fn offered_as(self, name: &'static str) -> (Arc<dyn Subject>, Case) {
+        let aimed = self.aimed;
+        let (mut claims, mut case) = self.into_parts();
+        // A scenario that names moments must say this number itself.
+        if aimed > 0 {
+            case.set_aimed(aimed);
+        }
+        claims.name = name;
+        claims.offered = Some(case.clone());
+        let subject = defined(Arc::new(Arc::new(claims)));
+        let seed = explore::varied_seed(&*subject, &case, explore::OPERATIONS);
+        (subject, Case { protocol: name.into(), seed, ..case })
+    }
+
+    fn into_parts(self) -> (Claims<N>, Case) {
         let storm = self.storm().unwrap_or_else(|problem| panic!("{problem}"));
         let Self { mut claims, mut case, outages, has_connections, aimed, .. } = self;
         case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
@@ -661,6 +696,6 @@ impl<N: Testable> PropertyTest<N> {
             }));
         }
         case.swarm = Some(swarm);
-        (defined(Arc::new(Arc::new(claims))), case)
+        (claims, case)
     }
 }

@@ -11,8 +11,10 @@ use crate::find::shrink::{self, Deadline, Stop};
 use crate::find::subject::Subject;
 use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
 use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::history::check_linearizable;
 use crate::run::properties::{Checklist, PropertyKind};
 use crate::run::report::{Report, Verdict};
+use crate::run::runner::Runner;
 use crate::support::text::shell_path;
 use crate::view::recording::{self, Source};
 
@@ -21,7 +23,7 @@ use super::progress::{Progress, name_slow_claim, tell};
 use super::saved::Store;
 use super::settings::{Settings, variable};
 use super::watchdog::Call;
-use super::{Adapter, Failing, Viewer, adapter, kept};
+use super::{Adapter, Failing, Viewer, adapter, kept, wording};
 
 /// The name of the current test. It is the name of the thread, or empty if tests run on the main thread.
 pub(super) fn test_name() -> String {
@@ -213,8 +215,15 @@ impl Test<'_> {
         let (case, command) = (self.with(seed), cargo_command(&self.case.scenario));
         let (summary, token) = (summary(report), token(&case, report));
         let is_shrunk = report.verdict == Verdict::Fail;
+        if !is_shrunk {
+            self.check_model_fits(&case)?;
+        }
         let next =
             if is_shrunk { "\n  looking for the smallest run that fails this way" } else { "" };
+        let summary = self
+            .finished(&case)
+            .map(|runner| wording::unified(&summary, &runner))
+            .unwrap_or(summary);
         tell(&format!(
             "{name}: seed {seed} fails: {summary}\n  again: ORRERY_SEED={token} {command}{next}"
         ));
@@ -241,6 +250,25 @@ impl Test<'_> {
         Ok(self.with_next_steps(parts, &failing.case, &again, deadline))
     }
 
+    /// Returns an error if the model does not know an operation or an output. The test is then wrong, and no run is to blame.
+    fn check_model_fits(&self, case: &Case) -> Result<(), String> {
+        let Some(model) = &case.checks.linearizable else { return Ok(()) };
+        let Some(runner) = self.finished(case) else { return Ok(()) };
+        let judgement = check_linearizable(runner.definition(), model, runner.world().history());
+        judgement.map(drop).map_err(|problem| {
+            format!("the history cannot be judged: {problem}.\nRename it for the model `{model}`, or translate it with `model::own`.")
+        })
+    }
+
+    /// The run of `case` at its end.
+    fn finished(&self, case: &Case) -> Option<Runner> {
+        let mut runner =
+            Runner::new(&*self.subject.definition()?, case, &RunOptions::default()).ok()?;
+        while runner.step() {}
+        runner.conclude();
+        Some(runner)
+    }
+
     /// Ends the message about the failing run of `case` with what to do next, or shows the run if that was requested.
     /// `again` is the command that reproduces the failure.
     pub(super) fn with_next_steps(
@@ -250,6 +278,9 @@ impl Test<'_> {
         again: &str,
         deadline: Deadline,
     ) -> String {
+        if let Some(runner) = self.finished(case) {
+            parts = vec![wording::unified(&parts.join("\n"), &runner)];
+        }
         parts.extend(deadline.stop().map(|stop| match stop {
             Stop::TimeLimit => format!(
                 "\nA smaller run may exist: the search ended after {}. ORRERY_SHRINK_TIME=0 removes the limit.",

@@ -14,6 +14,7 @@ use super::progress::tell;
 use super::run::{Test, cargo_command, name_of};
 use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
 use crate::find::shrink::{self, Deadline};
+use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, Checks, RunOptions};
 use crate::support::atomic_file::write_atomically;
 
@@ -45,29 +46,6 @@ impl Test<'_> {
         ))
     }
 
-    /// A digest of the conditions under which the test claims `rule`. A run under other conditions refutes nothing.
-    fn conditions(&self, rule: &str) -> String {
-        let (mut case, definition) = (self.case.clone(), self.subject.definition());
-        let model = definition.map(|definition| {
-            definition.draw(&mut case);
-            let model = definition.fault_model(case.nodes);
-            let groups: BTreeSet<_> =
-                model.families.iter().filter_map(|it| Some(it.traits().group? as u8)).collect();
-            (groups, model.down_at_most, model.drift_ppb)
-        });
-        let goal = case.checks.goals.iter().find(|goal| goal.name == rule).map(|goal| goal.within);
-        let faults = (model, case.swarm.map(|swarm| swarm.outage), case.liveness.is_some());
-        let all = (
-            case.nodes,
-            case.clients.count,
-            case.clients.timeout,
-            case.links.default,
-            faults,
-            goal,
-        );
-        format!("{:.8}", Digest::of(&all).unwrap_or_default().to_string())
-    }
-
     /// Saves the failing run of `case`, with the `message` of the test and the `command` that repeats it. Returns the line that says so.
     pub(super) fn save(&self, case: &Case, message: &str, command: &str) -> Option<String> {
         let (store, folder) = self.folder()?;
@@ -82,7 +60,7 @@ impl Test<'_> {
             written.checks.add_oracles();
         }
         saved.test = Some(TestSettings {
-            conditions: self.conditions(&saved.rule),
+            conditions: conditions(self.subject, self.case, &saved.rule),
             workload: written.clients.workload.take_if(|it| it.mix.is_empty()).is_some(),
             within: case.checks.goals.first().and_then(|goal| goal.within),
             message: Some(message.into()),
@@ -107,33 +85,8 @@ impl Test<'_> {
         })
     }
 
-    /// The case of a file, with the test's present properties.
-    fn completed(&self, mut case: Case, saved: &SavedFailure) -> Result<Case, CaseError> {
-        let settings =
-            saved.test.as_ref().filter(|it| it.conditions == self.conditions(&saved.rule));
-        let other = || {
-            CaseError("the test has other nodes, clients, links, faults or time limits now".into())
-        };
-        let (settings, test) = (settings.ok_or_else(other)?, self.case.clone());
-        let mut installed = case.plan.items.iter().filter_map(|item| item.action.installed());
-        if let Some((_, version)) = installed.find(|(_, it)| !test.installable().contains(it)) {
-            return Err(CaseError(format!("the test has no {}s", version.action())));
-        }
-        for operation in operations(&mut case) {
-            let read = serde_json::from_str(operation.as_str().unwrap_or_default());
-            *operation =
-                read.map_err(|error| CaseError(format!("{operation} is not JSON: {error}")))?;
-        }
-        let mut checks = test.checks;
-        checks.goals.retain(|goal| goal.name == saved.rule);
-        checks.goals.iter_mut().for_each(|goal| goal.within = settings.within);
-        if case.checks.has_oracles() {
-            checks.add_oracles();
-        }
-        if settings.workload {
-            case.clients.workload = test.clients.workload;
-        }
-        Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
+    fn completed(&self, case: Case, saved: &SavedFailure) -> Result<Case, CaseError> {
+        saved.case_for_test(self.subject, self.case, case)
     }
 
     /// Replays the saved failures, unless one seed was requested. Returns a message if one fails, leaves its rule
@@ -220,6 +173,67 @@ impl Test<'_> {
         parts.extend(shrink::last_figure(self.subject, case)?);
         Ok(parts)
     }
+}
+
+impl SavedFailure {
+    /// Whether a property test has saved it.
+    #[doc(hidden)]
+    pub const fn is_of_test(&self) -> bool {
+        self.test.is_some()
+    }
+
+    /// The case of a file, with the present properties of the `test` that has saved it.
+    #[doc(hidden)]
+    pub fn case_for_test(
+        &self,
+        subject: &dyn Subject,
+        test: &Case,
+        mut case: Case,
+    ) -> Result<Case, CaseError> {
+        let settings =
+            self.test.as_ref().filter(|it| it.conditions == conditions(subject, test, &self.rule));
+        let other = || {
+            CaseError("the test has other nodes, clients, links, faults or time limits now".into())
+        };
+        let settings = settings.ok_or_else(other)?;
+        let test = test.clone();
+        let mut installed = case.plan.items.iter().filter_map(|item| item.action.installed());
+        if let Some((_, version)) = installed.find(|(_, it)| !test.installable().contains(it)) {
+            return Err(CaseError(format!("the test has no {}s", version.action())));
+        }
+        for operation in operations(&mut case) {
+            let read = serde_json::from_str(operation.as_str().unwrap_or_default());
+            *operation =
+                read.map_err(|error| CaseError(format!("{operation} is not JSON: {error}")))?;
+        }
+        let mut checks = test.checks;
+        checks.goals.retain(|goal| goal.name == self.rule);
+        checks.goals.iter_mut().for_each(|goal| goal.within = settings.within);
+        if case.checks.has_oracles() {
+            checks.add_oracles();
+        }
+        if settings.workload {
+            case.clients.workload = test.clients.workload;
+        }
+        Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
+    }
+}
+
+/// A digest of the conditions under which the test claims `rule`. A run under other conditions refutes nothing.
+fn conditions(subject: &dyn Subject, test: &Case, rule: &str) -> String {
+    let mut case = test.clone();
+    let model = subject.definition().map(|definition| {
+        definition.draw(&mut case);
+        let model = definition.fault_model(case.nodes);
+        let groups: BTreeSet<_> =
+            model.families.iter().filter_map(|it| Some(it.traits().group? as u8)).collect();
+        (groups, model.down_at_most, model.drift_ppb)
+    });
+    let goal = case.checks.goals.iter().find(|goal| goal.name == rule).map(|goal| goal.within);
+    let faults = (model, case.swarm.map(|swarm| swarm.outage), case.liveness.is_some());
+    let all =
+        (case.nodes, case.clients.count, case.clients.timeout, case.links.default, faults, goal);
+    format!("{:.8}", Digest::of(&all).unwrap_or_default().to_string())
 }
 
 fn saved_in(path: &Path) -> String {

@@ -51,8 +51,9 @@ impl<N: Testable> PropertyTest<N> {
         self.agrees_on_entries(name, move |node| decided(node).map(|value| ((), value)))
     }
 
-    /// Asserts that a restart would restore these fields of a node, whenever no sync of the node is in progress. So a missing
-    /// write or sync fails at once, without a crash. A dot leads to an inner field: `acceptor.promised`.
+    /// Asserts that a restart would restore these fields of a node, except while its writes wait for a sync. So a missing write
+    /// fails at once, without a crash. So does a handler that writes such a field, and then sends or responds without any sync.
+    /// A dot leads to an inner field: `acceptor.promised`.
     pub fn durable<'a>(mut self, fields: impl IntoIterator<Item = &'a str>) -> Self {
         for field in fields {
             self.case.checks.add_state_check(StateCheck::Durable(field.into()));

@@ -146,6 +146,11 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn is_property_test(&self) -> bool {
         false
     }
+    /// The case of a property test that a command line offers. Its `protocol` is the type of the nodes, as in saved failures.
+    #[doc(hidden)]
+    fn test_case(&self) -> Option<&Case> {
+        None
+    }
     /// As [`Registration::entries`].
     fn entries(&self, nodes: u32) -> Vec<NodeId>;
     /// As [`Registration::fault_model`].
@@ -428,6 +433,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn is_property_test(&self) -> bool {
         self.0.is_property_test()
+    }
+    fn test_case(&self) -> Option<&Case> {
+        self.0.test_case()
     }
     fn completion(&self) -> Option<Completion<AnyProtocol>> {
         let completion = self.0.completion()?;

@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::case::{Checks, Goal, HistoryCheck, Lasting, Narration};
+use orrery_harness::case::{Case, Checks, Goal, HistoryCheck, Lasting, Narration};
 use orrery_harness::history::{self, MODELS};
 use orrery_harness::hunt::Oracle;
 use orrery_harness::report::{Verdict, is_same_rule};
@@ -11,6 +11,7 @@ use orrery_harness::sweep::Column;
 use orrery_sim::ledger::Family;
 
 use crate::error::Problems;
+use crate::property_test::case_of;
 use crate::tree::Tree;
 use orrery_sim::suggest::did_you_mean;
 
@@ -76,8 +77,11 @@ pub(super) fn checks(
         }
     }
     if let Some(sometimes) = fields.get("sometimes") {
-        let known = subject.map(Subject::probes);
-        checks.sometimes = names(sometimes, "`sometimes`", "probe", known, problems);
+        let of_test =
+            subject.and_then(case_of).map(|test| test.checks.sometimes).unwrap_or_default();
+        let of_test: Vec<&str> = of_test.iter().map(String::as_str).collect();
+        let known = subject.map(|subject| [subject.probes(), &of_test].concat());
+        checks.sometimes = names(sometimes, "`sometimes`", "probe", known.as_deref(), problems);
     }
     if let Some(harmless) = fields.get("harmless") {
         let trees = list(harmless, "`harmless`", problems).iter();
@@ -91,6 +95,32 @@ pub(super) fn checks(
     }
     fields.finish(problems);
     checks
+}
+
+/// Adds the properties of a property test, for each key that the table `check` lacks. Its goals count from the end of a swarm.
+pub(super) fn inherit(case: &mut Case, check: Option<&Tree>, test: &Checks) {
+    let lacks = |key| check.and_then(Tree::as_table).is_none_or(|table| table.get(key).is_none());
+    let checks = &mut case.checks;
+    if lacks("history") {
+        checks.linearizable.clone_from(&test.linearizable);
+    }
+    if lacks("durable") {
+        test.state_checks().into_iter().for_each(|check| checks.add_state_check(check));
+    }
+    if lacks("oracles") && test.has_oracles() {
+        checks.add_oracles();
+    }
+    if lacks("harmless_suspects") {
+        test.harmless_suspects().iter().for_each(|kind| checks.add_harmless_suspect(kind));
+    }
+    if lacks("goals") && case.swarm.is_some() {
+        checks.goals.clone_from(&test.goals);
+        for goal in &test.goals {
+            if let Some(lasting) = test.lasting(&goal.name) {
+                checks.set_lasting(&goal.name, lasting);
+            }
+        }
+    }
 }
 
 /// A kind of suspect, or the name of an oracle.
@@ -213,7 +243,9 @@ fn goal(
         let help = "write `name = \"a second leader\"`: reports use this name for the goal";
         problems.push(tree.problem("this goal has no name").help(help));
     }
-    if when.is_none() {
+    // A property test recognizes its own goals by their names.
+    let watch = || around.subject?.definition()?.watch(name?);
+    if when.is_none() && watch().is_none() {
         let help = "write what must happen, as in `when = \"note Elected\"`";
         problems.push(tree.problem("this goal does not say `when` it is reached").help(help));
     }
@@ -221,13 +253,16 @@ fn goal(
         let name = text(tree, problems)?;
         around.check_item(name, problems, |message| tree.problem(message)).then(|| name.to_string())
     });
-    let when = predicate(when?, around, problems)?;
+    let when = match when {
+        Some(tree) => Some(predicate(tree, around, problems)?),
+        None => None,
+    };
     let problem = match lasting[..] {
         [_, _, ..] => Some(("this goal has both `stays` and `recurs`", "write one of them")),
         [_] if within.is_none() => {
             Some(("a goal that lasts needs a bound", "write one, as in `within = \"2s\"`"))
         }
-        [Lasting::Stays] if when.event.is_some() => Some((
+        [Lasting::Stays] if when.as_ref().is_some_and(|when| when.event.is_some()) => Some((
             "an event cannot stay",
             "write `recurs = true`, or a condition such as `count(role = \"leader\") = 1`",
         )),
@@ -236,7 +271,7 @@ fn goal(
     if let Some((message, help)) = problem {
         problems.push(tree.problem(message).help(help));
     }
-    Some((Goal { name: name?.into(), when: Some(when), after, within }, lasting.first().copied()))
+    Some((Goal { name: name?.into(), when, after, within }, lasting.first().copied()))
 }
 
 /// Reads `expect`.

@@ -9,6 +9,7 @@ use orrery_sim::{Duration, Law};
 
 use crate::compat::Rejection;
 use crate::error::Problems;
+use crate::property_test::{MIX_OF_TEST, case_of};
 use crate::tree::Tree;
 
 use super::fields::{Fields, duration, list, millionths, node, time, whole};
@@ -104,6 +105,12 @@ fn workload(
         return None;
     };
     let keys = keys.map_or(Some(1), |keys| whole(keys, 1, problems));
+    if mix.as_text() == Some(MIX_OF_TEST)
+        && let Some(of_test) = subject.and_then(case_of).and_then(|test| test.clients.workload)
+    {
+        let keys = if fields.get("keys").is_some() { keys? } else { of_test.keys };
+        return Some(Workload { keys, ..of_test });
+    }
     let Some(table) = mix.as_table() else {
         let help = "write `mix = { put = 1, get = 2 }`: how often each is requested, relative to the others";
         problems.push(mix.problem(format!("`mix` is {}, not a table", mix.kind())).help(help));

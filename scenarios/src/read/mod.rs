@@ -299,7 +299,8 @@ pub(crate) fn case(
     items.extend(swarm::moments(fields.get("swarm"), &around, problems));
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
-    let checks = checks::checks(fields.get("check"), &parameters, &around, problems);
+    let check = fields.get("check");
+    let checks = checks::checks(check, &parameters, &around, problems);
     fields.get("play").and_then(|tree| play::play(tree, &around, problems));
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &around, problems);
@@ -332,6 +333,9 @@ pub(crate) fn case(
     };
     if let Some(version) = new_version {
         case.set_new_version(&version);
+    }
+    if let Some(test) = subject.and_then(crate::property_test::case_of) {
+        checks::inherit(&mut case, check, &test.checks);
     }
     Some(case)
 }

@@ -296,8 +296,8 @@ fn client_definitions() -> Map<String, Json> {
         "clients": table("The clients.", &["count"], json!({
             "count": { "anyOf": [whole("How many: c1 to cN."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] },
             "mix": {
-                "type": "object",
-                "description": "The relative frequency of each operation that the clients invoke.",
+                "anyOf": [{ "type": "object" }, { "const": crate::property_test::MIX_OF_TEST }],
+                "description": "The relative frequency of each operation that the clients invoke, or `test` for those of a property test.",
                 "additionalProperties": whole("Its share."),
             },
             "keys": whole("How many keys the operations spread over; 1 by default."),
@@ -363,7 +363,7 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
                 "anyOf": [reference("agreement"), list(reference("agreement"), "")],
             },
             "durable": {
-                "description": "The fields of a node that a restart must restore, unless a sync is in progress.",
+                "description": "The fields of a node that a restart must restore, except while writes wait for a sync.",
                 "anyOf": [{ "type": "string" }, names],
             },
             "oracles": flag("Whether a run or a hunt fails when a checkpoint resets a durable field or an epoch falls."),
@@ -390,7 +390,7 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
             "committed": text("The last committed position of the log. By default all entries are committed."),
             "compacted": text("The number of entries that were removed from the front of the list."),
         })),
-        "goal": table("Something that must happen in every run.", &["name", "when"], json!({
+        "goal": table("Something that must happen in every run. Only a goal of a property test needs no `when`.", &["name"], json!({
             "name": text("Its name in reports."),
             "when": reference("predicate"),
             "after": text("The plan item from which the bound counts; the start of the run by default."),

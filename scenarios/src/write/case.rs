@@ -14,6 +14,7 @@ use super::{action, burst, drift, duration, json, law, list, probability, quoted
 use super::{signed_duration, trigger};
 use crate::expression::mentions_knob;
 use crate::folders::RELATIVE_FOLDERS;
+use crate::property_test::MIX_OF_TEST;
 use crate::read::EVENT_BUDGET;
 
 /// The parts of the file that are not in the case.
@@ -29,6 +30,11 @@ pub(crate) struct Words<'a> {
 
 /// The text of a scenario file for `case`, whose swarm must have been drawn.
 pub(crate) fn scenario(case: &Case, words: &Words<'_>) -> String {
+    scenario_with(case, words, vec![])
+}
+
+/// The same with `further` lines of keys.
+pub(crate) fn scenario_with(case: &Case, words: &Words<'_>, further: Vec<String>) -> String {
     let mut lines = vec![
         String::from("format = 1"),
         format!("title = {}", quoted(words.title)),
@@ -66,6 +72,7 @@ pub(crate) fn scenario(case: &Case, words: &Words<'_>) -> String {
     if !case.plan.items.is_empty() {
         lines.push(plan(case));
     }
+    lines.extend(further);
     lines.push(checks(&case.checks));
     if case.expect != Verdict::Pass {
         lines.push(format!("\n[expect]\nverdict = {}", quoted(case.expect.word())));
@@ -249,7 +256,7 @@ fn clients(clients: &Clients) -> String {
         entries.push(("keys", workload.keys.to_string()));
         let mix: Vec<(&str, String)> =
             workload.mix.iter().map(|(kind, share)| (kind.as_str(), share.to_string())).collect();
-        entries.push(("mix", table(&mix)));
+        entries.push(("mix", if mix.is_empty() { quoted(MIX_OF_TEST) } else { table(&mix) }));
     }
     if let Some(nodes) = &clients.entries {
         entries.push(("entries", list(nodes.iter().copied().map(node))));

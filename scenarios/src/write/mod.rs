@@ -2,6 +2,7 @@
 
 mod actions;
 pub(crate) mod case;
+pub(crate) mod swarm;
 
 use serde_json::Value as Json;
 

@@ -136,10 +136,10 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.is_blocked_by_sync(id))
     }
 
-    /// Whether a node has requested a sync that has not succeeded yet.
+    /// Whether a crash may take writes of a correct node: their sync is in progress, or may come later.
     #[doc(hidden)]
-    pub fn is_syncing(self, id: NodeId) -> bool {
-        either!(self.world, world => world.is_syncing(id))
+    pub fn may_lose_writes(self, id: NodeId) -> bool {
+        either!(self.world, world => world.may_lose_writes(id))
     }
 
     /// Whether this is a state of an exploration, and not of a run.

@@ -73,6 +73,22 @@ impl<P: Protocol> Effect<P> {
     }
 }
 
+/// Whether a handler with these effects may leave its writes to a later sync: it tells nobody anything after the last one, or it
+/// compacts a journal of several `records`.
+#[inline(never)]
+pub(crate) fn may_defer_sync<P: Protocol>(effects: &[Effect<P>], records: usize) -> bool {
+    let mut has_told = false;
+    for effect in effects {
+        match effect {
+            Effect::Write(Change::Checkpoint(_)) if records > 1 => return true,
+            Effect::Write(_) => has_told = false,
+            Effect::Send { .. } | Effect::Complete { ending: Ending::Ok(_), .. } => has_told = true,
+            _ => {}
+        }
+    }
+    !has_told
+}
+
 /// How a node responded to an operation.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Ending<O> {

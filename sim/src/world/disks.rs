@@ -42,6 +42,8 @@ pub(super) struct DiskState {
     syncs: u64,
     /// The position that the last of them covers, since the node has started.
     pub requested: Position,
+    /// The last write that [may wait](crate::nodes::context::may_defer_sync) for a later sync.
+    pub deferrable: Position,
     /// The last sync that has succeeded or failed.
     decided: u64,
     last_sync_done: SimTime,
@@ -70,6 +72,7 @@ impl DiskState {
             condition: DiskCondition::default(),
             syncs: 0,
             requested: Position::default(),
+            deferrable: Position::default(),
             decided: 0,
             last_sync_done: SimTime::ZERO,
             last_tie: LastOrder::default(),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::faults::ledger::Family;
 use crate::nodes::call::Call;
-use crate::nodes::context::{Context, Effect, Effects, FaultFlags};
+use crate::nodes::context::{Context, Effect, Effects, FaultFlags, may_defer_sync};
 use crate::nodes::node::{Node, Start};
 use crate::randomness::random::{Domain, Stream, StreamId};
 use crate::support::id::NodeId;
@@ -138,7 +138,12 @@ impl<N: Node> World<N> {
 
         // The handler was told the positions of its writes. The next handler continues from there, even if
         // these writes still wait in the outbox.
-        slot.issued = ctx.written;
+        if slot.issued != ctx.written {
+            slot.issued = ctx.written;
+            if may_defer_sync(&self.effects, slot.journal.records().len()) {
+                slot.disk.deferrable = slot.issued;
+            }
+        }
         self.step.handled_by = Some(id);
         if fault_flags != 0 {
             self.count_handler_faults(id, fault_flags);
@@ -175,6 +180,7 @@ impl<N: Node> World<N> {
         // `construct` may have run twice, so the positions of its writes are counted only here.
         let writes = self.effects.iter().filter(|effect| matches!(effect, Effect::Write(_)));
         slot.issued.0 += writes.count() as u64;
+        slot.disk.deferrable = slot.issued;
         slot.node = Some(node);
         self.step.handled_by = Some(id);
         self.schedule_connection_review_of(id);

@@ -198,6 +198,7 @@ impl<N: Node + Clone> World<N> {
             incarnation: slot.incarnation,
             journal: slot.journal.clone(),
             issued: slot.issued,
+            deferrable: slot.disk.deferrable,
             timers,
             outbox: slot.outbox.clone(),
             has_barrier: slot.blocking_sync.is_some(),

@@ -67,6 +67,7 @@ impl<N: Node + Clone> Stage<N> {
         slot.outbox.clone_from(&lone.outbox);
         slot.incarnation = lone.incarnation;
         slot.issued = lone.issued;
+        slot.disk.deferrable = lone.deferrable;
         // A stage completes no sync, so any number will do.
         slot.blocking_sync = lone.has_barrier.then_some(0);
         slot.disk.requested = lone.asked.back().map(|sync| sync.through).unwrap_or_default();

@@ -167,10 +167,11 @@ impl<N: Node> World<N> {
         self.read_slot(id).blocking_sync.is_some()
     }
 
-    /// Whether a node has requested a sync that has not succeeded yet.
-    pub(crate) fn is_syncing(&self, id: NodeId) -> bool {
+    /// Whether a crash may take writes of a correct node: their sync is in progress, or may come later.
+    pub(crate) fn may_lose_writes(&self, id: NodeId) -> bool {
         let slot = self.read_slot(id);
-        slot.blocking_sync.is_some() || slot.disk.requested > slot.journal.synced()
+        slot.blocking_sync.is_some()
+            || slot.disk.requested.max(slot.disk.deferrable) > slot.journal.synced()
     }
 
     /// The effects of a node that wait for its disk, in order.

@@ -29,7 +29,26 @@ impl<'a> Json<'a> {
     }
 }
 
+/// Lists the property tests of a program without the built-in scenarios.
+fn tests(cli: &Cli, arguments: &List, output: &mut Output) -> Result<Exit, CliError> {
+    let index: Index = cli
+        .catalogue
+        .list()
+        .map(|it| Entry::scenario(it.name(), it.title(), "", it.protocol()))
+        .collect();
+    let found = index.search(&arguments.words.join(" "));
+    if arguments.json {
+        output.json(&found.into_iter().map(Json::of).collect::<Vec<_>>())?;
+    } else {
+        found.into_iter().try_for_each(|entry| output.line(&entry.name))?;
+    }
+    Ok(Exit::AsExpected)
+}
+
 pub(super) fn list(cli: &Cli, arguments: &List, output: &mut Output) -> Result<Exit, CliError> {
+    if !cli.is_builtin && cli.catalogue.names().next().is_some() {
+        return tests(cli, arguments, output);
+    }
     cli.require_builtin("scenarios")?;
     if !arguments.json {
         output.fit_screen();

@@ -50,9 +50,11 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::FromArgMatches;
+use orrery_harness::property::PropertyTest;
 use orrery_harness::text::shown;
-use orrery_harness::{Registry, Subject, Verdict};
+use orrery_harness::{Registry, Subject, Testable, Verdict};
 use orrery_scenarios::Catalogue;
+use orrery_sim::Registration;
 
 use args::{Arguments, Command, SchemaOf};
 use output::Output;
@@ -158,6 +160,19 @@ pub struct Cli {
     added: Vec<&'static str>,
 }
 
+/// A protocol that has a command line. Every [`Registration`] has one, so the same `main` serves a protocol that begins with a
+/// [test](Cli::with_test) and is registered later.
+pub trait CommandLine {
+    /// The command line with this protocol.
+    fn cli() -> Cli;
+}
+
+impl<R: Registration> CommandLine for R {
+    fn cli() -> Cli {
+        Cli::new().with(orrery_harness::registered::<R>())
+    }
+}
+
 impl Default for Cli {
     fn default() -> Self {
         Self::new()
@@ -192,6 +207,15 @@ impl Cli {
         self.added.push(subject.name());
         self.registry = self.registry.with(subject);
         self
+    }
+
+    /// Adds a property test, as a protocol and as a scenario with this name. So `run NAME`, `tui NAME`, `hunt NAME` and all other
+    /// commands work on it, scenario files can name it, and the failures that it has saved open.
+    #[must_use]
+    pub fn with_test<N: Testable>(mut self, name: &'static str, test: PropertyTest<N>) -> Self {
+        let (subject, case) = test.offered_as(name);
+        self.catalogue = self.catalogue.with(name, orrery_scenarios::write_test_scenario(&case));
+        self.with(subject)
     }
 
     /// Parses the command line, executes the command, and returns the exit code.

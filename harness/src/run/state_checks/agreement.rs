@@ -108,7 +108,7 @@ where
     }
 
     fn memory(&self) -> Digest {
-        Digest::of(&self.memory_tree()).unwrap_or_default()
+        super::digest(&self.memory_tree())
     }
 
     fn memory_tree(&self) -> Value {

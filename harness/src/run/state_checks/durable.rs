@@ -1,4 +1,5 @@
-//! A restart restores a field, unless a sync of its node is in progress.
+//! A restart restores a field, except while writes of its node wait for a sync. A handler may leave the sync to a later one, as Raft
+//! does when it steps down. It may not if it sends a message or completes an operation after the write.
 //!
 //! A Rust node is compared with a restarted copy whenever the field or the journal has changed, so a missing write fails at once.
 //! A copy of a program would cost a replay of all its calls. So a program is compared with itself, at the restarts of the run.
@@ -13,7 +14,7 @@ use orrery_sim::{Digest, Monitor, NodeId, Position, Step, Value, Violation, Worl
 use super::fields::{self, quoted};
 use crate::run::panics;
 
-/// A node after an event that left no sync in progress.
+/// A node after an event that left no write waiting for a sync.
 #[derive(PartialEq)]
 struct Snapshot {
     incarnation: u32,
@@ -94,7 +95,9 @@ impl Durable {
             format!("{id} has `{path}` = {had}, but a restart would restore {restored}")
         }];
         if before.has_unsynced_writes {
-            facts.push(format!("{id} wrote to its journal without a sync"));
+            facts.push(format!(
+                "{id} wrote to its journal, and then sent a message or a response without a sync"
+            ));
         }
         Err(self.violation(id, facts))
     }
@@ -128,8 +131,8 @@ impl Monitor<AnyNode> for Durable {
         if journal.is_damaged() || journal.synced() > journal.durable() {
             return Ok(());
         }
-        let is_syncing = world.is_syncing(id);
-        if is_syncing && !self.runs_programs && self.initial.contains_key(&id) {
+        let may_lose_writes = world.may_lose_writes(id);
+        if may_lose_writes && !self.runs_programs && self.initial.contains_key(&id) {
             return Ok(());
         }
         let state = fields::state(node, &[self.field]);
@@ -149,10 +152,10 @@ impl Monitor<AnyNode> for Durable {
             {
                 self.compare(id, &last, &now.value)?;
             }
-        } else if !is_syncing && last.as_deref() != Some(&now) {
+        } else if !may_lose_writes && last.as_deref() != Some(&now) {
             self.compare_with_copy(id, &now, world)?;
         }
-        if !is_syncing {
+        if !may_lose_writes {
             self.last.insert(id, Arc::new(now));
         }
         Ok(())
@@ -166,7 +169,7 @@ impl Monitor<AnyNode> for Durable {
         Some(match &self.unreadable {
             Some(problem) => problem.clone(),
             None if self.runs_programs => format!("no node restarted after a change of `{field}`"),
-            None => format!("no node changed `{field}`"),
+            None => format!("no node changed `{field}` and synced its writes"),
         })
     }
 }
@@ -177,7 +180,7 @@ impl MonitorState<AnyNode> for Durable {
     }
 
     fn memory(&self) -> Digest {
-        Digest::of(&self.memory_tree()).unwrap_or_default()
+        super::digest(&self.memory_tree())
     }
 
     fn memory_tree(&self) -> Value {

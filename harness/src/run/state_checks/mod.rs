@@ -12,7 +12,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::{Monitor, NodeId, Panel, Value, World};
+use orrery_sim::{Digest, Monitor, NodeId, Panel, Value, World};
 
 use crate::run::case::{Case, CaseError};
 use crate::run::panics;
@@ -25,7 +25,7 @@ use durable::Durable;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum StateCheck {
-    /// A restart restores this field, unless a sync of the node is in progress.
+    /// A restart restores this field, except while writes of the node wait for a sync.
     Durable(String),
     /// This field has at most one value other than null, at all nodes and times.
     AgreedValue(String),
@@ -139,4 +139,9 @@ fn after_start(world: &World<AnyNode>, case: &Case) -> Option<World<AnyNode>> {
         panics::catch(|| copy.step(case.stop_at).map(drop)).ok()?.ok()?;
     }
     Some(copy)
+}
+
+/// The digest of a monitor's memory. It goes by the text, because the digest of a tree does not tell `0` from `[]`.
+fn digest(memory: &Value) -> Digest {
+    Digest::of(&format!("{memory:?}")).unwrap_or_default()
 }

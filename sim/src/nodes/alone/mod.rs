@@ -13,7 +13,9 @@ use std::collections::VecDeque;
 use crate::faults::bug::Bugs;
 use crate::network::Topology;
 use crate::nodes::call::Call;
-use crate::nodes::context::{Context, Effect, Effects, Ending, FaultFlags, SharedState};
+use crate::nodes::context::{
+    Context, Effect, Effects, Ending, FaultFlags, SharedState, may_defer_sync,
+};
 use crate::nodes::node::{Node, Protocol, Start};
 use crate::nodes::wall_clock::WallClockState;
 use crate::randomness::random::{Domain, Randomness, Stream, StreamId};
@@ -100,6 +102,8 @@ pub struct LoneNode<N: Node> {
     pub(crate) journal: Journal<<N::Protocol as Protocol>::Record>,
     /// The number of changes issued, including those that wait.
     pub(crate) issued: Position,
+    /// The last write that [may wait](may_defer_sync) for a later sync.
+    pub(crate) deferrable: Position,
     /// The armed timers, in order.
     pub(crate) timers: Vec<<N::Protocol as Protocol>::Timer>,
     /// The effects that wait for a sync.
@@ -123,6 +127,7 @@ impl<N: Node> LoneNode<N> {
             incarnation: 0,
             journal: Journal::default(),
             issued: Position::default(),
+            deferrable: Position::default(),
             timers: Vec::new(),
             outbox: VecDeque::new(),
             has_barrier: false,
@@ -250,7 +255,12 @@ impl<N: Node> LoneNode<N> {
             journal: (&self.journal).into(),
         };
         let result = run(start, &mut ctx);
-        self.issued = ctx.written;
+        if self.issued != ctx.written {
+            self.issued = ctx.written;
+            if may_defer_sync(&effects, self.journal.records().len()) {
+                self.deferrable = self.issued;
+            }
+        }
         (result, effects)
     }
 
@@ -266,6 +276,7 @@ impl<N: Node> LoneNode<N> {
         // Positions continue from the surviving changes, as if the lost ones had never been written.
         self.issued = self.journal.written();
         let (node, effects) = self.with_context(surroundings, choices, None, false, N::on_start);
+        self.deferrable = self.issued;
         self.node = Some(node);
         self.settle(effects, outside);
     }

@@ -1,0 +1,220 @@
+//! Model-checks a property test.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::{ClientId, Value};
+
+use super::run::{Test, cargo_command};
+use super::settings::Settings;
+use super::{Failing, PropertyTest};
+use crate::explore::{Counterexample, Exploration, ExploreOptions, Faults};
+use crate::find::shrink::Deadline;
+use crate::find::subject::Subject;
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::definition::Testable;
+use crate::run::report::Verdict;
+use crate::run::runner::Runner;
+
+/// The default number of operations: a write, and a read that can miss it.
+pub(super) const OPERATIONS: usize = 2;
+/// So many seeds are compared for the operations that they draw.
+const SEEDS: u64 = 32;
+
+/// The bounds of [`PropertyTest::explore`]: `Bounds::new().timers(1).crashes(1)`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bounds {
+    operations: usize,
+    timers: u32,
+    faults: Faults,
+    depth: Option<u32>,
+    states: u32,
+    is_time_frozen: bool,
+}
+
+impl Default for Bounds {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Bounds {
+    /// Two operations, no timers and no faults.
+    pub fn new() -> Self {
+        let ExploreOptions { faults, depth, states, is_time_frozen, .. } =
+            ExploreOptions::default();
+        Self { operations: OPERATIONS, timers: 0, faults, depth, states, is_time_frozen }
+    }
+
+    /// Sets how many operations the clients invoke in total.
+    pub const fn operations(mut self, count: usize) -> Self {
+        self.operations = count;
+        self
+    }
+
+    /// Sets how many timers may fire in total.
+    pub const fn timers(mut self, count: u32) -> Self {
+        self.timers = count;
+        self
+    }
+
+    /// Sets how many crashes may occur. A node may restart at any time.
+    pub const fn crashes(mut self, count: u32) -> Self {
+        self.faults.crashes = count;
+        self
+    }
+
+    /// Sets how many messages may be lost.
+    pub const fn drops(mut self, count: u32) -> Self {
+        self.faults.drops = count;
+        self
+    }
+
+    /// Sets how many messages may be duplicated.
+    pub const fn duplicates(mut self, count: u32) -> Self {
+        self.faults.duplicates = count;
+        self
+    }
+
+    /// Follows each order of events for only this many steps.
+    pub const fn depth(mut self, count: u32) -> Self {
+        self.depth = Some(count);
+        self
+    }
+
+    /// Sets the number of states after which the search gives up, and the test fails. The default is a million.
+    pub const fn states(mut self, count: u32) -> Self {
+        self.states = count;
+        self
+    }
+
+    /// Stops all clocks. Nodes that read a clock cannot be explored otherwise.
+    pub const fn freeze_time(mut self) -> Self {
+        self.is_time_frozen = true;
+        self
+    }
+}
+
+impl<N: Testable> PropertyTest<N> {
+    /// Checks the safety properties in every order of events within `bounds`, whose faults replace those of the test. Properties
+    /// that must become true are left to [`run`](Self::run).
+    ///
+    /// Panics if a property is violated, with the smallest run that violates it. Also panics if the search is incomplete, or
+    /// cannot check a safety property.
+    #[track_caller]
+    pub fn explore(self, bounds: Bounds) -> Exploration {
+        let viewer = self.viewer.clone();
+        let Self { adapter, store, .. } = self;
+        let outcome = self.watched(None, move |subject, case| {
+            let settings = Settings::read()?;
+            Test { subject, case, settings, viewer: viewer.as_ref(), adapter, store }
+                .explore(bounds)
+        });
+        match outcome {
+            Ok(Ok(exploration)) => exploration,
+            Ok(Err(problem)) | Err(problem) => panic!("{problem}"),
+        }
+    }
+
+    /// Like [`find`](Self::find), with an [exploration](Self::explore).
+    ///
+    /// # Errors
+    /// If the test cannot be explored, or the search reaches no verdict.
+    pub fn find_by_exploring(self, bounds: Bounds) -> Result<Option<Counterexample>, CaseError> {
+        let outcome = self.watched(None, move |subject, case| search(subject, case, bounds));
+        Ok(outcome.flatten().map_err(CaseError)?.counterexample)
+    }
+}
+
+impl Test<'_> {
+    fn explore(&self, bounds: Bounds) -> Result<Exploration, String> {
+        self.verify(self.case.seed)?;
+        self.replay_saved()?;
+        let exploration = search(self.subject, self.case, bounds)?;
+        let Some(Counterexample { rule, facts, steps, run }) = &exploration.counterexample else {
+            return Ok(exploration);
+        };
+        let (case, report) = run.as_ref().map_err(|why| {
+            format!(
+                "{rule}: {}\n\n{}\n\nNo run repeats these steps: {why}",
+                facts.join("\n  "),
+                steps.join("\n")
+            )
+        })?;
+        let deadline = Deadline::after(self.settings.shrink_time);
+        let shrunk =
+            Failing::of(self.subject, case, report, self.settings.shrink, &|_| {}, &|| {
+                deadline.is_due()
+            });
+        let (failing, _) = shrunk.map_err(|error| error.0)?;
+        let mut parts = vec![
+            failing.to_string(),
+            format!("\nThe exploration found it after {} states.", exploration.states),
+        ];
+        let again = cargo_command(&self.case.scenario);
+        parts.extend(self.save(&failing.case, &parts.join("\n"), &again));
+        Err(self.with_next_steps(parts, &failing.case, &again, deadline))
+    }
+}
+
+/// An exploration that has passed or failed. The error says why there is no verdict.
+fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Exploration, String> {
+    let Bounds { operations, timers, faults, depth, states, is_time_frozen } = bounds;
+    if case.new_version().is_some() {
+        return Err(
+            "an exploration cannot upgrade nodes: leave out `.upgrade_to`, or use `.hunt`".into()
+        );
+    }
+    let mut case = Case { seed: varied_seed(subject, case, operations), ..case.clone() };
+    case.checks.goals.clear();
+    case.checks.sometimes.clear();
+    let timers = Some(timers);
+    let options = ExploreOptions {
+        depth,
+        states,
+        faults,
+        timers,
+        operations,
+        is_time_frozen,
+        ..ExploreOptions::default()
+    };
+    // The explorer names the option of the command line.
+    let for_tests = |error: CaseError| error.0.replace("`--freeze-time`", "`Bounds::freeze_time`");
+    let exploration = subject.explore(&case, &options).map_err(for_tests)?;
+    if matches!(exploration.verdict, Verdict::Pass | Verdict::Fail) {
+        return Ok(exploration);
+    }
+    let advice = if exploration.states >= u64::from(states) {
+        "Lower the bounds, set `Bounds::depth`, or raise `Bounds::states`."
+    } else if exploration.bound.is_none() {
+        "If the nodes need more to get that far, raise `Bounds::timers` or `Bounds::operations`."
+    } else {
+        "`.hunt` needs no bounds."
+    };
+    let reason = exploration.doubt.or(exploration.bound).unwrap_or_default();
+    Err(format!(
+        "the exploration of {} states has no verdict: {reason}.\n{advice}",
+        exploration.states
+    ))
+}
+
+/// The first seed whose first operations have the most kinds, on the fewest keys. Two reads would test nothing.
+pub(super) fn varied_seed(subject: &dyn Subject, case: &Case, operations: usize) -> u64 {
+    let variety = |seed| {
+        let case = Case { seed, ..case.clone() };
+        let runner = Runner::new(&*subject.definition()?, &case, &RunOptions::default()).ok()?;
+        let mut kinds = BTreeSet::new();
+        let mut keys = BTreeSet::new();
+        // The explorer takes the operations from the clients in turn.
+        let turns = (1..=operations)
+            .flat_map(|round| (1..=case.clients.count).map(move |client| (client, round)));
+        for (client, round) in turns.take(operations) {
+            let operation =
+                Value::of(&runner.world().next_operations(ClientId(client), round).pop());
+            kinds.insert(operation.kind());
+            keys.extend(operation.field("key").map(Value::to_string));
+        }
+        Some((kinds.len(), std::cmp::Reverse(keys.len())))
+    };
+    // Of equal seeds, `max_by_key` takes the last.
+    (0..SEEDS).rev().max_by_key(|seed| variety(*seed)).unwrap_or_default()
+}
