@@ -47,8 +47,8 @@ pub fn write_test_scenario(case: &Case) -> String {
     scenario_with(&case, &words, lines)
 }
 
-/// The case of a test with its operations in a form that TOML can hold: one with a null becomes JSON in a string.
-pub(crate) fn without_nulls(case: &Case) -> Case {
+/// The case of a test as a file of one run has it. TOML has no null, so an operation with one becomes JSON in a string.
+pub(crate) fn for_file(case: &Case) -> Case {
     fn has_null(json: &Json) -> bool {
         match json {
             Json::Array(items) => items.iter().any(has_null),
@@ -57,6 +57,7 @@ pub(crate) fn without_nulls(case: &Case) -> Case {
         }
     }
     let mut case = case.clone();
+    case.checks.harmless.clear();
     for item in &mut case.plan.items {
         if let Action::Request { operation, .. } = &mut item.action
             && has_null(operation)

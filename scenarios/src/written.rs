@@ -43,7 +43,7 @@ pub fn write_case(
 ) -> Result<String, WriteError> {
     let subject = registry.get(&case.protocol);
     let subject = subject.ok_or_else(|| WriteError::NoProtocol(case.protocol.clone()))?;
-    let of_test = property_test::case_of(&**subject).map(|_| property_test::without_nulls(case));
+    let of_test = property_test::case_of(&**subject).map(|_| property_test::for_file(case));
     let case = of_test.as_ref().unwrap_or(case);
     let read = |with_notes| {
         let words = Words { title, about, with_notes, has_relative_folders: false };

@@ -1,8 +1,9 @@
 //! The properties of the lock.
 
 use lock::{Config, Lock, Op};
-use orrery::harness::Verdict;
+use orrery::harness::{Case, Registry, RunOptions, Verdict};
 use orrery::prelude::*;
+use orrery::scenarios::{Catalogue, Scenario, write_case, write_test_scenario};
 
 /// A test's size: `quick` for `cargo test`, and `full` for `cargo thorough`.
 fn size<T>(quick: T, full: T) -> T {
@@ -27,7 +28,46 @@ fn one_holder() {
 }
 
 #[test]
-fn a_hunt_finds_the_forgotten_vote_and_it_stays_a_test() {
+fn a_hunt_finds_the_forgotten_vote() {
+    let found = claims(false).find_by_hunting(1_000_000).unwrap().expect("two nodes hold the lock");
+    assert!(found.summary().starts_with("one holder"), "{}", found.summary());
+}
+
+/// What `Cli::with_test` makes of a test.
+fn offered(test: PropertyTest<Lock>) -> (Registry, Scenario) {
+    let (subject, case) = test.offered_as("lock");
+    let scenario = Scenario::from_text("lock", &write_test_scenario(&case)).unwrap();
+    (Registry::default().with(subject), scenario)
+}
+
+#[test]
+fn a_seed_gives_the_same_run_on_the_command_line() {
+    let tests: [fn() -> PropertyTest<Lock>; 4] = [
+        || claims(true),
+        || claims(true).connections().heals_only_a_core().outages(ms(100)..secs(1)),
+        || claims(true).aim_at("send Vote").workload(2, ["acquire", "release"]),
+        || claims(true).upgrade_to(Config { lease: ms(300), waits: true }).without_rollbacks(),
+    ];
+    for (seed, test) in (0..).zip(tests) {
+        let (subject, case) = test().built();
+        let of_test = subject.run(&Case { seed, ..case }, &RunOptions::default()).unwrap();
+        let (registry, scenario) = offered(test());
+        let case = scenario.case(&registry, Some(seed), &[], &[]).unwrap();
+        let report = registry.get("lock").unwrap().run(&case, &RunOptions::default()).unwrap();
+        assert_eq!((report.digest, report.goals), (of_test.digest, of_test.goals), "{seed}");
+    }
+}
+
+#[test]
+fn a_missed_goal_becomes_a_scenario_file() {
+    let test = || claims(true).faults_for(ms(100)).after_heal("never", ms(100), |_| false);
+    let case = Case { protocol: "lock".into(), ..test().find(0..1).unwrap().unwrap().case };
+    let text = write_case(&case, "never.toml", "Never", &[], &offered(test()).0).unwrap();
+    assert!(text.contains(r#"rule = "never""#), "{text}");
+}
+
+#[test]
+fn a_failure_of_a_hunt_stays_a_test() {
     let failure =
         |test: fn()| *std::panic::catch_unwind(test).unwrap_err().downcast::<String>().unwrap();
     let _ = std::fs::remove_dir_all("tests/lock.failures");
@@ -39,6 +79,14 @@ fn a_hunt_finds_the_forgotten_vote_and_it_stays_a_test() {
     let again = failure(|| drop(claims(false).run(0..0)));
     assert!(again.starts_with("one holder") && again.contains("still fails"), "{again}");
     assert!(found.lines().all(|line| again.contains(line)), "{found}\n{again}");
+    // The command line opens the file.
+    let mut files =
+        std::fs::read_dir("tests/lock.failures/a_failure_of_a_hunt_stays_a_test").unwrap();
+    let saved = Catalogue::empty().load(files.next().unwrap().unwrap().path().to_str().unwrap());
+    let (registry, _) = offered(claims(false));
+    let case = saved.unwrap().case(&registry, None, &[], &[]).unwrap();
+    let report = registry.get("lock").unwrap().run(&case, &RunOptions::default()).unwrap();
+    assert_eq!(report.violation.unwrap().rule, "one holder");
     // The saved run refutes neither the fix, nor a claim that excludes crashes.
     claims(true).hunt(1);
     claims(false).faults(faults::none()).hunt(1);

@@ -6,212 +6,110 @@
 
 use std::collections::BTreeSet;
 
-use orrery::sim::registration::{NoteEntry, Statistic};
-use orrery::sim::{
-    Bug, Context, Difficulty, Monitor, Node, NodeId, OperationId, Protocol, Registration, Start,
-    Step, Violation, Vocabulary, WorldRef,
-};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use strum::VariantNames;
-
-/// The protocol and its registration.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rumors;
-
-/// What a scenario may set in `parameters`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Parameters {
-    /// Whether a node that hears something new tells it to all others.
-    pub pass_on: bool,
-}
-
-impl Default for Parameters {
-    fn default() -> Self {
-        Self { pass_on: true }
-    }
-}
-
-/// The messages between nodes. They may be lost, duplicated, delayed and reordered.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
-pub enum Message {
-    /// What have you heard?
-    Ask,
-    /// Have you heard?
-    Rumor {
-        /// The text of the rumor.
-        text: String,
-    },
-}
-
-/// Milestones, for monitors, goals and people: `note Heard` in a scenario.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, VariantNames)]
-pub enum Note {
-    /// A node heard something for the first time.
-    Heard {
-        /// The text of the rumor.
-        text: String,
-    },
-}
-
-/// Client operations: `operation = { Tell = { text = "hello" } }` in a scenario.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, VariantNames)]
-#[serde(deny_unknown_fields)]
-pub enum Operation {
-    /// Tell this to everybody.
-    Tell {
-        /// The text of the rumor.
-        text: String,
-    },
-}
-
-/// The replies to clients.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Output {
-    /// The rumor is on this node's disk and on its way to the others.
-    Told,
-}
-
-impl Protocol for Rumors {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = (); // An enum, once there are timers.
-    type Record = String; // What is written to the journal: all that survives a crash.
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+use orrery::node::*;
+use orrery::prelude::*;
 
 /// One node. All of its state is here, so that it can be shown, copied and compared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Gossip {
-    pass_on: bool,
+pub struct Rumors {
     heard: BTreeSet<String>,
 }
 
-impl Node for Gossip {
-    type Protocol = Rumors;
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub enum Message {
+    Rumor(String),
+    /// What have you heard?
+    Ask,
+}
+
+/// What clients request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Operation {
+    Tell { value: String },
+}
+
+impl Protocol for Rumors {
+    type Config = ();
+    type Message = Message;
+    type Timer = (); // An enum, once there are timers.
+    type Record = String; // What is written to the journal: all that survives a crash.
+    type Note = (); // Milestones for people and goals, such as an election.
+    type Operation = Operation;
+    type Output = ();
+}
+
+impl Node for Rumors {
+    type Protocol = Self;
 
     /// Starts the node. After a crash, `start.journal` has the records that survived.
-    fn on_start(start: Start<'_, Rumors>, ctx: &mut Context<'_, Rumors>) -> Self {
+    fn on_start(start: Start<'_, Self>, ctx: &mut Context<'_, Self>) -> Self {
         ctx.broadcast(&Message::Ask);
         for text in start.journal.records() {
-            ctx.broadcast(&Message::Rumor { text: text.clone() });
+            ctx.broadcast(&Message::Rumor(text.clone()));
         }
-        Self { pass_on: start.config.pass_on, heard: start.journal.records().cloned().collect() }
+        Self { heard: start.journal.records().cloned().collect() }
     }
 
-    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Rumors>) {
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Self>) {
         match message {
             Message::Ask => {
                 for text in &self.heard {
-                    ctx.send(from, Message::Rumor { text: text.clone() });
+                    ctx.send(from, Message::Rumor(text.clone()));
                 }
             }
-            Message::Rumor { text } => self.hear(text, self.pass_on, ctx),
+            Message::Rumor(text) => self.hear(text, ctx),
         }
     }
 
-    fn on_timer(&mut self, (): (), _ctx: &mut Context<'_, Rumors>) {}
+    fn on_timer(&mut self, (): (), _ctx: &mut Context<'_, Self>) {}
 
-    fn on_operation(
-        &mut self,
-        id: OperationId,
-        operation: Operation,
-        ctx: &mut Context<'_, Rumors>,
-    ) {
-        match operation {
-            Operation::Tell { text } => self.hear(text, true, ctx),
-        }
-        ctx.complete(id, Output::Told);
+    fn on_operation(&mut self, id: OperationId, operation: Operation, ctx: &mut Context<'_, Self>) {
+        let Operation::Tell { value } = operation;
+        self.hear(value, ctx);
+        ctx.complete(id, ());
     }
 }
 
-impl Gossip {
+impl Rumors {
     /// Passes on only new rumors. Otherwise a rumor would circulate forever.
-    fn hear(&mut self, text: String, tell: bool, ctx: &mut Context<'_, Rumors>) {
-        if !self.heard.insert(text.clone()) && !ctx.bug(&B1) {
-            return;
-        }
-        ctx.append(text.clone());
-        ctx.sync(); // Messages and answers after this line wait until the disk has it.
-        ctx.note(Note::Heard { text: text.clone() });
-        if tell {
-            ctx.broadcast(&Message::Rumor { text });
+    fn hear(&mut self, text: String, ctx: &mut Context<'_, Self>) {
+        if self.heard.insert(text.clone()) {
+            ctx.append(text.clone());
+            ctx.sync(); // Messages and responses after this line wait until the disk has it.
+            ctx.broadcast(&Message::Rumor(text));
         }
     }
 }
 
-/// A planted bug: one wrong condition that `--bug B1` switches on. The monitor below catches it.
-pub const B1: Bug = Bug {
-    id: "B1",
-    summary: "a node takes everything for news",
-    breaks: &["News Once"],
-    source: "this file, `hear`",
-    difficulty: Difficulty::Easy,
-    found_by: &[],
-};
-
-/// An invariant, checked after every event: between two restarts, a node treats each rumor as new
-/// at most once.
-#[derive(Clone, Debug, Default, Serialize)]
-struct NewsOnce {
-    heard: BTreeSet<(NodeId, u32, String)>,
+/// The clients, the faults that the protocol tolerates, and its properties.
+pub fn test() -> PropertyTest<Rumors> {
+    orrery::sweep::<Rumors>(())
+        .nodes(3)
+        .workload(1, ["tell"])
+        .faults(faults::none().and(Crash))
+        .faults_for(secs(1))
+        .durable(["heard"])
 }
 
-impl Monitor<Gossip> for NewsOnce {
-    fn name(&self) -> &'static str {
-        "News Once"
-    }
-
-    fn after(&mut self, step: &Step<Rumors>, world: WorldRef<'_, Gossip>) -> Result<(), Violation> {
-        let Some(node) = step.handled_by else { return Ok(()) };
-        for Note::Heard { text } in &step.notes {
-            if !self.heard.insert((node, world.incarnation(node), text.clone())) {
-                return Err(Violation {
-                    rule: "News Once",
-                    source: "this file",
-                    facts: vec![format!("{node} heard `{text}` again as news at {}", step.time)],
-                    nodes: vec![node],
-                });
-            }
-        }
-        Ok(())
+impl orrery::CommandLine for Rumors {
+    fn cli() -> orrery::Cli {
+        orrery::Cli::new().with_test("rumors", test())
     }
 }
 
-impl Registration for Rumors {
-    type Node = Gossip;
-    type Parameters = Parameters;
+#[test]
+fn rumors_spread() {
+    test().run(0..100); // Random faults, with 100 seeds.
+    test().hunt(100_000); // An adversary searches for this many events.
+    test().explore(Bounds::new().operations(1).crashes(1)); // Every order of events.
+}
 
-    const NAME: &'static str = "rumors";
-    const SUMMARY: &'static str = "rumors spread by telling everybody";
-    // What scenarios and breakpoints may name, as in `note Heard`.
-    const VOCABULARY: Option<Vocabulary> = Some(Vocabulary {
-        messages: Message::VARIANTS,
-        notes: Note::VARIANTS,
-        operations: Operation::VARIANTS,
-        ..Vocabulary::EMPTY
-    });
-    const BUGS: &'static [Bug] = &[B1];
-    const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "heard",
-        scale: 1,
-        unit: "",
-        about: "times that a node heard something new",
-    }];
-
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
-        Ok(vec![parameters.clone(); nodes as usize])
-    }
-
-    fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Gossip>>> {
-        vec![Box::new(NewsOnce::default())]
-    }
-
-    fn statistics(_world: WorldRef<'_, Gossip>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        vec![i64::try_from(notes.len()).ok()]
-    }
+#[test]
+fn all_know_the_same() {
+    test()
+        .always("all know the same", |w| {
+            let first = w.up().next();
+            !w.is_quiet() || w.up().all(|node| Some(node) == first)
+        })
+        .run(0..300);
 }

@@ -1,8 +1,7 @@
 //! A counter that keeps its count in a crash.
 
+use orrery::node::*;
 use orrery::prelude::*;
-use orrery::sim::{Context, Node, NodeId, OperationId, Protocol, Start};
-use serde::Serialize;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Counting;
@@ -133,11 +132,16 @@ fn the_page_shows_this_code_and_its_failing_run() {
     let trimmed = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
     let page = include_str!("../../../docs/test/journal.md");
     let code = page.split("```").filter_map(|block| block.strip_prefix("rust\n"));
-    let source = trimmed(&support::as_on_the_page(include_str!("counter.rs")));
+    let source = trimmed(&as_on_the_page(include_str!("counter.rs")));
     assert_eq!(code.clone().count(), 2);
     for block in code {
         assert!(source.contains(&trimmed(block)), "tests/counter.rs differs: {block}");
     }
     let story = claims(false).find(0..1_000).unwrap().expect("an answer is forgotten");
     support::check_story("test/journal.md", "without_sync", &story.to_string());
+}
+
+/// The source without the marks of slow tests. A reader's crate is optimised, and needs none.
+fn as_on_the_page(source: &str) -> String {
+    source.split_inclusive('\n').filter(|line| !line.contains(r#"ignore = "slow""#)).collect()
 }

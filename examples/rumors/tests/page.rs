@@ -1,13 +1,12 @@
 //! Checks that the steps in docs/test/first-protocol.md work.
 
-#[path = "../../../scenarios/starters/protocol/src/protocol.rs"]
-mod starter;
+// The tests of the protocol at the end of the page, which are slow.
+#[cfg(feature = "thorough")]
+#[path = "../src/protocol.rs"]
+mod protocol;
 mod support;
 
 use std::process::Command;
-
-use orrery::prelude::*;
-use starter::{Gossip, Operation, Parameters};
 
 const PAGE: &str = include_str!("../../../docs/test/first-protocol.md");
 
@@ -29,25 +28,27 @@ fn the_commands_end_as_the_page_says() {
             .args(arguments.split(' '))
             .output()
             .unwrap();
-        let code = i32::from(arguments.contains("--bug"));
-        assert_eq!(output.status.code(), Some(code), "{arguments}");
+        assert_eq!(output.status.code(), Some(0), "{arguments}");
     }
 }
 
 #[test]
 fn the_claim_of_the_page_fails_for_the_starter() {
-    let claims = support::as_on_the_page(include_str!("claims.rs"));
-    assert!(blocks("rust").contains(&claims.as_str()), "tests/claims.rs differs");
-    let failing = orrery::sweep::<Gossip>(Parameters::default())
-        .nodes(3)
-        .clients(2, (1..=20_u32).prop_map(|n| Operation::Tell { text: format!("news {n}") }))
-        .faults(faults::none().and(Crash))
+    #[allow(
+        unnameable_test_items,
+        dead_code,
+        reason = "its own test is slow, and does not run here"
+    )]
+    #[path = "../../../scenarios/starters/protocol/src/protocol.rs"]
+    mod starter;
+
+    assert!(starter::test().find(0..3).unwrap().is_none());
+    let failing = starter::test()
         .always("all know the same", |w| {
-            let mut nodes = w.up();
-            let first = nodes.next();
-            !w.is_quiet() || nodes.all(|node| Some(node) == first)
+            let first = w.up().next();
+            !w.is_quiet() || w.up().all(|node| Some(node) == first)
         })
-        .find(0..1_000)
+        .find(0..300)
         .unwrap()
         .expect("nobody tells a node what it missed while it was down");
     assert!(failing.summary().starts_with("all know the same"), "{failing}");
@@ -70,5 +71,32 @@ fn the_patch_of_the_page_makes_this_protocol_of_the_starter() {
         assert_eq!(protocol.matches(&old).count(), 1, "{old}");
         protocol = protocol.replace(&old, &new);
     }
+    let protocol = format!("{protocol}\n{}", self::blocks("rust")[0]);
     assert!(protocol == include_str!("../src/protocol.rs"), "src/protocol.rs differs");
+}
+
+#[test]
+fn the_other_files_are_those_of_the_starter() {
+    let files = orrery::scenarios::starter_protocol("rumors");
+    for (path, text) in [
+        ("src/main.rs", include_str!("../src/main.rs")),
+        ("scenarios/first.toml", include_str!("../scenarios/first.toml")),
+    ] {
+        assert!(files.contains(&(path.into(), text.into())), "{path} differs");
+    }
+}
+
+#[test]
+fn the_commands_work_on_the_test() {
+    for (arguments, code, text) in [
+        ("list", 0, "rumors"),
+        ("sweep rumors --seeds 0..2", 0, "durable (heard)"),
+        ("hunt rumors --events 500 --jobs 1", 3, "nothing found"),
+        ("export edn rumors", 0, "c1.1"),
+    ] {
+        let output =
+            Command::new(env!("CARGO_BIN_EXE_rumors")).args(arguments.split(' ')).output().unwrap();
+        assert_eq!(output.status.code(), Some(code), "{arguments}");
+        assert!(String::from_utf8_lossy(&output.stdout).contains(text), "{arguments}");
+    }
 }

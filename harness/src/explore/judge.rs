@@ -118,6 +118,8 @@ pub(super) struct Judge<N: Node> {
     /// The rules for the history, with their checks.
     pub models: Vec<(String, HistoryCheck<N>)>,
     pub has_judged_history: Cell<bool>,
+    /// The monitors that [check steps only](Panel::checks_steps_only), and have had something to check.
+    pub checked: RefCell<BTreeSet<&'static str>>,
     /// Whether some path has completed both a read and a write. `None` while no path has requested both.
     pub has_read_and_written: Cell<Option<bool>>,
     /// The goals that paths must reach.
@@ -152,6 +154,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
             first: Rc::new(Judged::new(Memory::of_each(monitors), Rc::new(history), vec![])),
             models: Vec::new(),
             has_judged_history: Cell::new(false),
+            checked: RefCell::default(),
             has_read_and_written: Cell::new(None),
             goals: Vec::new(),
             doubts: RefCell::default(),
@@ -170,6 +173,12 @@ impl<N: Node + Clone + 'static> Judge<N> {
     /// The names of the monitors.
     pub(super) fn names(&self) -> impl Iterator<Item = &'static str> {
         self.first.monitors.iter().map(|memory| memory.name)
+    }
+
+    /// Whether the monitor with this name has had something to check in some state. `None` if only a run can tell.
+    pub(super) fn has_checked(&self, name: &str) -> Option<bool> {
+        let memory = self.first.monitors.iter().find(|memory| memory.name == name)?;
+        memory.panel.checks_steps_only().then(|| self.checked.borrow().contains(name))
     }
 
     /// The names of the rules.
@@ -214,6 +223,9 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let mut stage = self.stage.borrow_mut();
         stage.set_history(&judged.history.entries);
         let undecided = judged.monitors.iter().filter(|memory| {
+            if memory.panel.checks_steps_only() {
+                return false;
+            }
             let mut panel = memory.panel.copy();
             let holds = panel.finish(stage.world().into()).is_empty();
             let is_skipped = is_quiet && !panel.not_checked(stage.world().into()).is_empty();
@@ -337,6 +349,9 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let mut panel = before.panel.copy();
         let violations = panel.after_changes(Changes::ALL, world.last(), world.into());
         self.note_missing(name, stage);
+        if panel.checks_steps_only() && panel.not_checked(world.into()).is_empty() {
+            self.checked.borrow_mut().insert(name);
+        }
         let broken = violations.into_iter().next().map(|(_, violation)| {
             Rc::new(Broken { rule: String::from(name), facts: violation.facts })
         });

@@ -239,6 +239,9 @@ impl Evidence<'_> {
     /// Why no run has checked an invariant. States cannot tell, because a monitor's memory does not say what it has checked.
     fn why_skipped(&self, name: &str) -> Option<String> {
         self.ends?;
+        if let Some(has_checked) = self.runs.nodes.judge.as_ref()?.has_checked(name) {
+            return (!has_checked).then(|| "it has nothing to check within these bounds".into());
+        }
         let Runs { listed, calm, .. } = self.runs;
         if let Some(listed) = listed {
             return listed.get(name)?.clone();

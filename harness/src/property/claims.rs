@@ -289,6 +289,10 @@ impl<N: Testable> Monitor<N> for Watched<N> {
         watchdog::claim(self.0.name(), || self.0.finish(world))
     }
 
+    fn checks_steps_only(&self) -> bool {
+        self.0.checks_steps_only()
+    }
+
     fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
         watchdog::claim(self.0.name(), || self.0.why_not_checked(world))
     }

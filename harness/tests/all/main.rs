@@ -19,6 +19,7 @@ mod sessions;
 mod shrinking;
 mod shrinking_faults;
 mod shrinking_orders;
+mod state_checks;
 mod support;
 mod swarms;
 mod sweeps;

@@ -152,7 +152,20 @@ type Property = (&'static str, fn(Behaviour) -> Test, &'static [Behaviour]);
 const NEVER_SERVING: [Behaviour; 3] = [Silent, Refusing, NeverStarting];
 const DYING: &[Behaviour] = &[AnsweringOnce, DeadAfterRestart];
 
-const PROPERTIES: [Property; 7] = [
+const PROPERTIES: [Property; 10] = [
+    (
+        "agreed value",
+        |node| test(node).agrees_on_value("written", |it| it.value.map(drop)),
+        &[RefusingWrites],
+    ),
+    (
+        "agreed log",
+        |node| {
+            test(node).agrees_on_log("written", |it| if it.value.is_some() { &[()] } else { &[] })
+        },
+        &[RefusingWrites],
+    ),
+    ("durable field", |node| test(node).durable(["value"]), &[RefusingWrites]),
     ("invariant", |node| test(node).monitor(Written), &[RefusingWrites]),
     (
         "history",
@@ -178,7 +191,7 @@ const PROPERTIES: [Property; 7] = [
 /// A way to get a verdict, which returns whether the test passes.
 type Way = (&'static str, fn(&dyn Fn() -> Test) -> bool);
 
-const WAYS: [Way; 7] = [
+const WAYS: [Way; 8] = [
     // An exported test makes this call too.
     ("run", |test| {
         let (subject, case) = test().built();
@@ -198,6 +211,7 @@ const WAYS: [Way; 7] = [
     // After a violation, `.run` would keep its seed beside this file.
     (".run", |test| sweep(test(), 3).report.failed == 0 && returns(|| test().run(0..3))),
     (".hunt", |test| returns(|| test().hunt(500))),
+    (".find_by_hunting", |test| matches!(test().find_by_hunting(500), Ok(None))),
 ];
 
 fn returns<T>(call: impl FnOnce() -> T) -> bool {
@@ -234,6 +248,18 @@ fn every_correct_node_passes() {
             for (way, passes) in WAYS {
                 assert!(passes(&|| test(node)), "{node:?}, {property}, {way}");
             }
+        }
+    }
+}
+
+#[test]
+fn an_exploration_passes_only_the_correct_node() {
+    // The others are goals and upgrades, which are left to runs. The invariant judges the end of a run.
+    let explored = ["agreed value", "agreed log", "durable field", "history"];
+    for (property, test, noticed) in PROPERTIES.into_iter().filter(|it| explored.contains(&it.0)) {
+        for node in [Correct].iter().chain(&NEVER_SERVING).chain(noticed) {
+            let passes = returns(|| test(*node).explore(Bounds::new()));
+            assert_eq!(passes, *node == Correct, "{node:?}, {property}");
         }
     }
 }

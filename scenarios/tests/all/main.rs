@@ -27,13 +27,9 @@ mod scripts;
 mod settings;
 mod shrunk;
 mod starters;
+mod state_checks;
 mod support;
 mod time_travel;
-
-// The starter uses `orrery::sim`, as an external crate would.
-extern crate self as orrery;
-pub use orrery_harness as harness;
-pub use orrery_sim as sim;
 
 /// Whether the tests over all protocols take every case, and not a sample.
 #[expect(clippy::disallowed_methods, reason = "it decides which runs are made, not what happens")]

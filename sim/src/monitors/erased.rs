@@ -38,6 +38,10 @@ impl<N: Node> Panel for TypedPanel<N> {
         self.monitors.assertions()
     }
 
+    fn checks_steps_only(&self) -> bool {
+        self.monitors.checks_steps_only()
+    }
+
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool) {
         self.monitors.retain(is_wanted);
     }

@@ -74,6 +74,13 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
         None
     }
 
+    /// Whether it checks nothing at the end of a run, and [`why_not_checked`](Self::why_not_checked) may be asked after any step.
+    /// An exploration then needs no run to learn whether it had something to check.
+    #[doc(hidden)]
+    fn checks_steps_only(&self) -> bool {
+        false
+    }
+
     /// Whether it fails at a bug's first wrong step, before any harm. A run that is meant to show harm, by a planted bug or by a
     /// fault outside the fault model, checks such an invariant only if its scenario names it.
     fn is_assertion(&self) -> bool {
@@ -217,6 +224,11 @@ pub trait Panel<N: Node = AnyNode>: Send {
     fn assertions(&self) -> Vec<&'static str> {
         vec![]
     }
+    /// Whether all monitors [check steps only](Monitor::checks_steps_only).
+    #[doc(hidden)]
+    fn checks_steps_only(&self) -> bool {
+        false
+    }
     /// Keeps only the monitors whose names are wanted.
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool);
     /// The violations that the monitors find after `step`, each with the index of its monitor, in order.
@@ -309,6 +321,10 @@ impl<N: Node> Panel<N> for Monitors<N> {
             }
         }
         names
+    }
+
+    fn checks_steps_only(&self) -> bool {
+        self.0.iter().all(|watcher| watcher.monitor.checks_steps_only())
     }
 
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool) {

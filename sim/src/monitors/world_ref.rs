@@ -142,12 +142,6 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.may_lose_writes(id))
     }
 
-    /// Whether this is a state of an exploration, and not of a run.
-    #[doc(hidden)]
-    pub const fn is_explored(self) -> bool {
-        either!(self.world, world => world.is_stage())
-    }
-
     /// A node's configuration.
     pub fn config(self, id: NodeId) -> &'a <N::Protocol as Protocol>::Config {
         match self.world {

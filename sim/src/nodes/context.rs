@@ -13,7 +13,7 @@ use crate::nodes::tape::{Tape, answer};
 use crate::nodes::wall_clock::WallClockState;
 use crate::randomness::law::Law;
 use crate::randomness::random::{Draw, Randomness, Stream};
-use crate::storage::{Change, Position};
+use crate::storage::{Change, Journal, Position};
 use crate::support::id::{NodeId, OperationId};
 use crate::time::{Duration, DurationRange, Interval, LocalTime, SimTime, WallTime};
 
@@ -74,14 +74,22 @@ impl<P: Protocol> Effect<P> {
 }
 
 /// Whether a handler with these effects may leave its writes to a later sync: it tells nobody anything after the last one, or it
-/// compacts a journal of several `records`.
+/// compacts a journal of several records. `issued` is the node's last write before the handler.
 #[inline(never)]
-pub(crate) fn may_defer_sync<P: Protocol>(effects: &[Effect<P>], records: usize) -> bool {
+pub(crate) fn may_defer_sync<P: Protocol>(
+    effects: &[Effect<P>],
+    journal: &Journal<P::Record>,
+    issued: Position,
+) -> bool {
+    let mut records = journal.records().len() as u64 + issued.0.saturating_sub(journal.durable().0);
     let mut has_told = false;
     for effect in effects {
         match effect {
             Effect::Write(Change::Checkpoint(_)) if records > 1 => return true,
-            Effect::Write(_) => has_told = false,
+            Effect::Write(_) => {
+                records += 1;
+                has_told = false;
+            }
             Effect::Send { .. } | Effect::Complete { ending: Ending::Ok(_), .. } => has_told = true,
             _ => {}
         }

@@ -139,8 +139,8 @@ impl<N: Node> World<N> {
         // The handler was told the positions of its writes. The next handler continues from there, even if
         // these writes still wait in the outbox.
         if slot.issued != ctx.written {
-            slot.issued = ctx.written;
-            if may_defer_sync(&self.effects, slot.journal.records().len()) {
+            let before = std::mem::replace(&mut slot.issued, ctx.written);
+            if may_defer_sync(&self.effects, &slot.journal, before) {
                 slot.disk.deferrable = slot.issued;
             }
         }

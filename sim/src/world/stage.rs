@@ -40,12 +40,6 @@ impl StageAccess {
     }
 }
 
-impl<N: Node> World<N> {
-    pub(crate) const fn is_stage(&self) -> bool {
-        self.stage_access.is_stage
-    }
-}
-
 /// A world that shows nodes, journals and a history from elsewhere. Its time and the numbers of its events never
 /// change, so monitors that remember them cannot distinguish states by them.
 #[derive(Clone, Debug)]

@@ -52,6 +52,12 @@ impl From<ExportError> for CliError {
 
 pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Result<Exit, CliError> {
     let mut model = Model::new(session(cli, &arguments.which)?, Settings::default());
+    let subject = cli.registry.get(&model.session().header().protocol);
+    let is_test = subject.and_then(|it| it.definition()).is_some_and(|it| it.test_case().is_some());
+    if is_test && arguments.format == Kind::Format(Format::Rust) {
+        let problem = "this is a Rust test already: `cargo test` saves its failures, and `ORRERY_SEED=7 cargo test` runs one seed";
+        return Err(CliError::Input(problem.into()));
+    }
     if matches!(arguments.format, Kind::Format(Format::Screen) | Kind::Screenshot) {
         super::tui::name_scenario(cli, &mut model);
     }

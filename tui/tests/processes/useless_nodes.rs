@@ -14,6 +14,7 @@ class Store(Node):
         assert behaviour != "never starting"
         self.value = journal[-1] if journal else None
         self.has_answered = self.has_restarted = bool(journal)
+        self.log = list(journal)
 
     def on_request(self, request: Message) -> None:
         if behaviour == "silent":
@@ -30,6 +31,7 @@ class Store(Node):
         if request.type == "put":
             self.value = request["value"]
         self.append(self.value)
+        self.log.append(self.value)
         self.sync()
         self.note("served")
         self.reply(request, {"type": request.type + "_ok", "value": self.value})
@@ -78,7 +80,7 @@ struct Property {
 const NEVER_SERVING: [&str; 3] = ["refusing", "silent", "never starting"];
 const DYING: &[&str] = &["answering once", "dead after a restart"];
 
-const PROPERTIES: [Property; 5] = [
+const PROPERTIES: [Property; 7] = [
     Property {
         name: "Election Safety",
         lines: [RESTART, r#"check.always = ["Election Safety"]"#],
@@ -117,6 +119,18 @@ const PROPERTIES: [Property; 5] = [
         ],
         notices: &[],
         ways: &[HUNT],
+    },
+    Property {
+        name: "agreement (log)",
+        lines: [RESTART, r#"check.agree = { log = "log" }"#],
+        notices: &[],
+        ways: &[HUNT, "orrery explore s.toml --operations 2"],
+    },
+    Property {
+        name: "durable (log)",
+        lines: [RESTART, r#"check.durable = ["log"]"#],
+        notices: &[],
+        ways: &[HUNT, "orrery explore s.toml --operations 1 --crashes 1"],
     },
 ];
 
@@ -198,4 +212,14 @@ fn a_run_is_unknown_if_it_ends_before_the_evidence() {
     let plan = r#"plan = [{ at = "100ms", crash = "n1" }, { at = "200ms", upgrade = "n1" }]"#;
     folder.write("s.toml", &format!("{SCENARIO}{plan}\nnew_version = {{}}"));
     folder.run("orrery run s.toml", 3, &["never started", "upgrades 1"]);
+}
+
+#[test]
+fn a_program_that_forgets_its_log_fails() {
+    let folder = Folder::python("forgets-its-log");
+    folder.write("s.toml", &format!("{SCENARIO}{RESTART}"));
+    folder.write("node.py", &NODE.replace("list(journal)", "[]"));
+    folder.run("orrery run s.toml --set check.durable=log", 1, &["before its crash"]);
+    folder.run("orrery run s.toml --set check.agree.log=log", 1, &["earlier, n1 decided"]);
+    folder.run("orrery run s.toml --set check.durable=lgo 2>&1", 2, &["no field `lgo`"]);
 }

@@ -15,8 +15,3 @@ pub fn check_story(page: &str, name: &str, story: &str) {
     }
     assert!(text == current, "docs/{page} is stale: UPDATE_DOCS=1 cargo test -p rumors");
 }
-
-/// The source without the marks of slow tests. A reader's crate is optimised, and needs none.
-pub(crate) fn as_on_the_page(source: &str) -> String {
-    source.split_inclusive('\n').filter(|line| !line.contains(r#"ignore = "slow""#)).collect()
-}

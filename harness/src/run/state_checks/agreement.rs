@@ -90,8 +90,12 @@ where
         }
     }
 
-    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
-        if !self.decisions.first.is_empty() || world.is_explored() {
+    fn checks_steps_only(&self) -> bool {
+        true
+    }
+
+    fn why_not_checked(&self, _: WorldRef<'_, N>) -> Option<String> {
+        if !self.decisions.first.is_empty() {
             return None;
         }
         Some(self.decisions.unreadable.clone().unwrap_or_else(|| "no node decided anything".into()))

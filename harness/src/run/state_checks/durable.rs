@@ -136,6 +136,11 @@ impl Monitor<AnyNode> for Durable {
             return Ok(());
         }
         let state = fields::state(node, &[self.field]);
+        // A program in real time shows its state some events after its start.
+        if matches!(&state, Value::Struct(_, shown) if shown.is_empty()) {
+            self.last.extend(last.map(|last| (id, last)));
+            return Ok(());
+        }
         let now = Snapshot {
             incarnation: world.incarnation(id),
             durable: journal.durable(),
@@ -161,13 +166,18 @@ impl Monitor<AnyNode> for Durable {
         Ok(())
     }
 
-    fn why_not_checked(&self, world: WorldRef<'_, AnyNode>) -> Option<String> {
-        if self.was_checked || world.is_explored() {
+    fn checks_steps_only(&self) -> bool {
+        true
+    }
+
+    fn why_not_checked(&self, _: WorldRef<'_, AnyNode>) -> Option<String> {
+        if self.was_checked {
             return None;
         }
         let field = self.field;
         Some(match &self.unreadable {
             Some(problem) => problem.clone(),
+            None if self.initial.is_empty() => "no node showed its state".into(),
             None if self.runs_programs => format!("no node restarted after a change of `{field}`"),
             None => format!("no node changed `{field}` and synced its writes"),
         })

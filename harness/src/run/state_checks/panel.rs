@@ -32,6 +32,10 @@ impl Panel for Joined {
         self.first.assertions()
     }
 
+    fn checks_steps_only(&self) -> bool {
+        self.first.checks_steps_only() && self.second.checks_steps_only()
+    }
+
     fn retain(&mut self, is_wanted: &dyn Fn(&str) -> bool) {
         self.first.retain(is_wanted);
         self.second.retain(is_wanted);

@@ -75,12 +75,9 @@ pub fn test() -> PropertyTest<Rumors> {
     orrery::sweep::<Rumors>(())
         .nodes(3)
         .workload(1, ["tell"])
-        .faults(faults::none().and(Pause))
+        .faults(faults::none().and(Crash))
         .faults_for(secs(1))
         .durable(["heard"])
-        .after_heal("all know the same", secs(2), |w| {
-            w.is_quiet() && w.up().all(|node| Some(node) == w.node(1))
-        })
 }
 
 impl orrery::CommandLine for Rumors {

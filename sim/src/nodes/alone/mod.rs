@@ -256,8 +256,8 @@ impl<N: Node> LoneNode<N> {
         };
         let result = run(start, &mut ctx);
         if self.issued != ctx.written {
-            self.issued = ctx.written;
-            if may_defer_sync(&effects, self.journal.records().len()) {
+            let before = std::mem::replace(&mut self.issued, ctx.written);
+            if may_defer_sync(&effects, &self.journal, before) {
                 self.deferrable = self.issued;
             }
         }

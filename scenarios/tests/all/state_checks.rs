@@ -1,0 +1,79 @@
+//! `check.agree` and `check.durable`, on the built-in protocols.
+
+use orrery_harness::{RunOptions, Verdict};
+use orrery_scenarios::{registry, write_case};
+
+use crate::support::{case, case_of, case_with, run, sweep};
+
+const NO_OTHERS: &str = "check.always=[]";
+const LOG: &str =
+    r#"check.agree={log="log.entries",committed="commit_index",compacted="log.base_index"}"#;
+const DURABLE: &str = r#"check.durable=["current_term","voted_for","log"]"#;
+const PAXOS: [&str; 3] =
+    [NO_OTHERS, r#"check.agree={value="learner.learned.value"}"#, "check.durable=acceptor"];
+
+#[test]
+fn correct_protocols_pass() {
+    for case in [
+        case("raft/figure-8", &[LOG, DURABLE]),
+        case("raft/snapshot-conflict", &[LOG, DURABLE]),
+        case("paxos/forgotten-promise", &PAXOS),
+    ] {
+        let report = run(&case);
+        assert_eq!(report.verdict, Verdict::Pass, "{}: {:?}", case.scenario, report.violation);
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn random_faults_give_no_false_alarm() {
+    for case in [case("raft/snapshot-chaos", &[LOG, DURABLE]), case("paxos/synod-chaos", &PAXOS)] {
+        let report = sweep(&case, 0..10);
+        assert_eq!(report.failed, 0, "{:?}", report.failures);
+    }
+}
+
+#[test]
+fn planted_bugs_fail_and_their_files_keep_the_checks() {
+    for (scenario, bug, rule) in [
+        ("raft/figure-8", "R1", "agreement (log.entries up to commit_index)"),
+        ("raft/election", "R2", "durable (voted_for)"),
+    ] {
+        let case = case_with(scenario, None, &[NO_OTHERS, LOG, DURABLE], &[bug]);
+        let file = write_case(&case, "x.toml", "A failure", &[], &registry()).unwrap();
+        let read = case_of(&file).unwrap();
+        assert_eq!(read.checks.state_checks(), case.checks.state_checks());
+        assert_eq!(run(&read).violation.unwrap().rule, rule);
+    }
+}
+
+#[test]
+fn a_wrong_field_is_an_error() {
+    for (setting, message) in [
+        ("check.durable=votedfor", "did you mean `voted_for`?"),
+        ("check.durable=log.entrys", "`log` has no field `entrys`"),
+        (r#"check.agree={log="log"}"#, "a log is a list or a map"),
+        (r#"check.agree={log="log.entries",committed="role"}"#, "`role` must be a number"),
+    ] {
+        let case = case("raft/election", &[setting]);
+        let error = registry().get("raft").unwrap().run(&case, &RunOptions::default()).unwrap_err();
+        assert!(error.0.contains(message), "{error}");
+    }
+}
+
+#[test]
+fn a_field_that_never_shows_is_unknown() {
+    for (scenario, setting, reason) in [
+        (
+            "paxos/first-decree",
+            r#"check.agree={value="learner.learned.valeu"}"#,
+            "did you mean `value`?",
+        ),
+        // Serialization leaves this one out while it is false.
+        ("raft/election", "check.durable=is_needed", "no node changed"),
+    ] {
+        let report = run(&case(scenario, &[setting]));
+        assert_eq!(report.verdict, Verdict::Unknown);
+        assert!(report.violation.unwrap().facts[0].contains(reason), "{setting}");
+    }
+}
