@@ -101,7 +101,7 @@ impl orrery::CommandLine for Rumors {
 fn rumors_spread() {
     test().run(0..100); // Random faults, with 100 seeds.
     test().hunt(100_000); // An adversary searches for this many events.
-    test().explore(Bounds::new().operations(1).crashes(1)); // Every order of events.
+    test().nodes(2).explore(Bounds::new().crashes(1)); // Every order of events.
 }
 
 #[test]

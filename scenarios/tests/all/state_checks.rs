@@ -15,7 +15,7 @@ const PAXOS: [&str; 3] =
 #[test]
 fn correct_protocols_pass() {
     for case in [
-        case("raft/figure-8", &[LOG, DURABLE]),
+        case("raft/figure-8-e", &[LOG, DURABLE]),
         case("raft/snapshot-conflict", &[LOG, DURABLE]),
         case("paxos/forgotten-promise", &PAXOS),
     ] {
