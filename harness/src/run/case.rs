@@ -110,7 +110,7 @@ impl Default for Clients {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Checks {
     /// The names of the invariants to check; all of the protocol's if absent. The list also records
-    /// [`add_conformance`](Self::add_conformance) and [`set_lasting`](Self::set_lasting), so use
+    /// [`add_conformance`](Self::add_conformance), [`add_state_check`](Self::add_state_check) and [`set_lasting`](Self::set_lasting), so use
     /// [`invariants`](Self::invariants) and [`set_invariants`](Self::set_invariants).
     pub always: Option<Vec<String>>,
     /// The model for which the clients' history must be linearizable, such as `kv`.

@@ -220,6 +220,7 @@ fn a_program_that_forgets_its_log_fails() {
     folder.write("s.toml", &format!("{SCENARIO}{RESTART}"));
     folder.write("node.py", &NODE.replace("list(journal)", "[]"));
     folder.run("orrery run s.toml --set check.durable=log", 1, &["before its crash"]);
+    folder.run("orrery run s.toml --set check.durable=epoch", 1, &["had `epoch` = 1"]);
     folder.run("orrery run s.toml --set check.agree.log=log", 1, &["earlier, n1 decided"]);
     folder.run("orrery run s.toml --set check.durable=lgo 2>&1", 2, &["no field `lgo`"]);
 }

@@ -2,9 +2,9 @@
 
 use std::cell::Cell;
 
-use orrery_sim::Value;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::suggest::did_you_mean;
+use orrery_sim::{Node, Value};
 
 use super::{LogFields, StateCheck};
 
@@ -44,7 +44,7 @@ impl Slot {
     }
 }
 
-/// The part of a node's state that these paths lead into. If none does, it is the whole state, for the error message.
+/// The part of a node's state that these paths lead into. If none does, it is the whole state.
 pub(super) fn state(node: &AnyNode, paths: &[&str]) -> Value {
     let has_match = Cell::new(false);
     let part = Value::of_declared_fields(node, &|field| {
@@ -53,9 +53,21 @@ pub(super) fn state(node: &AnyNode, paths: &[&str]) -> Value {
         is_wanted
     });
     if matches!(part, Value::Struct(..)) && !has_match.get() {
-        return Value::of_declared_fields(node, &|_| true);
+        return whole_state(node);
     }
     part
+}
+
+/// All fields of a node. They include its `epoch`, which programs report beside their state.
+pub(super) fn whole_state(node: &AnyNode) -> Value {
+    let mut state = Value::of_declared_fields(node, &|_| true);
+    if state.field("epoch").is_none()
+        && let Value::Struct(_, fields) = &mut state
+        && !fields.is_empty()
+    {
+        fields.push(("epoch", Value::Int(node.epoch().into())));
+    }
+    state
 }
 
 /// The value at `path`. `None` if it is absent for now: behind a null, in another variant, or not yet in a map.

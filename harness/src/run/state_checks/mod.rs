@@ -97,7 +97,7 @@ impl StateCheck {
         let mut first_problem = None;
         for id in NodeId::all(started.node_count()) {
             let Some(node) = started.node(id) else { return Ok(()) };
-            let state = Value::of_declared_fields(node, &|_| true);
+            let state = fields::whole_state(node);
             match fields::decided(self, &state) {
                 Ok(_) => return Ok(()),
                 Err(problem) => first_problem.get_or_insert(problem),
