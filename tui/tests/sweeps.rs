@@ -229,7 +229,9 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     let folder = scratch("hunt-nothing");
-    let hunt = |more: &[&str]| run(&folder, &[&["hunt", "raft/election-chaos"], more].concat());
+    // The length of the first sweep depends on the limit, so this hunt has no whole runs.
+    let command = ["hunt", "raft/election-chaos", "--method", "episodes,rounds,exhaustive"];
+    let hunt = |more: &[&str]| run(&folder, &[&command, more].concat());
     let whole = hunt(&["--events", "100000"]);
     assert_eq!(whole.status.code(), Some(3));
     for part in

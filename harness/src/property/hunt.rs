@@ -8,7 +8,7 @@ use super::run::{Test, cargo_command, name_of};
 use super::saved::Store;
 use super::settings::{Settings, hunt_events};
 use super::{Adapter, Viewer, adapter};
-use crate::find::hunt::{Coverage, Search};
+use crate::find::hunt::{Coverage, Search, Survey};
 use crate::find::shrink::Deadline;
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
@@ -36,14 +36,17 @@ pub(super) fn hunt(
     let definition = subject.definition().ok_or("the test has no definition")?;
     let worlds = |_| Ok(case.clone());
     let progress = Progress::new(name, events, "events");
-    let searched =
-        Search::new(&*definition, &worlds).seed(seed).events(events).run(&mut |coverage| {
-            progress.reached(coverage.events());
-            ControlFlow::Continue(())
-        });
+    let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));
+    let searched = search.seed(seed).events(events).run(&mut |coverage| {
+        progress.reached(coverage.events());
+        ControlFlow::Continue(())
+    });
     let (coverage, found) = searched.map_err(told)?;
     let Some(found) = found else {
         complete_evidence(&test, &coverage)?;
+        for line in coverage.unvisited().lines() {
+            tell(&format!("{name}: {line}"));
+        }
         for suspect in coverage.suspects() {
             let example = suspect.example(subject, &worlds).map_err(told)?;
             let (kind, lines) = (suspect.kind(), suspect.lines(example.as_ref()).join("\n"));

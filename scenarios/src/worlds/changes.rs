@@ -6,10 +6,8 @@ use serde_json::{Value as Json, json};
 use orrery_harness::Case;
 use orrery_sim::Duration;
 
-use super::{Alternatives, of_protocol, set};
+use super::{Alternatives, NODES, of_protocol, set};
 use crate::overrides::Override;
-
-const NODES: &str = "nodes";
 
 /// The names that can change, each with its values. Without values, they follow from the value in the scenario.
 #[derive(Default)]

@@ -1,6 +1,7 @@
 //! The worlds of a hunt: scenarios, and the values that are drawn in them.
 
 mod changes;
+mod survey;
 
 use std::collections::BTreeMap;
 
@@ -26,6 +27,8 @@ const ATTEMPTS: usize = 40;
 const CHANGED: u64 = 5;
 /// Scenarios without a swarm are worlds only up to this size.
 const NODES_AT_MOST: u32 = 16;
+/// The key of the number of nodes.
+const NODES: &str = "nodes";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -49,6 +52,8 @@ struct Declared {
     fixed: BTreeMap<String, Vec<String>>,
     #[serde(default)]
     removals_need: Vec<String>,
+    #[serde(default)]
+    goals_of_members: Vec<String>,
 }
 
 /// Sets of overrides, of which a world takes at most one.
@@ -66,6 +71,8 @@ pub struct Worlds {
     changes: Changes,
     /// Switches among the parameters. If there are some, a world with administrative requests has goals only with one of them.
     removals_need: Vec<String>,
+    /// The goals that need every node to be a member. A world whose nodes are drawn lacks them.
+    goals_of_members: Vec<String>,
     /// What all worlds take.
     varied: Vec<Alternatives>,
     overrides: Vec<Override>,
@@ -87,6 +94,7 @@ impl Worlds {
             declared: vec![],
             changes: Changes::default(),
             removals_need: vec![],
+            goals_of_members: vec![],
             varied: vec![],
             overrides: overrides.to_vec(),
             bugs: bugs.to_vec(),
@@ -137,10 +145,20 @@ impl Worlds {
         let Some((first, _)) = scenarios.first() else { return refusal.map_or(Ok(None), Err) };
         let plain = Self::of_scenario(first.clone(), registry, overrides, bugs);
         let removals_need = of_protocol(protocol).flat_map(|world| world.removals_need).collect();
+        let goals_of_members =
+            of_protocol(protocol).flat_map(|world| world.goals_of_members).collect();
         let declared = declared(protocol);
         let schema = registry.get(protocol).map(|subject| subject.parameters_schema());
         let changes = Changes::new(protocol, &schema.unwrap_or_default(), &declared);
-        Ok(Some(Self { scenarios, administered, declared, changes, removals_need, ..plain }))
+        Ok(Some(Self {
+            scenarios,
+            administered,
+            declared,
+            changes,
+            removals_need,
+            goals_of_members,
+            ..plain
+        }))
     }
 
     /// Gives `key` one of `values` in each world.
@@ -175,43 +193,65 @@ impl Worlds {
     /// # Errors
     /// If its scenario is invalid.
     pub fn draw(&self, seed: u64) -> Result<Case, ScenarioErrors> {
-        let draw = &mut Randomness::new(seed).at(StreamId::new(Domain::Config, 0, 1), 0);
-        let is_administered = !self.administered.is_empty() && draw.below(2) == 0;
-        let (scenario, entry) = if is_administered {
-            &self.scenarios[*pick(&self.administered, draw)]
-        } else {
-            pick(&self.scenarios, draw)
-        };
+        let draw = &mut stream(seed);
+        let (scenario, entry) = &self.scenarios[self.draw_place(draw)];
         let plain = self.case(scenario, entry)?;
-        // Links between single nodes give these nodes their parts in the scenario.
-        let keeps_links =
-            |case: &Case| plain.links.overrides.is_empty() || plain.nodes <= case.nodes;
-        let changes = if draw.below(CHANGED) == 0 { self.changes.of(&plain) } else { vec![] };
+        let changes = self.draw_changes(&plain, draw);
         for _ in 0..ATTEMPTS {
-            let mut drawn = entry.clone();
-            for alternatives in &self.declared {
-                if 0 < draw.below(3) {
-                    drawn.extend_from_slice(&pick(alternatives, draw)[..]);
-                }
-            }
-            if !changes.is_empty() {
-                drawn.push(pick(&pick(&changes, draw)[..], draw).clone());
-            }
-            drawn.extend(
-                self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned(),
-            );
-            if let Some(mut case) = self
-                .case(scenario, &drawn)
-                .ok()
-                .filter(|case| keeps_links(case) && self.can_start(case))
-            {
-                if !changes.is_empty() || self.can_be_disrupted(&case) {
+            let drawn = [entry.clone(), self.draw_overrides(&changes, draw)].concat();
+            if let Some(mut case) = self.world(scenario, &drawn, &plain) {
+                if !changes.is_empty() {
                     case.checks.goals.clear();
                 }
-                return Ok(with_general_goals(case, &plain));
+                return Ok(case);
             }
         }
         Ok(plain)
+    }
+
+    /// Draws the place of a scenario.
+    fn draw_place(&self, draw: &mut Draw<'_>) -> usize {
+        if !self.administered.is_empty() && draw.below(2) == 0 {
+            *pick(&self.administered, draw)
+        } else {
+            draw.below(self.scenarios.len() as u64) as usize
+        }
+    }
+
+    /// The changes of which a world takes one. Most worlds have none.
+    fn draw_changes(&self, plain: &Case, draw: &mut Draw<'_>) -> Vec<Vec<Override>> {
+        if draw.below(CHANGED) == 0 { self.changes.of(plain) } else { vec![] }
+    }
+
+    fn draw_overrides(&self, changes: &[Vec<Override>], draw: &mut Draw<'_>) -> Vec<Override> {
+        let mut drawn = vec![];
+        for alternatives in &self.declared {
+            if draw.below(3) > 0 {
+                drawn.extend_from_slice(&pick(alternatives, draw)[..]);
+            }
+        }
+        if !changes.is_empty() {
+            drawn.push(pick(&pick(changes, draw)[..], draw).clone());
+        }
+        drawn.extend(self.varied.iter().flat_map(|alternatives| pick(alternatives, draw)).cloned());
+        drawn
+    }
+
+    /// The scenario with drawn values, and with the goals that are fair there. `None` if the values do not fit it.
+    fn world(&self, scenario: &Scenario, drawn: &[Override], plain: &Case) -> Option<Case> {
+        let mut case = self.case(scenario, drawn).ok()?;
+        // Links between single nodes give these nodes their parts in the scenario.
+        let keeps_links = plain.links.overrides.is_empty() || case.nodes >= plain.nodes;
+        if !keeps_links || !self.can_start(&case) {
+            return None;
+        }
+        if self.can_be_disrupted(&case) {
+            case.checks.goals.clear();
+        }
+        if drawn.iter().any(|it| it.key == NODES) {
+            case.checks.goals.retain(|goal| !self.goals_of_members.contains(&goal.name));
+        }
+        Some(with_general_goals(case, plain))
     }
 
     /// Whether a server that the plan removes can keep the others from making progress.
@@ -235,8 +275,8 @@ impl Worlds {
     }
 }
 
-/// The world without the goals that need the nodes and parameters of `plain`, such as that all servers apply the clients'
-/// entries. Goals that count from the end of the faults stay, and so do those of a system without clients.
+/// The world without the goals that need the nodes and parameters of `plain`, such as that a certain node answers a
+/// request. Goals that count from the end of the faults stay, and so do those of a system without clients.
 fn with_general_goals(mut case: Case, plain: &Case) -> Case {
     let is_other = (case.nodes, &case.parameters) != (plain.nodes, &plain.parameters);
     if is_other && 0 < case.clients.count {
@@ -252,6 +292,11 @@ fn is_administered(case: &Case, registry: &Registry) -> bool {
     case.plan.items.iter().any(|item| {
         matches!(&item.action, Action::Request { operation, .. } if names.iter().any(|name| operation.get(name).is_some()))
     })
+}
+
+/// The draws of the world of a seed.
+fn stream(seed: u64) -> Draw<'static> {
+    Randomness::new(seed).at(StreamId::new(Domain::Config, 0, 1), 0)
 }
 
 fn pick<'a, T>(choices: &'a [T], draw: &mut Draw<'_>) -> &'a T {
@@ -365,11 +410,11 @@ mod tests {
 
     #[test]
     fn another_world_keeps_only_the_general_goals() {
-        let scenario = Catalogue::builtin().load("raft/options-chaos").unwrap();
+        let scenario = Catalogue::builtin().load("dynamo/chaos").unwrap();
         let worlds = Worlds::of_scenario(scenario, &crate::registry(), &[], &[]);
-        assert_eq!(worlds.draw(0).unwrap().checks.goals.len(), 2);
+        assert_eq!(worlds.draw(0).unwrap().checks.goals.len(), 3);
         let larger = worlds.vary("nodes", &[String::from("4")]).unwrap();
-        assert_eq!(larger.draw(0).unwrap().checks.goals.len(), 1);
+        assert_eq!(larger.draw(0).unwrap().checks.goals.len(), 2);
     }
 
     #[test]

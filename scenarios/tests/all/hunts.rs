@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use orrery_harness::Case;
-use orrery_harness::hunt::{Found, Method, Search};
+use orrery_harness::hunt::{Coverage, Found, Method, Search, Unvisited};
+use orrery_harness::properties::PropertyKind;
 use orrery_harness::shrink::{ShrinkOptions, shrink};
-use orrery_scenarios::registry;
+use orrery_harness::sweep::Shard;
+use orrery_harness::{Case, CaseError};
+use orrery_scenarios::{Catalogue, Worlds, registry};
 use orrery_sim::plan::Action;
 
 use crate::support::{case_of, case_with};
@@ -95,4 +97,113 @@ check = { goals = [{ name = "clients are served", when = "complete #3", after = 
     let crashes =
         shrunk.case.plan.items.iter().filter(|it| matches!(it.action, Action::Crash { .. }));
     assert_eq!(crashes.count(), 2);
+}
+
+fn worlds_of(protocol: &str) -> Worlds {
+    Worlds::of_protocol(protocol, &Catalogue::builtin(), &registry(), &[], &[]).unwrap().unwrap()
+}
+
+/// Hunts as the command does, and expects no failure.
+fn survey(
+    worlds: &Worlds,
+    with: impl Fn(Search<'_>) -> Search<'_>,
+    watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
+) -> Coverage {
+    let protocol = worlds.draw(0).unwrap().protocol;
+    let definition = registry().get(&protocol).unwrap().definition().unwrap();
+    let draw = |seed| worlds.draw(seed).map_err(|errors| CaseError(errors.plain()));
+    let search = with(Search::new(&*definition, &draw).survey(worlds.survey(1)));
+    let (coverage, found) = search.run(watch).unwrap();
+    assert_eq!(found.as_ref().and_then(Found::failure), None, "{protocol}");
+    coverage
+}
+
+fn whole_survey(worlds: &Worlds, with: impl Fn(Search<'_>) -> Search<'_>) -> Coverage {
+    survey(worlds, with, &mut |_| ControlFlow::Continue(()))
+}
+
+fn until_each_scenario_has_run(coverage: &Coverage) -> ControlFlow<()> {
+    if coverage.unvisited().unswept.is_empty() {
+        ControlFlow::Break(())
+    } else {
+        ControlFlow::Continue(())
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_hunt_judges_every_goal_of_its_scenarios_before_its_first_campaign() {
+    for subject in registry().all().filter(|subject| !subject.runs_programs()) {
+        let worlds = worlds_of(subject.name());
+        let coverage =
+            survey(&worlds, |search| search.events(10_000_000), &mut until_each_scenario_has_run);
+        assert_eq!(coverage.episodes(), worlds.scenarios().count() as u64, "{}", subject.name());
+        let mut left_out = coverage.left_out(&worlds.as_written());
+        left_out.retain(|it| it.kind == PropertyKind::Goal);
+        assert_eq!(left_out, [], "{}", subject.name());
+    }
+}
+
+#[test]
+fn a_short_hunt_names_what_it_has_not_visited() {
+    let unvisited = whole_survey(&worlds_of("snapshot"), |search| search.events(4)).unvisited();
+    assert_eq!(unvisited.scenarios, ["snapshot/chaos (lai-yang)"]);
+    assert_eq!(unvisited.unswept, unvisited.scenarios);
+    // The swarm draws two to six nodes.
+    assert_eq!(unvisited.nodes.len(), 4);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn visits_are_the_same_on_any_number_of_threads_and_after_a_break() {
+    let worlds = worlds_of("snapshot");
+    let whole = whole_survey(&worlds, |search| search.events(70_000).jobs(1));
+    assert_eq!(whole.unvisited(), Unvisited::default());
+    assert!((70_000..75_000).contains(&whole.events()), "{}", whole.events());
+    let first = survey(&worlds, |search| search.events(70_000), &mut until_each_scenario_has_run);
+    let stored = serde_json::to_string(&first).unwrap();
+    let read = || serde_json::from_str(&stored).unwrap();
+    assert_eq!(whole_survey(&worlds, |search| search.events(70_000).jobs(3).after(read())), whole);
+
+    // Half of the events suffice for a shard's part.
+    let shard = Shard::new(2, 2).unwrap();
+    let part = whole_survey(&worlds, |search| search.events(70_000).shard(shard));
+    assert_eq!(part.unvisited(), Unvisited::default());
+}
+
+#[test]
+fn a_hunt_continues_the_progress_of_an_earlier_release() {
+    let stored = r#"{"growth":[[900,2]],"episodes":9,"worlds":[1],"steps":[1,2],"reached":[]}"#;
+    let read = || serde_json::from_str(stored).unwrap();
+    let coverage =
+        whole_survey(&worlds_of("snapshot"), |search| search.events(3_000).after(read()));
+    assert!((3_000..3_900).contains(&coverage.events()), "{}", coverage.events());
+    assert_eq!(coverage.unvisited(), Unvisited::default());
+    // Most steps appear at the start of the one new campaign.
+    assert!(coverage.new_steps() < coverage.steps() / 2, "{coverage:?}");
+}
+
+#[test]
+fn episodes_judge_a_goal_about_the_final_state() {
+    let with_goal = |state: &str| {
+        let text = format!(
+            r#"
+format = 1
+title = "All nodes come to rest"
+protocol = "two-phase-commit"
+nodes = 2
+stop_at = "3s"
+swarm = {{ until = "500ms", crashes = 2, loss = "10%" }}
+plan = [{{ at = "2900ms", calm = true }}]
+check.goals = [{{ name = "final", when = "time > 2s and {state}", after = "quiet" }}]
+"#
+        );
+        case_of(&text).unwrap()
+    };
+    // The nodes are idle long before the time of the goal.
+    assert!(hunt(&with_goal("count(up) = 2"), Method::Episodes, 2_000).is_none());
+    let found = hunt(&with_goal("count(up) = 1"), Method::Episodes, 2_000).unwrap();
+    let failure = found.run().unwrap().1.violation.unwrap();
+    assert_eq!(failure.rule, "final");
+    assert!(failure.facts[0].ends_with("of `rested`"), "{failure:?}");
 }

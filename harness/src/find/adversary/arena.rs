@@ -8,6 +8,7 @@ use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
 
 use super::SLACK;
 use super::dice::Dice;
+use super::final_state::{self, is_final};
 use super::operations::Operations;
 use crate::run::case::{Case, CaseError, Goal, Swarm};
 use crate::run::definition::Definition;
@@ -122,7 +123,7 @@ impl Arena {
             operations,
             // Links between single nodes can make some of them too slow for a core.
             has_general_goals: base.links.overrides.is_empty()
-                && base.checks.goals.iter().all(is_general),
+                && base.checks.goals.iter().all(|goal| is_general(goal) || is_final(goal)),
             entries,
             end_share,
             definition: Arc::clone(definition),
@@ -233,7 +234,10 @@ fn relax_goals(base: &mut Case, end: SimTime, quiet: SimTime) -> Duration {
     let time = goal_time(base, end, quiet);
     let checks = base.checks.clone();
     for goal in base.checks.goals.iter_mut().filter(|goal| goal.after.is_some()) {
-        if checks.lasting(&goal.name).is_none() {
+        if is_final(goal) {
+            let of_scenario = end.since(quiet).as_nanos();
+            goal.within = Some(time.max(Duration::from_nanos(of_scenario.saturating_mul(SLACK))));
+        } else if checks.lasting(&goal.name).is_none() {
             goal.within = Some(time);
         }
     }
@@ -318,12 +322,19 @@ fn base_case(case: &Case) -> Case {
     }
     base.checks.sometimes.clear();
     base.checks.goals.retain(|goal| why_goal_is_unfair(goal, case).is_none());
+    for goal in &mut base.checks.goals {
+        if let Some(of_episodes) = final_state::for_episodes(goal, case) {
+            *goal = of_episodes;
+        }
+    }
+    // A run reports the first goal that it has missed, and these start only when the others are reached.
+    base.checks.goals.sort_by_key(is_final);
     base
 }
 
 /// Episodes check only the goals that must be reached after any faults. For another goal, this says how to make it such a one.
 pub(in crate::find) fn why_goal_is_unfair(goal: &Goal, case: &Case) -> Option<&'static str> {
-    if goal.after.as_deref() == Some(Swarm::QUIET) {
+    if goal.after.as_deref() == Some(Swarm::QUIET) || (case.is_episode() && is_final(goal)) {
         return None;
     }
     // Episodes replace the plan and the clients' operations, and keep messages back for any time.
@@ -345,7 +356,8 @@ fn goal_time(base: &Case, end: SimTime, quiet: SimTime) -> Duration {
         Some(_) => goal.within.unwrap_or(end.since(quiet)),
         None => end.since(SimTime::ZERO),
     };
-    let longest = base.checks.goals.iter().map(of_goal).max().unwrap_or(end.since(quiet));
+    let goals = base.checks.goals.iter().filter(|goal| !is_final(goal));
+    let longest = goals.map(of_goal).max().unwrap_or(end.since(quiet));
     // An open operation may have to try every node first.
     let round = base.clients.timeout.as_nanos().saturating_mul(base.nodes.into());
     let open = if base.clients.count == 0 { 0 } else { round };

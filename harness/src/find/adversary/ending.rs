@@ -14,6 +14,7 @@ use super::decision::{Decision, Due};
 use super::dice::Dice;
 use super::episode::Game;
 use super::faults::Fault;
+use super::final_state::{RESTED, is_final};
 use crate::run::case::Swarm;
 
 /// One client invokes the operations, so that none conflicts with another. They come in batches, which are spread over the
@@ -42,17 +43,28 @@ pub(super) struct Ending {
 impl Game<'_> {
     pub(super) fn draw_ending(&self, dice: &mut Dice) -> Ending {
         let arena = self.arena;
-        // Without goals, only the monitors can judge the end.
-        let must_rest = arena.case.checks.goals.is_empty() && !arena.runs_programs;
+        // Without such goals, only the state after the rest can be judged.
+        let must_rest = !self.has_goals_before_rest() && !arena.runs_programs;
         let is_brief = !must_rest && !arena.has_lasting_goal && dice.percent(85);
+        let has_final_goals = self.time_of_final_goals().is_some();
         Ending {
             operations: if is_brief { dice.pick(&[1, 3]) } else { dice.pick(&[0, 4, 4]) },
             outside: if dice.percent(70) { self.draw_outside(dice) } else { vec![] },
-            rests: !is_brief && (arena.case.checks.goals.is_empty() || dice.percent(40)),
+            rests: !is_brief
+                && (!self.has_goals_before_rest() || has_final_goals || dice.percent(40)),
             is_brief,
             seed: dice.0.bits(),
             drawn: (self.episode.drawn.clone(), self.episode.next_request),
         }
+    }
+
+    fn has_goals_before_rest(&self) -> bool {
+        !self.arena.case.checks.goals.iter().all(is_final)
+    }
+
+    /// How long the goals about the final state may take, if there are any.
+    fn time_of_final_goals(&self) -> Option<Duration> {
+        self.arena.case.checks.goals.iter().find(|goal| is_final(goal))?.within
     }
 
     /// Draws nodes without which the others must make progress.
@@ -171,12 +183,7 @@ impl Game<'_> {
             return;
         }
 
-        // Goals count from the item `quiet`, so a recorded plan needs one with that name.
-        self.act(&Action::Heal(None));
-        if let Some(item) = self.episode.plan.as_mut().and_then(|plan| plan.last_mut()) {
-            item.name = Some(Swarm::QUIET.into());
-        }
-        self.episode.runner.start_goals(Swarm::QUIET);
+        self.start_goals(Swarm::QUIET);
         let deadline = self.world().now().saturating_add(self.arena.goal_time);
         self.episode.deadline = Some(deadline);
         // A change of members can complete during the end.
@@ -185,12 +192,51 @@ impl Game<'_> {
         }
         let is_reached = self.episode.runner.are_goals_reached();
         if is_reached && ending.rests {
-            let end = self.world().now().saturating_add(self.arena.rest);
-            while self.world().now() < end && self.step() {}
+            self.rest(outside);
         }
         if (ending.rests || !is_reached) && !self.episode.runner.is_cut_short() {
             self.episode.runner.check_end();
         }
+    }
+
+    /// Lets the goals that wait for `item` count. A recorded plan gets an item with that name.
+    fn start_goals(&mut self, item: &str) {
+        let action = Action::Heal(None);
+        if self.has_ended() {
+            // The nodes are idle for good. Their state can still be judged.
+            self.record(&action);
+        } else {
+            self.act(&action);
+        }
+        if let Some(last) = self.episode.plan.as_mut().and_then(|plan| plan.last_mut()) {
+            last.name = Some(item.into());
+        }
+        self.episode.runner.start_goals(item);
+    }
+
+    /// Runs without requests, and then until the goals about the final state are reached or their time is up.
+    fn rest(&mut self, outside: &[NodeId]) {
+        let final_time = self.time_of_final_goals();
+        if final_time.is_some() {
+            // The final state may need all nodes.
+            for node in outside {
+                self.inject(Fault::Restart, *node);
+            }
+        }
+        let end = self.world().now().saturating_add(self.arena.rest);
+        while self.world().now() < end && self.step() {}
+
+        let Some(final_time) = final_time else { return };
+        if self.episode.runner.failure().is_some() {
+            return;
+        }
+        self.start_goals(RESTED);
+        let deadline = self.world().now().saturating_add(final_time);
+        self.episode.deadline = Some(deadline);
+        while !self.episode.runner.are_goals_reached()
+            && self.world().now() <= deadline
+            && self.step()
+        {}
     }
 
     /// Releases the messages that were held into a network in which all links are cut.
@@ -226,7 +272,7 @@ impl Game<'_> {
         let is_open = has_workload && self.is_pending(Due::Client(client));
         let mut missing = ending.operations + u64::from(is_open);
         let mut counted = first_entry;
-        let has_goals = !arena.case.checks.goals.is_empty();
+        let has_goals = self.has_goals_before_rest();
         while !self.has_ended() && self.world().now() <= deadline {
             let world = self.world();
             let is_first_batch = batches == BATCHES;

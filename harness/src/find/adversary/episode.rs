@@ -300,6 +300,16 @@ impl<'a> Game<'a> {
             return;
         }
         let events = self.world().events();
+        self.record(action);
+        self.episode.runner.act(action);
+        if self.world().events() > events {
+            self.observe();
+        }
+    }
+
+    /// Adds an action to the recorded plan, behind the last event.
+    pub(super) fn record(&mut self, action: &Action<AnyData>) {
+        let events = self.world().events();
         if let Some(plan) = &mut self.episode.plan {
             // An operation that cannot be written makes the plan fail its trial.
             let written = action.clone().try_map(|operation| serde_json::to_value(&operation));
@@ -310,10 +320,6 @@ impl<'a> Game<'a> {
                 action,
             };
             plan.extend(written.map(item));
-        }
-        self.episode.runner.act(action);
-        if self.world().events() > events {
-            self.observe();
         }
     }
 

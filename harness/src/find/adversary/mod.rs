@@ -14,7 +14,7 @@
 //! | an episode | `episode` | the run, and how time passes in it |
 //! | | `decision` | what the adversary can decide |
 //! | | `messages`, `faults`, `upgrades` | how each decision is carried out |
-//! | | `ending` | the fair end, which checks liveness |
+//! | | `ending`, `final_state` | the fair end, which checks liveness |
 //! | the next move | `strategy`, `connectivity` | the probabilities of moves, and the links that work |
 //! | | `moves` | an event at one node, and the exchange of messages after it |
 //! | | `old_messages`, `work` | late messages, and normal operation |
@@ -43,6 +43,7 @@ mod episode;
 pub(super) mod evidence;
 mod exhaustive;
 mod faults;
+mod final_state;
 mod follow_up;
 mod knowledge;
 mod messages;
@@ -70,6 +71,7 @@ use decision::Decision;
 use dice::Dice;
 use episode::{Episode, Game};
 pub(super) use exhaustive::explore;
+pub(super) use final_state::RESTED;
 use follow_up::FollowUp;
 use moves::Adversary;
 pub(super) use rounds::play_rounds;

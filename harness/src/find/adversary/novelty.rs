@@ -85,6 +85,10 @@ pub(in crate::find) struct Novelty {
     hashes: HashCache,
     /// The signatures of all steps.
     pub steps: BTreeSet<u32>,
+    /// The number of observed steps, with repetitions.
+    pub observed: u64,
+    /// Each signature, with the number of observed steps when it first appeared.
+    pub first_seen: Vec<(u32, u64)>,
     /// The messages, roles and probes that were reached, as predicates name them: `send Ping`.
     pub reached: BTreeSet<String>,
 }
@@ -95,6 +99,8 @@ impl Novelty {
             counts: vec![0; COUNTERS],
             hashes: HashCache([(0, 0, 0); 256]),
             steps: BTreeSet::new(),
+            observed: 0,
+            first_seen: vec![],
             reached: BTreeSet::new(),
         }
     }
@@ -145,8 +151,10 @@ impl Novelty {
             let count = &mut self.counts[feature.0 as usize % COUNTERS];
             *count = count.saturating_add(1);
         }
+        self.observed += 1;
         // Names are strings, so they are collected only for a new step.
         if self.count(alone) <= 2 && self.steps.insert(alone.0) {
+            self.first_seen.push((alone.0, self.observed));
             self.record_reached(world, id);
         }
         features.into_iter().min_by_key(|feature| self.count(*feature))

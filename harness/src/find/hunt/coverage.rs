@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::predicate::EventKind;
 use orrery_sim::{Digest, Vocabulary};
 
+use super::survey::{SurveyProgress, Unvisited};
 use super::suspect::Suspect;
 use crate::find::adversary::Sighting;
 use crate::find::adversary::campaign::Campaign;
@@ -19,7 +20,7 @@ use crate::run::properties::Checklist;
 /// What a search has covered. A later search can [continue](super::Search::after) from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Coverage {
-    /// For each campaign, the numbers of events and of steps in it and all before.
+    /// For each campaign in a random world: the events of these campaigns so far, and the number of all steps so far.
     growth: Vec<(u64, usize)>,
     episodes: u64,
     worlds: BTreeSet<u32>,
@@ -30,6 +31,11 @@ pub struct Coverage {
     suspects: BTreeMap<String, Sighting>,
     #[serde(default)]
     pub(super) evidence: Evidence,
+    #[serde(default)]
+    pub(super) survey: SurveyProgress,
+    /// Each step, with about the number of events at which it first appeared. Files of earlier releases lack this.
+    #[serde(default)]
+    first_seen: Vec<(u32, u64)>,
 }
 
 /// The names that a protocol declares and a search has never reached.
@@ -48,7 +54,14 @@ impl Coverage {
     /// The coverage of one campaign in the world of `case`.
     pub(super) fn of(case: &Case, campaign: Campaign<'_>) -> Self {
         let world = Digest::of(&(case.nodes, case.parameters.to_string()));
+        // Most whole runs are not observed, so the observed steps stand for all events of the campaign.
+        let observed = campaign.novelty.observed.max(1);
+        let first_seen = campaign.novelty.first_seen.iter();
         Self {
+            first_seen: first_seen
+                .map(|(step, at)| (*step, at * campaign.events / observed))
+                .collect(),
+            survey: SurveyProgress::default(),
             growth: vec![(campaign.events, campaign.novelty.steps.len())],
             episodes: campaign.episodes,
             worlds: world.map(|digest| digest.bits() as u32).into_iter().collect(),
@@ -59,9 +72,33 @@ impl Coverage {
         }
     }
 
-    /// Adds the next campaign.
-    pub(super) fn add(&mut self, campaign: Self) {
-        let events = self.events() + campaign.events();
+    /// Adds an ordinary run.
+    pub(super) fn add_run(&mut self, run: Self) {
+        self.survey.runs += 1;
+        self.survey.events_of_runs += run.events();
+        self.merge(run);
+    }
+
+    /// Adds the next visit.
+    pub(super) fn add_visit(&mut self, visit: Self) {
+        let events = visit.events();
+        self.merge(visit);
+        self.survey.visited += 1;
+        self.survey.events_of_visits += events;
+    }
+
+    /// Adds the next campaign in a random world.
+    pub(super) fn add_campaign(&mut self, campaign: Self) {
+        let events = self.events_in_random_worlds() + campaign.events();
+        self.merge(campaign);
+        self.growth.push((events, self.steps.len()));
+    }
+
+    /// Adds all but the number of events.
+    fn merge(&mut self, campaign: Self) {
+        let before = self.events();
+        let new = campaign.first_seen.iter().filter(|(step, _)| !self.steps.contains(step));
+        self.first_seen.extend(new.map(|(step, events)| (*step, before + events)));
         self.episodes += campaign.episodes;
         self.worlds.extend(campaign.worlds);
         self.steps.extend(campaign.steps);
@@ -72,7 +109,6 @@ impl Coverage {
                 self.suspects.insert(kind, sighting);
             }
         }
-        self.growth.push((events, self.steps.len()));
     }
 
     pub(super) fn campaigns(&self) -> u64 {
@@ -89,7 +125,16 @@ impl Coverage {
 
     /// The number of events.
     pub fn events(&self) -> u64 {
+        self.survey.events_of_runs + self.survey.events_of_visits + self.events_in_random_worlds()
+    }
+
+    fn events_in_random_worlds(&self) -> u64 {
         self.growth.last().map_or(0, |(events, _)| *events)
+    }
+
+    /// The scenarios and numbers of nodes for which the search was too short.
+    pub fn unvisited(&self) -> Unvisited {
+        self.survey.unvisited()
     }
 
     /// The number of episodes and whole runs.
@@ -110,8 +155,12 @@ impl Coverage {
 
     /// How many of the [steps](Self::steps) first appeared in the last quarter of the events.
     pub fn new_steps(&self) -> usize {
-        let earlier = self.growth.iter().rfind(|(events, _)| *events <= self.events() / 4 * 3);
-        self.steps() - earlier.map_or(0, |(_, steps)| *steps)
+        let start = self.events() / 4 * 3;
+        let new = self.first_seen.iter().filter(|(_, events)| *events > start).count();
+        // A file of an earlier release says only in which campaign a step appeared.
+        let undated = self.steps().saturating_sub(self.first_seen.len());
+        let earlier = self.growth.iter().rfind(|(events, _)| *events <= start);
+        new + undated.saturating_sub(earlier.map_or(0, |(_, steps)| *steps))
     }
 
     /// The kinds of suspects that were seen, and not declared harmless. Those of the [more precise](Oracle::ALL) oracles come first.

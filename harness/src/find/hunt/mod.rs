@@ -1,8 +1,10 @@
 //! Searches for a failing run in schedules that a sweep hardly ever draws.
 //!
-//! A [`Search`] is a row of campaigns, each in a world of its own. A campaign gives each [`Method`] a fixed share of its events.
+//! A [`Search`] is a short sweep and then a row of campaigns, each in a world of its own. Its [`Survey`] chooses the first worlds.
+//! A campaign gives each [`Method`] a fixed share of its events.
 //! `docs/reference/hunt-methods.md` describes them.
 
+mod budget;
 mod coverage;
 mod crowd;
 mod found;
@@ -10,6 +12,7 @@ mod left_out;
 mod noise;
 mod portfolio;
 mod search;
+mod survey;
 mod suspect;
 mod swarmed;
 
@@ -24,6 +27,7 @@ pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
 pub use portfolio::Method;
 pub use search::{Search, Worlds};
+pub use survey::{Survey, Unvisited};
 pub use suspect::Suspect;
 
 /// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.

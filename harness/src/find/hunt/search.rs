@@ -1,28 +1,26 @@
 //! Runs campaigns on all cores. Their results are added in the order of their numbers, so the outcome does not depend on
 //! the threads.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, mpsc};
 use std::time::Duration;
 
+use super::budget::{Budget, Planned};
 use super::coverage::Coverage;
 use super::found::{Find, Found};
 use super::portfolio::{self, Method};
+use super::survey::Survey;
 use crate::find::adversary::campaign::Campaign;
-use crate::find::adversary::dice::Dice;
 use crate::find::sweep::Shard;
-use crate::run::case::{Case, CaseError};
+use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
+use crate::run::report::Verdict;
+use crate::run::runner::Runner;
 use crate::run::sample::failing_run;
 
-/// The events of the shortest campaign.
-const SHORTEST: u64 = 50_000;
-/// The same for programs. They are slower, and all turns of a campaign stay in memory.
-const SHORTEST_OF_PROGRAMS: u64 = 8_000;
-/// The longest campaign has 2^`DOUBLINGS` times as many.
-const DOUBLINGS: u32 = 5;
 /// How often the watcher is called while no campaign ends.
 const TICK: Duration = Duration::from_millis(100);
 
@@ -40,10 +38,12 @@ pub struct Search<'a> {
     methods: Vec<Method>,
     has_strict_oracles: bool,
     coverage: Coverage,
+    survey: Survey,
     /// A case whose ordinary runs are tried too, and further seeds for it.
     plain: Option<(&'a Case, Range<u64>)>,
 }
 
+type Watch<'a> = dyn FnMut(&Coverage) -> ControlFlow<()> + 'a;
 type Outcome = Result<(Coverage, Option<Found>), CaseError>;
 
 impl<'a> Search<'a> {
@@ -60,6 +60,7 @@ impl<'a> Search<'a> {
             methods: Method::ALL.to_vec(),
             has_strict_oracles: false,
             coverage,
+            survey: Survey::default(),
             plain: None,
         }
     }
@@ -107,6 +108,12 @@ impl<'a> Search<'a> {
         Self { coverage, ..self }
     }
 
+    /// Begins with the sweep and the visits of `survey`, whose events count. The sweep belongs to [`Method::Runs`].
+    #[must_use]
+    pub fn survey(self, survey: Survey) -> Self {
+        Self { survey, ..self }
+    }
+
     /// Also makes ordinary runs of `case`, whose plan the adversary does not follow. The run with its own seed comes first. If
     /// the search finds nothing, as many of `seeds` follow as take a moment. Only a run that fails counts as covered.
     #[must_use]
@@ -124,14 +131,20 @@ impl<'a> Search<'a> {
         watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
     ) -> Result<(Coverage, Option<Found>), CaseError> {
         let mut coverage = std::mem::take(&mut self.coverage);
+        if !self.methods.contains(&Method::Runs) {
+            self.survey = self.survey.without_sweep();
+        }
+        if coverage.events() == 0 {
+            coverage.survey = self.survey.start(self.shard);
+        }
         let Some((case, seeds)) = self.plain.take() else {
-            return self.run_campaigns(coverage, watch);
+            return self.run_stages(coverage, watch);
         };
         let mut failed = failing_run(self.definition, case, [case.seed], &mut |results| {
             coverage.evidence.add_run(results);
         })?;
         if failed.is_none() {
-            coverage = match self.run_campaigns(coverage, watch)? {
+            coverage = match self.run_stages(coverage, watch)? {
                 (coverage, None) => coverage,
                 found => return Ok(found),
             };
@@ -142,30 +155,85 @@ impl<'a> Search<'a> {
         let Some((case, report)) = failed else { return Ok((coverage, None)) };
         let mut campaign = Campaign::new(0, &|| false);
         (campaign.episodes, campaign.events) = (1, report.events);
-        coverage.add(Coverage::of(&case, campaign));
+        coverage.add_run(Coverage::of(&case, campaign));
         Ok((coverage, Some(Found(Find::Run(Box::new((case, report))), Method::Runs))))
     }
 
+    /// Makes the sweep, then the visits, and then campaigns in random worlds.
+    fn run_stages(&self, coverage: Coverage, watch: &mut Watch<'_>) -> Outcome {
+        let budget = Budget::new(self.events, self.shard, self.definition.host().is_some());
+        let is_stopped = Cell::new(false);
+        let watch = &mut |coverage: &Coverage| {
+            let flow = watch(coverage);
+            is_stopped.set(flow.is_break());
+            flow
+        };
+        let (coverage, found) = self.sweep(budget, coverage, watch)?;
+        if found.is_some() || is_stopped.get() {
+            return Ok((coverage, found));
+        }
+        let visits = budget.visits(&coverage.survey).into_iter();
+        let (coverage, found) = self.run_campaigns(visits, Coverage::add_visit, coverage, watch)?;
+        if found.is_some() || is_stopped.get() {
+            return Ok((coverage, found));
+        }
+        let campaigns = budget.campaigns(self.seed, &coverage);
+        self.run_campaigns(campaigns, Coverage::add_campaign, coverage, watch)
+    }
+
+    fn sweep(&self, budget: Budget, mut coverage: Coverage, watch: &mut Watch<'_>) -> Outcome {
+        for (name, case, seed) in self.survey.runs(self.shard).skip(coverage.survey.runs) {
+            if !budget.allows_run(&coverage.survey) {
+                break;
+            }
+            let case = Case { seed, ..case.clone() };
+            let mut runner = Runner::new(self.definition, &case, &RunOptions::default())?;
+            while runner.step() {}
+            let report = runner.conclude();
+
+            let mut campaign = Campaign::new(0, &|| false);
+            campaign.episodes = 1;
+            campaign.events = report.events.max(1);
+            campaign.evidence.add_run(runner.properties());
+            campaign.novelty.note_report(&report);
+            coverage.add_run(Coverage::of(&case, campaign));
+            coverage.survey.unswept.remove(name);
+            if report.verdict == Verdict::Fail {
+                return Ok((
+                    coverage,
+                    Some(Found(Find::Run(Box::new((case, report))), Method::Runs)),
+                ));
+            }
+            if watch(&coverage).is_break() {
+                break;
+            }
+        }
+        Ok((coverage, None))
+    }
+
+    /// Makes the campaigns, and enters each into the coverage with `add`.
     fn run_campaigns(
         &self,
+        campaigns: impl Iterator<Item = Planned> + Send,
+        add: fn(&mut Coverage, Coverage),
         mut coverage: Coverage,
-        watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
-    ) -> Result<(Coverage, Option<Found>), CaseError> {
+        watch: &mut Watch<'_>,
+    ) -> Outcome {
         if cfg!(target_family = "wasm") {
-            return self.run_without_threads(coverage, watch);
+            return self.run_without_threads(campaigns, add, coverage, watch);
         }
-        let budgets = Mutex::new(self.budgets(&coverage));
+        let queue = Mutex::new((0..).zip(campaigns));
         // Campaigns after the first one that fails do not matter.
         let (last, is_stopped) = (AtomicU64::new(u64::MAX), AtomicBool::new(false));
         let cores = || std::thread::available_parallelism().map_or(1, usize::from);
         let (sender, results) = mpsc::channel::<(u64, Outcome)>();
         let work = |sender: mpsc::Sender<_>| {
-            while let Some((number, budget)) = budgets.lock().ok().and_then(|mut all| all.next()) {
+            while let Some((number, planned)) = queue.lock().ok().and_then(|mut all| all.next()) {
                 let is_cancelled = || is_stopped.load(Relaxed) || last.load(Relaxed) < number;
                 if is_cancelled() {
                     break;
                 }
-                let outcome = self.campaign(number, Campaign::new(budget, &is_cancelled));
+                let outcome = self.campaign(planned, &is_cancelled);
                 if !matches!(outcome, Ok((_, None))) {
                     last.fetch_min(number, Relaxed);
                 }
@@ -179,15 +247,17 @@ impl<'a> Search<'a> {
                 scope.spawn(|| work(sender));
             }
             let mut waiting = BTreeMap::new();
+            let mut next = 0;
             loop {
                 match results.recv_timeout(TICK) {
                     Ok((number, outcome)) => drop(waiting.insert(number, outcome)),
                     Err(mpsc::RecvTimeoutError::Timeout) => {}
                     Err(mpsc::RecvTimeoutError::Disconnected) => break,
                 }
-                while let Some(outcome) = waiting.remove(&coverage.campaigns()) {
+                while let Some(outcome) = waiting.remove(&next) {
+                    next += 1;
                     let (covered, find) = outcome?;
-                    coverage.add(covered);
+                    add(&mut coverage, covered);
                     if find.is_some() {
                         return Ok((coverage, find));
                     }
@@ -205,12 +275,14 @@ impl<'a> Search<'a> {
     /// Has the same result as the threads. `watch` is called only between campaigns.
     fn run_without_threads(
         &self,
+        campaigns: impl Iterator<Item = Planned>,
+        add: fn(&mut Coverage, Coverage),
         mut coverage: Coverage,
-        watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
-    ) -> Result<(Coverage, Option<Found>), CaseError> {
-        for (number, budget) in self.budgets(&coverage) {
-            let (covered, find) = self.campaign(number, Campaign::new(budget, &|| false))?;
-            coverage.add(covered);
+        watch: &mut Watch<'_>,
+    ) -> Outcome {
+        for planned in campaigns {
+            let (covered, find) = self.campaign(planned, &|| false)?;
+            add(&mut coverage, covered);
             if find.is_some() || watch(&coverage).is_break() {
                 return Ok((coverage, find));
             }
@@ -218,27 +290,9 @@ impl<'a> Search<'a> {
         Ok((coverage, None))
     }
 
-    /// The numbers of this shard's campaigns after those that are `done`, with their events. Each length gets the same share of all events, because
-    /// some bugs need a rare world and others a long search in one (after Luby, Sinclair and Zuckerman 1993).
-    fn budgets(&self, done: &Coverage) -> impl Iterator<Item = (u64, u64)> + use<> {
-        let shortest =
-            if self.definition.host().is_some() { SHORTEST_OF_PROGRAMS } else { SHORTEST };
-        let mut left = self.events.div_ceil(self.shard.count());
-        let length = move |number: u64| shortest << (number + 1).trailing_zeros().min(DOUBLINGS);
-        // An earlier limit may have cut a campaign short. The events that it did not make are still to be made.
-        for (number, events) in (0..).zip(done.events_of_campaigns()) {
-            left = left.saturating_sub(events.min(length(number)));
-        }
-        (done.campaigns()..).map_while(move |number| {
-            let budget = length(number).min(left);
-            left -= budget;
-            (budget > 0).then_some((number, budget))
-        })
-    }
-
-    fn campaign(&self, number: u64, mut campaign: Campaign<'_>) -> Outcome {
-        let place = number * self.shard.count() + self.shard.number() - 1;
-        let seed = Dice::new(self.seed, place).0.word().into();
+    fn campaign(&self, planned: Planned, is_cancelled: &dyn Fn() -> bool) -> Outcome {
+        let Planned { seed, events } = planned;
+        let mut campaign = Campaign::new(events, is_cancelled);
         let case = Case { seed, ..(self.worlds)(seed)? };
         campaign.has_strict_oracles = self.has_strict_oracles;
         let find = portfolio::search(self.definition, &case, &self.methods, &mut campaign)?;

@@ -257,8 +257,9 @@ impl Runner {
         self.update_lasting_goals();
     }
 
+    /// Whether all goals that have started are reached.
     pub(crate) fn are_goals_reached(&self) -> bool {
-        self.goals.iter().all(|goal| goal.reached.is_some())
+        self.goals.iter().all(|goal| goal.since.is_none() || goal.reached.is_some())
     }
 
     /// The names of the goals that are reached. One that must recur has done so.

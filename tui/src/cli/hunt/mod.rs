@@ -34,6 +34,8 @@ struct Ground {
     seed: u64,
     /// The scenario as `run` takes it, and other seeds that must give its verdict.
     plain: Option<(Case, Range<u64>)>,
+    /// Whether the scenario is a saved failure, whose plan fits only its own seed.
+    is_saved: bool,
 }
 
 impl Ground {
@@ -103,7 +105,13 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
                 "no scenario says what `{name}` needs and promises: name one, as in `orrery hunt mine.toml`"
             ))
         })?;
-        Ground { subject: Arc::clone(subject), worlds, seed: which.seed.unwrap_or(1), plain: None }
+        Ground {
+            subject: Arc::clone(subject),
+            worlds,
+            seed: which.seed.unwrap_or(1),
+            plain: None,
+            is_saved: false,
+        }
     } else {
         let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
         if !is_scenario && !which.what.contains(['/', '.', '@']) {
@@ -114,6 +122,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             )));
         }
         let resolved = resolve(cli, which)?.repeatable()?.announced();
+        let is_saved = !matches!(resolved.fit, None | Some(Fit::StoryDiffers(_)));
         let plain = match resolved.fit {
             None | Some(Fit::StoryDiffers(_)) => {
                 arguments.vary.is_empty().then(|| resolved.other_seeds())
@@ -129,7 +138,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             &resolved.overrides,
             &resolved.bugs,
         );
-        Ground { subject: resolved.subject, worlds, seed: resolved.case.seed, plain }
+        Ground { subject: resolved.subject, worlds, seed: resolved.case.seed, plain, is_saved }
     };
     for vary in &arguments.vary {
         ground.worlds = ground.worlds.vary(&vary.key, &super::compare::values(vary)?)?;
@@ -159,6 +168,9 @@ fn search(
         Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
     if !arguments.method.is_empty() {
         search = search.methods(&arguments.method);
+    }
+    if !ground.is_saved {
+        search = search.survey(ground.worlds.survey(ground.seed));
     }
     if let Some((case, seeds)) = &ground.plain {
         search = search.with_runs(case, seeds.clone());

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Method, Strategy, Unreached};
+use orrery_harness::hunt::{Coverage, Finding, Method, Strategy, Unreached, Unvisited};
 use orrery_harness::properties::{PropertyKind, PropertyResult};
 use orrery_harness::shrink::last_figure;
 use orrery_harness::text::{one_line, shell_path};
@@ -25,6 +25,7 @@ struct Json<'a> {
     states: usize,
     new_states: usize,
     unreached: Unreached,
+    unvisited: Unvisited,
     left_out: Vec<PropertyResult>,
     suspects: Vec<SuspectJson<'a>>,
     method: Option<Method>,
@@ -70,6 +71,7 @@ pub(super) fn json(
         states: coverage.steps(),
         new_states: coverage.new_steps(),
         unreached: unreached(ground, coverage),
+        unvisited: coverage.unvisited(),
         left_out: if found.is_some() {
             vec![]
         } else {
@@ -162,6 +164,9 @@ fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<
         let label = output.paint(Tone::Doubtful, "left out:");
         let text = one_line(&format!("{name}: {}", reason.unwrap_or_default()));
         output.line(format!("  {label} {text}"))?;
+    }
+    for line in coverage.unvisited().lines() {
+        output.line(format!("  {}", one_line(&line)))?;
     }
     let lists = [
         ("messages never sent", unreached.messages),

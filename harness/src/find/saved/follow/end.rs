@@ -7,6 +7,7 @@ use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{ClientId, Duration, Node, NodeId, SimTime};
 
 use super::{Follower, sequel};
+use crate::find::adversary::RESTED;
 use crate::find::saved::guide::LEADER;
 use crate::find::saved::record::Name;
 use crate::find::saved::service;
@@ -174,7 +175,7 @@ impl Follower<'_> {
         let awaited = self.saved.awaited_item(case).map(|place| &case.plan.items[place]);
         // Any other goal tells a story, as of the crash of a leader, which may depend on the draws.
         let follows_all_faults = match awaited {
-            Some(item) if item.name.as_deref() == Some(Swarm::QUIET) => true,
+            Some(item) if matches!(item.name.as_deref(), Some(Swarm::QUIET | RESTED)) => true,
             _ if self.saved.successes_for_goal.is_none() => false,
             Some(item) => {
                 matches!(item.action, Action::Heal(_) | Action::Calm | Action::Restart(_))
