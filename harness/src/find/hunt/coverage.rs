@@ -96,7 +96,7 @@ impl Coverage {
 
     /// Adds all but the number of events.
     fn merge(&mut self, campaign: Self) {
-        let before = self.events();
+        let before = self.events_after_sweep();
         let new = campaign.first_seen.iter().filter(|(step, _)| !self.steps.contains(step));
         self.first_seen.extend(new.map(|(step, events)| (*step, before + events)));
         self.episodes += campaign.episodes;
@@ -125,7 +125,11 @@ impl Coverage {
 
     /// The number of events.
     pub fn events(&self) -> u64 {
-        self.survey.events_of_runs + self.survey.events_of_visits + self.events_in_random_worlds()
+        self.survey.events_of_runs + self.events_after_sweep()
+    }
+
+    fn events_after_sweep(&self) -> u64 {
+        self.survey.events_of_visits + self.events_in_random_worlds()
     }
 
     fn events_in_random_worlds(&self) -> u64 {
@@ -153,9 +157,10 @@ impl Coverage {
         self.steps.len()
     }
 
-    /// How many of the [steps](Self::steps) first appeared in the last quarter of the events.
+    /// How many of the [steps](Self::steps) first appeared in the last quarter of the events. The sweep records no
+    /// steps, so its events do not count here.
     pub fn new_steps(&self) -> usize {
-        let start = self.events() / 4 * 3;
+        let start = self.events_after_sweep() / 4 * 3;
         let new = self.first_seen.iter().filter(|(_, events)| *events > start).count();
         // A file of an earlier release says only in which campaign a step appeared.
         let undated = self.steps().saturating_sub(self.first_seen.len());
