@@ -249,6 +249,16 @@ fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     assert_eq!(wrong.status.code(), Some(2), "{}", out(&wrong));
 }
 
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_hunt_lists_stale_replies_only_on_request() {
+    let folder = scratch("hunt-suspects");
+    let command = ["hunt", "paxos/synod-chaos", "--method", "episodes", "--events", "10000"];
+    let hunt = |more: &[&str]| out(&run(&folder, &[&command, more].concat()));
+    assert!(hunt(&["--all-suspects"]).contains("suspect  stale-reply/"));
+    assert!(!hunt(&[]).contains("stale-reply"));
+}
+
 #[cfg(unix)]
 #[test]
 fn an_interrupted_sweep_tells_what_it_has_found() {

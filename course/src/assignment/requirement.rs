@@ -128,6 +128,9 @@ pub(crate) struct Hunt {
     /// Whether the verdict of an oracle costs the points, without any harm.
     #[serde(default)]
     pub oracles: bool,
+    /// Whether stale replies and late duplicates are remarks too.
+    #[serde(default)]
+    pub all_suspects: bool,
     /// The budget for the public seeds.
     pub events: u64,
 }

@@ -50,7 +50,7 @@ pub(super) fn search(
                 ..explained(bench, requirement, found)
             }));
         }
-        for suspect in coverage.suspects() {
+        for suspect in coverage.suspects().filter(|it| hunt.all_suspects || !it.is_common()) {
             if remarks.iter().all(|known| known.kind != suspect.kind()) {
                 let (kind, fact) = (suspect.kind().into(), suspect.fact().into());
                 remarks.push(Remark { requirement: requirement.name.clone(), kind, fact });

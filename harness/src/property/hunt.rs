@@ -6,7 +6,7 @@ use super::failing::summary;
 use super::progress::{Progress, tell};
 use super::run::{Test, cargo_command, name_of};
 use super::saved::Store;
-use super::settings::{Settings, hunt_events};
+use super::settings::{Settings, hunt_events, variable};
 use super::{Adapter, Viewer, adapter};
 use crate::find::hunt::{Coverage, Search, Survey};
 use crate::find::shrink::Deadline;
@@ -47,7 +47,8 @@ pub(super) fn hunt(
         for line in coverage.unvisited().lines() {
             tell(&format!("{name}: {line}"));
         }
-        for suspect in coverage.suspects() {
+        let lists_all = variable("ORRERY_ALL_SUSPECTS").is_some_and(|value| value != "0");
+        for suspect in coverage.suspects().filter(|it| lists_all || !it.is_common()) {
             let example = suspect.example(subject, &worlds).map_err(told)?;
             let (kind, lines) = (suspect.kind(), suspect.lines(example.as_ref()).join("\n"));
             tell(&format!(

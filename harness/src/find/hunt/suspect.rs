@@ -9,6 +9,7 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Sighting};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
+use crate::run::oracles::Oracle;
 use crate::run::report::Report;
 use crate::support::text::one_line;
 use crate::view::story::{changed_parameters, of_failure};
@@ -27,6 +28,11 @@ impl<'a> Suspect<'a> {
     /// The [oracle](super::Oracle), and the field or the kind of message: `stale-reply/Ack`.
     pub const fn kind(&self) -> &'a str {
         self.kind
+    }
+
+    /// Whether most correct protocols take such steps: stale replies and late duplicates. Reports list them only on request.
+    pub fn is_common(&self) -> bool {
+        matches!(Oracle::of_kind(self.kind), Some(Oracle::StaleReply | Oracle::LateDuplicate))
     }
 
     /// One such step, in a sentence.

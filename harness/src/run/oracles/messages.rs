@@ -1,11 +1,12 @@
 //! A stale reply or a late duplicate changes nothing. A reply is a message to the sender of the request that is being handled.
+//! If it is part of a broadcast, it is only a hint.
 
 use std::collections::VecDeque;
 
-use orrery_sim::erased::AnyNode;
+use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{Event, Outcome};
-use orrery_sim::{Effect, LocalTime, Node, NodeId, Value, World};
+use orrery_sim::{Effect, LocalTime, Node, NodeId, Protocol, Value, World};
 
 use super::state::{self, Difference, Remembered, named, quoted};
 use super::{Alarm, Oracle, Sampler, Weight};
@@ -23,6 +24,8 @@ struct Stamp {
 struct Origin {
     sender: Stamp,
     request: Option<Stamp>,
+    /// A broadcast can answer a request too, as a vote to all learners does, but mostly it does not.
+    is_broadcast: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -150,6 +153,8 @@ impl Messages {
             // A restarted node may learn again what it has lost.
             Lateness::CopyAfterRestart => (false, String::from("arrives again after a restart")),
         };
+        let is_suspect =
+            is_suspect && !(origin.is_broadcast && matches!(lateness, Lateness::Reply(_)));
         let [before, after] = [before, after].map(quoted);
         let how =
             if before == after { String::new() } else { format!(" from {before} to {after}") };
@@ -180,17 +185,23 @@ impl Messages {
         // A reply to a reply is the next request.
         let request =
             arrived.map(|place| self.sent[place]).filter(|it| it.origin.request.is_none());
-        let origin = |to: NodeId| Origin {
-            sender,
-            request: request.filter(|it| it.address.from == to).map(|it| it.origin.sender),
+        let origin = |to: NodeId, kind: &str| {
+            let answered = request.filter(|it| it.address.from == to);
+            let is_broadcast = answered.is_some() && is_broadcast(&step.outcomes, kind, to);
+            Origin { sender, request: answered.map(|it| it.origin.sender), is_broadcast }
         };
         for outcome in &step.outcomes {
             match outcome {
-                Outcome::Waits(Effect::Send { to, .. }) => memory.waiting.push_back(origin(*to)),
+                Outcome::Waits(Effect::Send { to, message }) => {
+                    memory.waiting.push_back(origin(*to, AnyProtocol::kind(message).name));
+                }
                 Outcome::Sent { message, kind, .. } => self.sent.push(Sent {
                     address: *message,
                     kind: kind.name,
-                    origin: memory.waiting.pop_front().unwrap_or_else(|| origin(message.to)),
+                    origin: memory
+                        .waiting
+                        .pop_front()
+                        .unwrap_or_else(|| origin(message.to, kind.name)),
                     handled: None,
                 }),
                 _ => {}
@@ -206,6 +217,17 @@ impl Lateness {
             Self::CopyAfterTimeout | Self::CopyAfterRestart => Oracle::LateDuplicate,
         }
     }
+}
+
+/// Whether an event sends this kind of message to others than `receiver` too.
+fn is_broadcast(outcomes: &[Outcome<AnyProtocol>], name: &str, receiver: NodeId) -> bool {
+    outcomes.iter().any(|outcome| match outcome {
+        Outcome::Waits(Effect::Send { to, message }) => {
+            *to != receiver && AnyProtocol::kind(message).name == name
+        }
+        Outcome::Sent { message, kind, .. } => message.to != receiver && kind.name == name,
+        _ => false,
+    })
 }
 
 /// Whether a value is the reading of a clock. A node may note when it last heard from another one.

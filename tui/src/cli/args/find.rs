@@ -55,6 +55,9 @@ pub(in crate::cli) struct Hunt {
     /// Search only with these methods; a world in which none of them works gets whole runs [default: all]
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
     pub method: Vec<Method>,
+    /// Also list stale replies and late duplicates, which most correct protocols have
+    #[arg(long)]
+    pub all_suspects: bool,
     /// The number of threads [default: one per core]
     #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(0..=4_096))]
     pub jobs: usize,

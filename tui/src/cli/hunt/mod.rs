@@ -71,7 +71,8 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
         found.map(|found| shrink(cli, &ground, arguments, found, &deadline, output)).transpose()?;
     let stop = deadline.stop();
     let example = |it: Suspect<'_>| it.example(&*ground.subject, &|seed| ground.draw(seed));
-    let listed = coverage.suspects().filter(|_| found.is_none() && !arguments.quiet);
+    let listed =
+        listed_suspects(&coverage, arguments).filter(|_| found.is_none() && !arguments.quiet);
     let examples = listed.take(EXAMPLES).map(example).collect::<Result<_, _>>()?;
     let outcome = Outcome { coverage, searched, found, method, stop, examples };
     if arguments.json {
@@ -79,12 +80,19 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     } else if arguments.quiet {
         output.line(if outcome.found.is_some() { "fail" } else { "unknown" })?;
     } else {
-        report::text(&ground, &outcome, output)?;
+        report::text(&ground, arguments, &outcome, output)?;
         if let Some((_, file, _)) = &outcome.found {
             super::shrink::tell_stop(outcome.stop, file, output)?;
         }
     }
     Ok(if outcome.found.is_some() { Exit::NotAsExpected } else { Exit::Unknown })
+}
+
+fn listed_suspects<'a>(
+    coverage: &'a Coverage,
+    arguments: &Hunt,
+) -> impl Iterator<Item = Suspect<'a>> {
+    coverage.suspects().filter(|it| arguments.all_suspects || !it.is_common())
 }
 
 fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {

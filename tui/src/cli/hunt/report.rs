@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Method, Strategy, Unreached, Unvisited};
+use orrery_harness::hunt::{Coverage, Finding, Method, Strategy, Suspect, Unreached, Unvisited};
 use orrery_harness::properties::{PropertyKind, PropertyResult};
 use orrery_harness::shrink::last_figure;
 use orrery_harness::text::{one_line, shell_path};
 use serde::Serialize;
 
-use super::{Ground, Outcome};
+use super::{Ground, Outcome, listed_suspects};
 use crate::cli::args::Hunt;
 use crate::cli::output::{Output, Tone};
 use crate::cli::{CliError, environment};
@@ -55,11 +55,15 @@ pub(super) fn json(
     output: &mut Output,
 ) -> Result<(), CliError> {
     let Outcome { coverage, searched, found, method, stop, examples } = outcome;
-    let suspects = coverage.suspects().enumerate().map(|(place, suspect)| SuspectJson {
-        kind: suspect.kind(),
-        fact: suspect.fact(),
-        story: examples.get(place).and_then(Option::as_ref).map_or(&[], |example| &example.story),
-    });
+    let suspects =
+        listed_suspects(coverage, arguments).enumerate().map(|(place, suspect)| SuspectJson {
+            kind: suspect.kind(),
+            fact: suspect.fact(),
+            story: examples
+                .get(place)
+                .and_then(Option::as_ref)
+                .map_or(&[], |example| &example.story),
+        });
     let failure = found.as_ref().and_then(|(finding, ..)| finding.report.violation.as_ref());
     output.json(&Json {
         scenario: &arguments.which.what,
@@ -112,13 +116,15 @@ pub(super) fn failure(
 
 pub(super) fn text(
     ground: &Ground,
+    arguments: &Hunt,
     outcome: &Outcome,
     output: &mut Output,
 ) -> Result<(), CliError> {
     let coverage = &outcome.coverage;
     let Some((_, file, token)) = &outcome.found else {
-        suspects(outcome, output)?;
-        return nothing(ground, coverage, output);
+        let listed: Vec<_> = listed_suspects(coverage, arguments).collect();
+        suspects(&listed, outcome, output)?;
+        return nothing(ground, coverage, &listed, output);
     };
     let command = environment::command();
     output.line("")?;
@@ -132,8 +138,12 @@ pub(super) fn text(
     Ok(())
 }
 
-fn suspects(outcome: &Outcome, output: &mut Output) -> Result<(), CliError> {
-    for (place, suspect) in outcome.coverage.suspects().enumerate() {
+fn suspects(
+    listed: &[Suspect<'_>],
+    outcome: &Outcome,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    for (place, suspect) in listed.iter().enumerate() {
         let example = outcome.examples.get(place).and_then(Option::as_ref);
         let word = output.paint(Tone::Doubtful, "suspect");
         output.line(format!("{word}  {}", one_line(suspect.kind())))?;
@@ -143,7 +153,12 @@ fn suspects(outcome: &Outcome, output: &mut Output) -> Result<(), CliError> {
     Ok(())
 }
 
-fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<(), CliError> {
+fn nothing(
+    ground: &Ground,
+    coverage: &Coverage,
+    suspects: &[Suspect<'_>],
+    output: &mut Output,
+) -> Result<(), CliError> {
     let word = output.paint(Tone::Doubtful, "nothing found");
     output.line(format!("{word}  in {}", extent(coverage)))?;
     let steps = counted(coverage.steps() as u64, "different step");
@@ -176,8 +191,8 @@ fn nothing(ground: &Ground, coverage: &Coverage, output: &mut Output) -> Result<
     for (what, names) in lists.iter().filter(|(_, names)| !names.is_empty()) {
         output.line(format!("  {what}: {}", names.join(", ")))?;
     }
-    if let Some(first) = coverage.suspects().next() {
-        let kinds = counted(coverage.suspects().len() as u64, "kind");
+    if let Some(first) = suspects.first() {
+        let kinds = counted(suspects.len() as u64, "kind");
         output
             .line(format!("  {kinds} of suspect above: often a mistake, but no harm followed"))?;
         output.line(format!(
