@@ -80,8 +80,7 @@ pub struct TimeBoundedCompleteness {
     bound: Duration,
     due: BTreeSet<Due>,
     undisturbed: Undisturbed,
-    /// When an observer last came to hold that of a member, and when less.
-    noticed: BTreeMap<(NodeId, NodeId), SimTime>,
+    /// When an observer last came to hold less than that of a member.
     reassured: BTreeMap<(NodeId, NodeId), SimTime>,
     /// Whether an observer was due to notice a failure.
     #[serde(skip)]
@@ -108,7 +107,6 @@ impl TimeBoundedCompleteness {
             bound,
             due: BTreeSet::new(),
             undisturbed: Undisturbed::new(members),
-            noticed: BTreeMap::new(),
             reassured: BTreeMap::new(),
             is_checked: false,
         }
@@ -126,9 +124,9 @@ impl TimeBoundedCompleteness {
         self.undisturbed.remember::<Member>(step);
         let Some(observer) = step.handled_by else { return };
         for (member, opinion) in step.notes.iter().filter_map(said) {
-            let has_noticed = self.least <= opinion.status;
-            let times = if has_noticed { &mut self.noticed } else { &mut self.reassured };
-            times.insert((observer, member), step.time);
+            if opinion.status < self.least {
+                self.reassured.insert((observer, member), step.time);
+            }
         }
     }
 
@@ -141,9 +139,6 @@ impl TimeBoundedCompleteness {
             return false;
         }
         let key = (observer, due.member);
-        if self.noticed.get(&key).is_some_and(|time| due.crash <= *time) {
-            return false;
-        }
         // A late message from the member restarts the time.
         match self.reassured.get(&key).map(|time| time.saturating_add(self.bound)) {
             Some(by) if due.by < by => {

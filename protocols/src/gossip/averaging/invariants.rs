@@ -67,6 +67,10 @@ impl Monitor<Site> for MassConservation {
         if self.method == Method::PushSum {
             return Self::books(id, site);
         }
+        if site.mass.weight != ONE {
+            let fact = format!("{id} began with the weight {ONE}, and has {}", site.mass.weight);
+            return Err(violation(vec![fact], vec![id]));
+        }
         let (had, was_open) =
             std::mem::replace(&mut self.seen[id.index()], (site.mass.sum, site.open.is_some()));
         self.now = self.now + u128::from(site.mass.sum) - u128::from(had);
@@ -87,7 +91,35 @@ impl Monitor<Site> for MassConservation {
         Err(violation(facts, vec![id]))
     }
 
-    fn why_not_checked(&self, _world: WorldRef<'_, Site>) -> Option<String> {
+    /// In push-sum, the accounts of all sites must fit together: what they have sent has arrived once, or is in flight.
+    fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
+        if self.method != Method::PushSum || require_all_working(world).is_err() {
+            return Ok(());
+        }
+        let total = |part: fn(&Site) -> u64| -> u128 {
+            world.up().map(|(_, site)| u128::from(part(site))).sum()
+        };
+        let parts = [
+            ("sum", total(|site| site.initial), total(|site| site.mass.sum)),
+            ("weight", total(|_| ONE), total(|site| site.mass.weight)),
+        ];
+        for (part, initial, now) in parts {
+            if now == initial || (now < initial && world.in_flight() + world.kept_back() > 0) {
+                continue;
+            }
+            let facts = vec![
+                format!("all sites together began with the {part} {initial}"),
+                format!("they have {now} at {}, which no share in flight explains", world.now()),
+            ];
+            return Err(violation(facts, vec![]));
+        }
+        Ok(())
+    }
+
+    fn why_not_checked(&self, world: WorldRef<'_, Site>) -> Option<String> {
+        if self.method == Method::PushSum {
+            return require_all_working(world).err();
+        }
         (self.open != 0)
             .then(|| "an exchange is unfinished at the end, so the sum is unknown".into())
     }

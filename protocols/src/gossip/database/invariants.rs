@@ -6,12 +6,13 @@ use serde::Serialize;
 
 use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
-use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::assertion::differs;
+use crate::kv::Operation;
 use crate::undisturbed::{require_elapsed, require_repaired};
 
-use super::entry::{Item, Timestamp};
+use super::entry::{Entry, Item, Timestamp};
 use super::message::Note;
 use super::registration::{Database, Record};
 use super::site::Site;
@@ -20,7 +21,32 @@ use super::site::Site;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Updates {
     /// The value of every update, `None` for deletions.
-    made: BTreeMap<(String, Timestamp), Option<String>>,
+    made: BTreeMap<String, BTreeMap<Timestamp, Option<String>>>,
+}
+
+impl Updates {
+    fn is_made(&self, key: &str, entry: &Entry) -> bool {
+        let made = self.made.get(key).and_then(|updates| updates.get(&entry.timestamp));
+        made.is_some_and(|made| made.as_ref() == value(&entry.item))
+    }
+}
+
+/// Whether a client has asked for this entry in `operation`.
+fn is_requested(
+    operation: OperationId,
+    key: &str,
+    entry: &Entry,
+    world: WorldRef<'_, Site>,
+) -> bool {
+    let history = world.history();
+    let mut requests = (0..history.len()).rev().filter_map(|place| history.asked(place));
+    match (requests.find(|(id, _)| *id == operation), &entry.item) {
+        (Some((_, Operation::Put { key: asked, value })), Item::Value(written)) => {
+            asked == key && value == written
+        }
+        (Some((_, Operation::Delete { key: asked })), Item::Death { .. }) => asked == key,
+        _ => false,
+    }
 }
 
 impl Monitor<Site> for Updates {
@@ -28,34 +54,34 @@ impl Monitor<Site> for Updates {
         "No Creation"
     }
 
-    fn after(
-        &mut self,
-        step: &Step<Database>,
-        _world: WorldRef<'_, Site>,
-    ) -> Result<(), Violation> {
+    fn after(&mut self, step: &Step<Database>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
+        let created = |key: &str, entry: &Entry, nodes| {
+            let facts = vec![
+                format!("{id} has {entry:?} for {key} at {}", step.time),
+                String::from("no client had asked for that at this timestamp"),
+            ];
+            Err(Violation { rule: "No Creation", source: SOURCE, facts, nodes })
+        };
         for note in &step.notes {
             match note {
-                Note::Updated { key, entry, .. } => {
-                    self.made.insert((key.clone(), entry.timestamp), value(&entry.item));
-                }
-                Note::Adopted { key, entry, from, .. } => {
-                    let made = self.made.get(&(key.clone(), entry.timestamp));
-                    if made != Some(&value(&entry.item)) {
-                        let facts = vec![
-                            format!("{id} took {entry:?} for {key} from {from} at {}", step.time),
-                            format!("what a client had asked for at that timestamp: {made:?}"),
-                        ];
-                        let nodes = vec![id, *from];
-                        return Err(Violation {
-                            rule: "No Creation",
-                            source: SOURCE,
-                            facts,
-                            nodes,
-                        });
+                Note::Updated { operation, key, entry } => {
+                    if !is_requested(*operation, key, entry, world) {
+                        return created(key, entry, vec![id]);
                     }
+                    let updates = self.made.entry(key.clone()).or_default();
+                    updates.insert(entry.timestamp, value(&entry.item).cloned());
                 }
-                Note::Expired { .. } | Note::Reactivated { .. } => {}
+                Note::Adopted { key, entry, from, .. } if !self.is_made(key, entry) => {
+                    return created(key, entry, vec![id, *from]);
+                }
+                Note::Adopted { .. } | Note::Expired { .. } | Note::Reactivated { .. } => {}
+            }
+        }
+        let Some(site) = world.node(id) else { return Ok(()) };
+        for (key, entry) in site.entries.iter().chain(&site.dormant) {
+            if !self.is_made(key, entry) {
+                return created(key, entry, vec![id]);
             }
         }
         Ok(())
@@ -64,14 +90,14 @@ impl Monitor<Site> for Updates {
 
 const SOURCE: &str = "Demers, section 1.1";
 
-fn value(item: &Item) -> Option<String> {
+const fn value(item: &Item) -> Option<&String> {
     match item {
-        Item::Value(value) => Some(value.clone()),
+        Item::Value(value) => Some(value),
         Item::Death { .. } => None,
     }
 }
 
-/// Newer Wins: an entry is only replaced by a newer one. Exceptions are old death certificates, and entries that were
+/// Newer Wins: an entry is only replaced by a newer one. Exceptions are expired death certificates, and entries that were
 /// not durable in a crash.
 #[derive(Clone, Debug, Serialize)]
 pub struct NewerWins {
@@ -98,7 +124,10 @@ impl Monitor<Site> for NewerWins {
         let held = &mut self.held[id.index()];
         let incarnation = world.incarnation(id);
         if std::mem::replace(&mut self.incarnations[id.index()], incarnation) != incarnation {
-            held.clear();
+            // The site must recover all that was durable.
+            let records = world.journal(id).records();
+            *held =
+                records.map(|Record::Stored { key, entry }| (key.clone(), entry.age())).collect();
         }
         for note in &step.notes {
             match note {
@@ -119,19 +148,44 @@ impl Monitor<Site> for NewerWins {
                     });
                 }
                 Note::Expired { key, .. } => {
-                    held.remove(key);
+                    // A value has no time of activation, and never expires.
+                    if held.get(key).is_some_and(|(_, activation)| *activation > i64::MIN) {
+                        held.remove(key);
+                    }
                 }
                 Note::Reactivated { key, timestamp, .. } => {
                     held.insert(key.clone(), (*timestamp, i64::MIN));
                 }
             }
         }
+        let Some(site) = world.node(id) else { return Ok(()) };
+        let ages = || site.entries.iter().map(|(key, entry)| (key, entry.age()));
+        if ages().eq(held.iter().map(|(key, age)| (key, *age))) {
+            return Ok(());
+        }
+        for (key, age) in &*held {
+            let entry = site.entries.get(key);
+            if entry.is_none_or(|entry| entry.age() < *age) {
+                let has = entry.map_or_else(|| "nothing".into(), |entry| format!("{entry:?}"));
+                let facts = vec![
+                    format!("{id} has {has} for {key} at {}", step.time),
+                    format!("it had what was updated at {:?}", age.0),
+                ];
+                return Err(Violation {
+                    rule: "Newer Wins",
+                    source: SOURCE,
+                    facts,
+                    nodes: vec![id],
+                });
+            }
+        }
+        *held = ages().map(|(key, age)| (key.clone(), age)).collect();
         Ok(())
     }
 }
 
-/// Convergence and No Resurrection: after a period without updates and faults, all sites have the same values, and no
-/// deleted one.
+/// Convergence and No Resurrection: if a run ends with a period without updates and faults, all sites have the same
+/// values, and no deleted one.
 #[derive(Clone, Debug, Serialize)]
 pub struct Convergence {
     /// The duration of anti-entropy, exceeded by chance in one run of 10^12; `None` if it is switched off.
@@ -142,7 +196,7 @@ pub struct Convergence {
     disturbed: SimTime,
     /// When a site last adopted an entry.
     adopted: SimTime,
-    /// The last deletion of each key that reached a second site, and so is durable.
+    /// The last deletion of each key that is known to be durable.
     deleted: BTreeMap<String, Timestamp>,
 }
 
@@ -158,6 +212,13 @@ impl Convergence {
     /// For sites that prefer nearby partners, so that an update may have to travel this many steps.
     pub(super) fn across(self, steps: u32) -> Self {
         Self { steps, ..self }
+    }
+
+    fn note_durable(&mut self, key: &str, entry: &Entry) {
+        if entry.is_death() {
+            let last = self.deleted.entry(key.into()).or_insert(entry.timestamp);
+            *last = entry.timestamp.max(*last);
+        }
     }
 
     /// Whether there was enough time for all updates to reach all sites. If sites differ, two neighbours differ. So
@@ -194,10 +255,7 @@ impl Monitor<Site> for Convergence {
                 }
                 Note::Adopted { key, entry, .. } => {
                     self.adopted = step.time;
-                    if entry.is_death() {
-                        let last = self.deleted.entry(key.clone()).or_insert(entry.timestamp);
-                        *last = entry.timestamp.max(*last);
-                    }
+                    self.note_durable(key, entry);
                 }
             }
         }
@@ -207,6 +265,12 @@ impl Monitor<Site> for Convergence {
     fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         if self.require_due(world).is_err() {
             return Ok(());
+        }
+        // A deletion counts even if it has reached no second site.
+        for Record::Stored { key, entry } in
+            world.up().flat_map(|(id, _)| world.journal(id).records())
+        {
+            self.note_durable(key, entry);
         }
         let first = values(world, NodeId(1));
         for (id, site) in world.up() {

@@ -10,7 +10,7 @@ use crate::undisturbed::{require, require_repaired};
 use super::message::Note;
 use super::parameters::{Counting, Removal, Settings};
 use super::registration::Rumor;
-use super::site::{ORIGIN, Site};
+use super::site::{ORIGIN, Site, State};
 
 /// No Creation, No Duplication: a site learns the update only once, and from a site that had it.
 #[derive(Clone, Debug, Serialize)]
@@ -49,10 +49,17 @@ impl Causes {
         if id == ORIGIN && !matches!(step.event, Event::Arrive { .. }) {
             return Ok(());
         }
-        let Event::Arrive { message, .. } = &step.event else {
+        let Event::Arrive { message, kind, .. } = &step.event else {
             return broken("No Creation", String::from("no message brought it"), &[]);
         };
         let from = message.from;
+        if !["Push", "Reply"].contains(&kind.name) {
+            return broken(
+                "No Creation",
+                format!("by a {}, which has no update", kind.name),
+                &[from],
+            );
+        }
         if self.learned[from.index()].is_some() {
             return Ok(());
         }
@@ -67,8 +74,16 @@ impl Monitor<Site> for Causes {
 
     fn after(&mut self, step: &Step<Rumor>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
-        if step.notes.iter().any(|note| matches!(note, Note::Learned { .. })) {
-            self.learns(id, step, world.incarnation(id))?;
+        let incarnation = world.incarnation(id);
+        for _ in step.notes.iter().filter(|note| matches!(note, Note::Learned { .. })) {
+            self.learns(id, step, incarnation)?;
+        }
+        // The same rules hold for a site that gets the update without a note.
+        let has_update = world
+            .node(id)
+            .is_some_and(|site| site.learned.is_some() || site.state != State::Susceptible);
+        if has_update && self.learned[id.index()].is_none_or(|(_, then)| then != incarnation) {
+            self.learns(id, step, incarnation)?;
         }
         Ok(())
     }
@@ -82,13 +97,14 @@ pub struct LossOfInterest {
     sites: Vec<Streak>,
 }
 
-/// The feedback that a site received, counted independently.
+/// The needless cycles of a site, counted independently of its own counter.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct Streak {
     /// Cycles with only needless contacts. With `consecutive` counting, a necessary contact resets it.
     needless: u32,
     met: u32,
     needed: u32,
+    must_stop: bool,
 }
 
 impl LossOfInterest {
@@ -119,33 +135,34 @@ impl Monitor<Site> for LossOfInterest {
 
     fn after(&mut self, step: &Step<Rumor>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
+        let Some(site) = world.node(id) else { return Ok(()) };
         let streak = &mut self.sites[id.index()];
-        if matches!(step.event, Event::Arrive { .. }) {
-            if let Some(site) = world.node(id) {
-                (streak.met, streak.needed) = (site.met, site.needed);
+        match &step.event {
+            Event::Arrive { .. } => {
+                streak.met = site.met;
+                streak.needed = site.needed;
             }
-            return Ok(());
-        }
-        if matches!(&step.event, Event::Deed(outcome) if outcome.kind().is_none()) {
+            // Feedback from before a restart does not count against a site that lacks the update.
+            Event::Timer { .. } if site.state == State::Susceptible => *streak = Streak::default(),
+            Event::Timer { .. } => streak.fold(self.settings.counting),
             // A connection was made or broken, which changes no counter.
-            return Ok(());
-        }
-        if !matches!(step.event, Event::Timer { .. }) {
+            Event::Deed(outcome) if outcome.kind().is_none() => {}
             // The site starts without any state.
-            *streak = Streak::default();
-            return Ok(());
+            _ => *streak = Streak::default(),
         }
-        streak.fold(self.settings.counting);
         let k = self.settings.k;
-        let stops = step.notes.iter().any(|note| matches!(note, Note::LostInterest { .. }));
-        if !stops || k <= streak.needless {
+        streak.must_stop |= streak.needless >= k;
+        let is_removed = site.state == State::Removed
+            || step.notes.iter().any(|note| matches!(note, Note::LostInterest { .. }));
+        if is_removed == streak.must_stop {
             return Ok(());
         }
+        let what = if is_removed { "lost interest" } else { "is still interested" };
         Err(Violation {
             rule: "Loss of Interest",
             source: "Demers, section 1.4, counter with feedback",
             facts: vec![
-                format!("{id} lost interest at {}", step.time),
+                format!("{id} {what} at {}", step.time),
                 format!(
                     "{} needless cycles count against it, and {k} would have to",
                     streak.needless
@@ -156,8 +173,8 @@ impl Monitor<Site> for LossOfInterest {
     }
 }
 
-/// Everybody Learns: in a simple epidemic, every site has the update after a time that is logarithmic in their number.
-/// The time counts from the last fault. By chance alone, this fails in less than one run of 10^12.
+/// Everybody Learns: in a simple epidemic, every site has the update at the end of a run, if the time since the last fault
+/// exceeds a bound that is logarithmic in their number. By chance alone, this fails in less than one run of 10^12.
 #[derive(Clone, Debug, Serialize)]
 pub struct EverybodyLearns {
     settings: Settings,

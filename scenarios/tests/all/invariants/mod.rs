@@ -46,7 +46,10 @@ impl Witness {
 
     fn detects_forgery(&self) -> bool {
         let mut runner = run::start(&self.case()).unwrap();
-        let mut monitor = runner.definition().monitors(runner.case().nodes);
+        let other = self.detail.strip_prefix("monitor-of ");
+        let other = other.map(|text| run::start(&run::case(text).unwrap()).unwrap());
+        let mut monitor =
+            other.as_ref().unwrap_or(&runner).definition().monitors(runner.case().nodes);
         monitor.retain(&|name| name == self.invariant);
         let mut holds = true;
         run::forge(&mut runner, &self.detail, &mut |step, world| {

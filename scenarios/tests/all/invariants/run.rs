@@ -57,7 +57,9 @@ pub(super) fn forge(
                 step.notes.retain(|note| !format!("{note:?}").starts_with(argument));
                 show(&step, world)
             }
-
+            ("without-event", _) => {
+                format!("{:?}", step.event).contains(argument) || show(&step, world)
+            }
             ("states-of", Some(other)) => {
                 other.step();
                 show(&step, other.world())
@@ -73,7 +75,7 @@ pub(super) fn forge(
                 }
                 show(&step, stage.world())
             }
-            ("then", _) => show(&step, world),
+            ("then" | "monitor-of", _) => show(&step, world),
             _ => return Err(format!("`{kind}` is no forgery")),
         };
         if !goes_on {
