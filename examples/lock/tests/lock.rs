@@ -33,7 +33,9 @@ fn a_hunt_finds_the_forgotten_vote_and_it_stays_a_test() {
     let _ = std::fs::remove_dir_all("tests/lock.failures");
     let found = failure(|| drop(claims(false).hunt(1_000_000)));
     assert!(
-        found.contains("The hunt found it") && found.contains("restart n") && found.contains("is saved in"),
+        found.contains("The hunt found it")
+            && found.contains("restart n")
+            && found.contains("is saved in"),
         "{found}"
     );
     let again = failure(|| drop(claims(false).run(0..0)));

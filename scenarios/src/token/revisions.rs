@@ -79,6 +79,10 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(has_heuristic_and_cooperation),
         what: "a participant whose heuristic decision was wrong tells its peers the true outcome",
     },
+    Change {
+        scope: Scope::Scenarios(has_gained_final_read),
+        what: "`raft/figure-8` and `raft/unsynced-leader` end with a read by one more client",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
@@ -141,6 +145,16 @@ fn can_wait_without_end(document: &Tree) -> bool {
 fn has_heuristic_and_cooperation(document: &Tree) -> bool {
     let parameters = document.as_table().and_then(|top| top.get("parameters")?.value.as_table());
     parameters.is_some_and(|it| it.get("heuristic").is_some() && it.get("cooperative").is_some())
+}
+
+/// A document does not know its name, so the two scenarios are recognised by their titles.
+fn has_gained_final_read(document: &Tree) -> bool {
+    let titles = [
+        "Figure 8: an entry on a majority of disks, and not committed",
+        "A leader's disk is slower than its followers, and then it is too late",
+    ];
+    let title = document.as_table().and_then(|top| top.get("title")?.value.as_text());
+    title.is_some_and(|title| titles.contains(&title))
 }
 
 fn affecting(changes: &[Change], document: &Tree) -> Vec<Change> {

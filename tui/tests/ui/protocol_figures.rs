@@ -157,7 +157,7 @@ fn figure_8_shows_an_entry_on_a_majority_and_then_overwritten() {
         "n4  follower  5     n5         0           (1)(3)",
         "n5  leader    5     n5         0           (1)(3)",
     ];
-    assert_eq!(at(&mut *session, 2_000), overwritten);
+    assert_eq!(at(&mut *session, 800), overwritten);
     assert_label(&*session, "RequestVote t5, last 2 of t3");
 
     let mut wrong = run("raft/figure-8", &[], &[String::from("R1")], EVENTS);
