@@ -1,6 +1,7 @@
 //! The options of an exploration, and the errors that prevent one.
 
 use std::fmt;
+use std::sync::atomic::AtomicBool;
 
 use thiserror::Error;
 
@@ -53,6 +54,8 @@ pub struct Explorer<'m, M> {
     pub(crate) order: Order,
     pub(crate) max_depth: Option<u32>,
     pub(crate) max_states: u32,
+    pub(crate) max_transitions: u64,
+    pub(crate) interrupt: Option<&'m AtomicBool>,
     pub(crate) has_symmetry: bool,
     pub(crate) has_partial_order: bool,
     pub(crate) is_audit: bool,
@@ -114,6 +117,8 @@ impl<'m, M: Model> Explorer<'m, M> {
             order: Order::Breadth,
             max_depth: None,
             max_states: u32::MAX - 1,
+            max_transitions: u64::MAX,
+            interrupt: None,
             has_symmetry: false,
             has_partial_order: false,
             is_audit: false,
@@ -141,6 +146,22 @@ impl<'m, M: Model> Explorer<'m, M> {
     #[must_use]
     pub const fn max_states(mut self, states: u32) -> Self {
         self.max_states = if states == u32::MAX { u32::MAX - 1 } else { states };
+        self
+    }
+
+    /// Limits the number of actions taken. A search that reaches the limit reports [`Bound::States`](crate::Bound::States), with a
+    /// number that the model's states are known to exceed.
+    #[must_use]
+    pub const fn max_transitions(mut self, transitions: u64) -> Self {
+        self.max_transitions = transitions;
+        self
+    }
+
+    /// Stops the search when `flag` is set, for example by a limit on time or memory. It reports the same bound as
+    /// [`max_transitions`](Self::max_transitions), and does not look for cycles.
+    #[must_use]
+    pub const fn interrupt(mut self, flag: &'m AtomicBool) -> Self {
+        self.interrupt = Some(flag);
         self
     }
 

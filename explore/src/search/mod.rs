@@ -5,6 +5,8 @@ mod graph;
 mod plain;
 mod reduced;
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use crate::explorer::{Explorer, Order, Progress, Refusal};
 use crate::model::{Demand, Model, Property};
 use crate::report::{Bound, Finding, Judged, Report, ReportOf};
@@ -30,6 +32,11 @@ pub(crate) fn run<'e, 'm, M: Model>(
         plain::run(&mut search);
     }
     Ok((search.finish()?, search.visited, search.selected))
+}
+
+#[inline]
+fn is_set(flag: Option<&AtomicBool>) -> bool {
+    flag.is_some_and(|flag| flag.load(Ordering::Relaxed))
 }
 
 /// A state to be examined.
@@ -153,6 +160,18 @@ impl<'e, 'm, M: Model> Search<'e, 'm, M> {
             return false;
         }
         self.stop(Bound::States(self.explorer.max_states as u64));
+        true
+    }
+
+    /// Whether the search must stop before its next transition.
+    #[inline]
+    pub(crate) fn is_spent(&mut self) -> bool {
+        if is_set(self.explorer.interrupt) {
+            self.graph = None;
+        } else if self.transitions < self.explorer.max_transitions {
+            return false;
+        }
+        self.stop(Bound::States(self.visited.len() as u64 - 1));
         true
     }
 

@@ -43,6 +43,9 @@ fn expand<M: Model>(
         graph.begin();
     }
     for (choice, action) in actions.iter().enumerate() {
+        if search.is_spent() {
+            return;
+        }
         scratch.clone_from(state);
         search.model.step(scratch, action);
         search.transitions += 1;

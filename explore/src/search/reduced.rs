@@ -101,6 +101,9 @@ impl<M: Model> Reduced<M> {
             if !is_awake(sleep) || only.is_some_and(is_awake) {
                 continue;
             }
+            if search.is_spent() {
+                return Ok(());
+            }
             scratch.clone_from(state);
             search.model.step(scratch, action);
             search.transitions += 1;

@@ -112,8 +112,12 @@ impl Runs<'_> {
         !model.families.contains(&Family::Delay) || definition.message_lifetime().is_some()
     }
 
-    /// A run that follows `path` and then misses a goal that the path has not reached.
+    /// A run that follows `path` and then misses a goal that the path has not reached. The goals of a scenario promise
+    /// nothing under faults that it does not have.
     pub(super) fn missed_goal(&mut self, path: &PathOf) -> Option<Counterexample> {
+        if self.nodes.has_added_fault(path.last()) {
+            return None;
+        }
         let is_open = |goal: &&Goal| {
             self.nodes.goal(goal).is_none_or(|place| !path.last().has_reached(place))
         };

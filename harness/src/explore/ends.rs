@@ -24,8 +24,10 @@ pub(super) enum End {
 /// What the ends of an exploration have shown.
 #[derive(Default)]
 pub(super) struct Ends {
-    /// The number of ends, by their kind and the goals that they have reached.
-    counts: BTreeMap<(End, u64), u64>,
+    /// The number of ends, by their kind, the goals that they have reached, and whether they follow an added fault.
+    counts: BTreeMap<(End, u64, bool), u64>,
+    /// Whether a node has sent a message or a response in any state.
+    pub has_output: bool,
     /// The goals that any state has reached, one bit for each.
     pub reached: u64,
     /// For each invariant, the number of quiet ends at which only a run can decide it, and none has yet.
@@ -38,8 +40,10 @@ impl Ends {
     /// Takes note of a new state. Returns whether a run should repeat the path to it.
     pub(super) fn add(&mut self, nodes: &Nodes<AnyNode>, state: &NodesState<AnyNode>) -> bool {
         self.reached |= state.reached;
+        self.has_output |= !state.wire.is_empty() || state.answers.iter().any(Option::is_some);
         let Some(end) = nodes.end(state) else { return false };
-        let count = self.counts.entry((end, state.reached)).or_default();
+        let count =
+            self.counts.entry((end, state.reached, nodes.has_added_fault(state))).or_default();
         *count += 1;
         let undecided = nodes.undecided_at_end(state);
         if end == End::Cut {
@@ -53,12 +57,19 @@ impl Ends {
     }
 
     pub(super) fn has(&self, end: End) -> bool {
-        self.counts.keys().any(|(kind, _)| *kind == end)
+        self.counts.keys().any(|(kind, ..)| *kind == end)
     }
 
     /// Whether an end of this kind lacks the goal with this index.
     pub(super) fn misses(&self, end: End, goal: usize) -> bool {
-        self.counts.keys().any(|(kind, reached)| *kind == end && reached >> goal & 1 == 0)
+        self.counts.keys().any(|(kind, reached, _)| *kind == end && reached >> goal & 1 == 0)
+    }
+
+    /// Whether ends lack the goal with this index, and all of them follow a fault that the scenario does not have.
+    pub(super) fn misses_only_after_added_faults(&self, goal: usize) -> bool {
+        let mut misses =
+            self.counts.keys().filter(|(_, reached, _)| reached >> goal & 1 == 0).peekable();
+        misses.peek().is_some() && misses.all(|(.., has_added_fault)| *has_added_fault)
     }
 }
 

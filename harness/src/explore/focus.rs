@@ -7,8 +7,8 @@ use orrery_explore::{Explorer, Model, Order, Property};
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::{ClientId, NodeId};
 
-use super::case::check_histories;
 use super::draws::Draws;
+use super::start::check_histories;
 use super::{Action, Event, Faults, Nodes, NodesState};
 use crate::run::panics;
 use crate::run::runner::Runner;

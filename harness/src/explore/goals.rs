@@ -1,5 +1,6 @@
 //! The goals that each path of an exploration has reached.
 
+use orrery_explore::Property;
 use orrery_sim::predicate::EventKind;
 use orrery_sim::{Node, Predicate};
 
@@ -37,6 +38,31 @@ impl<N: Node + Clone + 'static> Nodes<N> {
                 };
             state.reached |= u64::from(is_reached) << place;
         }
+    }
+
+    /// For each goal, the property that every path reaches it.
+    pub(super) fn goal_properties(&self) -> Vec<Property<Self>> {
+        let goals = || self.judge.iter().flat_map(|judge| &judge.goals).enumerate();
+        let mut properties = Vec::new();
+        for (place, goal) in goals() {
+            properties.push(Property::eventually(&goal.name, move |_, state: &NodesState<N>| {
+                state.has_reached(place)
+            }));
+        }
+        // A property has one counterexample. One with an added fault must not hide one without.
+        if self.faults.exceeds(self.own_faults) {
+            for (place, goal) in goals() {
+                properties.push(Property::eventually(&goal.name, move |nodes: &Self, state| {
+                    state.has_reached(place) || nodes.has_added_fault(state)
+                }));
+            }
+        }
+        properties
+    }
+
+    /// Whether the path to `state` has a fault that the scenario does not have by itself.
+    pub(super) const fn has_added_fault(&self, state: &NodesState<N>) -> bool {
+        self.faults.minus(state.left).exceeds(self.own_faults)
     }
 
     /// The index of a goal that is followed.

@@ -7,12 +7,13 @@
 //! bound on latency would exclude.
 //!
 //! [`explore`] explores the states of a case, from its start or from any of its events. A violation is returned as an
-//! ordinary run: the same case with interventions.
+//! ordinary run: the same case with interventions. [`explore_rising`] chooses the bounds itself.
 //!
 //! States share their work. A handler runs once for each sequence of inputs to its node, and a monitor once for each
 //! combination of what it reads.
 
 mod action;
+mod bounds;
 mod cache;
 mod case;
 mod confirm;
@@ -24,8 +25,12 @@ mod judge;
 mod memory;
 mod model;
 mod outcome;
+mod resources;
 mod results;
 mod retrace;
+mod rising;
+mod search;
+mod start;
 mod state;
 mod symmetry;
 mod told;
@@ -43,6 +48,7 @@ use orrery_sim::world::{ClientState, Unsettled, WorldParts};
 use orrery_sim::{
     Bug, Bugs, ClientId, Node, NodeId, OperationId, Panel, ProcessId, Protocol, Topology, World,
 };
+use serde::Serialize;
 use thiserror::Error;
 
 pub use orrery_explore::{Explorer, Model, Order, Progress, Report, models};
@@ -51,12 +57,15 @@ pub use action::{Action, Event};
 
 /// The name of [`Event`] in release 0.1.0. A type alias would not let programs import the variants.
 pub use action::Event as Deed;
+pub use bounds::SearchBounds;
 pub use case::{
     Counterexample, Exploration, ExploreOptions, Finding, Found, explore, explore_properties,
-    explore_steps,
+    explore_steps, explore_with,
 };
 pub use judge::{Broken, Possible};
+pub use resources::Resources;
 pub use results::Explored;
+pub use rising::{Attempt, explore_rising};
 pub use state::NodesState;
 pub use symmetry::NotAlike;
 pub use view::View;
@@ -79,7 +88,7 @@ pub enum Wire {
 }
 
 /// How often each fault may occur in total.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Faults {
     /// The number of messages that may be lost.
     pub drops: u32,
@@ -154,6 +163,8 @@ pub struct Nodes<N: Node + Clone> {
     /// The clients with operations that were invoked before the exploration starts.
     askers: Vec<ClientState>,
     faults: Faults,
+    /// The faults that the scenario has by itself. Its goals need not survive others.
+    own_faults: Faults,
     timers: Option<u32>,
     wire: Wire,
     /// Links whose messages arrive in order, regardless of `wire`.
@@ -204,6 +215,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             clients: 0,
             askers: Vec::new(),
             faults: Faults::default(),
+            own_faults: Faults::default(),
             timers: None,
             wire: Wire::default(),
             in_order: BTreeSet::new(),

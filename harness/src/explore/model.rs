@@ -82,6 +82,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
     }
 
     fn step(&self, state: &mut NodesState<N>, action: &Action<N::Protocol>) {
+        self.draws.count_step();
         match action.deed.budget() {
             Some(Budget::Drops) => state.left.drops -= 1,
             Some(Budget::Duplicates) => state.left.duplicates -= 1,
@@ -130,13 +131,11 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
                 state.broken().is_none_or(|broken| broken.rule != rule)
             })
         });
-        let goals = self.judge.iter().filter(|_| self.seeks_cycles).flat_map(|judge| &judge.goals);
-        let goals = goals.enumerate().map(|(place, goal)| {
-            Property::eventually(&goal.name, move |_: &Self, state: &NodesState<N>| {
-                state.has_reached(place)
-            })
-        });
-        questions.chain(rules).chain(goals).collect()
+        let mut properties: Vec<_> = questions.chain(rules).collect();
+        if self.seeks_cycles {
+            properties.extend(self.goal_properties());
+        }
+        properties
     }
 
     fn canonicalize(&self, state: &mut NodesState<N>) {
@@ -359,6 +358,9 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         action: Action<N::Protocol>,
         actions: &mut Vec<Action<N::Protocol>>,
     ) {
+        if actions.len() > self.draws.actions {
+            return self.draws.leave_out(action.node);
+        }
         let outcomes = self.outcomes(state, &action);
         // Most handlers draw nothing, and then the action need not be copied.
         let Some((last, others)) = outcomes.split_last() else { return };

@@ -10,7 +10,10 @@ use orrery_sim::erased::AnyNode;
 use super::confirm::{Runs, is_script};
 use super::ends::{End, Ends};
 use super::judge::{Judge, PANIC};
-use super::{Counterexample, Exploration, ExploreOptions, Finding, Found, Model, Nodes, goals};
+use super::{
+    Attempt, Counterexample, Exploration, ExploreOptions, Finding, Found, Model, Nodes,
+    SearchBounds, goals,
+};
 use crate::run::case::{Case, CaseError, Goal};
 use crate::run::definition::Definition;
 use crate::run::host::Host;
@@ -29,10 +32,23 @@ pub struct Explored {
     /// The verdict, the counts and the counterexample.
     #[serde(flatten)]
     pub exploration: Exploration,
-    /// The invariants, the checks of the history, and the goals. The verdict is pass only if all have held.
+    /// The invariants, the checks of the history, and the goals. A pass needs the
+    /// [required](PropertyResult::is_required) ones to hold. A complete search leaves the others to runs if it cannot decide them.
     pub properties: Vec<PropertyResult>,
     /// What runs of the scenario have and the explored orders lack.
     pub left_out: Vec<&'static str>,
+    /// The bounds of the search; absent if a `Subject` has explored by itself.
+    pub bounds: Option<SearchBounds>,
+    /// Whether it has visited all states within the bounds.
+    pub is_complete: bool,
+    /// All searches with rising bounds, in order; empty if the bounds were given.
+    pub attempts: Vec<Attempt>,
+    /// Whether no node has sent a message or a response.
+    #[serde(skip)]
+    pub(super) is_idle: bool,
+    /// The steps of the search and the events of its runs.
+    #[serde(skip)]
+    pub(super) cost: u64,
 }
 
 /// For a `Subject` that explores by itself.
@@ -48,7 +64,16 @@ impl From<Exploration> for Explored {
             Finding::Violated => kind.violated(name, &facts),
             Finding::Unknown | Finding::NotAsked => kind.not_checked(name, doubt),
         });
-        Self { properties: properties.collect(), exploration, left_out: vec![] }
+        Self {
+            properties: properties.collect(),
+            is_complete: exploration.bound.is_none(),
+            cost: exploration.transitions,
+            exploration,
+            left_out: vec![],
+            bounds: None,
+            attempts: vec![],
+            is_idle: false,
+        }
     }
 }
 
@@ -114,6 +139,8 @@ pub(super) struct Evidence<'a> {
     /// `None` if only the steps were to be checked.
     pub ends: Option<&'a Ends>,
     pub has_failed: bool,
+    /// Why the search has stopped, if it has run out of steps or memory.
+    pub limit: Option<String>,
 }
 
 impl Evidence<'_> {
@@ -139,11 +166,10 @@ impl Evidence<'_> {
                 properties.push(result);
             }
         }
-        let bound = report.bound.map(|bound| bound.to_string());
-        let doubt = properties.iter().find_map(|it| {
-            let reason = it.reason.as_ref().filter(|_| it.reason != bound)?;
-            Some(format!("`{}` was not checked: {reason}", it.name))
-        });
+        let bound = self.bound();
+        let checklist = self.checklist(&mut properties);
+        let doubt = checklist.missing().find(|it| it.reason != bound || self.wide_draw().is_some());
+        let doubt = doubt.map(PropertyResult::not_checked_sentence);
         let depth = match report.bound {
             _ if self.wide_draw().is_some() => None,
             None => Some(report.depth),
@@ -154,24 +180,61 @@ impl Evidence<'_> {
             }
             Some(Bound::States(_) | Bound::Boundary | Bound::Violation | Bound::Decided) => None,
         };
-        let mut checklist = Checklist::default();
-        for result in &properties {
-            checklist.require(result.kind, &result.name, Checklist::NO_RESULT);
-            checklist.record(result.clone());
-        }
         let exploration = Exploration {
             verdict: checklist.verdict(),
             states: report.states,
             transitions: report.transitions,
             terminal: report.terminal,
             depth,
-            bound: self.wide_draw().or(bound),
+            bound,
             doubt,
             rules,
             goals,
             counterexample: None,
         };
-        Explored { exploration, properties, left_out: self.left_out() }
+        let operations = runs.nodes.tasks.iter().filter(|task| task.operation.is_some()).count();
+        Explored {
+            exploration,
+            properties,
+            left_out: self.left_out(),
+            bounds: Some(SearchBounds { operations, ..SearchBounds::of(options) }),
+            is_complete: self.gap().is_none(),
+            attempts: Vec::new(),
+            is_idle: self.ends.is_some_and(|ends| !ends.has_output),
+            cost: report.transitions,
+        }
+    }
+
+    /// Marks the properties that a pass needs: the safety properties that the user has named. The rule against panics is one of
+    /// them, and holds only in a complete search.
+    fn checklist(&self, properties: &mut [PropertyResult]) -> Checklist {
+        let named = self.runs.calm.empty_checklist();
+        let has_decided_safety = properties.iter().any(|it| {
+            it.kind != PropertyKind::Goal && it.name != PANIC && it.status == PropertyStatus::Held
+        });
+        // No runs follow a search of the steps alone. And a search that decides no safety property has shown nothing.
+        let needs_all = self.ends.is_none() || !has_decided_safety;
+        let mut checklist = Checklist::default();
+        for result in properties {
+            result.is_required = match result.kind {
+                PropertyKind::Goal => false,
+                PropertyKind::Invariant => {
+                    needs_all || result.name == PANIC || named.requires(result.kind, &result.name)
+                }
+                _ => true,
+            };
+            if result.is_required {
+                checklist.require(result.kind, &result.name, Checklist::NO_RESULT);
+            }
+            checklist.record(result.clone());
+        }
+        checklist
+    }
+
+    /// The limit that has ended the search.
+    fn bound(&self) -> Option<String> {
+        let of_explorer = || self.report.bound.map(|bound| bound.to_string());
+        self.limit.clone().or_else(|| self.wide_draw()).or_else(of_explorer)
     }
 
     fn wide_draw(&self) -> Option<String> {
@@ -184,7 +247,7 @@ impl Evidence<'_> {
         match self.report.bound {
             None | Some(Bound::Depth(_)) => self.wide_draw(),
             Some(Bound::Violation) => Some(STOPPED.into()),
-            Some(bound) => self.wide_draw().or_else(|| Some(bound.to_string())),
+            Some(_) => self.bound(),
         }
     }
 
@@ -283,6 +346,9 @@ impl Evidence<'_> {
         let mut eventual = self.report.judged.iter().filter(|it| it.demand == Demand::Eventually);
         Some(String::from(match (eventual.nth(place), self.report.bound, goal.within) {
             _ if ends.reached >> place & 1 == 0 => "no order reaches it within these bounds",
+            _ if ends.misses_only_after_added_faults(place) => {
+                "some orders miss it after a fault that the scenario does not have"
+            }
             _ if ends.misses(End::Cut, place) => {
                 "some orders reach it, and others need more timers"
             }

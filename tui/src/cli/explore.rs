@@ -1,10 +1,10 @@
 //! `orrery explore`: explores every state that the nodes of a scenario can reach.
 
 use orrery_harness::explore::{
-    Counterexample, Exploration, ExploreOptions, Explored, Faults, Order, Progress,
-    explore_properties,
+    Counterexample, Exploration, ExploreOptions, Explored, Faults, Order, Progress, Resources,
+    explore_rising, explore_with,
 };
-use orrery_harness::properties::PropertyStatus;
+use orrery_harness::properties::{PropertyResult, PropertyStatus};
 use orrery_harness::report::Failure;
 use orrery_harness::{Case, CaseError, Verdict};
 use serde::Serialize;
@@ -43,29 +43,13 @@ pub(super) fn explore(
 ) -> Result<Exit, CliError> {
     let resolved = resolve(cli, &arguments.which)?.repeatable()?.announced();
     let started = std::time::Instant::now();
-    let style = "{bar:30} {human_pos} of at most {human_len} states  {per_sec}  {msg}";
-    let bar = bar(u64::from(arguments.states), style, arguments.json || arguments.quiet);
-    let progress = |progress: Progress| {
-        bar.set_position(progress.states);
-        bar.set_message(format!("{} steps deep", progress.depth));
+    let style = "{spinner} {human_pos} steps  {per_sec}  {msg}";
+    let bar = bar(u64::MAX, style, arguments.json || arguments.quiet);
+    let progress = |Progress { states, transitions, depth }| {
+        bar.set_position(transitions);
+        bar.set_message(format!("{} states, {depth} steps deep", grouped(states)));
     };
-    let options = ExploreOptions {
-        from: arguments.from,
-        depth: arguments.depth,
-        states: arguments.states,
-        order: if arguments.depth_first { Order::Depth } else { Order::Breadth },
-        faults: Faults {
-            drops: arguments.drops,
-            duplicates: arguments.duplicates,
-            crashes: arguments.crashes,
-        },
-        timers: arguments.timers,
-        operations: arguments.operations,
-        is_time_frozen: arguments.freeze_time,
-        has_symmetry: arguments.symmetry,
-        progress: &progress,
-    };
-    let explored = search(&resolved, &options);
+    let explored = search(&resolved, arguments, &progress);
     bar.finish_and_clear();
     let explored = explored?;
     let exploration = &explored.exploration;
@@ -85,7 +69,8 @@ pub(super) fn explore(
     } else if arguments.quiet {
         output.line(exploration.verdict.to_string())?;
     } else {
-        heading(&resolved, arguments, exploration, wall_ns, output)?;
+        heading(&resolved, arguments, &explored, wall_ns, output)?;
+        unfinished(&explored, output)?;
         tell(&explored, output)?;
         if let Some(found) = &exploration.counterexample {
             steps(found, &shown, output)?;
@@ -94,12 +79,47 @@ pub(super) fn explore(
     Ok(Exit::of(exploration.verdict, exploration.verdict == Verdict::Pass))
 }
 
-fn search(resolved: &Resolved, options: &ExploreOptions<'_>) -> Result<Explored, CaseError> {
+fn options<'a>(arguments: &Explore, progress: &'a dyn Fn(Progress)) -> ExploreOptions<'a> {
+    let default = ExploreOptions::default();
+    ExploreOptions {
+        from: arguments.from,
+        depth: arguments.depth,
+        states: arguments.states.unwrap_or(default.states),
+        order: if arguments.depth_first { Order::Depth } else { Order::Breadth },
+        faults: Faults {
+            drops: arguments.drops.unwrap_or(0),
+            duplicates: arguments.duplicates.unwrap_or(0),
+            crashes: arguments.crashes.unwrap_or(0),
+        },
+        timers: arguments.timers,
+        operations: arguments.operations.unwrap_or(default.operations),
+        is_time_frozen: arguments.freeze_time,
+        has_symmetry: arguments.symmetry,
+        progress,
+    }
+}
+
+fn has_bounds(arguments: &Explore) -> bool {
+    let Explore { depth, states, drops, duplicates, crashes, timers, operations, .. } = *arguments;
+    operations.is_some()
+        || [depth, states, drops, duplicates, crashes, timers].iter().any(Option::is_some)
+}
+
+fn search(
+    resolved: &Resolved,
+    arguments: &Explore,
+    progress: &dyn Fn(Progress),
+) -> Result<Explored, CaseError> {
     let Resolved { subject, case, .. } = resolved;
+    let options = &options(arguments, progress);
     let Some(definition) = subject.definition() else {
         return subject.explore(case, options).map(Explored::from);
     };
-    let mut explored = explore_properties(&*definition, case, options)?;
+    let mut resources = Resources::default();
+    resources.budget = arguments.budget;
+    resources.memory = arguments.memory.map(|megabytes| u64::from(megabytes) << 20);
+    let explore = if has_bounds(arguments) { explore_with } else { explore_rising };
+    let mut explored = explore(&*definition, case, options, &resources)?;
     let seeds = if options.from.is_none() { resolved.other_seeds() } else { 0..0 };
     explored.compare_with_runs(&*definition, case, seeds)?;
     Ok(explored)
@@ -121,10 +141,11 @@ fn show(
 fn heading(
     resolved: &Resolved,
     arguments: &Explore,
-    exploration: &Exploration,
+    explored: &Explored,
     wall_ns: u64,
     output: &mut Output,
 ) -> Result<(), CliError> {
+    let exploration = &explored.exploration;
     let (tone, word) = match exploration.verdict {
         Verdict::Pass => (Tone::Good, "pass"),
         Verdict::Fail => (Tone::Bad, "fail"),
@@ -141,6 +162,9 @@ fn heading(
         millis / 1_000,
         millis % 1_000
     ))?;
+    if let Some(bounds) = explored.bounds {
+        output.line(format!("  Bounds: {bounds}."))?;
+    }
     let reach = match (exploration.verdict, &exploration.bound, exploration.depth) {
         (Verdict::Fail, _, _) => return Ok(()),
         (_, None, _) => String::from("Nothing else can happen within these bounds."),
@@ -158,22 +182,46 @@ fn heading(
     Ok(())
 }
 
+/// Says which of the rising bounds were too large, and how to get further.
+fn unfinished(explored: &Explored, output: &mut Output) -> Result<(), CliError> {
+    if explored.exploration.verdict == Verdict::Fail || explored.attempts.is_empty() {
+        return Ok(());
+    }
+    if !explored.is_complete {
+        output.line("  Try fewer nodes, a larger --budget, or a --depth.")?;
+        return Ok(());
+    }
+    let mut limited = explored.attempts.iter().filter(|it| it.bounds.timers.is_some());
+    if let Some(attempt) = limited.find(|it| !it.is_complete) {
+        output.line(format!(
+            "  The search with {} is incomplete, and found nothing in {} states.",
+            attempt.bounds,
+            grouped(attempt.states)
+        ))?;
+    }
+    Ok(())
+}
+
+fn label(explored: &Explored, property: &PropertyResult) -> &'static str {
+    match property.status {
+        PropertyStatus::Violated => "violated",
+        PropertyStatus::Held => "held",
+        _ if explored.is_complete && !property.is_required => "left to runs",
+        _ => "not checked",
+    }
+}
+
 /// Lists the properties by their results. Those that were not checked for the same reason share a row.
 fn tell(explored: &Explored, output: &mut Output) -> Result<(), CliError> {
     if explored.exploration.verdict != Verdict::Fail && !explored.left_out.is_empty() {
         output.line(format!("  Only runs have {}.", explored.left_out.join(", ")))?;
     }
-    let words = [
-        (PropertyStatus::Violated, "violated"),
-        (PropertyStatus::Held, "held"),
-        (PropertyStatus::NotChecked, "not checked"),
-    ];
-    for (status, word) in words {
+    for word in ["violated", "held", "not checked", "left to runs"] {
         let mut rows: Vec<(Option<&str>, Vec<&str>)> = Vec::new();
-        for property in explored.properties.iter().filter(|it| it.status == status) {
+        for property in explored.properties.iter().filter(|it| label(explored, it) == word) {
             // The facts of a violation follow the list.
-            let reason =
-                property.reason.as_deref().filter(|_| status == PropertyStatus::NotChecked);
+            let is_violated = property.status == PropertyStatus::Violated;
+            let reason = if is_violated { None } else { property.reason.as_deref() };
             match rows.iter_mut().find(|(known, _)| *known == reason) {
                 Some((_, names)) => names.push(&property.name),
                 None => rows.push((reason, vec![&property.name])),

@@ -94,11 +94,15 @@ fn method() -> impl TypedValueParser<Value = Method> {
 ///
 /// Any message may arrive next, any timer may expire, a disk may answer at any time, and the allowed faults may happen at any time.
 /// Without --from, exploring starts when all nodes have started, and the scenario's own plan does not happen.
+///
+/// If you give no bound, the bounds rise step by step with frozen time, and the result is that of the largest complete search.
+/// If you give any, there is one search, and the other bounds have their defaults.
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 #[command(
-    after_help = "Exit codes: 0 no rule is violated within the bounds, 1 a rule is violated, 2 wrong usage or input, 3 there were more states than --states.\n\n\
-    Example: orrery explore raft/election --set servers=3 --freeze-time --crashes 1 --timers 2 --bug R2"
+    after_help = "Exit codes: 0 the search is complete and nothing is violated, 1 a property is violated, 2 wrong usage or input, \
+    3 the search is incomplete, or a safety property that the scenario names was not checked.\n\n\
+    Example: orrery explore raft/election --set servers=3 --bug R2"
 )]
 pub(in crate::cli) struct Explore {
     #[command(flatten)]
@@ -107,26 +111,32 @@ pub(in crate::cli) struct Explore {
     #[arg(long, value_name = "EVENT")]
     pub from: Option<u64>,
     /// The maximum number of steps in a sequence [default: no limit]
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub depth: Option<u32>,
-    /// The maximum number of states
-    #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = clap::value_parser!(u32).range(1..))]
-    pub states: u32,
-    /// How many messages may be lost
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    pub drops: u32,
-    /// How many messages may be duplicated
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    pub duplicates: u32,
-    /// How many crashes may happen; a node restarts at any time, with any prefix of its unsynced changes
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    pub crashes: u32,
+    /// The maximum number of states [default: 1000000]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget", value_parser = clap::value_parser!(u32).range(1..))]
+    pub states: Option<u32>,
+    /// How many messages may be lost [default: 0]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
+    pub drops: Option<u32>,
+    /// How many messages may be duplicated [default: 0]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
+    pub duplicates: Option<u32>,
+    /// How many crashes may happen; a node restarts at any time, with any prefix of its unsynced changes [default: 0]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
+    pub crashes: Option<u32>,
     /// How many timers may expire in total [default: any number]
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub timers: Option<u32>,
-    /// How many operations clients request in total
-    #[arg(long, value_name = "N", default_value_t = 1)]
-    pub operations: usize,
+    /// How many operations clients request in total [default: 1]
+    #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
+    pub operations: Option<usize>,
+    /// How many steps the searches with rising bounds may take together [default: 16000000; fewer for programs and for more than 4 nodes]
+    #[arg(long, value_name = "STEPS", value_parser = clap::value_parser!(u64).range(1..))]
+    pub budget: Option<u64>,
+    /// Stop a search that needs more memory [default: two thirds of what is available]
+    #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u32).range(1..))]
+    pub memory: Option<u32>,
     /// Stop every clock; required by protocols that read clocks
     #[arg(long)]
     pub freeze_time: bool,

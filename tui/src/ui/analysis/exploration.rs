@@ -124,8 +124,10 @@ fn told(found: &Exploration) -> String {
         }
         (Some(bound), None) => format!("no rule is violated in {states} states: {bound}"),
     };
-    let open = found.goals.iter().filter(|goal| goal.finding != Finding::Holds);
-    let open: Vec<&str> = open.map(|goal| goal.name.as_str()).collect();
+    // An incomplete search decides no rule, and `reach` says so.
+    let rules = if found.bound.is_none() { &found.rules[..] } else { &[] };
+    let open = found.goals.iter().chain(rules).filter(|it| it.finding != Finding::Holds);
+    let open: Vec<&str> = open.map(|it| it.name.as_str()).collect();
     match &found.doubt {
         Some(doubt) => format!("{reach}; {doubt}"),
         None if open.is_empty() => reach,

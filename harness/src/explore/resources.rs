@@ -1,0 +1,87 @@
+//! What an exploration may use of the machine, and the limit on its memory.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+pub(super) const MEGABYTE: u64 = 1 << 20;
+/// The limit on memory if the system does not say how much it has.
+const USUAL_LIMIT: u64 = 4096 * MEGABYTE;
+
+/// What an exploration may use of the machine.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Resources {
+    /// The memory of the process, in bytes, at which a search stops as unknown. It also stops before the memory that the system
+    /// offers runs out. Linux reports the use; elsewhere it is estimated from the number of states.
+    pub memory: Option<u64>,
+    /// How many steps all searches of [`explore_rising`](super::explore_rising) may take together. If absent, that depends on
+    /// the number of nodes, and is at most 16 million.
+    pub budget: Option<u64>,
+}
+
+/// Interrupts a search that uses too much memory.
+#[derive(Debug)]
+pub(super) struct MemoryLimit {
+    pub bytes: u64,
+    /// The explorer reads this flag before each step.
+    pub is_reached: AtomicBool,
+}
+
+impl MemoryLimit {
+    pub(super) fn new(wanted: Option<u64>) -> Self {
+        let bytes = wanted.into_iter().chain(offered()).min().unwrap_or(USUAL_LIMIT);
+        Self { bytes, is_reached: AtomicBool::new(false) }
+    }
+
+    /// Compares the memory of the process with the limit. `estimate` counts if the system does not report it.
+    pub(super) fn check(&self, estimate: u64) {
+        if resident().unwrap_or(estimate) > self.bytes {
+            self.is_reached.store(true, Ordering::Relaxed);
+        }
+    }
+
+    pub(super) fn is_reached(&self) -> bool {
+        self.is_reached.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn reason(&self) -> String {
+        format!("the search needs more than {} MB of memory", self.bytes / MEGABYTE)
+    }
+}
+
+/// The bytes that this process has in memory.
+fn resident() -> Option<u64> {
+    Some(read_number("/proc/self/status", "VmRSS:")? * 1024)
+}
+
+/// The bytes that this process can safely use. The rest is a reserve, because a table doubles between two checks.
+fn offered() -> Option<u64> {
+    let physical = [
+        Some(read_number("/proc/meminfo", "MemAvailable:")? * 1024 + resident()?),
+        control_group_limit(),
+    ];
+    // An allocator reserves much more address space than it uses.
+    let addresses =
+        ["Max address space", "Max data size"].map(|name| read_number("/proc/self/limits", name));
+    let physical = physical.into_iter().flatten().map(|bytes| bytes / 3 * 2);
+    physical.chain(addresses.into_iter().flatten().map(|bytes| bytes / 3)).min()
+}
+
+/// The limit of a container or a batch job: the smallest of the process's control group and its parents.
+fn control_group_limit() -> Option<u64> {
+    let groups = std::fs::read_to_string("/proc/self/cgroup").ok()?;
+    let own = groups.lines().find_map(|line| line.strip_prefix("0::")).unwrap_or("/");
+    let groups = std::path::Path::new(own).ancestors();
+    let files = groups.map(|group| format!("/sys/fs/cgroup{}/memory.max", group.display()));
+    let of_version_1 = String::from("/sys/fs/cgroup/memory/memory.limit_in_bytes");
+    files.chain([of_version_1]).filter_map(|file| read_number(&file, "")).min()
+}
+
+/// The number after `label` in one of Linux's status files.
+fn read_number(file: &str, label: &str) -> Option<u64> {
+    if !cfg!(target_os = "linux") {
+        return None;
+    }
+    let text = std::fs::read_to_string(file).ok()?;
+    let rest = text.lines().find_map(|line| line.strip_prefix(label))?;
+    rest.split_whitespace().next()?.parse().ok()
+}

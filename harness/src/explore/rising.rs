@@ -1,0 +1,207 @@
+//! Raises the bounds of a search one by one, for as long as a budget of steps lasts.
+//!
+//! The budget counts steps and not seconds, so the result is the same on every machine. A search that exceeds its share is not
+//! wasted: it has tried the short orders of its bounds, and most bugs need only those.
+
+use serde::Serialize;
+
+use orrery_explore::Progress;
+use orrery_sim::ledger::Family;
+
+use super::search::Search;
+use super::{ExploreOptions, Explored, Faults, Resources, SearchBounds};
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+use crate::run::report::Verdict;
+
+/// The default budget for up to [`FEW_NODES`] nodes. Larger states cost more, and get fewer steps.
+const BUDGET: u64 = 16_000_000;
+const FEW_NODES: u32 = 4;
+/// A step of a program can take a turn of its process, which costs about as much as so many steps of a node in Rust.
+const COST_OF_PROGRAMS: u64 = 400;
+/// Each bound is raised at most so often.
+const ROUNDS: usize = 8;
+
+/// One of the searches of [`explore_rising`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Attempt {
+    /// Its bounds.
+    pub bounds: SearchBounds,
+    /// The number of states that it found.
+    pub states: u64,
+    /// Whether these are all states within its bounds.
+    pub is_complete: bool,
+}
+
+/// Explores `case` with rising bounds. Returns the first failure, or else the result for the largest bounds that it completed
+/// within the [budget](Resources::budget). The verdict is unknown if it completed none.
+///
+/// It chooses the timers, the operations, the faults and the number of states itself, and freezes time. The other `options`
+/// apply. The faults are those of the protocol's fault model. A program declares none, and gets those of the scenario.
+///
+/// # Errors
+/// As [`explore`](super::explore).
+pub fn explore_rising(
+    definition: &dyn Definition,
+    case: &Case,
+    options: &ExploreOptions<'_>,
+    resources: &Resources,
+) -> Result<Explored, CaseError> {
+    let budget = resources.budget.unwrap_or_else(|| default_budget(definition, case));
+    let search = Search::new(definition, case, options, resources);
+    let mut rising = Rising { search, budget, spent: 0, attempts: Vec::new() };
+    let mut explored = rising.run()?;
+    explored.attempts = rising.attempts;
+    Ok(explored)
+}
+
+fn default_budget(definition: &dyn Definition, case: &Case) -> u64 {
+    let steps = BUDGET * u64::from(FEW_NODES) / u64::from(case.nodes.max(FEW_NODES));
+    if definition.host().is_some() { steps / COST_OF_PROGRAMS } else { steps }
+}
+
+/// The most faults that the protocol claims to tolerate.
+fn tolerated(definition: &dyn Definition, case: &Case) -> Result<Faults, CaseError> {
+    if definition.host().is_some() {
+        return Ok(Faults::of_scenario(case));
+    }
+    let model = definition.with(&case.parameters).map_err(CaseError)?.fault_model(case.nodes);
+    let most = |family| if model.families.contains(&family) { u32::MAX } else { 0 };
+    Ok(Faults {
+        drops: most(Family::Loss),
+        duplicates: most(Family::Duplication),
+        crashes: most(Family::Crash).min(model.down_at_most),
+    })
+}
+
+/// A bound that can be raised.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Dimension {
+    Timers,
+    Operations,
+    Crashes,
+    Drops,
+    Duplicates,
+}
+
+impl Dimension {
+    /// Timers and operations come first, because without them most protocols do nothing that a fault could disturb.
+    const ALL: [Self; 5] =
+        [Self::Timers, Self::Operations, Self::Crashes, Self::Drops, Self::Duplicates];
+
+    fn raise(self, mut bounds: SearchBounds) -> SearchBounds {
+        match self {
+            Self::Timers => bounds.timers = bounds.timers.map(|timers| timers + 1),
+            Self::Operations => bounds.operations += 1,
+            Self::Crashes => bounds.faults.crashes += 1,
+            Self::Drops => bounds.faults.drops += 1,
+            Self::Duplicates => bounds.faults.duplicates += 1,
+        }
+        bounds
+    }
+}
+
+struct Rising<'a> {
+    search: Search<'a>,
+    budget: u64,
+    spent: u64,
+    attempts: Vec<Attempt>,
+}
+
+impl Rising<'_> {
+    fn run(&mut self) -> Result<Explored, CaseError> {
+        // A protocol that ends by itself may need many timers to get there. Bounds that rise together with the faults would not
+        // reach that number.
+        let bounds = SearchBounds {
+            timers: None,
+            operations: 1,
+            faults: Faults::default(),
+            depth: self.search.options.depth,
+        };
+        let unlimited = self.attempt(bounds, self.budget / 16)?;
+        if unlimited.exploration.verdict == Verdict::Fail {
+            return Ok(unlimited);
+        }
+        let largest = self.raise_from(SearchBounds { timers: Some(0), ..bounds })?;
+        let adds_to_unlimited = largest.is_complete
+            && largest.bounds.is_some_and(|it| it.faults != bounds.faults || it.operations > 1);
+        let prefers_unlimited = match largest.exploration.verdict {
+            Verdict::Fail => false,
+            Verdict::Pass if adds_to_unlimited => false,
+            _ => unlimited.exploration.verdict == Verdict::Pass,
+        };
+        Ok(if prefers_unlimited { unlimited } else { largest })
+    }
+
+    /// Raises each bound in turn. A bound at which a search does not complete keeps its last value.
+    fn raise_from(&mut self, mut bounds: SearchBounds) -> Result<Explored, CaseError> {
+        let share = self.budget / 3;
+        let mut largest = self.attempt(bounds, share)?;
+        if !largest.is_complete || largest.exploration.verdict == Verdict::Fail {
+            return Ok(largest);
+        }
+        let faults = tolerated(self.search.definition, self.search.case)?;
+        let operations = self.search.available_operations(ROUNDS)?;
+        let mut exhausted = Vec::new();
+        let mut tried = Vec::new();
+        let mut incomplete = None;
+        for dimension in Dimension::ALL.repeat(ROUNDS) {
+            let raised = dimension.raise(bounds);
+            if exhausted.contains(&dimension)
+                || tried.contains(&raised)
+                || raised.faults.exceeds(faults)
+                || raised.operations > operations.max(1)
+            {
+                continue;
+            }
+            if self.spent + largest.exploration.transitions > self.budget {
+                break;
+            }
+            tried.push(raised);
+            let explored = self.attempt(raised, share)?;
+            if explored.exploration.verdict == Verdict::Fail {
+                return Ok(explored);
+            }
+            if !explored.is_complete {
+                exhausted.push(dimension);
+                incomplete.get_or_insert(explored);
+            } else if explored.exploration.states > largest.exploration.states {
+                bounds = raised;
+                largest = explored;
+            }
+        }
+        // Bounds within which the nodes do nothing are no result, if there is more to explore.
+        Ok(match incomplete {
+            Some(incomplete) if largest.is_idle => incomplete,
+            _ => largest,
+        })
+    }
+
+    /// Searches within `bounds`, for at most `steps` steps.
+    fn attempt(&mut self, bounds: SearchBounds, steps: u64) -> Result<Explored, CaseError> {
+        let steps = steps.min(self.budget.saturating_sub(self.spent));
+        let progress = |progress: Progress| {
+            let transitions = self.spent + progress.transitions;
+            (self.search.options.progress)(Progress { transitions, ..progress });
+        };
+        let options = ExploreOptions {
+            timers: bounds.timers,
+            operations: bounds.operations,
+            faults: bounds.faults,
+            // Each state but the first takes a step, so the steps run out first.
+            states: u32::try_from(steps + 1).unwrap_or(u32::MAX),
+            is_time_frozen: true,
+            progress: &progress,
+            ..self.search.options
+        };
+        let explored = Search { options, steps, is_one_of_many: true, ..self.search }.run()?;
+        self.spent += explored.cost;
+        self.attempts.push(Attempt {
+            bounds: explored.bounds.unwrap_or(bounds),
+            states: explored.exploration.states,
+            is_complete: explored.is_complete,
+        });
+        Ok(explored)
+    }
+}

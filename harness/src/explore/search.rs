@@ -1,0 +1,202 @@
+//! One search of a case, with the runs that confirm what it finds.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use orrery_explore::{Bound, Explorer, Model, Progress, Refusal, ReportOf};
+use orrery_sim::erased::AnyNode;
+
+use super::confirm::Runs;
+use super::ends::Ends;
+use super::resources::MemoryLimit;
+use super::results::{Evidence, Explored};
+use super::retrace::PathOf;
+use super::{Counterexample, ExploreError, ExploreOptions, Nodes, Resources, start};
+use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
+
+/// The steps that a search may take for each state that it may find. Many random values can lead to one state, so the limit on
+/// states alone would not end it.
+const STEPS_PER_STATE: u64 = 64;
+
+#[derive(Clone, Copy)]
+pub(super) struct Search<'a> {
+    pub definition: &'a dyn Definition,
+    pub case: &'a Case,
+    pub options: ExploreOptions<'a>,
+    pub resources: Resources,
+    /// The most steps that it takes.
+    pub steps: u64,
+    /// Whether it includes the goals and the checks at the end of a run.
+    pub checks_ends: bool,
+    /// Whether it shares a budget with other searches.
+    pub is_one_of_many: bool,
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(
+        definition: &'a dyn Definition,
+        case: &'a Case,
+        options: &ExploreOptions<'a>,
+        resources: &Resources,
+    ) -> Self {
+        Self {
+            definition,
+            case,
+            options: *options,
+            resources: *resources,
+            steps: STEPS_PER_STATE * u64::from(options.states).max(1 << 13),
+            checks_ends: true,
+            is_one_of_many: false,
+        }
+    }
+
+    /// How many operations the clients have, up to `most`.
+    pub(super) fn available_operations(&self, most: usize) -> Result<usize, CaseError> {
+        let (calm, _) = start::begin(self.definition, self.case, self.options.from)?;
+        let options = ExploreOptions { operations: most, ..self.options };
+        Ok(start::operations(self.case, &calm, &options)?.len())
+    }
+
+    pub(super) fn run(&self) -> Result<Explored, CaseError> {
+        let Self { definition, case, ref options, checks_ends, .. } = *self;
+        refuse_unsupported(case)?;
+        let (calm, planned) = &start::begin(definition, case, options.from)?;
+        let memory = Arc::new(MemoryLimit::new(self.resources.memory));
+        let mut nodes = start::nodes(case, calm, options, checks_ends)?;
+        nodes.draws.memory = Some(Arc::clone(&memory));
+        let nodes = &nodes;
+        let progress = |progress: Progress| {
+            // A state has a pointer for each node and message, and its share of the tables and caches.
+            memory.check(progress.states * (512 + 16 * u64::from(case.nodes)));
+            (options.progress)(progress);
+        };
+        let explorer = self.explorer(nodes).progress(&progress).interrupt(&memory.is_reached);
+        let mut cost = 0;
+        loop {
+            let mut ends = Ends::default();
+            let searched = nodes.search(|| {
+                explorer.run_with_paths(&mut |state| checks_ends && ends.add(nodes, state))
+            });
+            let (report, to_ends) = searched.map_err(refusal)?;
+            cost += report.transitions;
+            let limit = self.limit_reached(&report, &memory);
+            let events = self.events_of_runs(&report);
+            let mut runs =
+                Runs { case, nodes, calm, planned, events, listed: None, doubts: BTreeMap::new() };
+            let mut paths = report.judged.iter().filter_map(|judged| judged.finding.path());
+            let found = match paths.find_map(|path| Some((path, path.last().broken()?))) {
+                Some((path, broken)) => match (runs.violation(path, broken), &nodes.judge) {
+                    (Err(reason), Some(judge)) if judge.ignore(&broken.rule, &reason) => continue,
+                    (found, _) => found.ok(),
+                },
+                None if checks_ends && !memory.is_reached() => {
+                    failing_end(&mut runs, &report, to_ends, &mut ends)
+                        .map_err(|error| refusal(error.into()))?
+                }
+                None => None,
+            };
+            let evidence = Evidence {
+                options,
+                report: &report,
+                runs: &runs,
+                ends: checks_ends.then_some(&ends),
+                has_failed: found.is_some(),
+                limit,
+            };
+            let mut explored = evidence.summary();
+            explored.cost = cost + (events - runs.events);
+            if let Some(found) = found {
+                explored.fail(found);
+            }
+            return Ok(explored);
+        }
+    }
+
+    fn explorer<'m>(&self, nodes: &'m Nodes<AnyNode>) -> Explorer<'m, Nodes<AnyNode>> {
+        let explorer = Explorer::new(nodes)
+            .order(self.options.order)
+            .max_states(self.options.states)
+            .max_transitions(self.steps)
+            .symmetry(self.options.has_symmetry);
+        self.options.depth.map_or(explorer, |depth| explorer.max_depth(depth))
+    }
+
+    /// Why the search has stopped, if it has run out of steps or memory.
+    fn limit_reached(
+        &self,
+        report: &ReportOf<Nodes<AnyNode>>,
+        memory: &MemoryLimit,
+    ) -> Option<String> {
+        if !matches!(report.bound, Some(Bound::States(_))) {
+            None
+        } else if memory.is_reached() {
+            Some(memory.reason())
+        } else if report.transitions >= self.steps {
+            Some(format!("the search needs more than {} steps", self.steps))
+        } else {
+            None
+        }
+    }
+
+    /// The events that the runs after the search may take: about as long as the states.
+    fn events_of_runs(&self, report: &ReportOf<Nodes<AnyNode>>) -> u64 {
+        let mut states = u64::from(self.options.states);
+        if self.is_one_of_many {
+            states = report.states.max(states / 16).min(states / 4);
+        }
+        let states_per_event = if self.definition.host().is_some() { 100 } else { 2 };
+        (states / states_per_event).max(5_000)
+    }
+}
+
+fn refuse_unsupported(case: &Case) -> Result<(), CaseError> {
+    if case.checks.has_conformance() {
+        return Err(CaseError(String::from(
+            "an exploration cannot check conformance rules: add `--set check.conformance=false`, or use a sweep",
+        )));
+    }
+    if case.new_version().is_some() {
+        return Err(CaseError(String::from(
+            "an exploration cannot upgrade nodes: use a hunt or a sweep, or remove `new_version`",
+        )));
+    }
+    Ok(())
+}
+
+/// The first run that fails after a path that misses a goal, or after a path to an end.
+fn failing_end(
+    runs: &mut Runs<'_>,
+    report: &ReportOf<Nodes<AnyNode>>,
+    to_ends: impl Iterator<Item = Result<PathOf, Refusal>>,
+    ends: &mut Ends,
+) -> Result<Option<Counterexample>, Refusal> {
+    let mut misses = report.judged.iter().filter_map(|judged| judged.finding.path());
+    if let Some(found) = misses.find_map(|path| runs.missed_goal(path)) {
+        return Ok(Some(found));
+    }
+    // The path without steps gives a run even if no order ends.
+    let nodes = runs.nodes;
+    let first = nodes.initial().into_iter().filter(|state| nodes.end(state).is_none());
+    let empty = first.map(|initial| Ok(PathOf { initial, steps: vec![], repeats_from: None }));
+    for path in to_ends.chain(empty) {
+        let (path, before) = (path?, runs.events);
+        let found = runs.broken_end(&path, ends).or_else(|| runs.missed_goal(&path));
+        if found.is_some() || runs.events == before {
+            return Ok(found);
+        }
+    }
+    Ok(None)
+}
+
+fn refusal(error: ExploreError) -> CaseError {
+    match error {
+        ExploreError::ReadsClock { node, action } => CaseError(format!(
+            "{node} asks for the time, or draws a duration, in `{action}`: there is no time when every order is explored. \
+             With `--freeze-time`, every clock is frozen"
+        )),
+        error @ (ExploreError::Panicked { .. } | ExploreError::Refused(_)) => {
+            CaseError(error.to_string())
+        }
+    }
+}

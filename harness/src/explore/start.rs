@@ -1,0 +1,166 @@
+//! Makes the model of a case: its nodes at the event where the exploration starts, its operations and its checks.
+
+use std::collections::VecDeque;
+
+use serde_json::Value as Json;
+
+use orrery_explore::Order;
+use orrery_sim::erased::{AnyData, AnyNode};
+use orrery_sim::plan::{Action as Intervention, Item, Target, Trigger};
+use orrery_sim::{ClientId, NodeId, Sequence};
+
+use super::draws::Draws;
+use super::judge::Judge;
+use super::retrace::act;
+use super::{ExploreOptions, Faults, Nodes, Possible, goals};
+use crate::run::case::{Case, CaseError, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::history::{self, Judgement};
+use crate::run::host::Host;
+use crate::run::report::LINEARIZABILITY;
+use crate::run::runner::Runner;
+
+/// Makes the run up to the event at which the exploration starts: with its faults ended, and as it is planned.
+pub(super) fn begin(
+    definition: &dyn Definition,
+    case: &Case,
+    from: Option<u64>,
+) -> Result<(Runner, Runner), CaseError> {
+    let Some(event) = from else {
+        let mut planned = Runner::new(definition, case, &RunOptions::default())?;
+        let calm = Item {
+            name: None,
+            trigger: Trigger::Behind(0),
+            within: None,
+            action: Intervention::Calm,
+        };
+        let case = Case { only_interventions: true, interventions: vec![calm], ..case.clone() };
+        let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
+        let starts = u64::from(runner.world().node_count());
+        while runner.world().events() <= starts && runner.step() {}
+        if let Some(failure) = runner.failure() {
+            let facts = failure.facts.join("\n  ");
+            return Err(CaseError(format!("the run fails while its nodes start:\n  {facts}")));
+        }
+        while planned.world().events() < starts && planned.step() {}
+        return Ok((runner, planned));
+    };
+    let mut case = case.clone();
+    case.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
+    let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
+    while runner.world().events() < event && runner.step() {}
+    let last = runner.world().events();
+    if runner.has_ended() || last < event {
+        return Err(CaseError(format!(
+            "the run ends with event {last}: nothing follows there; begin at an earlier one"
+        )));
+    }
+    let planned = runner.clone();
+    act(&mut runner, Intervention::Calm)?;
+    for id in NodeId::all(runner.world().node_count()) {
+        if runner.world().is_paused(id) {
+            act(&mut runner, Intervention::Resume(Target::Node(id)))?;
+        }
+    }
+    Ok((runner, planned))
+}
+
+/// The nodes in the run's current state, with everything that may happen to them, and the monitors.
+pub(super) fn nodes(
+    case: &Case,
+    runner: &Runner,
+    options: &ExploreOptions<'_>,
+    follows_goals: bool,
+) -> Result<Nodes<AnyNode>, CaseError> {
+    let world = runner.world();
+    let nodes = Nodes::from_world(world, runner.monitors()).map_err(|reason| {
+        CaseError(format!(
+            "{reason}: its states cannot be explored from here; begin at another event"
+        ))
+    })?;
+    let mut nodes = nodes.faults(options.faults);
+    nodes.timers = options.timers;
+    let definition = runner.shared_definition();
+    // A program is told the time in every turn, whether it uses it or not.
+    nodes.is_time_frozen = options.is_time_frozen || definition.host().is_some();
+    for (client, operation) in operations(case, runner, options)? {
+        nodes = nodes.asks(client, operation, world.entries());
+    }
+    nodes.draws = Draws::for_each_state(options.states);
+    nodes.own_faults = Faults::of_scenario(case);
+    nodes.seeks_cycles =
+        !options.has_symmetry && (options.order == Order::Breadth || options.depth.is_none());
+    if let Some(judge) = &mut nodes.judge {
+        let goals = case.checks.goals.iter().zip(runner.goal_reports());
+        let open = goals.filter(|(_, report)| follows_goals && report.reached_at_event.is_none());
+        let followed = open.filter_map(|(goal, _)| {
+            Some(Possible { name: goal.name.clone(), when: goals::predicate(goal).ok()?.clone() })
+        });
+        judge.goals = followed.take(goals::MOST).collect();
+        check_histories(judge, case, runner);
+    }
+    if options.has_symmetry {
+        nodes = nodes.alike().map_err(|reason| CaseError(reason.to_string()))?;
+    }
+    Ok(nodes)
+}
+
+/// Lets `judge` check the clients' history as a run of `case` does.
+pub(super) fn check_histories(judge: &mut Judge<AnyNode>, case: &Case, runner: &Runner) {
+    let definition = runner.shared_definition();
+    if let Some(model) = case.checks.linearizable.clone() {
+        let definition = runner.shared_definition();
+        let check = move |history: &_| history::check_linearizable(&*definition, &model, history);
+        judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
+    }
+    if let Some(kept) = case.checks.history.clone() {
+        let (name, administrative) = (kept.asked().into(), definition.administrative());
+        let check = move |history: &_| history::kept(&kept, history, administrative);
+        judge.models.push((name, Box::new(check)));
+    }
+    if let Some(workload) = definition.host().and_then(Host::workload) {
+        let check = move |history: &Sequence<_>| {
+            Ok(definition.host().map_or(Judgement::Holds, |host| host.judge_prefix(history.into())))
+        };
+        judge.models.push((workload.into(), Box::new(check)));
+    }
+}
+
+/// The operations that clients invoke from here on, in turn.
+pub(super) fn operations(
+    case: &Case,
+    runner: &Runner,
+    options: &ExploreOptions<'_>,
+) -> Result<Vec<(ClientId, AnyData)>, CaseError> {
+    let world = runner.world();
+    let planned: Vec<&Item<Json>> = if options.from.is_none() {
+        case.plan.items.iter().collect()
+    } else {
+        let items = &runner.case().plan.items;
+        world.undone_items().into_iter().map(|place| &items[place]).collect()
+    };
+    let mut waiting = Vec::new();
+    for client in (1..=runner.case().clients.count).map(ClientId) {
+        let mut queue = VecDeque::new();
+        for item in &planned {
+            match &item.action {
+                Intervention::Request { client: whose, operation, .. } if *whose == client => {
+                    queue.push_back(runner.definition().operation(operation).map_err(|error| {
+                        CaseError(format!("an operation of `{}`: {error}", case.protocol))
+                    })?);
+                }
+                _ => {}
+            }
+        }
+        queue.extend(world.next_operations(client, options.operations));
+        waiting.push((client, queue));
+    }
+    let mut asked = Vec::new();
+    while asked.len() < options.operations && waiting.iter().any(|(_, queue)| !queue.is_empty()) {
+        let next =
+            waiting.iter_mut().filter_map(|(client, queue)| Some((*client, queue.pop_front()?)));
+        asked.extend(next);
+    }
+    asked.truncate(options.operations);
+    Ok(asked)
+}
