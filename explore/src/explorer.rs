@@ -6,8 +6,10 @@ use std::sync::atomic::AtomicBool;
 use thiserror::Error;
 
 use crate::model::{Demand, Model};
+use crate::replicas::{Factory, Replicas, SharedModel};
 use crate::report::{Path, ReportOf};
 use crate::search;
+use crate::search::parallel::{self, BlockStore};
 
 /// A path that was repeated from its initial state.
 type Replayed<M> = Result<Path<<M as Model>::State, <M as Model>::Action>, Refusal>;
@@ -56,6 +58,7 @@ pub struct Explorer<'m, M> {
     pub(crate) max_states: u32,
     pub(crate) max_transitions: u64,
     pub(crate) interrupt: Option<&'m AtomicBool>,
+    threads: usize,
     pub(crate) has_symmetry: bool,
     pub(crate) has_partial_order: bool,
     pub(crate) is_audit: bool,
@@ -119,6 +122,7 @@ impl<'m, M: Model> Explorer<'m, M> {
             max_states: u32::MAX - 1,
             max_transitions: u64::MAX,
             interrupt: None,
+            threads: 0,
             has_symmetry: false,
             has_partial_order: false,
             is_audit: false,
@@ -207,7 +211,14 @@ impl<'m, M: Model> Explorer<'m, M> {
         self
     }
 
-    /// Explores the model.
+    /// Limits the threads of [`run_parallel`](Self::run_parallel) and its variants. The default, 0, means one per core.
+    #[must_use]
+    pub const fn threads(mut self, threads: usize) -> Self {
+        self.threads = threads;
+        self
+    }
+
+    /// Explores the model on the calling thread.
     ///
     /// # Errors
     /// Returns an error if the options contradict each other, or if the model violates its contract.
@@ -228,6 +239,66 @@ impl<'m, M: Model> Explorer<'m, M> {
         self.refuse()?;
         let (report, mut visited, selected) = search::run(self, Some(selects))?;
         Ok((report, selected.into_iter().map(move |id| visited.path_to(id))))
+    }
+
+    /// Explores the model on all cores, with exactly the report of [`run`](Self::run). The model may be asked about some states
+    /// beyond the one at which the search stops. Depth-first search, partial-order reduction and audits use one thread.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn run_parallel(&self) -> Result<ReportOf<M>, Refusal>
+    where
+        M: Sync,
+        M::State: Send,
+    {
+        if !self.allows_threads() {
+            return self.run();
+        }
+        self.refuse()?;
+        let store = BlockStore::new();
+        Ok(parallel::run(self, &SharedModel(self.model), Some(&store), &mut |()| false)?.0)
+    }
+
+    /// Like [`run_parallel`](Self::run_parallel), for a model or states that cannot cross threads. Each further thread calls `make`
+    /// for a model that behaves exactly like the explorer's. The threads exchange only fingerprints and paths.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn run_parallel_with(&self, make: impl Fn() -> M + Sync) -> Result<ReportOf<M>, Refusal> {
+        Ok(self.run_with_replicas(&Factory(make), &mut |()| false)?.0)
+    }
+
+    /// Combines [`run_parallel_with`](Self::run_parallel_with) and [`run_with_paths`](Self::run_with_paths). `selects` gets the
+    /// [summaries](Replicas::summarize) of the new states, in the order in which one thread would find them.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn run_with_replicas<R: Replicas<M>>(
+        &self,
+        replicas: &R,
+        selects: &mut dyn FnMut(R::Summary) -> bool,
+    ) -> Result<(ReportOf<M>, impl Iterator<Item = Replayed<M>> + use<'m, M, R>), Refusal> {
+        self.refuse()?;
+        let (report, mut visited, selected) = if self.allows_threads() {
+            parallel::run(self, replicas, None, selects)?
+        } else {
+            let mut selects =
+                |state: &M::State| replicas.summarize(self.model, state).is_some_and(&mut *selects);
+            search::run(self, Some(&mut selects))?
+        };
+        Ok((report, selected.into_iter().map(move |id| visited.path_to(id))))
+    }
+
+    /// In the other searches, each step depends on the one before.
+    fn allows_threads(&self) -> bool {
+        self.order == Order::Breadth && !self.has_partial_order && !self.is_audit
+    }
+
+    pub(crate) fn thread_count(&self) -> usize {
+        match self.threads {
+            0 => std::thread::available_parallelism().map_or(1, usize::from),
+            threads => threads,
+        }
     }
 
     /// Whether a state is examined again when it is reached on a shorter path.

@@ -5,7 +5,7 @@
 //! [`Property`], it reports that it *holds*, that it is *violated*, with a path that shows it, or that it is
 //! *unknown*, with the bound that prevented an answer.
 //!
-//! A report depends only on the model and the bounds, never on a clock, a thread or the order of a hash map. The crate
+//! A report depends only on the model and the bounds, never on a clock, the number of threads or the order of a hash map. The crate
 //! does not depend on simulators or protocols.
 //!
 //! # Example
@@ -83,8 +83,10 @@ mod fingerprint;
 mod model;
 pub mod models;
 mod pieces;
+mod replicas;
 mod report;
 mod search;
+mod shards;
 mod sleep;
 mod table;
 mod visited;
@@ -92,4 +94,5 @@ mod visited;
 pub use explorer::{Explorer, Order, Progress, Refusal};
 pub use fingerprint::{Fingerprint, Mixer};
 pub use model::{Demand, Model, Property};
+pub use replicas::Replicas;
 pub use report::{Bound, Finding, Judged, Path, Report, ReportOf, Verdict};

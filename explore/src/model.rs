@@ -88,6 +88,12 @@ pub struct Property<M: Model + ?Sized> {
 }
 
 impl<M: Model> Property<M> {
+    /// A state decides an `Always` property by violating it, and a `Sometimes` property by satisfying it.
+    #[inline]
+    pub(crate) fn is_decided_by(&self, model: &M, state: &M::State) -> bool {
+        (self.holds)(model, state) == (self.demand == Demand::Sometimes)
+    }
+
     /// Requires that `holds` is true in every state.
     pub fn always(
         name: impl Into<String>,

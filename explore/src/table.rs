@@ -32,13 +32,8 @@ impl Table {
         Self { fingerprints, ids, mask: SMALLEST - 1, used: 0 }
     }
 
-    /// The number of states.
-    pub(crate) const fn len(&self) -> usize {
-        self.used
-    }
-
-    /// The position of the state with `fingerprint` that `is_same` accepts. If there is none, inserts it with the id
-    /// [`len`](Self::len) and returns `None`. Ids are in another cache line, so `is_same` reads one only if it needs
+    /// The position of the state with `fingerprint` that `is_same` accepts. If there is none, inserts it with the
+    /// next id and returns `None`. Ids are in another cache line, so `is_same` reads one only if it needs
     /// it.
     #[inline]
     pub(crate) fn find_or_insert(
@@ -58,6 +53,13 @@ impl Table {
             self.grow();
         }
         None
+    }
+
+    /// Reads the slots of these fingerprints into the processor's cache. The reads overlap, unlike those of look-ups.
+    pub(crate) fn prefetch(&self, fingerprints: &[Fingerprint]) {
+        for fingerprint in fingerprints {
+            std::hint::black_box(self.fingerprints[fingerprint.word() as usize & self.mask]);
+        }
     }
 
     /// The id of the state at `slot`.
@@ -146,7 +148,7 @@ mod tests {
         for number in 0..10_000_u32 {
             assert_eq!(table.find_or_insert(Fingerprint::of(&number), |_, _| true), None);
         }
-        assert_eq!(table.len(), 10_000);
+        assert_eq!(table.used, 10_000);
         for number in 0..10_000_u32 {
             let slot = table.find_or_insert(Fingerprint::of(&number), |_, _| true);
             assert_eq!(slot.map(|slot| table.id(slot)), Some(number));

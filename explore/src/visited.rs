@@ -8,6 +8,7 @@ use crate::fingerprint::Fingerprint;
 use crate::model::Model;
 use crate::pieces::Pieces;
 use crate::report::Path;
+use crate::shards::Shards;
 use crate::table::{Id, Slot, Table};
 
 /// How a state was first reached.
@@ -31,6 +32,8 @@ pub(crate) enum Visit {
 pub(crate) struct Visited<'m, M: Model> {
     model: &'m M,
     table: Table,
+    /// Replaces the table after a search on several threads.
+    shards: Option<Shards>,
     origins: Pieces<Origin>,
     has_symmetry: bool,
     /// The representative of the current state.
@@ -45,6 +48,7 @@ impl<'m, M: Model> Visited<'m, M> {
         Self {
             model: explorer.model,
             table: Table::new(),
+            shards: None,
             origins: Pieces::new(),
             has_symmetry: explorer.has_symmetry,
             canonical: None,
@@ -53,8 +57,14 @@ impl<'m, M: Model> Visited<'m, M> {
         }
     }
 
-    pub(crate) const fn len(&self) -> usize {
-        self.table.len()
+    /// Takes over the states that several threads have visited.
+    pub(crate) fn adopt(&mut self, shards: Shards, origins: Pieces<Origin>) {
+        self.shards = Some(shards);
+        self.origins = origins;
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.origins.len()
     }
 
     pub(crate) const fn collisions(&self) -> u64 {
@@ -158,6 +168,9 @@ impl<'m, M: Model> Visited<'m, M> {
         } else {
             state
         };
+        if let Some(shards) = &self.shards {
+            return shards.find(Fingerprint::of(state));
+        }
         self.table.find(Fingerprint::of(state), |id| {
             self.kept.as_ref().is_none_or(|kept| kept[id as usize] == *state)
         })
@@ -165,7 +178,7 @@ impl<'m, M: Model> Visited<'m, M> {
 }
 
 /// The representative of `state`, stored in `place`.
-fn canonical<'p, M: Model>(
+pub(crate) fn canonical<'p, M: Model>(
     model: &M,
     place: &'p mut Option<M::State>,
     state: &M::State,

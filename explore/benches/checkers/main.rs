@@ -1,8 +1,8 @@
-//! Compares this explorer with stateright on the same models. Each measurement has one thread and its own process.
+//! Compares this explorer with stateright on the same models. Each measurement has its own process, and needs idle cores.
 //!
 //! ```sh
-//! cargo bench -p orrery-explore-benches            # all of them, about a minute
-//! cargo bench -p orrery-explore-benches -- mc-paxos 3 ours depth        # one, as one line: for those who count instructions
+//! cargo bench -p orrery-explore-benches            # all of them, some minutes
+//! cargo bench -p orrery-explore-benches -- mc-paxos 3 ours depth 1      # one, as one line: for those who count instructions
 //! ```
 //!
 //! `ours` is this explorer; `stateright` is that one on the very same model, by an adapter; `stateright-own` is that one on a model
@@ -26,7 +26,8 @@ use stateright::{Checker as _, CheckerBuilder, Model as _};
 const CELLS: [(&str, usize); 4] =
     [("mc-2pc", 5), ("mc-2pc", 7), ("mc-2pc-actor", 10), ("mc-paxos", 3)];
 const CHECKERS: [&str; 3] = ["ours", "stateright", "stateright-own"];
-const ORDERS: [&str; 2] = ["breadth", "depth"];
+/// The orders, each with a number of threads.
+const SEARCHES: [(&str, usize); 4] = [("breadth", 1), ("breadth", 2), ("depth", 1), ("depth", 2)];
 /// Each measurement is taken this often, in turn with the others; the fastest counts.
 const ROUNDS: usize = 3;
 
@@ -43,16 +44,17 @@ struct Measured {
 fn main() {
     let words: Vec<String> =
         std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
-    if let [model, size, checker, order] = &words[..] {
+    if let [model, size, checker, order, threads] = &words[..] {
         let size = size.parse().expect("a size is a number");
-        let measured = measure(model, size, checker, order);
+        let threads = threads.parse().expect("threads are a number");
+        let measured = measure(model, size, checker, order, threads);
         let Measured { states, generated, nanos, kilobytes } = measured;
         println!("{states} {generated} {nanos} {kilobytes}");
         return;
     }
     if std::env::args().any(|word| word == "--test") {
         for checker in CHECKERS {
-            assert_eq!(measure("mc-2pc", 3, checker, "depth").states, 288);
+            assert_eq!(measure("mc-2pc", 3, checker, "breadth", 2).states, 288);
         }
         return;
     }
@@ -62,15 +64,15 @@ fn main() {
 /// Prints a table.
 fn compare() {
     println!(
-        "| model | order | checker | states | generated | ms | M states/s | M generated/s | peak MB | ratio |"
+        "| model | order, threads | checker | states | generated | ms | M states/s | M generated/s | peak MB | ratio |"
     );
     println!("|---|---|---|---|---|---|---|---|---|---|");
     for (model, size) in CELLS {
-        for order in ORDERS {
+        for (order, threads) in SEARCHES {
             let mut best = [None::<Measured>; CHECKERS.len()];
             for _ in 0..ROUNDS {
                 for (checker, best) in CHECKERS.into_iter().zip(&mut best) {
-                    let measured = in_process(model, size, checker, order);
+                    let measured = in_process(model, size, checker, order, threads);
                     if best.is_none_or(|best| measured.nanos < best.nanos) {
                         *best = Some(measured);
                     }
@@ -78,7 +80,13 @@ fn compare() {
             }
             let best = best.map(|best| best.expect("there is at least one round"));
             for (checker, measured) in CHECKERS.into_iter().zip(best) {
-                print(&format!("{model} {size}"), order, checker, measured, best[0].nanos);
+                print(
+                    &format!("{model} {size}"),
+                    &format!("{order}, {threads}"),
+                    checker,
+                    measured,
+                    best[0].nanos,
+                );
             }
         }
     }
@@ -97,9 +105,11 @@ fn print(model: &str, order: &str, checker: &str, measured: Measured, ours: u64)
     );
 }
 
-fn in_process(model: &str, size: usize, checker: &str, order: &str) -> Measured {
+fn in_process(model: &str, size: usize, checker: &str, order: &str, threads: usize) -> Measured {
     let program = std::env::current_exe().expect("a program knows where it is");
-    let output = Command::new(program).args([model, &size.to_string(), checker, order]).output();
+    let output = Command::new(program)
+        .args([model, &size.to_string(), checker, order, &threads.to_string()])
+        .output();
     let output = output.expect("it can be started again").stdout;
     let line = String::from_utf8(output).expect("it prints numbers");
     let numbers: Vec<u64> = line.split_whitespace().filter_map(|word| word.parse().ok()).collect();
@@ -109,34 +119,38 @@ fn in_process(model: &str, size: usize, checker: &str, order: &str) -> Measured 
     Measured { states, generated, nanos, kilobytes }
 }
 
-fn measure(model: &str, size: usize, checker: &str, order: &str) -> Measured {
+fn measure(model: &str, size: usize, checker: &str, order: &str, threads: usize) -> Measured {
     match (checker, model) {
-        ("stateright-own", "mc-2pc") => theirs(own::two_phase(size), order),
-        ("stateright-own", "mc-2pc-actor") => theirs(own::two_phase_actors(size), order),
-        ("stateright-own", "mc-paxos") => theirs(own::paxos(size), order),
-        (_, "mc-2pc") => either(TwoPhase(size), TwoPhase::agrees, checker, order),
-        (_, "mc-2pc-actor") => either(TwoPhaseNodes(size), TwoPhaseNodes::is_safe, checker, order),
-        (_, "mc-paxos") => either(Paxos(size), Paxos::agrees, checker, order),
+        ("stateright-own", "mc-2pc") => theirs(own::two_phase(size), order, threads),
+        ("stateright-own", "mc-2pc-actor") => theirs(own::two_phase_actors(size), order, threads),
+        ("stateright-own", "mc-paxos") => theirs(own::paxos(size), order, threads),
+        (_, "mc-2pc") => either(TwoPhase(size), TwoPhase::agrees, checker, order, threads),
+        (_, "mc-2pc-actor") => {
+            either(TwoPhaseNodes(size), TwoPhaseNodes::is_safe, checker, order, threads)
+        }
+        (_, "mc-paxos") => either(Paxos(size), Paxos::agrees, checker, order, threads),
         _ => panic!("models are mc-2pc, mc-2pc-actor and mc-paxos; checkers are {CHECKERS:?}"),
     }
 }
 
-fn either<M>(model: M, holds: Holds<M>, checker: &str, order: &str) -> Measured
+fn either<M>(model: M, holds: Holds<M>, checker: &str, order: &str, threads: usize) -> Measured
 where
     M: Model<State: Send + Sync + std::fmt::Debug, Action: Send + Sync> + Send + Sync + 'static,
 {
     if checker == "stateright" {
-        return theirs(Adapter { model, holds }.checker(), order);
+        return theirs(Adapter { model, holds }.checker(), order, threads);
     }
     let order = if order == "depth" { Order::Depth } else { Order::Breadth };
     let start = Stopwatch::start();
-    let report = Explorer::new(&model).order(order).run().expect("the models keep their promises");
+    let explorer = Explorer::new(&model).order(order).threads(threads);
+    let report = if threads == 1 { explorer.run() } else { explorer.run_parallel() };
+    let report = report.expect("the models keep their promises");
     let nanos = start.nanos();
     assert_eq!(report.bound, None);
     Measured { states: report.states, generated: report.generated, nanos, kilobytes: peak() }
 }
 
-fn theirs<M>(builder: CheckerBuilder<M>, order: &str) -> Measured
+fn theirs<M>(builder: CheckerBuilder<M>, order: &str, threads: usize) -> Measured
 where
     M: stateright::Model<
             State: std::hash::Hash + Send + Sync + Clone + PartialEq,
@@ -145,7 +159,7 @@ where
         + Sync
         + 'static,
 {
-    let builder = builder.threads(1);
+    let builder = builder.threads(threads);
     let start = Stopwatch::start();
     let (states, generated, violated) = if order == "depth" {
         let done = builder.spawn_dfs().join();
@@ -159,24 +173,24 @@ where
     Measured { states: states as u64, generated: generated as u64, nanos, kilobytes: peak() }
 }
 
-/// The processor time of this process, which others on the machine disturb less than the clock.
+/// Measures elapsed time.
 struct Stopwatch {
     start: u64,
 }
 
 impl Stopwatch {
     fn start() -> Self {
-        Self { start: processor_time() }
+        Self { start: now() }
     }
 
     fn nanos(&self) -> u64 {
-        processor_time() - self.start
+        now() - self.start
     }
 }
 
-/// How long all threads of this process ran so far, those that have ended too, in nanoseconds.
-fn processor_time() -> u64 {
-    let time = rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime);
+/// The monotonic clock, in nanoseconds.
+fn now() -> u64 {
+    let time = rustix::time::clock_gettime(rustix::time::ClockId::Monotonic);
     time.tv_sec.cast_unsigned() * 1_000_000_000 + time.tv_nsec.cast_unsigned()
 }
 

@@ -47,7 +47,7 @@ impl Graph {
     }
 
     /// Adds the next state.
-    pub(crate) fn add(&mut self, holds: impl Fn(usize) -> bool) {
+    pub(crate) fn add(&mut self, mut holds: impl FnMut(usize) -> bool) {
         self.goals.extend(self.properties.iter().map(|index| holds(*index)));
         self.ranges.push(None);
     }

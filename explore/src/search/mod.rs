@@ -2,6 +2,7 @@
 
 mod frontier;
 mod graph;
+pub(crate) mod parallel;
 mod plain;
 mod reduced;
 
@@ -18,7 +19,7 @@ use graph::Graph;
 /// Selects states whose paths are wanted.
 type Selector<'e, M> = Option<&'e mut dyn FnMut(&<M as Model>::State) -> bool>;
 /// The report, all states, and the selected ones.
-type Searched<'m, M> = (ReportOf<M>, Visited<'m, M>, Vec<Id>);
+pub(crate) type Searched<'m, M> = (ReportOf<M>, Visited<'m, M>, Vec<Id>);
 
 /// Explores with the options of `explorer`, which must have been checked.
 pub(crate) fn run<'e, 'm, M: Model>(
@@ -165,30 +166,31 @@ impl<'e, 'm, M: Model> Search<'e, 'm, M> {
 
     /// Whether the search must stop before its next transition.
     #[inline]
-    pub(crate) fn is_spent(&mut self) -> bool {
+    pub(crate) fn is_spent(&self) -> bool {
+        self.transitions >= self.explorer.max_transitions || is_set(self.explorer.interrupt)
+    }
+
+    /// Stops a search that [is spent](Self::is_spent) after it has found so many states.
+    #[cold]
+    pub(crate) fn stop_early(&mut self, states: usize) {
         if is_set(self.explorer.interrupt) {
             self.graph = None;
-        } else if self.transitions < self.explorer.max_transitions {
-            return false;
         }
-        self.stop(Bound::States(self.visited.len() as u64 - 1));
-        true
+        self.stop(Bound::States(states as u64 - 1));
     }
 
     /// Checks the undecided properties in a new state.
     #[inline]
     pub(crate) fn judge(&mut self, state: &M::State, id: Id) {
         if id.is_multiple_of(HEARD) {
-            self.tell();
+            self.tell(id);
         }
         if self.selects.as_mut().is_some_and(|selects| selects(state)) {
             self.selected.push(id);
         }
         let mut has_news = false;
         for index in &self.open {
-            let property = &self.properties[*index];
-            // A state decides an `Always` property by violating it, and a `Sometimes` property by satisfying it.
-            if (property.holds)(self.model, state) == (property.demand == Demand::Sometimes) {
+            if self.properties[*index].is_decided_by(self.model, state) {
                 self.decided[*index] = Some(id);
                 has_news = true;
             }
@@ -202,10 +204,10 @@ impl<'e, 'm, M: Model> Search<'e, 'm, M> {
     }
 
     #[cold]
-    fn tell(&self) {
+    fn tell(&self, newest: Id) {
         if let Some(listener) = self.explorer.listener {
-            let (states, transitions) = (self.visited.len() as u64, self.transitions);
-            (listener.0)(Progress { states, transitions, depth: self.depth });
+            let states = u64::from(newest) + 1;
+            (listener.0)(Progress { states, transitions: self.transitions, depth: self.depth });
         }
     }
 

@@ -44,6 +44,7 @@ fn expand<M: Model>(
     }
     for (choice, action) in actions.iter().enumerate() {
         if search.is_spent() {
+            search.stop_early(search.visited.len());
             return;
         }
         scratch.clone_from(state);

@@ -102,6 +102,7 @@ impl<M: Model> Reduced<M> {
                 continue;
             }
             if search.is_spent() {
+                search.stop_early(search.visited.len());
                 return Ok(());
             }
             scratch.clone_from(state);

@@ -4,4 +4,5 @@ mod known;
 mod liveness;
 mod reductions;
 mod support;
+mod threads;
 mod verdicts;

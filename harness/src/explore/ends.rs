@@ -21,6 +21,16 @@ pub(super) enum End {
     Cut,
 }
 
+/// What [`Ends`] needs to know of a state. Unlike the state, it can cross threads.
+pub(super) struct Summary {
+    reached: u64,
+    has_output: bool,
+    has_added_fault: bool,
+    end: Option<End>,
+    /// The invariants that are undecided, if the state is an end.
+    undecided: Vec<&'static str>,
+}
+
 /// What the ends of an exploration have shown.
 #[derive(Default)]
 pub(super) struct Ends {
@@ -38,14 +48,13 @@ pub(super) struct Ends {
 
 impl Ends {
     /// Takes note of a new state. Returns whether a run should repeat the path to it.
-    pub(super) fn add(&mut self, nodes: &Nodes<AnyNode>, state: &NodesState<AnyNode>) -> bool {
-        self.reached |= state.reached;
-        self.has_output |= !state.wire.is_empty() || state.answers.iter().any(Option::is_some);
-        let Some(end) = nodes.end(state) else { return false };
-        let count =
-            self.counts.entry((end, state.reached, nodes.has_added_fault(state))).or_default();
+    pub(super) fn add(&mut self, summary: Summary) -> bool {
+        let Summary { reached, has_output, has_added_fault, end, undecided } = summary;
+        self.reached |= reached;
+        self.has_output |= has_output;
+        let Some(end) = end else { return false };
+        let count = self.counts.entry((end, reached, has_added_fault)).or_default();
         *count += 1;
-        let undecided = nodes.undecided_at_end(state);
         if end == End::Cut {
             self.cut.extend(undecided);
             return *count <= SAMPLED_OF_CUT;
@@ -74,6 +83,17 @@ impl Ends {
 }
 
 impl Nodes<AnyNode> {
+    pub(super) fn summarize(&self, state: &NodesState<AnyNode>) -> Summary {
+        let end = self.end(state);
+        Summary {
+            reached: state.reached,
+            has_output: !state.wire.is_empty() || state.answers.iter().any(Option::is_some),
+            has_added_fault: self.has_added_fault(state),
+            end,
+            undecided: if end.is_some() { self.undecided_at_end(state) } else { Vec::new() },
+        }
+    }
+
     pub(super) fn end(&self, state: &NodesState<AnyNode>) -> Option<End> {
         let sites = || state.sites.iter().map(|placed| &placed.site);
         let is_idle = state.wire.is_empty()

@@ -123,9 +123,9 @@ pub(super) struct Judge<N: Node> {
     /// The goals that paths must reach.
     pub goals: Vec<Possible>,
     /// Why rules and goals could not be judged, by their names.
-    doubts: RefCell<BTreeMap<String, String>>,
+    pub doubts: RefCell<BTreeMap<String, String>>,
     /// The rules whose violations are ignored.
-    ignored: RefCell<BTreeSet<String>>,
+    pub ignored: RefCell<BTreeSet<String>>,
     known: Known<N>,
 }
 
@@ -185,20 +185,24 @@ impl<N: Node + Clone + 'static> Judge<N> {
         self.doubts.borrow().get(name).cloned()
     }
 
-    fn add_doubt(&self, name: &str, reason: impl FnOnce() -> String) {
-        self.doubts.borrow_mut().entry(name.into()).or_insert_with(reason);
+    /// Keeps the alphabetically first of several reasons, because threads find them in any order.
+    pub(super) fn add_doubt(&self, name: &str, reason: String) {
+        let mut doubts = self.doubts.borrow_mut();
+        if doubts.get(name).is_none_or(|known| reason < *known) {
+            doubts.insert(name.into(), reason);
+        }
     }
 
     /// Leaves a rule undecided. Returns whether another search can get past its violations.
     pub(super) fn ignore(&self, rule: &str, reason: &str) -> bool {
-        self.add_doubt(rule, || reason.into());
+        self.add_doubt(rule, reason.into());
         rule != PANIC && self.ignored.borrow_mut().insert(rule.into())
     }
 
     /// Doubts `name` if its check has just asked for something that a stage does not have.
     fn note_missing(&self, name: &str, stage: &Stage<N>) {
         if let Some(missing) = stage.missing() {
-            self.add_doubt(name, || format!("it depends on {missing}, which only a run knows"));
+            self.add_doubt(name, format!("it depends on {missing}, which only a run knows"));
         }
     }
 
@@ -386,7 +390,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
                 Some(Broken { rule: rule.clone(), facts: failure.facts })
             }
             Ok(Judgement::Unknown(reason)) | Err(reason) => {
-                self.add_doubt(rule, || reason);
+                self.add_doubt(rule, reason);
                 None
             }
         })

@@ -33,6 +33,7 @@ mod search;
 mod start;
 mod state;
 mod symmetry;
+mod threads;
 mod told;
 mod view;
 

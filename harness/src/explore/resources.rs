@@ -2,7 +2,9 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub(super) const MEGABYTE: u64 = 1 << 20;
+const MEGABYTE: u64 = 1 << 20;
+/// Each thread has caches of its own, so a search gets one thread for so much memory.
+const MEMORY_PER_THREAD: u64 = 256 * MEGABYTE;
 /// The limit on memory if the system does not say how much it has.
 const USUAL_LIMIT: u64 = 4096 * MEGABYTE;
 
@@ -10,6 +12,8 @@ const USUAL_LIMIT: u64 = 4096 * MEGABYTE;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Resources {
+    /// The most threads; 0 means one per core. Programs and depth-first searches use one.
+    pub jobs: usize,
     /// The memory of the process, in bytes, at which a search stops as unknown. It also stops before the memory that the system
     /// offers runs out. Linux reports the use; elsewhere it is estimated from the number of states.
     pub memory: Option<u64>,
@@ -21,7 +25,7 @@ pub struct Resources {
 /// Interrupts a search that uses too much memory.
 #[derive(Debug)]
 pub(super) struct MemoryLimit {
-    pub bytes: u64,
+    bytes: u64,
     /// The explorer reads this flag before each step.
     pub is_reached: AtomicBool,
 }
@@ -30,6 +34,13 @@ impl MemoryLimit {
     pub(super) fn new(wanted: Option<u64>) -> Self {
         let bytes = wanted.into_iter().chain(offered()).min().unwrap_or(USUAL_LIMIT);
         Self { bytes, is_reached: AtomicBool::new(false) }
+    }
+
+    /// The number of threads for [`Resources::jobs`].
+    pub(super) fn threads(&self, jobs: usize) -> usize {
+        let cores = || std::thread::available_parallelism().map_or(1, usize::from);
+        let wanted = if jobs == 0 { cores() } else { jobs };
+        wanted.min((self.bytes / MEMORY_PER_THREAD) as usize).max(1)
     }
 
     /// Compares the memory of the process with the limit. `estimate` counts if the system does not report it.

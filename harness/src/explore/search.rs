@@ -11,6 +11,7 @@ use super::ends::Ends;
 use super::resources::MemoryLimit;
 use super::results::{Evidence, Explored};
 use super::retrace::PathOf;
+use super::threads::{self, MakeNodes};
 use super::{Counterexample, ExploreError, ExploreOptions, Nodes, Resources, start};
 use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
@@ -72,13 +73,15 @@ impl<'a> Search<'a> {
             (options.progress)(progress);
         };
         let explorer = self.explorer(nodes).progress(&progress).interrupt(&memory.is_reached);
+        let explorer = explorer.threads(memory.threads(self.resources.jobs));
+        let make = self.nodes_for_threads(&memory);
+        // The turns of programs take nearly all the time, and each thread would repeat them.
+        let make: Option<MakeNodes<'_>> =
+            if definition.host().is_none() { Some(&make) } else { None };
         let mut cost = 0;
         loop {
-            let mut ends = Ends::default();
-            let searched = nodes.search(|| {
-                explorer.run_with_paths(&mut |state| checks_ends && ends.add(nodes, state))
-            });
-            let (report, to_ends) = searched.map_err(refusal)?;
+            let (report, to_ends, mut ends) =
+                threads::search(nodes, &explorer, make, checks_ends).map_err(refusal)?;
             cost += report.transitions;
             let limit = self.limit_reached(&report, &memory);
             let events = self.events_of_runs(&report);
@@ -110,6 +113,34 @@ impl<'a> Search<'a> {
                 explored.fail(found);
             }
             return Ok(explored);
+        }
+    }
+
+    fn nodes_for_threads(
+        &self,
+        memory: &Arc<MemoryLimit>,
+    ) -> impl Fn() -> Option<Nodes<AnyNode>> + Sync {
+        let Self { definition, case, checks_ends, .. } = *self;
+        // The options themselves cannot cross threads, because of `progress`.
+        let ExploreOptions { from, depth, states, order, faults, timers, .. } = self.options;
+        let ExploreOptions { operations, is_time_frozen, has_symmetry, .. } = self.options;
+        move || {
+            let options = ExploreOptions {
+                from,
+                depth,
+                states,
+                order,
+                faults,
+                timers,
+                operations,
+                is_time_frozen,
+                has_symmetry,
+                progress: &|_| {},
+            };
+            let (calm, _) = start::begin(definition, case, from).ok()?;
+            let mut nodes = start::nodes(case, &calm, &options, checks_ends).ok()?;
+            nodes.draws.memory = Some(Arc::clone(memory));
+            Some(nodes)
         }
     }
 

@@ -116,6 +116,7 @@ fn search(
         return subject.explore(case, options).map(Explored::from);
     };
     let mut resources = Resources::default();
+    resources.jobs = arguments.jobs;
     resources.budget = arguments.budget;
     resources.memory = arguments.memory.map(|megabytes| u64::from(megabytes) << 20);
     let explore = if has_bounds(arguments) { explore_with } else { explore_rising };

@@ -137,13 +137,16 @@ pub(in crate::cli) struct Explore {
     /// Stop a search that needs more memory [default: two thirds of what is available]
     #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: Option<u32>,
+    /// How many threads search; the result does not depend on it [default: one per core]
+    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    pub jobs: usize,
     /// Stop every clock; required by protocols that read clocks
     #[arg(long)]
     pub freeze_time: bool,
     /// Treat states as equal that differ only in which of several equal nodes is which
     #[arg(long)]
     pub symmetry: bool,
-    /// Explore the newest state first, which needs less memory and finds longer sequences
+    /// Explore the newest state first, which needs less memory and finds longer sequences; it uses one thread
     #[arg(long)]
     pub depth_first: bool,
     /// The plan file for the counterexample [default: named after scenario and seed, in this folder]
