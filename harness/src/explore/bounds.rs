@@ -5,6 +5,7 @@ use std::fmt;
 use serde::Serialize;
 
 use orrery_sim::ledger::Family;
+use orrery_sim::registration::FaultModel;
 
 use super::{ExploreOptions, Faults};
 use crate::run::case::Case;
@@ -76,6 +77,31 @@ impl Faults {
             duplicates: if duplicates { u32::MAX } else { 0 },
             crashes: crashes.copied().unwrap_or(0),
         }
+    }
+
+    /// The most faults that a protocol claims to tolerate.
+    pub(super) fn of_model(model: &FaultModel) -> Self {
+        let most = |family| if model.families.contains(&family) { u32::MAX } else { 0 };
+        Self {
+            drops: most(Family::Loss),
+            duplicates: most(Family::Duplication),
+            crashes: most(Family::Crash).min(model.down_at_most),
+        }
+    }
+
+    /// The names of those of its faults that a protocol does not claim to tolerate at all.
+    pub(super) fn outside(self, model: &FaultModel) -> Vec<&'static str> {
+        let mut names = Vec::new();
+        for (count, family, name) in [
+            (self.crashes, Family::Crash, "crashes"),
+            (self.drops, Family::Loss, "lost messages"),
+            (self.duplicates, Family::Duplication, "duplicates"),
+        ] {
+            if count > 0 && !model.families.contains(&family) {
+                names.push(name);
+            }
+        }
+        names
     }
 
     /// Whether it has more of some fault than `other`.

@@ -62,6 +62,13 @@ impl Runs<'_> {
             let Retraced { runner, steps, deviation, .. } =
                 retrace(self.start(pace), self.nodes, path, pace, attempt);
             let (case, report) = (self.case_of(&runner), runner.finish());
+            // A run checks all rules, and ends at one whose violation was already refuted.
+            if let Some(refuted) = failure(&report).filter(|it| self.is_ignored(&it.found_by)) {
+                return Err(format!(
+                    "it fails in an order that no run can follow, because `{}` fails first",
+                    refuted.found_by
+                ));
+            }
             let is_same = failure(&report)
                 .filter(|it| !it.is_goal())
                 .map(|it| it.found_by == rule || it.is_of_history());
@@ -85,6 +92,10 @@ impl Runs<'_> {
         }
         let run = Err(CaseError(problem.unwrap_or_default()));
         Ok(Counterexample { rule, facts, steps: self.steps(path, path.steps.len()), run })
+    }
+
+    fn is_ignored(&self, rule: &str) -> bool {
+        self.nodes.judge.as_ref().is_some_and(|judge| judge.ignored.borrow().contains(rule))
     }
 
     /// Whether the last step of `path` is a timer that breaks nothing if it expires at its time, with new messages held back.

@@ -98,7 +98,10 @@ impl Nodes<AnyNode> {
         let sites = || state.sites.iter().map(|placed| &placed.site);
         let is_idle = state.wire.is_empty()
             && state.broken.is_none()
-            && sites().all(|site| site.node().is_some() && site.next_synced().is_none())
+            && sites().all(|site| match site.node() {
+                Some(_) => site.next_synced().is_none(),
+                None => !self.restarts,
+            })
             && !(0..self.tasks.len()).any(|number| self.may_ask(state, number));
         if is_idle && sites().flat_map(LoneNode::timers).next().is_none() {
             return Some(End::Quiet);

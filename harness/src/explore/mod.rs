@@ -95,7 +95,8 @@ pub struct Faults {
     pub drops: u32,
     /// The number of messages that may be duplicated.
     pub duplicates: u32,
-    /// The number of crashes. A node may restart at any time, with any prefix of its unsynced changes.
+    /// The number of crashes. A node may restart at any time, with any prefix of its unsynced changes. In a case whose
+    /// fault model has crashes but no restarts, it stays down.
     pub crashes: u32,
 }
 
@@ -151,6 +152,7 @@ struct Task<P: Protocol> {
 }
 
 /// A few nodes, the operations of clients, and the faults that may occur.
+#[expect(clippy::struct_excessive_bools, reason = "independent switches")]
 pub struct Nodes<N: Node + Clone> {
     sites: Vec<Rc<Placed<N>>>,
     /// The messages that are in flight at the start.
@@ -166,6 +168,8 @@ pub struct Nodes<N: Node + Clone> {
     faults: Faults,
     /// The faults that the scenario has by itself. Its goals need not survive others.
     own_faults: Faults,
+    /// Whether a crashed node can start again.
+    restarts: bool,
     timers: Option<u32>,
     wire: Wire,
     /// Links whose messages arrive in order, regardless of `wire`.
@@ -217,6 +221,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             askers: Vec::new(),
             faults: Faults::default(),
             own_faults: Faults::default(),
+            restarts: true,
             timers: None,
             wire: Wire::default(),
             in_order: BTreeSet::new(),

@@ -212,6 +212,9 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         actions: &mut Vec<Action<N::Protocol>>,
     ) {
         if site.node().is_none() {
+            if !self.restarts {
+                return;
+            }
             for survivors in 0..=site.journal().unsynced().len() {
                 self.branch(state, Action::new(id, Event::Start { survivors }), actions);
             }

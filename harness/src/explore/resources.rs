@@ -18,7 +18,7 @@ pub struct Resources {
     /// offers runs out. Linux reports the use; elsewhere it is estimated from the number of states.
     pub memory: Option<u64>,
     /// How many steps all searches of [`explore_rising`](super::explore_rising) may take together. If absent, that depends on
-    /// the number of nodes, and is at most 16 million.
+    /// the number of nodes, and is at most 8 million.
     pub budget: Option<u64>,
 }
 

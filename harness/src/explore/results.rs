@@ -39,6 +39,8 @@ pub struct Explored {
     pub left_out: Vec<&'static str>,
     /// The bounds of the search; absent if a `Subject` has explored by itself.
     pub bounds: Option<SearchBounds>,
+    /// The kinds of faults within the bounds that the protocol does not claim to tolerate.
+    pub outside_fault_model: Vec<&'static str>,
     /// Whether it has visited all states within the bounds.
     pub is_complete: bool,
     /// All searches with rising bounds, in order; empty if the bounds were given.
@@ -71,6 +73,7 @@ impl From<Exploration> for Explored {
             exploration,
             left_out: vec![],
             bounds: None,
+            outside_fault_model: vec![],
             attempts: vec![],
             is_idle: false,
         }
@@ -192,12 +195,14 @@ impl Evidence<'_> {
             goals,
             counterexample: None,
         };
+        let model = runs.calm.definition().fault_model(runs.calm.case().nodes);
         let operations = runs.nodes.tasks.iter().filter(|task| task.operation.is_some()).count();
         Explored {
             exploration,
             properties,
             left_out: self.left_out(),
             bounds: Some(SearchBounds { operations, ..SearchBounds::of(options) }),
+            outside_fault_model: options.faults.outside(&model),
             is_complete: self.gap().is_none(),
             attempts: Vec::new(),
             is_idle: self.ends.is_some_and(|ends| !ends.has_output),

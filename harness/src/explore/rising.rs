@@ -6,7 +6,6 @@
 use serde::Serialize;
 
 use orrery_explore::Progress;
-use orrery_sim::ledger::Family;
 
 use super::search::Search;
 use super::{ExploreOptions, Explored, Faults, Resources, SearchBounds};
@@ -15,10 +14,10 @@ use crate::run::definition::Definition;
 use crate::run::report::Verdict;
 
 /// The default budget for up to [`FEW_NODES`] nodes. Larger states cost more, and get fewer steps.
-const BUDGET: u64 = 16_000_000;
+const BUDGET: u64 = 8_000_000;
 const FEW_NODES: u32 = 4;
 /// A step of a program can take a turn of its process, which costs about as much as so many steps of a node in Rust.
-const COST_OF_PROGRAMS: u64 = 400;
+const COST_OF_PROGRAMS: u64 = 100;
 /// Each bound is raised at most so often.
 const ROUNDS: usize = 8;
 
@@ -61,18 +60,13 @@ fn default_budget(definition: &dyn Definition, case: &Case) -> u64 {
     if definition.host().is_some() { steps / COST_OF_PROGRAMS } else { steps }
 }
 
-/// The most faults that the protocol claims to tolerate.
-fn tolerated(definition: &dyn Definition, case: &Case) -> Result<Faults, CaseError> {
+/// The most faults that a search gets.
+fn allowed_faults(definition: &dyn Definition, case: &Case) -> Result<Faults, CaseError> {
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
     if definition.host().is_some() {
         return Ok(Faults::of_scenario(case));
     }
-    let model = definition.with(&case.parameters).map_err(CaseError)?.fault_model(case.nodes);
-    let most = |family| if model.families.contains(&family) { u32::MAX } else { 0 };
-    Ok(Faults {
-        drops: most(Family::Loss),
-        duplicates: most(Family::Duplication),
-        crashes: most(Family::Crash).min(model.down_at_most),
-    })
+    Ok(Faults::of_model(&definition.fault_model(case.nodes)))
 }
 
 /// A bound that can be raised.
@@ -136,12 +130,12 @@ impl Rising<'_> {
 
     /// Raises each bound in turn. A bound at which a search does not complete keeps its last value.
     fn raise_from(&mut self, mut bounds: SearchBounds) -> Result<Explored, CaseError> {
-        let share = self.budget / 3;
+        let share = self.budget / 4;
         let mut largest = self.attempt(bounds, share)?;
         if !largest.is_complete || largest.exploration.verdict == Verdict::Fail {
             return Ok(largest);
         }
-        let faults = tolerated(self.search.definition, self.search.case)?;
+        let faults = allowed_faults(self.search.definition, self.search.case)?;
         let operations = self.search.available_operations(ROUNDS)?;
         let mut exhausted = Vec::new();
         let mut tried = Vec::new();

@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 
 use orrery_explore::Order;
 use orrery_sim::erased::{AnyData, AnyNode};
+use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action as Intervention, Item, Target, Trigger};
 use orrery_sim::{ClientId, NodeId, Sequence};
 
@@ -81,6 +82,8 @@ pub(super) fn nodes(
     let mut nodes = nodes.faults(options.faults);
     nodes.timers = options.timers;
     let definition = runner.shared_definition();
+    let families = definition.fault_model(world.node_count()).families;
+    nodes.restarts = families.contains(&Family::Restart) || !families.contains(&Family::Crash);
     // A program is told the time in every turn, whether it uses it or not.
     nodes.is_time_frozen = options.is_time_frozen || definition.host().is_some();
     for (client, operation) in operations(case, runner, options)? {

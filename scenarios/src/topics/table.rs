@@ -36,7 +36,7 @@ pub(super) const TOPICS: &[Row] = &[
 pub(super) const OTHER: Row = row("Other", "your own files and programs", "*");
 
 /// The scenarios with random faults, and the special cases.
-pub(super) const MORE: &str = "*chaos */exact-limits
+pub(super) const MORE: &str = "*chaos */exact-limits */small
     raft/half-a-vote raft/refused-* raft/old-round raft/early-read-index raft/connections raft/deaf-leader raft/snapshot-*
     raft/unsynced-leader raft/sessions raft/membership-race raft/*-configuration raft/equal-timeouts raft/pre-vote-deadlock
     raft/lease-rival raft/lease-transfer raft/late-* raft/buggify raft/bursty-links raft/narrow-wire raft/bridge raft/flapping

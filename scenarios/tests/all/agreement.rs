@@ -90,12 +90,14 @@ impl Trial<'_> {
                 return self.require(reasons.iter().any(|it| error.0.contains(it)), &error.0);
             }
         };
-        let is_proof =
-            explored.exploration.verdict == Verdict::Pass && explored.left_out.is_empty();
+        let is_proof = explored.properties.iter().all(|it| it.status == PropertyStatus::Held)
+            && explored.left_out.is_empty();
         self.require(!(is_proof && sweep_fails), "all orders pass, and a sweep fails");
         explored.compare_with_runs(&*definition, &self.case, 0..0).unwrap();
         let has = |status| explored.properties.iter().any(|it| it.status == status);
-        let verdict = match (has(PropertyStatus::Violated), has(PropertyStatus::NotChecked)) {
+        let mut required = explored.properties.iter().filter(|it| it.is_required);
+        let lacks_required = required.any(|it| it.status == PropertyStatus::NotChecked);
+        let verdict = match (has(PropertyStatus::Violated), lacks_required) {
             (true, _) => Verdict::Fail,
             (false, true) => Verdict::Unknown,
             (false, false) => Verdict::Pass,

@@ -1,7 +1,11 @@
 //! Exploration finds each of these planted bugs, and no violation in the correct protocol within the same bounds.
 
-use orrery_harness::explore::{Exploration, ExploreOptions, Faults, Finding};
-use orrery_harness::{Case, Report, RunOptions, Verdict};
+use std::sync::Arc;
+
+use orrery_harness::explore::{
+    Exploration, ExploreOptions, Explored, Faults, Finding, Resources, explore_rising, explore_with,
+};
+use orrery_harness::{Case, Definition, Report, RunOptions, Verdict};
 use orrery_scenarios::{Catalogue, Override, PlanFile, Token, registry};
 
 use crate::support::{case, case_of};
@@ -112,8 +116,12 @@ fn an_invariant_that_needs_a_run_is_left_open_and_the_others_are_still_decided()
     let of = |name| all.rules.iter().find(|rule| rule.name.starts_with(name)).unwrap().finding;
     assert_eq!(
         (all.verdict, of("AC1"), of("AC4")),
-        (Verdict::Unknown, Finding::Holds, Finding::Unknown)
+        (Verdict::Pass, Finding::Holds, Finding::Unknown)
     );
+    let named = format!("{keys}\ncheck.always = ['AC1 Agreement', 'AC4 Non-Triviality']");
+    let named = explored_text(&named, Faults { duplicates: 1, ..NO_FAULTS }, 100_000);
+    assert_eq!(named.verdict, Verdict::Unknown);
+    assert!(named.doubt.unwrap().contains("AC4"));
 }
 
 #[test]
@@ -145,4 +153,128 @@ fn no_rule_saves_three_generals_but_a_fourth_general_does() {
     let rules = explore(&with("byzantine/generals", "n1")).rules;
     let open = rules.iter().filter(|rule| rule.finding != Finding::Holds);
     assert!(open.map(|rule| (&*rule.name, rule.finding)).eq([("IC2", Finding::Unknown)]));
+}
+
+fn definition(case: &Case) -> Arc<dyn Definition> {
+    registry().get(&case.protocol).unwrap().definition().unwrap()
+}
+
+fn one_timer(faults: Faults) -> ExploreOptions<'static> {
+    ExploreOptions {
+        faults,
+        timers: Some(1),
+        states: 5_000,
+        is_time_frozen: true,
+        ..ExploreOptions::default()
+    }
+}
+
+fn within(case: &Case, options: &ExploreOptions<'_>, resources: &Resources) -> Explored {
+    explore_with(&*definition(case), case, options, resources).unwrap()
+}
+
+fn rising(case: &Case, budget: u64) -> Explored {
+    let mut resources = Resources::default();
+    resources.budget = Some(budget);
+    explore_rising(&*definition(case), case, &ExploreOptions::default(), &resources).unwrap()
+}
+
+#[test]
+fn a_missed_goal_fails_only_under_the_faults_of_the_scenario() {
+    let one_drop = Faults { drops: 1, ..NO_FAULTS };
+    for (loss, faults, verdict) in [
+        ("link.loss=0%", one_drop, Verdict::Pass),
+        ("link.loss=0.001%", ONE_CRASH, Verdict::Pass),
+        ("link.loss=0.001%", one_drop, Verdict::Fail),
+        ("link.loss=0.001%", Faults { crashes: 1, ..one_drop }, Verdict::Fail),
+    ] {
+        let case = case("two-phase-commit/commit", &["nodes=2", loss]);
+        let found = within(&case, &one_timer(faults), &Resources::default()).exploration;
+        assert_eq!(found.verdict, verdict, "{loss} {faults:?}");
+        assert_ne!(found.goals[0].finding, Finding::Holds);
+    }
+}
+
+#[test]
+fn a_node_of_a_crash_stop_protocol_stays_down() {
+    let found =
+        within(&case("engine/quorum-wait", &[]), &one_timer(ONE_CRASH), &Resources::default());
+    assert!(found.exploration.counterexample.is_none() && found.outside_fault_model.is_empty());
+}
+
+#[test]
+fn rising_bounds_stay_within_the_fault_model() {
+    for (name, faults, word) in [
+        ("mutex/central", ONE_CRASH, "crashes"),
+        ("store/quorum-age", Faults { duplicates: 1, ..NO_FAULTS }, "duplicates"),
+    ] {
+        let case = case(name, &[]);
+        assert!(rising(&case, 1_000).attempts.iter().all(|it| it.bounds.faults == NO_FAULTS));
+        let given = within(&case, &one_timer(faults), &Resources::default());
+        assert_eq!(
+            (given.exploration.verdict, given.outside_fault_model),
+            (Verdict::Fail, vec![word])
+        );
+    }
+}
+
+#[test]
+fn rising_bounds_give_the_largest_complete_search_or_the_first_failure() {
+    let case = case("two-phase-commit/commit", &["nodes=2"]);
+    let largest = rising(&case, 12_000);
+    let bounds = largest.bounds.unwrap();
+    assert_eq!((largest.exploration.verdict, bounds.faults.crashes), (Verdict::Pass, 1));
+    let options = ExploreOptions { timers: bounds.timers, ..one_timer(bounds.faults) };
+    let again = within(&case, &options, &Resources::default());
+    assert_eq!(again.exploration.states, largest.exploration.states);
+    assert_eq!(rising(&case, 10).exploration.verdict, Verdict::Unknown);
+    let wrong = rising(&Case { bugs: vec!["T22".into()], ..case }, 12_000);
+    assert_eq!(wrong.exploration.counterexample.unwrap().rule, "AC1 Agreement");
+}
+
+#[test]
+fn bounds_within_which_nothing_happens_give_no_pass() {
+    let found = rising(&case("raft/small", &[]), 1_000);
+    assert!(found.attempts.iter().any(|it| it.is_complete));
+    assert_eq!(found.exploration.verdict, Verdict::Unknown);
+}
+
+#[test]
+fn a_search_without_enough_memory_is_unknown() {
+    let mut resources = Resources::default();
+    resources.memory = Some(1 << 20);
+    let found = within(&case("raft/small", &[]), &one_timer(ONE_CRASH), &resources).exploration;
+    assert_eq!(found.verdict, Verdict::Unknown);
+    assert!(found.bound.unwrap().contains("1 MB of memory"));
+}
+
+#[test]
+fn the_number_of_threads_changes_no_result() {
+    for (name, bug, timers) in
+        [("gossip/small", None, 5), ("raft/small", Some("R2"), 2), ("commit/transfer", None, 1)]
+            .into_iter()
+            .take(crate::size(1, 3))
+    {
+        let case = Case { bugs: bug.into_iter().map(String::from).collect(), ..case(name, &[]) };
+        let options = ExploreOptions {
+            timers: Some(timers),
+            states: crate::size(8_000, 100_000),
+            ..one_timer(ONE_CRASH)
+        };
+        let [one, three] = [1, 3].map(|jobs| {
+            let mut resources = Resources::default();
+            resources.jobs = jobs;
+            serde_json::to_value(within(&case, &options, &resources)).unwrap()
+        });
+        assert_eq!(one, three);
+    }
+}
+
+#[test]
+fn a_refuted_violation_does_not_return_in_the_run_for_another_rule() {
+    let options = ExploreOptions { timers: Some(3), states: 400, ..one_timer(NO_FAULTS) };
+    let found = within(&case("swim/crash", &[]), &options, &Resources::default());
+    assert_eq!(found.exploration.verdict, Verdict::Unknown);
+    let mut reasons = found.properties.iter().filter_map(|it| it.reason.as_ref());
+    assert!(reasons.any(|reason| reason.contains("`No Hasty Suspicion` fails first")));
 }

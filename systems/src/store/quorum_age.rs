@@ -3,7 +3,7 @@
 //!
 //! **Source:** P. Bailis et al., *Probabilistically Bounded Staleness for Practical Partial Quorums*, VLDB 2012.
 //!
-//! **System model:** asynchronous; no node crashes, and no message is lost. `n1` is a replica, and also writes and reads.
+//! **System model:** asynchronous; no node crashes, and no message is lost or duplicated. `n1` is a replica, and also writes and reads.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,9 +11,9 @@ use strum::VariantNames;
 
 use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::kit::{Facts, Invariant, only_delays};
 use orrery_sim::figure::{Cell, Combine, Tone};
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step, Vocabulary,
     WorldRef,
@@ -214,6 +214,10 @@ impl Registration for QuorumAge {
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Replica>>> {
         vec![Invariant::always("Reads Return the Newest Copy", "Bailis et al. 2012", newest_copy)]
+    }
+
+    fn fault_model(_: &Parameters, nodes: u32) -> FaultModel {
+        only_delays(nodes)
     }
 
     fn is_measured(_: &Note) -> bool {

@@ -166,6 +166,10 @@ fn heading(
     if let Some(bounds) = explored.bounds {
         output.line(format!("  Bounds: {bounds}."))?;
     }
+    if !explored.outside_fault_model.is_empty() {
+        let faults = explored.outside_fault_model.join(" or ");
+        output.line(format!("  The protocol does not claim to tolerate {faults}."))?;
+    }
     let reach = match (exploration.verdict, &exploration.bound, exploration.depth) {
         (Verdict::Fail, _, _) => return Ok(()),
         (_, None, _) => String::from("Nothing else can happen within these bounds."),

@@ -44,15 +44,16 @@ fn folder(name: &str) -> Folder {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn an_exploration_passes_only_if_every_order_reaches_the_goal() {
+fn an_exploration_fails_if_an_order_with_the_scenarios_faults_misses_the_goal() {
     let folder = folder("explored-goal");
     folder.run("orrery explore pair.toml", 0, &["held", "the job"]);
     folder.run(
         "orrery explore pair.toml --depth 1 --json",
-        3,
+        0,
         &["not_checked", "no order reaches it"],
     );
-    folder.run("orrery explore pair.toml --drops 1", 1, &["is lost"]);
+    folder.run("orrery explore pair.toml --drops 1", 0, &["left to runs the job"]);
+    folder.run("orrery explore pair.toml --drops 1 --set link.loss=1%", 1, &["is lost"]);
     for orders in ["[]", "['ab']", "['ba',]"] {
         folder.write("rules.py", &format!("FINISHED = {orders}"));
         let found =

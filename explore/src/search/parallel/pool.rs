@@ -32,10 +32,11 @@ impl<T> Thread<'_, T> {
 
 pub(super) struct Pool<'scope, 'env, M: Model, R: Replicas<M>> {
     scope: &'scope Scope<'scope, 'env>,
+    /// These are dropped before `own`, so that all threads free their states at the same time.
+    others: Vec<Thread<'scope, R::Summary>>,
     /// The worker of the calling thread.
     own: Worker<'env, M, R>,
     shared: &'env Shared<'env, M, R>,
-    others: Vec<Thread<'scope, R::Summary>>,
     /// The most threads, including the calling one.
     limit: usize,
 }
@@ -47,7 +48,7 @@ impl<'scope, 'env, M: Model, R: Replicas<M>> Pool<'scope, 'env, M, R> {
         shared: &'env Shared<'env, M, R>,
         limit: usize,
     ) -> Self {
-        Self { scope, own, shared, others: Vec::new(), limit }
+        Self { scope, others: Vec::new(), own, shared, limit }
     }
 
     /// Starts threads until there are `wanted`. Returns how many of these are available, including the calling one.

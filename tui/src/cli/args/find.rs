@@ -102,7 +102,7 @@ fn method() -> impl TypedValueParser<Value = Method> {
 #[command(
     after_help = "Exit codes: 0 the search is complete and nothing is violated, 1 a property is violated, 2 wrong usage or input, \
     3 the search is incomplete, or a safety property that the scenario names was not checked.\n\n\
-    Example: orrery explore raft/election --set servers=3 --bug R2"
+    Example: orrery explore raft/small --bug R2"
 )]
 pub(in crate::cli) struct Explore {
     #[command(flatten)]
@@ -122,7 +122,7 @@ pub(in crate::cli) struct Explore {
     /// How many messages may be duplicated [default: 0]
     #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub duplicates: Option<u32>,
-    /// How many crashes may happen; a node restarts at any time, with any prefix of its unsynced changes [default: 0]
+    /// How many crashes may happen; a node restarts at any time, with any prefix of its unsynced changes, unless the protocol is crash-stop [default: 0]
     #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub crashes: Option<u32>,
     /// How many timers may expire in total [default: any number]
@@ -131,7 +131,7 @@ pub(in crate::cli) struct Explore {
     /// How many operations clients request in total [default: 1]
     #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub operations: Option<usize>,
-    /// How many steps the searches with rising bounds may take together [default: 16000000; fewer for programs and for more than 4 nodes]
+    /// How many steps the searches with rising bounds may take together [default: 8000000; fewer for programs and for more than 4 nodes]
     #[arg(long, value_name = "STEPS", value_parser = clap::value_parser!(u64).range(1..))]
     pub budget: Option<u64>,
     /// Stop a search that needs more memory [default: two thirds of what is available]
