@@ -11,6 +11,7 @@ use super::search::Search;
 use super::{ExploreOptions, Explored, Faults, Resources, SearchBounds};
 use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
+use crate::run::properties::PropertyKind;
 use crate::run::report::Verdict;
 
 /// The default budget for up to [`FEW_NODES`] nodes. Larger states cost more, and get fewer steps.
@@ -140,7 +141,12 @@ impl Rising<'_> {
         let mut exhausted = Vec::new();
         let mut tried = Vec::new();
         let mut incomplete = None;
-        for dimension in Dimension::ALL.repeat(ROUNDS) {
+        let mut order = Dimension::ALL.repeat(ROUNDS);
+        // The check of a history needs a read and a write, so a timer must not take the room of the second operation.
+        if largest.properties.iter().any(|it| it.kind == PropertyKind::History) {
+            order[..2].copy_from_slice(&[Dimension::Operations, Dimension::Timers]);
+        }
+        for dimension in order {
             let raised = dimension.raise(bounds);
             if exhausted.contains(&dimension)
                 || tried.contains(&raised)
