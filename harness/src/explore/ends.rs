@@ -21,11 +21,23 @@ pub(super) enum End {
     Cut,
 }
 
+/// What [`Ends`] needs to know of a state. Unlike the state, it can cross threads.
+pub(super) struct Summary {
+    reached: u64,
+    has_output: bool,
+    has_added_fault: bool,
+    end: Option<End>,
+    /// The invariants that are undecided, if the state is an end.
+    undecided: Vec<&'static str>,
+}
+
 /// What the ends of an exploration have shown.
 #[derive(Default)]
 pub(super) struct Ends {
-    /// The number of ends, by their kind and the goals that they have reached.
-    counts: BTreeMap<(End, u64), u64>,
+    /// The number of ends, by their kind, the goals that they have reached, and whether they follow an added fault.
+    counts: BTreeMap<(End, u64, bool), u64>,
+    /// Whether a node has sent a message or a response in any state.
+    pub has_output: bool,
     /// The goals that any state has reached, one bit for each.
     pub reached: u64,
     /// For each invariant, the number of quiet ends at which only a run can decide it, and none has yet.
@@ -36,12 +48,13 @@ pub(super) struct Ends {
 
 impl Ends {
     /// Takes note of a new state. Returns whether a run should repeat the path to it.
-    pub(super) fn add(&mut self, nodes: &Nodes<AnyNode>, state: &NodesState<AnyNode>) -> bool {
-        self.reached |= state.reached;
-        let Some(end) = nodes.end(state) else { return false };
-        let count = self.counts.entry((end, state.reached)).or_default();
+    pub(super) fn add(&mut self, summary: Summary) -> bool {
+        let Summary { reached, has_output, has_added_fault, end, undecided } = summary;
+        self.reached |= reached;
+        self.has_output |= has_output;
+        let Some(end) = end else { return false };
+        let count = self.counts.entry((end, reached, has_added_fault)).or_default();
         *count += 1;
-        let undecided = nodes.undecided_at_end(state);
         if end == End::Cut {
             self.cut.extend(undecided);
             return *count <= SAMPLED_OF_CUT;
@@ -53,21 +66,42 @@ impl Ends {
     }
 
     pub(super) fn has(&self, end: End) -> bool {
-        self.counts.keys().any(|(kind, _)| *kind == end)
+        self.counts.keys().any(|(kind, ..)| *kind == end)
     }
 
     /// Whether an end of this kind lacks the goal with this index.
     pub(super) fn misses(&self, end: End, goal: usize) -> bool {
-        self.counts.keys().any(|(kind, reached)| *kind == end && reached >> goal & 1 == 0)
+        self.counts.keys().any(|(kind, reached, _)| *kind == end && reached >> goal & 1 == 0)
+    }
+
+    /// Whether ends lack the goal with this index, and all of them follow a fault that the scenario does not have.
+    pub(super) fn misses_only_after_added_faults(&self, goal: usize) -> bool {
+        let mut misses =
+            self.counts.keys().filter(|(_, reached, _)| reached >> goal & 1 == 0).peekable();
+        misses.peek().is_some() && misses.all(|(.., has_added_fault)| *has_added_fault)
     }
 }
 
 impl Nodes<AnyNode> {
+    pub(super) fn summarize(&self, state: &NodesState<AnyNode>) -> Summary {
+        let end = self.end(state);
+        Summary {
+            reached: state.reached,
+            has_output: !state.wire.is_empty() || state.answers.iter().any(Option::is_some),
+            has_added_fault: self.has_added_fault(state),
+            end,
+            undecided: if end.is_some() { self.undecided_at_end(state) } else { Vec::new() },
+        }
+    }
+
     pub(super) fn end(&self, state: &NodesState<AnyNode>) -> Option<End> {
         let sites = || state.sites.iter().map(|placed| &placed.site);
         let is_idle = state.wire.is_empty()
             && state.broken.is_none()
-            && sites().all(|site| site.node().is_some() && site.next_synced().is_none())
+            && sites().all(|site| match site.node() {
+                Some(_) => site.next_synced().is_none(),
+                None => !self.restarts,
+            })
             && !(0..self.tasks.len()).any(|number| self.may_ask(state, number));
         if is_idle && sites().flat_map(LoneNode::timers).next().is_none() {
             return Some(End::Quiet);
