@@ -70,6 +70,7 @@ impl Replicas<Nodes<AnyNode>> for NodesOfThreads<'_> {
             wide_draw: nodes.draws.incomplete.get(),
             has_read_clock: nodes.has_read_clock.get(),
             doubts: judge.doubts.take(),
+            checked: judge.checked.take(),
             has_judged_history: judge.has_judged_history.get(),
             has_read_and_written: judge.has_read_and_written.get(),
         };
@@ -87,6 +88,7 @@ struct Observations {
     wide_draw: Option<NodeId>,
     has_read_clock: bool,
     doubts: BTreeMap<String, String>,
+    checked: BTreeSet<&'static str>,
     has_judged_history: bool,
     has_read_and_written: Option<bool>,
 }
@@ -104,6 +106,7 @@ impl Observations {
         for (name, reason) in self.doubts {
             judge.add_doubt(&name, reason);
         }
+        judge.checked.borrow_mut().extend(self.checked);
         judge.has_judged_history.update(|own| own || self.has_judged_history);
         judge.has_read_and_written.update(|own| own.max(self.has_read_and_written));
     }

@@ -121,7 +121,7 @@ pub(super) fn find(
     let definition =
         subject.definition().ok_or_else(|| CaseError("the test has no definition".into()))?;
     let worlds = |_| Ok(case.clone());
-    let search = Search::new(&*definition, &worlds);
+    let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, 1));
     let (coverage, found) =
         search.seed(1).events(events).run(&mut |_| ControlFlow::Continue(()))?;
     if let Some(found) = found {
