@@ -11,6 +11,11 @@ use super::{explain, trials};
 use crate::assignment::Spec;
 use crate::{Counts, Error, Failure, Mishap, Remark, Requirement};
 
+/// The methods of a hunt that names none. A further one would take events from these, and change the marks of an assignment that
+/// is already handed out.
+const DEFAULT_METHODS: &[Method] =
+    &[Method::Episodes, Method::Rounds, Method::Runs, Method::Exhaustive];
+
 /// Searches with the seed of the requirement's `first` run. More seeds than the public ones raise the budget in
 /// proportion. New kinds of suspects join the `remarks`.
 pub(super) fn search(
@@ -39,7 +44,7 @@ pub(super) fn search(
         let (coverage, found) = Search::new(&*definition, &|_| Ok(world.clone()))
             .seed(first.seed.wrapping_add(place))
             .events(events)
-            .methods(if hunt.methods.is_empty() { Method::ALL } else { &hunt.methods })
+            .methods(if hunt.methods.is_empty() { DEFAULT_METHODS } else { &hunt.methods })
             .strict_oracles(hunt.oracles)
             .jobs(bench.options.jobs.max(1))
             .run(&mut |_| ControlFlow::Continue(()))?;

@@ -228,7 +228,7 @@ fn property_tests_keep_their_golden_digests() {
         .swarm(strategies::swarms())
         .plan(strategies::plans(3, secs(1), 4));
     let harsh = faults::all().and(Amnesia).and(Rot).and(Byzantine).drift(ppm(200));
-    let tests = [
+    let tests = vec![
         ("defaults", orrery_harness::sweep(Code::default()).clients(2, Just(()))),
         ("no-faults", test().faults(faults::none())),
         ("harsh", test().nodes(5).faults(harsh.down_at_most(1))),

@@ -150,7 +150,7 @@ impl Trial<'_> {
         let events = options.events.to_string();
         let seed = options.seed.map(|seed| seed.to_string());
         let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
-        arguments.extend(["--jobs", "1"]);
+        arguments.extend(["--jobs", "1", "--all-suspects"]);
         arguments.extend(match self.assertions {
             Assertions::On => ["--time", &options.time, "--out", "found.toml"],
             Assertions::Off => ["--events", &events, "--out", "found-without-assertions.toml"],

@@ -22,6 +22,48 @@ fn hunt(case: &Case, method: Method, events: u64) -> Option<Found> {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn phases_find_lost_writes_and_stale_reads_by_the_history_alone() {
+    for (bug, world) in [
+        ("R6", &["nodes=3"][..]),
+        ("R19", &["nodes=3"]),
+        ("R8", &["nodes=5"]),
+        ("R8", &["nodes=3", "link.connection=true"]),
+    ] {
+        let set = [world, &["check.always=[]", "check.goals=[]"]].concat();
+        let wrong = case_with("raft/chaos", None, &set, &[bug]);
+        let found = hunt(&wrong, Method::Phases, 400_000).unwrap_or_else(|| panic!("{bug}"));
+        assert_eq!(found.method(), Method::Phases);
+        let (_, report) = found.run().unwrap();
+        assert!(report.violation.unwrap().is_of_history(), "{bug} {world:?}");
+
+        let right = case_with("raft/chaos", None, &set, &[]);
+        assert!(hunt(&right, Method::Phases, 30_000).is_none(), "{world:?}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn phases_crash_no_node_in_a_world_without_crashes() {
+    // Only a crash shows that a follower has acknowledged entries before their sync.
+    for (swarm, is_found) in [("crashes = 5", true), ("partitions = 5", false)] {
+        let text = format!(
+            r#"format = 1
+            title = "Early acknowledgements"
+            protocol = "raft"
+            nodes = 3
+            stop_at = "10s"
+            disk = {{ sync = {{ uniform = "1ms..5ms" }} }}
+            clients = {{ count = 3, keys = 1, mix = {{ put = 1, get = 1 }} }}
+            swarm = {{ until = "5s", {swarm} }}
+            check = {{ always = [], history = {{ linearizable = "kv" }} }}"#
+        );
+        let case = Case { bugs: vec!["R5".into()], ..case_of(&text).unwrap() };
+        assert_eq!(hunt(&case, Method::Phases, 100_000).is_some(), is_found, "{swarm}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn rounds_find_the_mistakes_of_paxos_that_need_several_unfinished_ballots() {
     for (bugs, is_wrong) in [(&["P4"][..], true), (&["P8"], true), (&[], false)] {
         let case = case_with("paxos/synod-chaos", None, &["nodes=3"], bugs);

@@ -161,6 +161,27 @@ impl Arena {
         Self { horizon: case.stop_at, end_share: None, ..self }
     }
 
+    /// Raises the number of clients, unless there are none or the plan of a program names them.
+    pub(super) fn add_clients(&mut self, count: u32) {
+        let clients = &mut self.case.clients;
+        if clients.count > 0 && !(self.runs_programs && self.operations.is_scripted()) {
+            clients.count = count;
+        }
+    }
+
+    /// Lets clients wait so long that they hardly ever ask again. No goal can then be demanded.
+    pub(super) fn make_clients_patient(&mut self) {
+        let clients = &mut self.case.clients;
+        if clients.count == 0 || (self.runs_programs && self.operations.is_scripted()) {
+            return;
+        }
+        for time in [&mut clients.timeout, &mut clients.patience, &mut clients.retry] {
+            *time = Duration::from_nanos(time.as_nanos().saturating_mul(20));
+        }
+        self.case.checks.goals.clear();
+        self.end_share = None;
+    }
+
     pub(in crate::find) fn allows(&self, family: Family) -> bool {
         self.families.contains(&family)
     }

@@ -93,6 +93,11 @@ impl Connectivity {
         self.sides.iter().any(|side| *side != self.sides[0])
     }
 
+    /// Blocks a kind of message, a link, or one direction of `actor`.
+    pub(super) fn block_some(&mut self, game: &Game<'_>, actor: NodeId, dice: &mut Dice) {
+        self.blocked = Filter::draw(game, actor, dice);
+    }
+
     /// Draws another group for `actor`.
     pub(super) fn redraw(&mut self, game: &Game<'_>, actor: NodeId, dice: &mut Dice) {
         let nodes = self.sides.len();

@@ -108,6 +108,19 @@ impl Game<'_> {
         self.play(Decision::Fault(Fault::Restart, id));
     }
 
+    /// Breaks the connections within `group` on which messages wait. Only that loses them.
+    pub(super) fn disconnect_backlogs(&mut self, group: &[NodeId]) {
+        if !self.arena.allows_disconnects() {
+            return;
+        }
+        for index in 0..self.episode.messages.len() {
+            let SentMessage { address, is_held, .. } = self.episode.messages[index];
+            if is_held && group.contains(&address.from) && group.contains(&address.to) {
+                self.play(Decision::Fault(Fault::Disconnect(address.to), address.from));
+            }
+        }
+    }
+
     /// Ends the faults of a node and of its disk.
     pub(super) fn repair(&mut self, id: NodeId) {
         for fault in [Fault::Mend, Fault::Resume, Fault::Restart] {

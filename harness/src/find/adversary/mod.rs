@@ -22,7 +22,8 @@
 //! | | `knowledge` | which node can have heard of which operation |
 //! | | `archive` | the rare states, from which episodes continue |
 //! | | `suspicion`, `follow_up` | the steps that oracles doubt, and the attempts to turn them into harm |
-//! | other methods | `rounds`, `exhaustive` | rounds that lack one response, and all orders of a few events |
+//! | other methods | `phases` | groups that work undisturbed, and are interrupted |
+//! | | `rounds`, `exhaustive` | rounds that lack one response, and all orders of a few events |
 //! | a failure | `script`, `shrinker` | its decisions as a plan, and their reduction |
 //! | | `transcript` | an ordinary run as decisions |
 //!
@@ -51,6 +52,7 @@ mod moves;
 pub(super) mod novelty;
 mod old_messages;
 mod operations;
+mod phases;
 mod rarity;
 mod rounds;
 mod script;
@@ -74,6 +76,7 @@ pub(super) use exhaustive::explore;
 pub(super) use final_state::RESTED;
 use follow_up::FollowUp;
 use moves::Adversary;
+pub(super) use phases::play_phases;
 pub(super) use rounds::play_rounds;
 pub(super) use script::Script;
 use strategy::Strategy;

@@ -315,8 +315,8 @@ impl Adversary {
         }
     }
 
-    /// The next round: the indices of the fresh messages whose link works and whose receiver is up.
-    pub(super) fn take_round(&mut self, game: &mut Game<'_>) -> Vec<usize> {
+    /// The indices of the fresh messages whose link works and whose receiver is up.
+    pub(super) fn deliverable_fresh(&self, game: &mut Game<'_>) -> Vec<usize> {
         let fresh = &mut game.episode.fresh;
         fresh.drain(..fresh.len().saturating_sub(MAX_FRESH));
         let arrives = |index: &usize| {
@@ -324,7 +324,12 @@ impl Adversary {
             self.strategy.connectivity.delivers(message)
                 && game.world().node(message.address.to).is_some()
         };
-        let mut round: Vec<usize> = game.episode.fresh.iter().copied().filter(arrives).collect();
+        game.episode.fresh.iter().copied().filter(arrives).collect()
+    }
+
+    /// The messages of the next round, in the order of their arrival.
+    pub(super) fn take_round(&mut self, game: &mut Game<'_>) -> Vec<usize> {
+        let mut round = self.deliverable_fresh(game);
         if !game.arena.is_fifo && self.dice.percent(50) {
             self.dice.shuffle(&mut round);
         }

@@ -117,3 +117,33 @@ fn deliverable(
     };
     (messages.len().saturating_sub(window)..messages.len()).filter(can_arrive).collect()
 }
+
+/// The indices of the responses to earlier requests like the one at `index`.
+pub(super) fn old_responses(game: &Game<'_>, index: usize) -> impl Iterator<Item = usize> {
+    let request = game.episode.messages[index];
+    (index.saturating_sub(2 * RECENT)..index).filter(move |earlier| {
+        let message = &game.episode.messages[*earlier];
+        message.answers == Some(request.kind_hash)
+            && (message.address.to, message.address.from)
+                == (request.address.from, request.address.to)
+            && game.can_arrive(message)
+    })
+}
+
+/// For each link and kind, the index of the latest message, if it has not arrived. They are in the order of sending.
+pub(super) fn latest_undelivered(game: &Game<'_>) -> Vec<usize> {
+    let mut classes = vec![];
+    let mut indices = vec![];
+    for (index, message) in game.episode.messages.iter().enumerate().rev().take(RECENT) {
+        let class = (message.address.from, message.address.to, message.kind_hash);
+        if classes.contains(&class) {
+            continue;
+        }
+        classes.push(class);
+        if !message.has_arrived && game.can_arrive(message) {
+            indices.push(index);
+        }
+    }
+    indices.reverse();
+    indices
+}

@@ -27,7 +27,7 @@ pub(super) enum Access {
 /// Where the operations of a campaign come from.
 #[derive(Clone)]
 pub(super) struct Operations {
-    generator: Option<Generator<AnyData>>,
+    pub generator: Option<Generator<AnyData>>,
     /// Changes of membership and the like.
     pub administrative: Vec<AnyData>,
     /// The other requests of the plan, if the clients have no workload.

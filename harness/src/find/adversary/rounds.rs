@@ -14,6 +14,7 @@ use super::decision::{Decision, Due};
 use super::dice::Dice;
 use super::episode::Game;
 use super::moves::Adversary;
+use super::old_messages::old_responses;
 use super::script::Script;
 use super::strategy::Strategy;
 use super::{ARCHIVE_PERCENT, judge};
@@ -23,7 +24,7 @@ use crate::run::case::CaseError;
 const ROUNDS: usize = 4;
 /// So many nodes act after an operation has succeeded.
 const ACTORS_AFTER_SUCCESS: usize = 3;
-/// Requests and old responses are chosen among so many of the latest messages.
+/// Requests are chosen among so many of the latest messages.
 const RECENT: usize = 400;
 
 /// Plays episodes until the campaign is over or one fails.
@@ -273,16 +274,4 @@ fn latest_requests(game: &Game<'_>, actor: NodeId, first: usize) -> Vec<usize> {
         round.push(index);
     }
     round
-}
-
-/// The indices of the responses to earlier requests like the one at `index`.
-fn old_responses(game: &Game<'_>, index: usize) -> impl Iterator<Item = usize> {
-    let request = game.episode.messages[index];
-    (index.saturating_sub(RECENT)..index).filter(move |earlier| {
-        let message = &game.episode.messages[*earlier];
-        message.answers == Some(request.kind_hash)
-            && (message.address.to, message.address.from)
-                == (request.address.from, request.address.to)
-            && game.can_arrive(message)
-    })
 }

@@ -23,11 +23,14 @@ pub enum Method {
     Runs,
     /// All orders of a few events at one or two nodes.
     Exhaustive,
+    /// One group after the other works undisturbed, and is often interrupted in the middle of an operation.
+    Phases,
 }
 
 impl Method {
     /// All methods, in the order in which a campaign uses them.
-    pub const ALL: &[Self] = &[Self::Episodes, Self::Rounds, Self::Runs, Self::Exhaustive];
+    pub const ALL: &[Self] =
+        &[Self::Episodes, Self::Phases, Self::Rounds, Self::Runs, Self::Exhaustive];
 
     /// Its name on the command line and in JSON.
     pub const fn word(self) -> &'static str {
@@ -36,13 +39,14 @@ impl Method {
             Self::Rounds => "rounds",
             Self::Runs => "runs",
             Self::Exhaustive => "exhaustive",
+            Self::Phases => "phases",
         }
     }
 
-    /// Its share of the events, in sixteenths. `docs/reference/hunt-methods.md` has the measurements.
+    /// Its share of the events, in 24ths.
     const fn share(self) -> u64 {
         match self {
-            Self::Episodes => 8,
+            Self::Episodes | Self::Phases => 8,
             Self::Rounds => 2,
             Self::Runs => 5,
             Self::Exhaustive => 1,
@@ -77,6 +81,9 @@ pub(super) fn search(
         let of_script = |script| Find::Script(Box::new(script));
         let find = match (method, arena.clone()) {
             (Method::Episodes, Some(arena)) => adversary::play(arena, campaign)?.map(of_script),
+            (Method::Phases, Some(arena)) => {
+                adversary::play_phases(arena, campaign)?.map(of_script)
+            }
             (Method::Rounds, Some(arena)) => {
                 adversary::play_rounds(arena, campaign)?.map(of_script)
             }

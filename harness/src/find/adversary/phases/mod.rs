@@ -1,0 +1,109 @@
+//! A search in phases. In a phase, one group of nodes works undisturbed until an operation succeeds. The next phase often begins
+//! before that, with another group and with restarts. A lost write needs several elections and half-done writes in a row. That is
+//! a few draws here, and dozens of moves in other episodes.
+//!
+//! A walk is an episode, so the [`Arena`] limits its faults, and its failure shrinks as a [`Script`].
+//!
+//! | file | what it has |
+//! |---|---|
+//! | `walk` | a row of phases, and the faults between them |
+//! | `phase` | the work of one group |
+//! | `requests` | which operation is invoked, and at which node |
+//! | `acknowledgements` | the reads that test a success on a copy of the run |
+//! | `fields` | the comparison of the nodes' fields, which tells rare states from common ones |
+//! | `states` | the rare states, from which walks continue |
+
+mod acknowledgements;
+mod fields;
+mod phase;
+mod requests;
+mod states;
+mod walk;
+
+use orrery_sim::Node;
+
+use super::arena::Arena;
+use super::campaign::Campaign;
+use super::dice::Dice;
+use super::episode::Game;
+use super::judge;
+use super::script::Script;
+use crate::run::case::CaseError;
+
+use requests::Requests;
+use states::States;
+use walk::Walk;
+
+/// Each phase that is cut short can leave a client waiting.
+const CLIENTS: u32 = 10;
+
+/// What the walks of a campaign share.
+#[derive(Default)]
+struct Shared {
+    states: States,
+    requests: Requests,
+}
+
+/// Makes walks until the campaign is over or one fails.
+pub(in crate::find) fn play_phases(
+    mut arena: Arena,
+    campaign: &mut Campaign<'_>,
+) -> Result<Option<Script>, CaseError> {
+    arena.add_clients(CLIENTS);
+    // A client that asks again completes its half-done operation, which hides a loss. Other bugs need just that retry.
+    if Dice::new(arena.case.seed, u64::MAX).percent(60) {
+        arena.make_clients_patient();
+    }
+    let start = Game::start(&arena, Some(campaign.observer_of_steps()))?;
+    // The share of the events for walks that continue from a kept state.
+    let archive_percent = if are_copies_dear(&start) { 30 } else { 70 };
+    let start = start.episode;
+    let mut shared = Shared::default();
+    let first_event = campaign.events;
+    let mut archive_events = 0;
+    let mut end_events = 0;
+    while campaign.goes_on() {
+        campaign.episodes += 1;
+        shared.states.begin_walk();
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
+        let spent = campaign.events - first_event;
+        let continues = archive_events * 100 < spent * archive_percent;
+        let archived = if continues { shared.states.take(&mut dice) } else { None };
+        let is_new = archived.is_none();
+        // Fair ends get half the share that they have in other episodes.
+        let has_end = arena.end_share.is_some_and(|share| end_events * share * 2 < spent);
+
+        let episode = archived.unwrap_or_else(|| start.clone());
+        let game = Game::resume(&arena, episode, Some(campaign.observer_of_steps()));
+        let checked_entries = game.world().history().len();
+        let mut walk = Walk::new(game, dice, &mut shared);
+        if is_new {
+            walk.play_from_start();
+        } else {
+            walk.play_from_rare_state();
+        }
+        if has_end {
+            let played = walk.events();
+            walk.end_fairly();
+            end_events += walk.events() - played;
+        } else {
+            walk.end_with_reads();
+        }
+
+        let events = walk.events().max(1);
+        let failed = judge(&arena, walk.game.episode, checked_entries, campaign);
+        campaign.events += events;
+        if !is_new {
+            archive_events += events;
+        }
+        if let Some((decisions, failure)) = failed {
+            return Ok(Some(Script::new(arena, decisions, failure)));
+        }
+    }
+    Ok(None)
+}
+
+/// Whether a node returns to an earlier state by repeating its calls.
+fn are_copies_dear(game: &Game<'_>) -> bool {
+    game.arena.runs_programs || game.world().up().any(|(_, node)| node.copies_by_replay())
+}

@@ -1,0 +1,329 @@
+//! A walk: a row of phases, and the faults at the start of each.
+
+use std::cmp::Reverse;
+
+use orrery_sim::step::Event;
+use orrery_sim::{Effect, NodeId};
+
+use super::fields::Fields;
+use super::phase::{Cut, Phase, Task};
+use super::{Shared, are_copies_dear};
+use crate::find::adversary::connectivity::Connectivity;
+use crate::find::adversary::decision::Decision;
+use crate::find::adversary::dice::Dice;
+use crate::find::adversary::episode::{Episode, Game};
+use crate::find::adversary::faults::Fault;
+use crate::find::adversary::moves::Adversary;
+use crate::find::adversary::old_messages::latest_undelivered;
+use crate::find::adversary::strategy::Strategy;
+
+/// A walk reads about so many fields for each event. So large nodes are compared less often, and their events stay cheap.
+const FIELDS_PER_EVENT: u64 = 3;
+/// No state after more events is kept.
+const MAX_KEPT_EVENTS: u64 = 1_600;
+
+/// One episode in phases.
+pub(super) struct Walk<'a> {
+    pub game: Game<'a>,
+    pub adversary: Adversary,
+    pub shared: &'a mut Shared,
+    are_copies_dear: bool,
+    /// Whether the current run is a copy, which will be discarded.
+    is_copy: bool,
+    /// Whether it has only groups and restarts. The other faults cost events, and can hide a bug.
+    is_plain: bool,
+    fields: Fields,
+    first_event: u64,
+    discarded_events: u64,
+}
+
+impl<'a> Walk<'a> {
+    pub(super) fn new(game: Game<'a>, mut dice: Dice, shared: &'a mut Shared) -> Self {
+        let is_plain = dice.percent(55);
+        let mut strategy = Strategy::after(None, &game, &mut dice);
+        if is_plain {
+            strategy.copies = 0;
+            strategy.restarts = 0;
+        }
+        Self {
+            is_plain,
+            adversary: Adversary::new(&game, strategy, dice),
+            shared,
+            are_copies_dear: are_copies_dear(&game),
+            is_copy: false,
+            fields: Fields::default(),
+            first_event: game.world().events(),
+            discarded_events: 0,
+            game,
+        }
+    }
+
+    /// The events that this walk has made, with those of its copies.
+    pub(super) fn events(&self) -> u64 {
+        self.game.world().events() - self.first_event + self.discarded_events
+    }
+
+    pub(super) const fn dice(&mut self) -> &mut Dice {
+        &mut self.adversary.dice
+    }
+
+    /// Whether a fault happens that has this share, in percent, in the walks that are not plain.
+    fn disturbs(&mut self, share: u32) -> bool {
+        !self.is_plain && self.dice().percent(share)
+    }
+
+    pub(super) fn is_over(&self) -> bool {
+        self.game.has_ended() || self.game.is_past_horizon()
+    }
+
+    pub(super) fn play_from_start(&mut self) {
+        self.game.draw_first_version(&mut self.adversary.dice);
+        for _ in 0..2 + self.dice().below(6) {
+            self.play_phase();
+        }
+    }
+
+    pub(super) fn play_from_rare_state(&mut self) {
+        let cut_node = self.game.world().last().event.node();
+        self.adversary.actor = cut_node.unwrap_or(self.adversary.actor);
+        for _ in 0..self.dice().pick(&[0, 1, 1, 1, 2, 2]) {
+            self.play_phase();
+        }
+    }
+
+    pub(super) fn end_fairly(&mut self) {
+        let ending = self.game.draw_ending(&mut self.adversary.dice);
+        self.game.play(Decision::End(ending));
+    }
+
+    /// One majority reads, and often another one after it, which must agree.
+    pub(super) fn end_with_reads(&mut self) {
+        let mut group = self.draw_group(self.majority());
+        // The nodes that have been left out are the most likely to have missed something.
+        if self.dice().percent(70) {
+            let mut latest: Vec<NodeId> = self.game.nodes().collect();
+            latest.sort_by_key(|id| Reverse(self.game.episode.summaries.event(*id)));
+            group = self.other_majority(&latest[..self.majority()]);
+        }
+        for _ in 0..self.dice().pick(&[1, 2]) {
+            if self.dice().percent(40) {
+                self.restart_some();
+            }
+            self.isolate(&group);
+            self.work(&Phase::reading(&group));
+            group = self.other_majority(&group);
+        }
+    }
+
+    fn play_phase(&mut self) {
+        if self.is_over() {
+            return;
+        }
+        let seed = self.dice().0.word().into();
+        // Walks that continue from the same state get different timeouts.
+        self.game.play(Decision::Reseed(seed));
+        self.restart_some();
+        // Moves have the rarer faults, such as lost disks, upgrades, and crashes inside a handler.
+        if self.disturbs(10) {
+            self.adversary.play(&mut self.game);
+        }
+        let phase = self.draw_phase();
+        self.isolate(&phase.group);
+        if self.disturbs(15) {
+            let node = self.dice().pick(&phase.group);
+            self.game.play(Decision::Fault(Fault::Stall, node));
+        }
+        if self.disturbs(20) {
+            let node = self.dice().pick(&phase.group);
+            self.adversary.strategy.connectivity.block_some(
+                &self.game,
+                node,
+                &mut self.adversary.dice,
+            );
+        }
+        if self.work(&phase) {
+            self.test_acknowledgement(&phase.group);
+        }
+    }
+
+    fn draw_phase(&mut self) -> Phase {
+        let nodes = self.game.arena.case.nodes as usize;
+        let majority = self.majority();
+        let is_administered = !self.game.arena.operations.administrative.is_empty();
+        let any = 1 + self.dice().below(nodes);
+        let size = self.dice().weighted(&[(majority, 90), (nodes, 5), (any, 30)]);
+        let group = self.draw_group(size);
+        let has_old_responses = self.disturbs(if size < majority { 90 } else { 35 });
+        let has_old_messages = self.disturbs(30);
+        let dice = self.dice();
+        let task = dice.weighted(&[
+            (Task::Write, 10),
+            (Task::Read, 3),
+            (Task::Any, 1),
+            (Task::Finish, 2),
+            (Task::Administer, 6 * usize::from(is_administered)),
+        ]);
+        let steps = dice.scaled(1, 3) + dice.below(size) - 1;
+        let cut = dice.weighted(&[
+            (Cut::Never, 35),
+            (Cut::AfterRequest(steps), 40),
+            (Cut::AfterStart(2 * steps + 1), 25),
+        ]);
+        Phase {
+            group,
+            task,
+            cut,
+            operations: if dice.percent(8) { dice.scaled(2, 2) } else { 1 },
+            concurrency: if dice.percent(20) { dice.pick(&[2, 2, 3]) } else { 1 },
+            delay: if dice.percent(25) { dice.below(8 * size) } else { 0 },
+            is_shuffled: dice.percent(50),
+            drains: dice.percent(25),
+            old_responses: if has_old_responses { dice.pick(&[30, 100]) } else { 0 },
+            old_messages: if has_old_messages { 20 } else { 0 },
+        }
+    }
+
+    pub(super) const fn majority(&self) -> usize {
+        self.game.arena.case.nodes as usize / 2 + 1
+    }
+
+    fn draw_group(&mut self, size: usize) -> Vec<NodeId> {
+        let mut group: Vec<NodeId> = self.game.nodes().collect();
+        self.dice().shuffle(&mut group);
+        group.truncate(size);
+        group
+    }
+
+    /// A bare majority that has as few nodes of `group` as possible.
+    pub(super) fn other_majority(&mut self, group: &[NodeId]) -> Vec<NodeId> {
+        let mut other = self.draw_group(usize::MAX);
+        // The node that has answered knows the most.
+        if self.dice().percent(70) {
+            other.sort_by_key(|id| *id == self.adversary.actor);
+        }
+        other.sort_by_key(|id| group.contains(id));
+        other.truncate(self.majority());
+        other
+    }
+
+    /// Restarts a few nodes, most often the one at which the last phase has stopped.
+    fn restart_some(&mut self) {
+        let has_begun = self.game.episode.messages.len() > 0;
+        if !has_begun || !self.game.arena.allows_restarts() {
+            return;
+        }
+        let cut_node = self.adversary.actor;
+        for node in self.game.nodes() {
+            let has_unsynced = self.game.world().journal(node).unsynced().len() > 0;
+            let share = if node == cut_node {
+                35
+            } else if has_unsynced {
+                25
+            } else {
+                10
+            };
+            if self.dice().percent(share) {
+                self.game.restart(node);
+                if self.disturbs(25) {
+                    self.adversary.actor = node;
+                    self.adversary.replay(&mut self.game);
+                }
+            }
+        }
+    }
+
+    /// Repairs the nodes of `group`, and separates them from the others.
+    pub(super) fn isolate(&mut self, group: &[NodeId]) {
+        let Self { game, adversary: Adversary { dice, strategy, .. }, .. } = self;
+        let nodes = game.arena.case.nodes;
+        // The group either continues what was interrupted, or has lost those messages.
+        if dice.percent(40) {
+            game.episode.fresh = latest_undelivered(game);
+        } else {
+            game.episode.fresh.clear();
+            game.disconnect_backlogs(group);
+        }
+        let members = group.iter().fold(0, |bits, id| bits | 1 << id.index());
+        strategy.connectivity = Connectivity::split(nodes, members);
+        // A paused node makes no events, and its epoch does not run ahead.
+        let pauses = dice.percent(80);
+        for node in game.nodes() {
+            if group.contains(&node) {
+                game.repair(node);
+            } else if pauses {
+                game.play(Decision::Fault(Fault::Pause, node));
+            }
+        }
+    }
+
+    /// Offers the state after a step of `node` for later walks. If it is new, a copy restarts `node`, which shows what its disk has.
+    pub(super) fn remember(&mut self, node: NodeId) {
+        let world = self.game.world();
+        let is_sync = matches!(world.last().event, Event::Synced { .. });
+        let waiting = world.waiting_for_disk(node).filter(|it| matches!(it, Effect::Write(_)));
+        let open_writes = world.journal(node).unsynced().len() + waiting.count();
+        // The last sync mostly leaves the fields as they are, and a crash has nothing to lose.
+        let is_settled = is_sync && open_writes == 0;
+        let is_affordable = self.fields.read <= FIELDS_PER_EVENT * (self.events() + 20);
+        if self.is_copy || is_settled || !is_affordable {
+            return;
+        }
+        let is_new = self.offer_state(node);
+        // What a crash between two writes leaves does not show in the fields.
+        let is_between_writes = is_sync || open_writes > 1;
+        let restarts = is_new || (is_between_writes && self.dice().percent(50));
+        if restarts && self.game.arena.allows_restarts() && !self.are_copies_dear {
+            let original = self.game.episode.clone();
+            self.game.restart(node);
+            self.offer_state(node);
+            self.return_to(original);
+        }
+    }
+
+    /// Returns whether the state is new.
+    fn offer_state(&mut self, node: NodeId) -> bool {
+        let limit = if self.are_copies_dear { MAX_KEPT_EVENTS / 4 } else { MAX_KEPT_EVENTS };
+        if self.is_over() || self.game.world().events() > limit {
+            return false;
+        }
+        let relations = self.fields.relations(&self.game, node);
+        self.shared.states.offer(&self.game.episode, &relations)
+    }
+
+    /// Lets `test` continue `copy`, and checks its history. The walk goes on with its own run, unless the copy has failed.
+    pub(super) fn on_copy(&mut self, copy: Episode, test: impl FnOnce(&mut Self)) {
+        if self.is_copy || self.is_over() {
+            return;
+        }
+        let first_event = copy.runner.world().events();
+        let first_entry = copy.runner.world().history().len();
+        let original = std::mem::replace(&mut self.game.episode, copy);
+        let connectivity = self.adversary.strategy.connectivity.clone();
+        let actor = self.adversary.actor;
+        self.is_copy = true;
+        test(self);
+        self.is_copy = false;
+        if self.game.successes_since(first_entry) > 0 {
+            self.game.episode.runner.check_history();
+        }
+        if let Some(failure) = self.game.episode.runner.failure().cloned() {
+            // This ends the run, and so the walk.
+            return self.game.episode.runner.fail(failure);
+        }
+        self.discarded_events += self.game.world().events() - first_event;
+        self.game.episode = original;
+        self.adversary.strategy.connectivity = connectivity;
+        self.adversary.actor = actor;
+    }
+
+    /// Discards what has happened since `original`, unless it has failed.
+    pub(super) fn return_to(&mut self, original: Episode) {
+        if self.game.episode.runner.failure().is_some() {
+            return;
+        }
+        let events = original.runner.world().events();
+        self.discarded_events += self.game.world().events() - events;
+        self.fields.forget_after(events);
+        self.game.episode = original;
+    }
+}
