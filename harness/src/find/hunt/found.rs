@@ -1,11 +1,14 @@
 //! A failure that a search has found.
 
-use crate::find::adversary::Script;
+use crate::find::adversary::{Script, shrunk_as_episode};
 use crate::find::shrink::{self, ShrinkOptions};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 use crate::run::report::{Failure, Report};
 use crate::view::story::{changed_parameters, of_failure, setting};
+
+/// A whole run whose story has more lines is also shrunk as an episode.
+const LONG_STORY: usize = 24;
 
 /// A failure that a search has found.
 pub struct Found(pub(super) Find, pub(super) super::Method);
@@ -32,6 +35,12 @@ pub struct Finding {
 }
 
 impl Finding {
+    fn of(subject: &dyn Subject, case: Case, report: Report) -> Result<Self, CaseError> {
+        let story = of_failure(subject.open(&case)?, &case, &report, None);
+        let parameters = changed_parameters(subject.definition().as_deref(), &case);
+        Ok(Self { is_episode: case.is_episode(), case, report, story, parameters })
+    }
+
     /// The sentences before the story: the number of nodes, and the parameters that differ from the defaults.
     pub fn setting(&self) -> String {
         setting(self.case.nodes, &self.parameters, self.is_episode)
@@ -83,8 +92,21 @@ impl Found {
                 (shrunk.case, shrunk.report)
             }
         };
-        let story = of_failure(subject.open(&case)?, &case, &report, None);
-        let parameters = changed_parameters(subject.definition().as_deref(), &case);
-        Ok(Finding { is_episode: case.is_episode(), case, report, story, parameters })
+        let finding = Finding::of(subject, case, report)?;
+
+        // A small plan can still give a long run, whose ordinary messages only an episode can leave out.
+        if !finding.is_episode
+            && finding.story.len() > LONG_STORY
+            && let Some(definition) = subject.definition()
+            && let Some(failure) = finding.report.violation.as_ref().filter(|it| !it.is_goal())
+            && let Some((case, report)) =
+                shrunk_as_episode(&*definition, &finding.case, failure, is_due)?
+        {
+            let episode = Finding::of(subject, case, report)?;
+            if episode.story.len() < finding.story.len() {
+                return Ok(episode);
+            }
+        }
+        Ok(finding)
     }
 }
