@@ -1,6 +1,7 @@
 //! Whole runs of a scenario with other seeds, as in a sweep. They have what episodes lack: drifting clocks, failing
 //! disks, and long histories. Most of them get more faults and clients.
 
+use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Duration, SimTime};
 
@@ -105,6 +106,12 @@ fn styled(mut case: Case, style: Style, arena: Option<&Arena>, model: &FaultMode
     match (style, arena) {
         (Style::Plain, _) => return case,
         (Style::Harsh, Some(arena)) => noise::harsh(&mut case, arena),
+        // Aimed faults include crashes. A program declares no fault model, so only its scenario says whether it tolerates them.
+        (Style::Aimed, Some(arena))
+            if arena.runs_programs && case.swarm.is_some() && !arena.allows(Family::Crash) =>
+        {
+            noise::harsh(&mut case, arena);
+        }
         _ => {
             if let Some(swarm) = case.swarm.as_ref().filter(|swarm| swarm.aimed() == 0) {
                 case.set_aimed(aimed_for(swarm));
