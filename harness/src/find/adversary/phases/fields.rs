@@ -126,7 +126,7 @@ fn fields_of(game: &Game<'_>, id: NodeId) -> Vec<(u64, Field)> {
     if fields.is_empty() {
         // The latest record of each kind stands for a field.
         let mut latest = BTreeMap::new();
-        for record in game.world().journal(id).as_written().iter() {
+        for record in game.world().journal(id).as_written() {
             latest.insert(AnyProtocol::kind(record).name, record);
         }
         for (kind, record) in latest {
