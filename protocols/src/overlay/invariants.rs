@@ -53,6 +53,8 @@ pub fn mutual_bound(settings: &Settings) -> Duration {
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct DeliveredOnce {
     broadcast: BTreeSet<OperationId>,
+    /// The text of each broadcast at its first delivery, which is at its origin.
+    texts: BTreeMap<OperationId, String>,
     /// For each node, its restart count and the broadcasts that it has delivered since that restart.
     delivered: BTreeMap<NodeId, (u32, BTreeSet<OperationId>)>,
 }
@@ -68,17 +70,21 @@ impl Monitor<Peer> for DeliveredOnce {
             if let Note::Broadcasts { id } = note {
                 self.broadcast.insert(*id);
             }
-            let Note::Delivered { id, .. } = note else { continue };
+            let Note::Delivered { id, text, .. } = note else { continue };
             let life = world.incarnation(node);
             let delivered = self.delivered.entry(node).or_default();
             if delivered.0 != life {
                 *delivered = (life, BTreeSet::new());
             }
-            let is_first = delivered.1.insert(*id);
-            if is_first && self.broadcast.contains(id) {
+            let why = if !delivered.1.insert(*id) {
+                "it had been before"
+            } else if !self.broadcast.contains(id) {
+                "nobody had broadcast it"
+            } else if self.texts.entry(*id).or_insert_with(|| text.clone()) != text {
+                "it was broadcast with another text"
+            } else {
                 continue;
-            }
-            let why = if is_first { "nobody had broadcast it" } else { "it had been before" };
+            };
             return Err(Violation {
                 rule: "Delivered Once",
                 source: "Plumtree, §2",

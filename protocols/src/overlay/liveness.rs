@@ -155,8 +155,8 @@ impl Monitor<Peer> for NobodyStaysAlone {
     }
 }
 
-/// Overlay Mends (HyParView, §4.3): if views have room for all nodes, they come to include all
-/// known nodes. Parts that know nothing of each other cannot reconnect.
+/// Overlay Mends (HyParView, §4.3): if views have room for all nodes, active links come to join all
+/// nodes that know of each other. Parts that know nothing of each other cannot reconnect.
 #[derive(Clone, Debug, Serialize)]
 pub struct OverlayMends {
     bound: Duration,
@@ -233,6 +233,8 @@ pub struct BroadcastsReachAll {
     /// The broadcasts that have begun. A client's retry is not due, because it stops at the nodes that have the first
     /// attempt.
     begun: BTreeSet<OperationId>,
+    /// The nodes that have delivered each broadcast before its deadline.
+    delivered: BTreeSet<(OperationId, NodeId)>,
     /// In the order of time.
     due: VecDeque<Due>,
     /// Whether a broadcast has become due.
@@ -248,6 +250,7 @@ impl BroadcastsReachAll {
             quiet: Quiet::new(),
             linked: SimTime::ZERO,
             begun: BTreeSet::new(),
+            delivered: BTreeSet::new(),
             due: VecDeque::new(),
             is_checked: false,
         }
@@ -255,7 +258,7 @@ impl BroadcastsReachAll {
 
     fn remember(&mut self, step: &Step<Overlay>) {
         self.quiet.remember(step);
-        let Some(origin) = step.handled_by else { return };
+        let Some(node) = step.handled_by else { return };
         let since = step.time;
         for note in &step.notes {
             match note {
@@ -264,8 +267,11 @@ impl BroadcastsReachAll {
                     let is_first = self.begun.insert(*id);
                     if is_first && self.quiet.since().is_some() {
                         let by = since.saturating_add(self.bound);
-                        self.due.push_back(Due { by, since, id: *id, origin });
+                        self.due.push_back(Due { by, since, id: *id, origin: node });
                     }
+                }
+                Note::Delivered { id, .. } if self.due.iter().any(|due| due.id == *id) => {
+                    self.delivered.insert((*id, node));
                 }
                 Note::Delivered { .. } | Note::NeighborDown { .. } => {}
             }
@@ -279,9 +285,7 @@ impl BroadcastsReachAll {
             return None;
         }
         self.is_checked = true;
-        let has =
-            |id: &NodeId| world.node(*id).is_some_and(|peer| peer.received.contains_key(&due.id));
-        joined(due.origin, world).into_iter().find(|id| !has(id))
+        joined(due.origin, world).into_iter().find(|id| !self.delivered.contains(&(due.id, *id)))
     }
 }
 
