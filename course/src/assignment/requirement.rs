@@ -122,7 +122,7 @@ pub(crate) struct Hunt {
     /// The worlds that share the budget evenly. Without any, there is one.
     #[serde(default)]
     pub vary: Vec<Variant>,
-    /// The methods that share the budget. Without any, all but `phases` do.
+    /// The methods that share the budget. Without any, all but `phases` and `races` do.
     #[serde(default)]
     pub methods: Vec<Method>,
     /// Whether the verdict of an oracle costs the points, without any harm.

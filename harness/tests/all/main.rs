@@ -10,6 +10,7 @@ mod messages;
 mod oracles;
 mod progress;
 mod properties;
+mod races;
 mod recordings;
 mod released_names;
 mod runs;

@@ -22,7 +22,7 @@ fn hunt(case: &Case, method: Method, events: u64) -> Option<Found> {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn phases_find_lost_writes_and_stale_reads_by_the_history_alone() {
+fn phases_and_races_find_lost_writes_and_stale_reads_by_the_history_alone() {
     for (bug, world) in [
         ("R6", &["nodes=3"][..]),
         ("R19", &["nodes=3"]),
@@ -31,19 +31,21 @@ fn phases_find_lost_writes_and_stale_reads_by_the_history_alone() {
     ] {
         let set = [world, &["check.always=[]", "check.goals=[]"]].concat();
         let wrong = case_with("raft/chaos", None, &set, &[bug]);
-        let found = hunt(&wrong, Method::Phases, 400_000).unwrap_or_else(|| panic!("{bug}"));
-        assert_eq!(found.method(), Method::Phases);
-        let (_, report) = found.run().unwrap();
-        assert!(report.violation.unwrap().is_of_history(), "{bug} {world:?}");
-
         let right = case_with("raft/chaos", None, &set, &[]);
-        assert!(hunt(&right, Method::Phases, 30_000).is_none(), "{world:?}");
+        for method in [Method::Phases, Method::Races] {
+            let what = format!("{method:?} {bug} {world:?}");
+            let found = hunt(&wrong, method, 400_000).expect(&what);
+            assert_eq!(found.method(), method);
+            let (_, report) = found.run().unwrap();
+            assert!(report.violation.unwrap().is_of_history(), "{what}");
+            assert!(hunt(&right, method, 30_000).is_none(), "{what}");
+        }
     }
 }
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn phases_crash_no_node_in_a_world_without_crashes() {
+fn phases_and_races_crash_no_node_in_a_world_without_crashes() {
     // Only a crash shows that a follower has acknowledged entries before their sync.
     for (swarm, is_found) in [("crashes = 5", true), ("partitions = 5", false)] {
         let text = format!(
@@ -58,7 +60,9 @@ fn phases_crash_no_node_in_a_world_without_crashes() {
             check = {{ always = [], history = {{ linearizable = "kv" }} }}"#
         );
         let case = Case { bugs: vec!["R5".into()], ..case_of(&text).unwrap() };
-        assert_eq!(hunt(&case, Method::Phases, 100_000).is_some(), is_found, "{swarm}");
+        for method in [Method::Phases, Method::Races] {
+            assert_eq!(hunt(&case, method, 100_000).is_some(), is_found, "{method:?} {swarm}");
+        }
     }
 }
 

@@ -182,6 +182,12 @@ impl Arena {
         self.end_share = None;
     }
 
+    /// Whether a wrong response to a read fails a run. The workload of a program has its own checker.
+    pub(in crate::find) const fn checks_history(&self) -> bool {
+        let checks = &self.case.checks;
+        checks.linearizable.is_some() || checks.history.is_some() || self.runs_programs
+    }
+
     pub(in crate::find) fn allows(&self, family: Family) -> bool {
         self.families.contains(&family)
     }

@@ -123,9 +123,14 @@ impl Game<'_> {
 
     /// Ends the faults of a node and of its disk.
     pub(super) fn repair(&mut self, id: NodeId) {
-        for fault in [Fault::Mend, Fault::Resume, Fault::Restart] {
-            self.play(Decision::Fault(fault, id));
-        }
+        self.play(Decision::Fault(Fault::Mend, id));
+        self.wake(id);
+    }
+
+    /// Lets a node run again that is paused or down.
+    pub(super) fn wake(&mut self, id: NodeId) {
+        self.play(Decision::Fault(Fault::Resume, id));
+        self.play(Decision::Fault(Fault::Restart, id));
     }
 
     /// Whether the fault model lets this node go down. A node that is still recovering counts as down.

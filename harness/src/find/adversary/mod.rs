@@ -22,7 +22,7 @@
 //! | | `knowledge` | which node can have heard of which operation |
 //! | | `archive` | the rare states, from which episodes continue |
 //! | | `suspicion`, `follow_up` | the steps that oracles doubt, and the attempts to turn them into harm |
-//! | other methods | `phases` | groups that work undisturbed, and are interrupted |
+//! | other methods | `phases` | groups that work undisturbed, and are interrupted; races with a held message |
 //! | | `rounds`, `exhaustive` | rounds that lack one response, and all orders of a few events |
 //! | a failure | `script`, `shrinker` | its decisions as a plan, and their reduction |
 //! | | `transcript` | an ordinary run as decisions |
@@ -76,7 +76,7 @@ pub(super) use exhaustive::explore;
 pub(super) use final_state::RESTED;
 use follow_up::FollowUp;
 use moves::Adversary;
-pub(super) use phases::play_phases;
+pub(super) use phases::{play_phases, play_races};
 pub(super) use rounds::play_rounds;
 pub(super) use script::Script;
 use strategy::Strategy;

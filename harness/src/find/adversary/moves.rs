@@ -84,7 +84,7 @@ impl Adversary {
 
     /// A node. Each role is equally likely, so a single leader is chosen as often as all followers together. A
     /// node that has missed an operation has a role of its own.
-    fn choose_node(&mut self, game: &Game<'_>) -> NodeId {
+    pub(super) fn choose_node(&mut self, game: &Game<'_>) -> NodeId {
         let is_stale = |id| game.episode.knowledge.is_stale(id);
         let role = |id| (game.world().node(id).map_or("", Node::role), is_stale(id));
         let mut roles: Vec<(&str, bool)> = game.nodes().map(role).collect();

@@ -94,6 +94,9 @@ impl Game<'_> {
         let mut suspicion = self.observer.as_mut().and_then(|it| it.suspicion.as_deref_mut());
         if let Some(suspicion) = &mut suspicion {
             suspicion.events += 1;
+        } else if !self.arena.has_strict_oracles && self.arena.suspect.is_none() {
+            // No alarm would be recorded, or end the episode.
+            return;
         }
         let class =
             |oracle, id, subject: &str| mix(mix(summaries.role(id), oracle as u64), hash(subject));

@@ -25,12 +25,14 @@ pub enum Method {
     Exhaustive,
     /// One group after the other works undisturbed, and is often interrupted in the middle of an operation.
     Phases,
+    /// A message or a sync is held while other operations, restarts and elections overtake it.
+    Races,
 }
 
 impl Method {
     /// All methods, in the order in which a campaign uses them.
     pub const ALL: &[Self] =
-        &[Self::Episodes, Self::Phases, Self::Rounds, Self::Runs, Self::Exhaustive];
+        &[Self::Episodes, Self::Phases, Self::Races, Self::Rounds, Self::Runs, Self::Exhaustive];
 
     /// Its name on the command line and in JSON.
     pub const fn word(self) -> &'static str {
@@ -40,13 +42,18 @@ impl Method {
             Self::Runs => "runs",
             Self::Exhaustive => "exhaustive",
             Self::Phases => "phases",
+            Self::Races => "races",
         }
     }
 
-    /// Its share of the events, in 24ths.
-    const fn share(self) -> u64 {
+    /// Its weight in the division of the events.
+    const fn share(self, checks_history: bool) -> u64 {
         match self {
-            Self::Episodes | Self::Phases => 8,
+            Self::Episodes => 8,
+            // Phases spend most of their events on reads.
+            Self::Phases if checks_history => 14,
+            Self::Phases => 4,
+            Self::Races => 10,
             Self::Rounds => 2,
             Self::Runs => 5,
             Self::Exhaustive => 1,
@@ -73,10 +80,12 @@ pub(super) fn search(
         arena.has_strict_oracles |= campaign.has_strict_oracles;
     }
     let methods = possible(chosen, arena.as_ref())?;
-    let (budget, shares) = (campaign.budget, methods.iter().map(|it| it.share()).sum::<u64>());
+    let checks_history = arena.as_ref().is_some_and(Arena::checks_history);
+    let shares: u64 = methods.iter().map(|method| method.share(checks_history)).sum();
+    let budget = campaign.budget;
     let mut given = 0;
     for method in methods {
-        given += method.share();
+        given += method.share(checks_history);
         campaign.budget = (budget * given).div_ceil(shares);
         let of_script = |script| Find::Script(Box::new(script));
         let find = match (method, arena.clone()) {
@@ -84,6 +93,7 @@ pub(super) fn search(
             (Method::Phases, Some(arena)) => {
                 adversary::play_phases(arena, campaign)?.map(of_script)
             }
+            (Method::Races, Some(arena)) => adversary::play_races(arena, campaign)?.map(of_script),
             (Method::Rounds, Some(arena)) => {
                 adversary::play_rounds(arena, campaign)?.map(of_script)
             }

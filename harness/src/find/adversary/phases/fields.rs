@@ -4,6 +4,8 @@
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
+use serde::Serialize;
+
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::{Node, NodeId, Protocol, Value};
 
@@ -124,20 +126,27 @@ fn fields_of(game: &Game<'_>, id: NodeId) -> Vec<(u64, Field)> {
     let mut fields = vec![];
     collect(&panics::catch(|| Value::of(node)).unwrap_or(Value::Null), 1, &mut fields);
     if fields.is_empty() {
-        // The latest record of each kind stands for a field.
-        let mut latest = BTreeMap::new();
-        for record in game.world().journal(id).as_written() {
-            latest.insert(AnyProtocol::kind(record).name, record);
-        }
-        for (kind, record) in latest {
-            match Value::of(record) {
-                Value::Variant(_, content) => collect(&content, hash(kind), &mut fields),
-                content => collect(&content, hash(kind), &mut fields),
-            }
-        }
+        let records = game.world().journal(id).as_written().iter();
+        fields = fields_of_journal(records.map(|record| (AnyProtocol::kind(record).name, record)));
     }
     fields.push((0, Field::Number(node.epoch().into())));
     fields.sort_by_key(|(path, _)| *path);
+    fields
+}
+
+/// The latest record of each kind stands for a field.
+fn fields_of_journal<'a>(
+    records: impl Iterator<Item = (&'a str, impl Serialize)>,
+) -> Vec<(u64, Field)> {
+    let mut latest = BTreeMap::new();
+    latest.extend(records);
+    let mut fields = vec![];
+    for (kind, record) in latest {
+        match Value::of(&record) {
+            Value::Variant(_, content) => collect(&content, hash(kind), &mut fields),
+            content => collect(&content, hash(kind), &mut fields),
+        }
+    }
     fields
 }
 
@@ -217,6 +226,22 @@ mod tests {
             node
         });
         Relation::of(&one, &other, 0).key
+    }
+
+    #[test]
+    fn journals_are_compared_by_their_latest_record_of_each_kind() {
+        #[derive(Serialize)]
+        enum Record {
+            Voted { term: u64 },
+        }
+        let order = |journals: [&[u64]; 2]| {
+            let [one, other] = journals.map(|terms| {
+                fields_of_journal(terms.iter().map(|&term| ("Voted", Record::Voted { term })))
+            });
+            one[0].1.compare(&other[0].1)
+        };
+        assert_eq!(order([&[1, 3], &[2]]), Some(Ordering::Greater));
+        assert_eq!(order([&[3, 1], &[2]]), Some(Ordering::Less));
     }
 
     #[test]

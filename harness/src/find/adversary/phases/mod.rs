@@ -12,10 +12,13 @@
 //! | `acknowledgements` | the reads that test a success on a copy of the run |
 //! | `fields` | the comparison of the nodes' fields, which tells rare states from common ones |
 //! | `states` | the rare states, from which walks continue |
+//! | `races`, `holds` | another method, whose phases overtake a held message |
 
 mod acknowledgements;
 mod fields;
+mod holds;
 mod phase;
+mod races;
 mod requests;
 mod states;
 mod walk;
@@ -30,6 +33,8 @@ use super::judge;
 use super::script::Script;
 use crate::run::case::CaseError;
 
+use holds::HeldKinds;
+pub(in crate::find) use races::play_races;
 use requests::Requests;
 use states::States;
 use walk::Walk;
@@ -42,6 +47,7 @@ const CLIENTS: u32 = 10;
 struct Shared {
     states: States,
     requests: Requests,
+    held_kinds: HeldKinds,
 }
 
 /// Makes walks until the campaign is over or one fails.
@@ -49,14 +55,10 @@ pub(in crate::find) fn play_phases(
     mut arena: Arena,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Script>, CaseError> {
-    arena.add_clients(CLIENTS);
-    // A client that asks again completes its half-done operation, which hides a loss. Other bugs need just that retry.
-    if Dice::new(arena.case.seed, u64::MAX).percent(60) {
-        arena.make_clients_patient();
-    }
+    set_up_clients(&mut arena, 60);
     let start = Game::start(&arena, Some(campaign.observer_of_steps()))?;
     // The share of the events for walks that continue from a kept state.
-    let archive_percent = if are_copies_dear(&start) { 30 } else { 70 };
+    let archive_percent = if are_copies_dear(&start) { 30 } else { 50 };
     let start = start.episode;
     let mut shared = Shared::default();
     let first_event = campaign.events;
@@ -101,6 +103,15 @@ pub(in crate::find) fn play_phases(
         }
     }
     Ok(None)
+}
+
+/// A client that asks again completes its half-done operation, which hides a loss. Other bugs need just that retry. So the clients
+/// are patient in this share of the campaigns.
+fn set_up_clients(arena: &mut Arena, patient_percent: u32) {
+    arena.add_clients(CLIENTS);
+    if Dice::new(arena.case.seed, u64::MAX).percent(patient_percent) {
+        arena.make_clients_patient();
+    }
 }
 
 /// Whether a node returns to an earlier state by repeating its calls.

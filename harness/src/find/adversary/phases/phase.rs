@@ -1,7 +1,7 @@
 //! One phase: the messages of a group arrive, its disks answer, and time passes, until its operations have succeeded.
 
 use orrery_sim::step::{Event, Outcome};
-use orrery_sim::{Effect, Node, NodeId};
+use orrery_sim::{Effect, Node, NodeId, SimTime};
 
 use super::requests::Clients;
 use super::walk::Walk;
@@ -18,6 +18,8 @@ pub(super) enum Task {
     Administer,
     /// None but those that are open.
     Finish,
+    /// None, and no success ends the phase.
+    Wait,
 }
 
 /// After how many cut points a phase ends early. A cut point is a step that writes, syncs, changes a role or an epoch, begins
@@ -28,6 +30,17 @@ pub(super) enum Cut {
     AfterStart(usize),
     /// They count from the request of the last operation.
     AfterRequest(usize),
+    /// It ends where a hold begins. An average kind of message has this chance, in percent.
+    AtHold(u32),
+}
+
+/// How long timers may fire.
+#[derive(Clone, Copy)]
+pub(super) enum Timers {
+    Always,
+    /// Until a node has accepted the last request.
+    UntilRequest,
+    Until(SimTime),
 }
 
 /// The draws of a phase. Shares are in percent.
@@ -35,6 +48,13 @@ pub(super) struct Phase {
     pub group: Vec<NodeId>,
     pub task: Task,
     pub cut: Cut,
+    pub timers: Timers,
+    /// The most steps for one operation. Without it, the latest operations of the campaign decide.
+    pub steps: Option<usize>,
+    /// It makes so many more requests than it needs successes, because a node can accept one and then lose its role.
+    pub spare_requests: usize,
+    /// Whether a copy of the run may read before its first write.
+    pub may_read_first: bool,
     /// So many operations must succeed.
     pub operations: usize,
     /// So many are open at once.
@@ -63,6 +83,10 @@ impl Phase {
             group: group.to_vec(),
             task: Task::Read,
             cut: Cut::Never,
+            timers: Timers::Always,
+            steps: None,
+            spare_requests: 2,
+            may_read_first: false,
             operations: 1,
             concurrency: 1,
             delay: 0,
@@ -124,7 +148,7 @@ impl Cut {
         let left = match self {
             Self::AfterStart(left) => left,
             Self::AfterRequest(left) if has_made_requests => left,
-            Self::AfterRequest(_) | Self::Never => return false,
+            Self::AfterRequest(_) | Self::AtHold(_) | Self::Never => return false,
         };
         let is_reached = *left == 0;
         *left = left.saturating_sub(1);
@@ -141,13 +165,14 @@ impl Walk<'_> {
         let mut last_step = self.patience(phase);
         let mut step = 0;
         let mut successes = 0;
+        let mut passed_kinds = vec![];
         while step < last_step && !self.is_over() {
             step += 1;
             let first_message = self.game.episode.messages.len();
             // Time passes last, so that no timeout fires while its response could arrive.
             let has_moved = (step > phase.delay && self.request(phase, &mut clients))
                 || self.deliver_or_sync(phase.is_shuffled)
-                || (self.has_timers(&phase.group) && self.game.wait_for_any())
+                || (self.may_wait(phase, &clients) && self.game.wait_for_any())
                 || self.request(phase, &mut clients);
             if !has_moved || self.game.has_ended() {
                 break;
@@ -156,6 +181,11 @@ impl Walk<'_> {
             let Some(node) = node else { continue };
             clients.notice_step(node);
             self.adversary.actor = node;
+            if let Cut::AtHold(chance) = cut
+                && self.try_hold(first_message, chance, &mut passed_kinds)
+            {
+                break;
+            }
             let is_cut_point = cut_points.observe(&self.game, node);
             if is_cut_point {
                 self.remember(node);
@@ -171,7 +201,7 @@ impl Walk<'_> {
                 successes = clients.successes(&self.game);
                 last_step = step + self.patience(phase);
             }
-            if successes >= phase.wanted() {
+            if successes >= phase.wanted() && phase.task != Task::Wait {
                 self.shared.requests.record_length(step / successes);
                 if phase.drains {
                     self.drain();
@@ -182,15 +212,25 @@ impl Walk<'_> {
         clients.successes(&self.game) > 0
     }
 
-    /// A group without timers would wait until the clients give up, which uses up the time of the walk.
-    fn has_timers(&mut self, group: &[NodeId]) -> bool {
-        group.iter().any(|id| self.game.timers(*id).next().is_some()) || self.dice().percent(10)
+    /// Whether time may pass.
+    fn may_wait(&mut self, phase: &Phase, clients: &Clients) -> bool {
+        match phase.timers {
+            Timers::Until(time) => self.game.world().now() < time,
+            Timers::UntilRequest if clients.has_made_all(phase) => false,
+            // A group without timers would wait until the clients give up, which uses up the time of the walk.
+            Timers::UntilRequest | Timers::Always => {
+                let has_timer = |id: &NodeId| self.game.timers(*id).next().is_some();
+                phase.group.iter().any(has_timer) || self.dice().percent(10)
+            }
+        }
     }
 
     /// The most steps for one operation. A minority seldom completes one.
     fn patience(&mut self, phase: &Phase) -> usize {
         let usual = self.shared.requests.usual_length(self.game.arena.case.nodes);
-        if self.dice().percent(3) {
+        if let Some(steps) = phase.steps {
+            steps
+        } else if self.dice().percent(3) {
             4 * usual
         } else if phase.group.len() < self.majority() || phase.task == Task::Finish {
             phase.delay + 2 + self.dice().below(usual / 4 + 1)
@@ -201,6 +241,7 @@ impl Walk<'_> {
 
     /// Lets a message arrive, or a disk answer. Returns false if neither is possible.
     fn deliver_or_sync(&mut self, is_shuffled: bool) -> bool {
+        self.apply_holds();
         let Self { game, adversary, .. } = self;
         let before = game.world().events();
         let mut round = adversary.deliverable_fresh(game);
@@ -219,7 +260,7 @@ impl Walk<'_> {
     }
 
     /// Delivers what is on its way, and what follows from that.
-    fn drain(&mut self) {
+    pub(super) fn drain(&mut self) {
         for _ in 0..8 * self.game.arena.case.nodes {
             if !self.deliver_or_sync(false) {
                 break;

@@ -20,8 +20,6 @@ use crate::find::adversary::episode::Game;
 const CANDIDATES: usize = 32;
 /// A role that has refused so many requests and accepted none is hardly asked again.
 const MAX_REFUSALS: u32 = 12;
-/// A phase makes so many more requests than it needs successes, because a node can accept one and then lose its role.
-const SPARE_REQUESTS: usize = 2;
 /// The length of a phase follows so many of the latest operations.
 const LENGTHS: usize = 32;
 
@@ -118,7 +116,7 @@ impl Clients {
             unasked: phase.group.clone(),
             accepted: vec![],
             makes_requests: match phase.task {
-                Task::Finish => false,
+                Task::Finish | Task::Wait => false,
                 Task::Administer => true,
                 Task::Write | Task::Read | Task::Any => game.arena.operations.has_workload(),
             },
@@ -149,7 +147,7 @@ impl Walk<'_> {
     /// Makes a request, if the phase needs one and a node accepts it. Returns whether it was made.
     pub(super) fn request(&mut self, phase: &Phase, clients: &mut Clients) -> bool {
         let wanted = phase.wanted();
-        if !clients.makes_requests || clients.accepted.len() >= wanted + SPARE_REQUESTS {
+        if !clients.makes_requests || clients.accepted.len() >= wanted + phase.spare_requests {
             return false;
         }
         while let Some(node) = self.dice().any(clients.unasked.iter().copied()) {
@@ -174,8 +172,10 @@ impl Walk<'_> {
             if !self.may_accept(node, task) {
                 continue;
             }
-            let reads_first =
-                is_first && task != Task::Read && self.should_read_first(&phase.group);
+            let reads_first = phase.may_read_first
+                && is_first
+                && task != Task::Read
+                && self.should_read_first(&phase.group);
             if let Some(id) = self.try_request(node, task, reads_first.then_some(&phase.group)) {
                 clients.accepted.push((id, standing));
                 return true;
@@ -184,7 +184,7 @@ impl Walk<'_> {
         false
     }
 
-    fn may_accept(&mut self, node: NodeId, task: Task) -> bool {
+    pub(super) fn may_accept(&mut self, node: NodeId, task: Task) -> bool {
         let Some((role, _)) = standing(&self.game, node) else { return false };
         let responses = self.shared.requests.responses.get(&(role, task));
         let (refused, accepted) = responses.copied().unwrap_or_default();
@@ -193,7 +193,7 @@ impl Walk<'_> {
     }
 
     /// Makes a request, and takes it back if the node refuses it. With `readers`, a copy of the run reads there in its place.
-    fn try_request(
+    pub(super) fn try_request(
         &mut self,
         node: NodeId,
         task: Task,

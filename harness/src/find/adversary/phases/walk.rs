@@ -6,6 +6,7 @@ use orrery_sim::step::Event;
 use orrery_sim::{Effect, NodeId};
 
 use super::fields::Fields;
+use super::holds::Hold;
 use super::phase::{Cut, Phase, Task};
 use super::{Shared, are_copies_dear};
 use crate::find::adversary::connectivity::Connectivity;
@@ -27,12 +28,14 @@ pub(super) struct Walk<'a> {
     pub game: Game<'a>,
     pub adversary: Adversary,
     pub shared: &'a mut Shared,
+    pub holds: Vec<Hold>,
     are_copies_dear: bool,
     /// Whether the current run is a copy, which will be discarded.
     is_copy: bool,
     /// Whether it has only groups and restarts. The other faults cost events, and can hide a bug.
     is_plain: bool,
-    fields: Fields,
+    /// `None` while its states are not compared, which would double the cost of its events.
+    fields: Option<Fields>,
     first_event: u64,
     discarded_events: u64,
 }
@@ -40,6 +43,20 @@ pub(super) struct Walk<'a> {
 impl<'a> Walk<'a> {
     pub(super) fn new(game: Game<'a>, mut dice: Dice, shared: &'a mut Shared) -> Self {
         let is_plain = dice.percent(55);
+        Self::begin(game, dice, shared, is_plain)
+    }
+
+    /// The walk of a race.
+    pub(super) fn with_holds(
+        game: Game<'a>,
+        dice: Dice,
+        shared: &'a mut Shared,
+        holds: Vec<Hold>,
+    ) -> Self {
+        Self { holds, ..Self::begin(game, dice, shared, true) }
+    }
+
+    fn begin(game: Game<'a>, mut dice: Dice, shared: &'a mut Shared, is_plain: bool) -> Self {
         let mut strategy = Strategy::after(None, &game, &mut dice);
         if is_plain {
             strategy.copies = 0;
@@ -51,7 +68,8 @@ impl<'a> Walk<'a> {
             shared,
             are_copies_dear: are_copies_dear(&game),
             is_copy: false,
-            fields: Fields::default(),
+            holds: vec![],
+            fields: None,
             first_event: game.world().events(),
             discarded_events: 0,
             game,
@@ -77,6 +95,7 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn play_from_start(&mut self) {
+        self.fields = self.dice().percent(50).then(Fields::default);
         self.game.draw_first_version(&mut self.adversary.dice);
         for _ in 0..2 + self.dice().below(6) {
             self.play_phase();
@@ -84,6 +103,7 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn play_from_rare_state(&mut self) {
+        self.fields = Some(Fields::default());
         let cut_node = self.game.world().last().event.node();
         self.adversary.actor = cut_node.unwrap_or(self.adversary.actor);
         for _ in 0..self.dice().pick(&[0, 1, 1, 1, 2, 2]) {
@@ -98,6 +118,7 @@ impl<'a> Walk<'a> {
 
     /// One majority reads, and often another one after it, which must agree.
     pub(super) fn end_with_reads(&mut self) {
+        self.fields = None;
         let mut group = self.draw_group(self.majority());
         // The nodes that have been left out are the most likely to have missed something.
         if self.dice().percent(70) {
@@ -170,7 +191,6 @@ impl<'a> Walk<'a> {
             (Cut::AfterStart(2 * steps + 1), 25),
         ]);
         Phase {
-            group,
             task,
             cut,
             operations: if dice.percent(8) { dice.scaled(2, 2) } else { 1 },
@@ -180,6 +200,8 @@ impl<'a> Walk<'a> {
             drains: dice.percent(25),
             old_responses: if has_old_responses { dice.pick(&[30, 100]) } else { 0 },
             old_messages: if has_old_messages { 20 } else { 0 },
+            may_read_first: true,
+            ..Phase::reading(&group)
         }
     }
 
@@ -232,10 +254,17 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Lets messages arrive only within `group`, and among the others.
+    pub(super) fn connect(&mut self, group: &[NodeId]) {
+        let members = group.iter().fold(0, |bits, id| bits | 1 << id.index());
+        self.adversary.strategy.connectivity =
+            Connectivity::split(self.game.arena.case.nodes, members);
+    }
+
     /// Repairs the nodes of `group`, and separates them from the others.
     pub(super) fn isolate(&mut self, group: &[NodeId]) {
-        let Self { game, adversary: Adversary { dice, strategy, .. }, .. } = self;
-        let nodes = game.arena.case.nodes;
+        self.connect(group);
+        let Self { game, adversary: Adversary { dice, .. }, .. } = self;
         // The group either continues what was interrupted, or has lost those messages.
         if dice.percent(40) {
             game.episode.fresh = latest_undelivered(game);
@@ -243,8 +272,6 @@ impl<'a> Walk<'a> {
             game.episode.fresh.clear();
             game.disconnect_backlogs(group);
         }
-        let members = group.iter().fold(0, |bits, id| bits | 1 << id.index());
-        strategy.connectivity = Connectivity::split(nodes, members);
         // A paused node makes no events, and its epoch does not run ahead.
         let pauses = dice.percent(80);
         for node in game.nodes() {
@@ -258,13 +285,14 @@ impl<'a> Walk<'a> {
 
     /// Offers the state after a step of `node` for later walks. If it is new, a copy restarts `node`, which shows what its disk has.
     pub(super) fn remember(&mut self, node: NodeId) {
+        let Some(fields) = &self.fields else { return };
         let world = self.game.world();
         let is_sync = matches!(world.last().event, Event::Synced { .. });
         let waiting = world.waiting_for_disk(node).filter(|it| matches!(it, Effect::Write(_)));
         let open_writes = world.journal(node).unsynced().len() + waiting.count();
         // The last sync mostly leaves the fields as they are, and a crash has nothing to lose.
         let is_settled = is_sync && open_writes == 0;
-        let is_affordable = self.fields.read <= FIELDS_PER_EVENT * (self.events() + 20);
+        let is_affordable = fields.read <= FIELDS_PER_EVENT * (self.events() + 20);
         if self.is_copy || is_settled || !is_affordable {
             return;
         }
@@ -280,13 +308,19 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Whether later walks could continue from its state.
+    pub(super) fn can_be_kept(&self) -> bool {
+        let limit = if self.are_copies_dear { MAX_KEPT_EVENTS / 4 } else { MAX_KEPT_EVENTS };
+        !self.is_over() && self.game.world().events() <= limit
+    }
+
     /// Returns whether the state is new.
     fn offer_state(&mut self, node: NodeId) -> bool {
-        let limit = if self.are_copies_dear { MAX_KEPT_EVENTS / 4 } else { MAX_KEPT_EVENTS };
-        if self.is_over() || self.game.world().events() > limit {
+        if !self.can_be_kept() {
             return false;
         }
-        let relations = self.fields.relations(&self.game, node);
+        let Some(fields) = &mut self.fields else { return false };
+        let relations = fields.relations(&self.game, node);
         self.shared.states.offer(&self.game.episode, &relations)
     }
 
@@ -300,6 +334,7 @@ impl<'a> Walk<'a> {
         let original = std::mem::replace(&mut self.game.episode, copy);
         let connectivity = self.adversary.strategy.connectivity.clone();
         let actor = self.adversary.actor;
+        let holds = self.holds.clone();
         self.is_copy = true;
         test(self);
         self.is_copy = false;
@@ -314,6 +349,7 @@ impl<'a> Walk<'a> {
         self.game.episode = original;
         self.adversary.strategy.connectivity = connectivity;
         self.adversary.actor = actor;
+        self.holds = holds;
     }
 
     /// Discards what has happened since `original`, unless it has failed.
@@ -323,7 +359,9 @@ impl<'a> Walk<'a> {
         }
         let events = original.runner.world().events();
         self.discarded_events += self.game.world().events() - events;
-        self.fields.forget_after(events);
+        if let Some(fields) = &mut self.fields {
+            fields.forget_after(events);
+        }
         self.game.episode = original;
     }
 }

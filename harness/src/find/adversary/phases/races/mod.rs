@@ -1,0 +1,174 @@
+//! A search for races. One message or sync is held in an otherwise healthy run, while operations, restarts, timeouts and elections
+//! overtake it. After each of them, a copy of the run releases it. Most concurrency bugs of real systems need just one such untimely
+//! event (Leesatapornwongsa et al., "TaxDC", ASPLOS 2016, §3).
+//!
+//! | file | what it has |
+//! |---|---|
+//! | `moves` | what overtakes a hold |
+//! | `release` | the end of a hold, and the reads that show its harm |
+//! | `tree` | the kept states, so that races share their beginnings |
+
+mod moves;
+mod release;
+mod tree;
+
+use std::collections::BTreeMap;
+
+use orrery_sim::NodeId;
+
+use super::walk::Walk;
+use super::{Shared, set_up_clients};
+use crate::find::adversary::arena::Arena;
+use crate::find::adversary::campaign::Campaign;
+use crate::find::adversary::decision::Decision;
+use crate::find::adversary::dice::Dice;
+use crate::find::adversary::episode::Game;
+use crate::find::adversary::judge;
+use crate::find::adversary::novelty::mix;
+use crate::find::adversary::script::Script;
+use crate::run::case::CaseError;
+
+use moves::Outcome;
+use tree::{Position, State, Tree};
+
+/// The share of the races that continue from a kept state, in percent.
+const TREE_PERCENT: u32 = 88;
+const MAX_MOVES: usize = 5;
+
+/// What the races of a campaign have learned.
+#[derive(Default)]
+struct Learned {
+    tree: Tree,
+    /// For each class of group, the operations that it has tried, and those that have succeeded.
+    groups: BTreeMap<u64, (u64, u64)>,
+    /// How often a release has had each effect.
+    effects: BTreeMap<u64, usize>,
+    events: u64,
+    /// The events of fair ends.
+    end_events: u64,
+}
+
+/// A walk with holds.
+struct Race<'a, 'w> {
+    walk: &'a mut Walk<'w>,
+    learned: &'a mut Learned,
+    /// The nodes that work together.
+    group: Vec<NodeId>,
+    position: Position,
+}
+
+/// Makes races until the campaign is over or one fails.
+pub(in crate::find) fn play_races(
+    mut arena: Arena,
+    campaign: &mut Campaign<'_>,
+) -> Result<Option<Script>, CaseError> {
+    set_up_clients(&mut arena, 35);
+    let game = Game::start(&arena, Some(campaign.observer_of_steps()))?;
+    let start = State {
+        group: game.nodes().collect(),
+        episode: game.episode,
+        holds: vec![],
+        position: Position::default(),
+    };
+    let mut shared = Shared::default();
+    let mut learned = Learned::default();
+    while campaign.goes_on() {
+        campaign.episodes += 1;
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
+        let kept = if dice.percent(TREE_PERCENT) {
+            learned.tree.take(&campaign.novelty, &mut dice)
+        } else {
+            None
+        };
+        let is_new = kept.is_none();
+        let State { episode, holds, group, position } = kept.unwrap_or_else(|| start.clone());
+
+        let game = Game::resume(&arena, episode, Some(campaign.observer_of_steps()));
+        let checked_entries = game.world().history().len();
+        // Races that continue from the same state get different timeouts.
+        let reseed = Decision::Reseed(dice.0.word().into());
+        let mut walk = Walk::with_holds(game, dice, &mut shared, holds);
+        walk.game.play(reseed);
+        walk.connect(&group);
+        let mut race = Race { walk: &mut walk, learned: &mut learned, group, position };
+        if is_new {
+            let outcome = race.begin();
+            race.keep_as_root(outcome);
+        }
+        race.play();
+
+        let events = walk.events().max(1);
+        let failed = judge(&arena, walk.game.episode, checked_entries, campaign);
+        campaign.events += events;
+        learned.events += events;
+        if let Some((decisions, failure)) = failed {
+            return Ok(Some(Script::new(arena, decisions, failure)));
+        }
+    }
+    Ok(None)
+}
+
+impl Race<'_, '_> {
+    const fn dice(&mut self) -> &mut Dice {
+        self.walk.dice()
+    }
+
+    fn play(&mut self) {
+        for _ in 0..=self.dice().below(MAX_MOVES) {
+            if self.walk.is_over() {
+                break;
+            }
+            self.walk.game.rarest = None;
+            let holds = self.walk.holds.len();
+            let outcome = self.play_move();
+            let has_new_hold = self.walk.holds.len() > holds;
+            // Nothing has overtaken the holds, so further moves would mostly repeat other races.
+            let stops = !outcome.is_progress && !has_new_hold && self.dice().percent(70);
+            self.position = self.position.after(outcome, &self.walk.holds);
+            let is_root = has_new_hold && self.keep_as_root(outcome);
+            if !is_root && !stops {
+                self.keep(self.position);
+            }
+            if !self.walk.holds.is_empty() {
+                self.on_copy(|race| race.test_release());
+            }
+            if stops {
+                break;
+            }
+        }
+        // The held messages may also never arrive.
+        if self.dice().percent(50) {
+            self.look_for_harm(false);
+        }
+    }
+
+    /// Offers the state in which a hold has just begun as the start of further races. Returns whether it was kept.
+    fn keep_as_root(&mut self, outcome: Outcome) -> bool {
+        let Some(hold) = self.walk.holds.last() else { return false };
+        let occasion = if self.walk.holds.len() == 1 { outcome.class } else { 0 };
+        let role = self.walk.game.episode.summaries.role(hold.to);
+        let root = Position { depth: 0, key: mix(mix(hold.kind, occasion), role) };
+        let is_kept = self.keep(root);
+        if is_kept {
+            self.position = root;
+        }
+        is_kept
+    }
+
+    /// Offers the state for later races. Returns whether it was kept.
+    fn keep(&mut self, position: Position) -> bool {
+        let game = &self.walk.game;
+        let has_time = game.world().now().as_nanos() <= game.arena.horizon.as_nanos() / 4 * 3;
+        has_time
+            && self.walk.can_be_kept()
+            && self.learned.tree.offer(self.walk, &self.group, position)
+    }
+
+    /// Lets `test` continue a copy of the race.
+    fn on_copy(&mut self, test: impl FnOnce(&mut Race<'_, '_>)) {
+        let Self { walk, learned, group, position } = self;
+        walk.on_copy(walk.game.episode.clone(), |walk| {
+            test(&mut Race { walk, learned, group: group.clone(), position: *position });
+        });
+    }
+}

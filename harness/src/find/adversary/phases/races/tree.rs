@@ -1,0 +1,121 @@
+//! The states from which later races continue. A root is a state in which a hold has just begun, and each move leads one level
+//! deeper. The shallow levels get most races, so nearly every kind of message meets every short row of moves.
+
+use orrery_sim::NodeId;
+
+use super::moves::Outcome;
+use crate::find::adversary::dice::Dice;
+use crate::find::adversary::episode::Episode;
+use crate::find::adversary::novelty::{Feature, Novelty, mix};
+use crate::find::adversary::phases::holds::Hold;
+use crate::find::adversary::phases::walk::Walk;
+
+/// Each depth with its weight. The last one also has all deeper states.
+const DEPTHS: [(usize, usize); 4] = [(0, 8), (1, 7), (2, 3), (3, 1)];
+/// The most states of one depth. This limits the memory of a campaign.
+const CAPACITY: usize = 300;
+/// A tournament compares so many drawn states.
+const TOURNAMENT_SIZE: usize = 4;
+
+/// A place in the tree.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Position {
+    pub depth: usize,
+    /// A hash of the root and of the moves since. It has no ids of nodes, so symmetric races share it.
+    pub key: u64,
+}
+
+impl Position {
+    pub(super) fn after(self, outcome: Outcome, holds: &[Hold]) -> Self {
+        let key = mix(mix(self.key, outcome.class), outcome.is_progress.into());
+        Self {
+            depth: (self.depth + 1).min(DEPTHS.len() - 1),
+            key: holds.iter().map(|hold| hold.kind).fold(key, mix),
+        }
+    }
+}
+
+/// A race between two moves.
+#[derive(Clone)]
+pub(super) struct State {
+    pub episode: Episode,
+    pub holds: Vec<Hold>,
+    pub group: Vec<NodeId>,
+    pub position: Position,
+}
+
+struct Entry {
+    key: u64,
+    state: Box<State>,
+    /// The rarest feature of its last move.
+    feature: Option<Feature>,
+    /// The number of races that have continued from its position.
+    uses: u64,
+}
+
+impl Entry {
+    fn events(&self) -> u64 {
+        self.state.episode.runner.world().events()
+    }
+
+    /// It grows with the uses, with the frequency of the feature, and with the length of the run.
+    fn cost(&self, novelty: &Novelty) -> u64 {
+        let frequency = u64::from(self.feature.map_or(u16::MAX, |it| novelty.count(it)));
+        (self.uses + 3) * (frequency + 4).isqrt() * (self.events() + 200)
+    }
+
+    /// The chance in percent that `walk` takes its place. Simple runs are preferred, but a key hides much, so any run has a chance.
+    fn chance_of_replacement(&self, walk: &Walk<'_>) -> u32 {
+        let is_simpler = walk.game.world().events() <= self.events()
+            && walk.holds.len() <= self.state.holds.len();
+        if is_simpler { 70 } else { 12 }
+    }
+}
+
+/// The kept states of a campaign, by their depth.
+#[derive(Default)]
+pub(super) struct Tree([Vec<Entry>; DEPTHS.len()]);
+
+impl Tree {
+    /// Returns whether the state of `walk` was kept.
+    pub(super) fn offer(
+        &mut self,
+        walk: &mut Walk<'_>,
+        group: &[NodeId],
+        position: Position,
+    ) -> bool {
+        let entries = &mut self.0[position.depth];
+        let mut uses = 0;
+        if let Some(index) = entries.iter().position(|entry| entry.key == position.key) {
+            let chance = entries[index].chance_of_replacement(walk);
+            if !walk.dice().percent(chance) {
+                return false;
+            }
+            uses = entries.swap_remove(index).uses;
+        } else if entries.len() == CAPACITY {
+            // Most of the deep states are never used, and a copy costs as much as several events.
+            if !walk.dice().percent(30) {
+                return false;
+            }
+            entries.swap_remove(walk.dice().below(CAPACITY));
+        }
+        let state = Box::new(State {
+            episode: walk.game.episode.clone(),
+            holds: walk.holds.clone(),
+            group: group.to_vec(),
+            position,
+        });
+        entries.push(Entry { key: position.key, state, feature: walk.game.rarest, uses });
+        true
+    }
+
+    /// A copy of the winner of a tournament. `None` if the drawn depth has no state.
+    pub(super) fn take(&mut self, novelty: &Novelty, dice: &mut Dice) -> Option<State> {
+        let entries = &mut self.0[dice.weighted(&DEPTHS)];
+        let count = entries.len();
+        let drawn = (0..count.min(TOURNAMENT_SIZE)).map(|_| dice.below(count));
+        let index = drawn.min_by_key(|index| entries[*index].cost(novelty))?;
+        entries[index].uses += 1;
+        Some(State::clone(&entries[index].state))
+    }
+}
