@@ -203,8 +203,22 @@ impl Runner {
         {
             return Ok(false);
         }
+        if self.flaps_for_ever() {
+            return Ok(false);
+        }
         let step = self.world.step(self.case.stop_at).map_err(|error| error.to_string())?;
         Ok(step.is_some())
+    }
+
+    /// Whether only flapping keeps the run going. A scenario with a distant `stop_at` is meant to end when its nodes are idle.
+    #[inline]
+    fn flaps_for_ever(&self) -> bool {
+        const DISTANT: orrery_sim::Duration = orrery_sim::Duration::from_secs(3_600);
+        let end = self.case.stop_at;
+        let is_ahead = |item: &Item<Json>| item.behind() >= Some(self.world.last().number);
+        self.world.only_flaps_until(end)
+            && end.since(self.world.now()) > DISTANT
+            && !self.case.plan.items.iter().any(is_ahead)
     }
 
     /// Runs to the end and returns the report.

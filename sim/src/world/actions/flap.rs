@@ -60,6 +60,18 @@ impl<N: Node> World<N> {
         }
     }
 
+    /// Whether nothing can happen before `end` but the partitions of flappings that last as long. None of them is cutting now.
+    #[doc(hidden)]
+    #[inline]
+    pub fn only_flaps_until(&self, end: crate::SimTime) -> bool {
+        // Each flapping has one entry in the queue.
+        !self.flaps.is_empty()
+            && self.queue.len() == self.flaps.len()
+            && self.urgent.is_empty()
+            && !self.plan.has_open_triggers()
+            && self.flaps.iter().all(|flap| flap.barrier.is_none() && flap.flapping.until >= end)
+    }
+
     /// Starts or ends a partition of a flapping. Returns whether this was an event.
     pub(in crate::world) fn flap(&mut self, number: u64, cause: u64) -> Result<bool, QueueError> {
         // A heal removes the flapping, but leaves its entry in the queue.
