@@ -7,6 +7,7 @@ use crate::error::{Problem, ScenarioErrors};
 use crate::lesson::Lesson;
 use crate::scenario::Scenario;
 use crate::text::read_text;
+use crate::topics::{Entry, Index};
 use orrery_sim::suggest::closest;
 
 /// The names and texts of the scenarios in a folder.
@@ -499,6 +500,18 @@ impl Catalogue {
         }
     }
 
+    /// Suggests what the search finds for `name`, or for the family of which it is a misspelling.
+    fn search_suggestion(&self, name: &str) -> Option<String> {
+        let entry =
+            |it: Scenario| Entry::scenario(it.name(), it.title(), it.about(), it.protocol());
+        let index: Index = self.list().map(entry).collect();
+        index.suggestion(name).or_else(|| {
+            let near = closest(name, self.texts().flat_map(|(known, _)| known.split('/')))?;
+            let is_family = self.names().any(|known| known.split('/').next() == Some(near));
+            if is_family { index.suggestion(near) } else { None }
+        })
+    }
+
     fn unknown(&self, name: &str) -> Problem {
         let problem = Problem::nowhere(format!("there is no scenario `{name}`"));
         if let Some(Ok(lesson)) = Lesson::names().find(|known| *known == name).map(Lesson::load) {
@@ -506,6 +519,11 @@ impl Catalogue {
             return problem.help(format!(
                 "it is a lesson: `orrery lesson {name}`\nits scenario is `{scenario}`"
             ));
+        }
+        if !name.contains('/')
+            && let Some(help) = self.search_suggestion(name)
+        {
+            return problem.help(help);
         }
         let names: Vec<&str> = self.texts().map(|(name, _)| name).collect();
         // The family is often left out or wrong: compare the last part too.

@@ -24,6 +24,7 @@ use crate::error::{Place, Problem, Problems, ScenarioErrors, Source};
 use crate::overrides::Override;
 use crate::scenario::Scenario;
 use crate::text::{plain, read_text};
+use crate::topics::{Entry, Index};
 use crate::tree::{Tree, parse_document};
 use orrery_sim::suggest::did_you_mean;
 
@@ -212,15 +213,7 @@ impl Lesson {
         let path = Path::new(name_or_path);
         let is_file = path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("toml"));
         if !is_file && !path.is_file() {
-            let names: Vec<&str> = Self::names().collect();
-            let problem = Problem::nowhere(format!("there is no lesson `{name_or_path}`"));
-            let help = match orrery_sim::suggest::closest(name_or_path, &names) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None => {
-                    String::from("`orrery lesson` shows all; a file of your own ends in `.toml`")
-                }
-            };
-            return Err(ScenarioErrors::nowhere(name_or_path, problem.help(help)));
+            return Err(ScenarioErrors::nowhere(name_or_path, Self::unknown(name_or_path)));
         }
         match read_text(path) {
             Ok(text) => Self::from_text(name_or_path, &text),
@@ -229,6 +222,20 @@ impl Lesson {
                 Err(ScenarioErrors::nowhere(name_or_path, Problem::nowhere(message)))
             }
         }
+    }
+
+    fn unknown(name: &str) -> Problem {
+        let entry = |name| {
+            let lesson = Self::load(name).ok()?;
+            Some(Entry::lesson(name, &lesson.title, &lesson.idea))
+        };
+        let found = Self::names().filter_map(entry).collect::<Index>().suggestion(name);
+        let names: Vec<&str> = Self::names().collect();
+        let help = found.unwrap_or_else(|| match orrery_sim::suggest::closest(name, &names) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => String::from("`orrery lesson` shows all; a file of your own ends in `.toml`"),
+        });
+        Problem::nowhere(format!("there is no lesson `{name}`")).help(help)
     }
 
     /// Parses the lesson `text`, whose name is `name`.

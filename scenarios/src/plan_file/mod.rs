@@ -9,10 +9,13 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
+use orrery_harness::Case;
 use orrery_sim::plan::Item;
 
 use crate::error::{Place, Problem, Problems, ScenarioErrors, Source};
-use crate::read::{Fields, boolean, list, text};
+use crate::overrides::Override;
+use crate::read::{Fields, boolean, list, text, whole};
+use crate::scenario::Scenario;
 use crate::text::{plain, read_text};
 use crate::tree::{Tree, Value, parse_document};
 
@@ -28,6 +31,37 @@ pub struct PlanFile {
     pub(crate) replaces: bool,
     /// The scenario to which it belongs, according to the file.
     scenario: Option<Tree>,
+    options: Options,
+}
+
+/// How the run of a plan file differs from the default run of its scenario.
+#[derive(Clone, Debug, Default)]
+struct Options {
+    seed: Option<u64>,
+    overrides: Vec<Override>,
+    bugs: Vec<String>,
+}
+
+impl Options {
+    fn read(fields: &mut Fields<'_>, problems: &mut Problems) -> Self {
+        let seed = fields.get("seed").and_then(|tree| whole(tree, 0, problems));
+        let mut options = Self { seed, ..Self::default() };
+        if let Some(set) = fields.get("set") {
+            for tree in list(set, "`set`", problems) {
+                match text(tree, problems).map(str::parse::<Override>) {
+                    Some(Ok(change)) => options.overrides.push(change),
+                    Some(Err(error)) => problems.push(tree.problem(error.to_string())),
+                    None => {}
+                }
+            }
+        }
+        if let Some(bugs) = fields.get("bugs") {
+            for tree in list(bugs, "`bugs`", problems) {
+                options.bugs.extend(text(tree, problems).map(String::from));
+            }
+        }
+        options
+    }
 }
 
 impl PlanFile {
@@ -61,8 +95,8 @@ impl PlanFile {
         let head = problems.is_empty().then(|| Head::read(&document, &mut problems)).flatten();
         match head.filter(|_| problems.is_empty()) {
             None => Err(problems.into_errors(name, &text)),
-            Some(Head { items, replaces, scenario }) => {
-                Ok(Self { name: name.into(), text, items, replaces, scenario })
+            Some(Head { items, replaces, scenario, options }) => {
+                Ok(Self { name: name.into(), text, items, replaces, scenario, options })
             }
         }
     }
@@ -70,7 +104,14 @@ impl PlanFile {
     /// Treats the list `items` from the file `name` as the content of a plan file.
     pub(crate) fn of_items(name: &str, text: &Arc<str>, items: &Tree) -> Self {
         let (name, text) = (name.into(), Arc::clone(text));
-        Self { name, text, items: items.clone(), replaces: false, scenario: None }
+        Self {
+            name,
+            text,
+            items: items.clone(),
+            replaces: false,
+            scenario: None,
+            options: Options::default(),
+        }
     }
 
     /// The text of a plan file with these items for `scenario`. With `replaces`, nothing else happens in the run.
@@ -83,7 +124,43 @@ impl PlanFile {
         replaces: bool,
         items: &[Item<Json>],
     ) -> Result<String, PlanFileError> {
-        write::checked(scenario, replaces, items)
+        write::checked(scenario, &Options::default(), replaces, items)
+    }
+
+    /// The text of a plan file with the interventions of `case`. It also has the seed, the overrides and the bugs with which
+    /// `scenario` gave that case, so the file alone names the run.
+    ///
+    /// # Errors
+    /// As [`PlanFile::write`].
+    pub fn write_run(
+        scenario: &Scenario,
+        case: &Case,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<String, PlanFileError> {
+        let seed = (case.seed != scenario.default_seed()).then_some(case.seed);
+        let options = Options { seed, overrides: overrides.to_vec(), bugs: bugs.to_vec() };
+        write::checked(&case.scenario, &options, case.only_interventions, &case.interventions)
+    }
+
+    /// The name of its scenario, if the file has one.
+    pub fn scenario(&self) -> Option<&str> {
+        self.scenario.as_ref()?.as_text()
+    }
+
+    /// The seed of its run, if the file has one. [`Scenario::case`] applies neither this, nor the overrides and the bugs.
+    pub const fn seed(&self) -> Option<u64> {
+        self.options.seed
+    }
+
+    /// The overrides of its run.
+    pub fn overrides(&self) -> &[Override] {
+        &self.options.overrides
+    }
+
+    /// The planted bugs of its run.
+    pub fn bugs(&self) -> &[String] {
+        &self.options.bugs
     }
 
     /// The path of the file.
@@ -117,6 +194,7 @@ struct Head {
     items: Tree,
     replaces: bool,
     scenario: Option<Tree>,
+    options: Options,
 }
 
 impl Head {
@@ -142,6 +220,7 @@ impl Head {
         }
         let replaces = fields.get("replaces").and_then(|tree| boolean(tree, problems));
         let items = fields.get("plan");
+        let options = Options::read(&mut fields, problems);
         fields.finish(problems);
         if items.is_none() {
             let help = "write an item: `[[plan]]`, and below it `at = \"2s\"` and `crash = \"n1\"`";
@@ -153,6 +232,7 @@ impl Head {
             items: items.clone(),
             replaces: replaces.unwrap_or(false),
             scenario: scenario.cloned(),
+            options,
         })
     }
 }

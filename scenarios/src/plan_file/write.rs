@@ -9,7 +9,7 @@ use crate::read;
 use crate::write::case::item as entries;
 use crate::write::quoted;
 
-use super::PlanFile;
+use super::{Options, PlanFile};
 
 /// Why a plan cannot be written.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -29,10 +29,16 @@ pub enum PlanFileError {
 /// The text of a plan file. Every item has been checked to parse to itself.
 pub(super) fn checked(
     scenario: &str,
+    options: &Options,
     replaces: bool,
     items: &[Item<Json>],
 ) -> Result<String, PlanFileError> {
     let mut text = format!("format = 1\nscenario = {}\nreplaces = {replaces}\n", quoted(scenario));
+    if let Some(seed) = options.seed {
+        text += &["seed = ", &seed.to_string(), "\n"].concat();
+    }
+    text += &list("set", &options.overrides);
+    text += &list("bugs", &options.bugs);
     if items.is_empty() {
         text += "plan = []\n";
     }
@@ -45,6 +51,15 @@ pub(super) fn checked(
         text += &written;
     }
     Ok(text)
+}
+
+/// The line with a list of texts, or nothing for an empty list.
+fn list(key: &str, values: &[impl ToString]) -> String {
+    if values.is_empty() {
+        return String::new();
+    }
+    let texts: Vec<String> = values.iter().map(|value| quoted(&value.to_string())).collect();
+    format!("{key} = [{}]\n", texts.join(", "))
 }
 
 /// The lines of one item.

@@ -142,6 +142,21 @@ impl Index {
     pub fn search(&self, query: &str) -> Vec<&Entry> {
         search::search(self.topics.iter().flat_map(|topic| &topic.entries), query)
     }
+
+    /// The question for a user who has typed `query` in place of a name. `None` if the search finds nothing.
+    pub(crate) fn suggestion(&self, query: &str) -> Option<String> {
+        let found = self.search(query);
+        let names: Vec<&str> = found.iter().map(|entry| entry.name.as_str()).collect();
+        Some(match names[..] {
+            [] => return None,
+            [only] => format!("did you mean `{only}`?"),
+            [first, second] => format!("did you mean `{first}` or `{second}`?"),
+            [first, second, third, ..] => format!(
+                "did you mean `{first}`, `{second}` or `{third}`?\n`orrery list {}` shows all",
+                crate::shell_word(query)
+            ),
+        })
+    }
 }
 
 impl FromIterator<Entry> for Index {
