@@ -109,6 +109,7 @@
 //! | `builtin` | the protocols that come with Orrery, and programs as nodes |
 //! | `course` | the commands for students and lecturers |
 //! | `real` | nodes on real sockets and disks |
+//! | `web` | the command that serves the lab for browsers |
 //! | `allocator` | mimalloc, for the program `orrery` alone |
 //! | `wasmtime` | a compiler for nodes in Go and other WebAssembly |
 

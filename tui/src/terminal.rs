@@ -1,12 +1,13 @@
 //! Decides what the terminal supports and what the user wants, for both the command line and the debugger.
 
 use std::io::{self, IsTerminal};
+use std::path::PathBuf;
 
 /// Says what a variable of the environment holds.
 type Variable<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 #[expect(clippy::disallowed_methods, reason = "how a run looks is no part of it")]
-fn variable(name: &str) -> Option<String> {
+pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var_os(name).map(|value| value.to_string_lossy().into_owned())
 }
 
@@ -36,6 +37,19 @@ pub(crate) fn has_screen() -> bool {
 pub(crate) fn screen_size() -> Option<(usize, usize)> {
     let (columns, rows) = has_screen().then(crossterm::terminal::size)?.ok()?;
     (0 < columns.min(rows)).then(|| (columns.into(), rows.into()))
+}
+
+/// The folder in which the debugger saves its sessions: `orrery` in `XDG_STATE_HOME`, by default in `~/.local/state`,
+/// or in `LOCALAPPDATA` on Windows. `None` if none of these exists.
+#[expect(clippy::disallowed_methods, reason = "where something is kept is no part of a run")]
+pub(crate) fn state_folder() -> Option<PathBuf> {
+    let of =
+        |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
+    let home =
+        || if cfg!(windows) { of("LOCALAPPDATA") } else { Some(of("HOME")?.join(".local/state")) };
+    // According to the XDG Base Directory Specification, a relative path must be ignored.
+    let state_home = of("XDG_STATE_HOME").filter(|folder| folder.is_absolute());
+    Some(state_home.or_else(home)?.join("orrery"))
 }
 
 fn is_dumb(of: Variable<'_>) -> bool {

@@ -5,6 +5,7 @@ mod coursework;
 mod docs;
 mod export;
 mod exported;
+mod names;
 mod pasted;
 mod processes;
 #[cfg(unix)]
@@ -16,6 +17,7 @@ mod sweeps;
 #[path = "../../sandbox/tests/sandbox/tools.rs"]
 mod tools;
 mod ui;
+mod web;
 
 /// A test's size: `quick` for `cargo test`, and `full` for `cargo thorough`.
 fn size<T>(quick: T, full: T) -> T {

@@ -4,6 +4,8 @@ use std::path::{Path, PathBuf};
 
 use orrery_harness::text::shell_path;
 
+pub(super) use crate::terminal::state_folder;
+
 /// What stands between two suggested commands. The PowerShell that comes with Windows has no `&&`.
 pub(super) const THEN: &str = if cfg!(windows) { "; " } else { " && " };
 
@@ -43,17 +45,4 @@ fn for_powershell(program: &Path) -> String {
     let word =
         program.file_stem().filter(|_| is_on_path).map_or_else(|| shell_path(program), shell_path);
     if word.starts_with('\'') { format!("& {word}") } else { word }
-}
-
-/// The folder in which the debugger saves its sessions: `orrery` in `XDG_STATE_HOME`, by default in `~/.local/state`,
-/// or in `LOCALAPPDATA` on Windows. `None` if none of these exists.
-#[expect(clippy::disallowed_methods, reason = "where something is kept is no part of a run")]
-pub(super) fn state_folder() -> Option<PathBuf> {
-    let of =
-        |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let home =
-        || if cfg!(windows) { of("LOCALAPPDATA") } else { Some(of("HOME")?.join(".local/state")) };
-    // According to the XDG Base Directory Specification, a relative path must be ignored.
-    let state_home = of("XDG_STATE_HOME").filter(|folder| folder.is_absolute());
-    Some(state_home.or_else(home)?.join("orrery"))
 }

@@ -11,8 +11,8 @@ use serde::Serialize;
 
 use super::args::Explore;
 use super::output::{Output, Tone, bar};
+use super::plans::save;
 use super::resolve::{Resolved, resolve};
-use super::tui::save;
 use super::{Cli, CliError, Exit, environment};
 use crate::ui::text::grouped;
 

@@ -11,13 +11,13 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Learn", &["list", "lesson", "assignment", "test", "hint", "hand-in"]),
     ("Run", &["run", "replay", "maelstrom", "compare", "answers", "new", "serve", "client"]),
     ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check"]),
-    ("Inspect", &["tui", "why", "inevitable", "export", "link"]),
+    ("Inspect", &["tui", "web", "why", "inevitable", "export", "link"]),
     ("Teach", &["course", "grade"]),
     ("Maintain", &["verify-determinism", "bugs", "bench", "schema", "completions", "man"]),
 ];
 
 /// The commands of the brief help.
-const FIRST: [&str; 6] = ["list", "lesson", "run", "tui", "sweep", "hunt"];
+const FIRST: [&str; 7] = ["list", "lesson", "run", "tui", "web", "sweep", "hunt"];
 
 /// Arguments, each with what it does.
 type Examples = [(&'static str, &'static str); 3];
@@ -34,8 +34,18 @@ const FILE_EXAMPLES: Examples = [
 ];
 
 /// The commands that need the built-in protocols.
-const NEED_BUILTIN: [&str; 9] =
-    ["maelstrom", "answers", "link", "assignment", "test", "hint", "hand-in", "course", "grade"];
+const NEED_BUILTIN: [&str; 10] = [
+    "maelstrom",
+    "answers",
+    "link",
+    "web",
+    "assignment",
+    "test",
+    "hint",
+    "hand-in",
+    "course",
+    "grade",
+];
 
 /// The commands that start a test of Maelstrom. The others take its settings too, but usually from a token.
 const START_TESTS: [&str; 4] = ["run", "sweep", "hunt", "tui"];

@@ -7,26 +7,35 @@ use orrery_scenarios::{Catalogue, PlanFile, Scenario, Token};
 use crate::ui::Place;
 use crate::ui::model::{Model, Settings};
 
-use super::args::Link;
+use super::args::{Link, Which};
 use super::export::complete;
 use super::output::Output;
 use super::resolve::{Resolved, resolve};
 use super::{Cli, CliError, Exit, environment};
 
-/// Where `python3 -m http.server` serves the lab.
+/// Where `orrery web` serves the lab.
 const LOCAL_SITE: &str = "http://localhost:8000/";
 
 pub(super) fn link(cli: &Cli, arguments: &Link, output: &mut Output) -> Result<Exit, CliError> {
     cli.require_builtin("protocols")?;
     let site = site(arguments)?;
-    let Resolved { scenario, subject, case, overrides, bugs, .. } = resolve(cli, &arguments.which)?;
+    output.line(format!("{site}#{}", fragment(cli, &arguments.which, arguments.at)?))?;
+    if site == LOCAL_SITE && crate::terminal::has_screen() {
+        output.line(format!("`{} web` serves this address", environment::command()))?;
+    }
+    Ok(Exit::AsExpected)
+}
+
+/// The part of a run's address after `#`.
+pub(super) fn fragment(cli: &Cli, which: &Which, at: Option<Place>) -> Result<String, CliError> {
+    let Resolved { scenario, subject, case, overrides, bugs, .. } = resolve(cli, which)?;
     if subject.runs_programs() || !is_builtin(&case.protocol) {
         return Err(CliError::Input(String::from(
             "a link carries no code, so it needs a built-in protocol: `orrery export html` writes any run as a page",
         )));
     }
     let model = complete(Model::new(subject.begin(&case)?, Settings::default()));
-    let at = match arguments.at {
+    let at = match at {
         None => model.resolve(Place::Violation).ok(),
         Some(place) => {
             Some(model.resolve(place).map_err(|why| CliError::Input(format!("`{place}`: {why}")))?)
@@ -46,8 +55,7 @@ pub(super) fn link(cli: &Cli, arguments: &Link, output: &mut Output) -> Result<E
     let fields = fields
         .iter()
         .filter_map(|(key, value)| Some(format!("{key}={}", encoded(value.as_ref()?))));
-    output.line(format!("{site}#{}", fields.collect::<Vec<_>>().join("&")))?;
-    Ok(Exit::AsExpected)
+    Ok(fields.collect::<Vec<_>>().join("&"))
 }
 
 fn site(arguments: &Link) -> Result<String, CliError> {

@@ -28,6 +28,7 @@ mod meanwhile;
 mod new;
 mod output;
 mod parts;
+mod plans;
 mod plot;
 #[cfg(feature = "real")]
 mod real;
@@ -44,6 +45,8 @@ mod sweep;
 mod telling;
 mod tui;
 mod verify;
+#[cfg(feature = "web")]
+mod web;
 mod why;
 
 use std::process::ExitCode;
@@ -276,6 +279,8 @@ impl Cli {
             Some(Command::Bench(bench)) => bench::bench(self, &bench, output),
             Some(Command::Export(export)) => export::export(self, &export, output),
             Some(Command::Link(link)) => link::link(self, &link, output),
+            #[cfg(feature = "web")]
+            Some(Command::Web(web)) => web::web(self, &web, output),
             Some(Command::Why(why)) => why::why(self, &why, output),
             Some(Command::Inevitable(which)) => inevitable::inevitable(self, &which, output),
             Some(Command::Tui(tui)) => tui::tui(self, &tui, output),

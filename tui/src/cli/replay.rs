@@ -16,7 +16,7 @@ pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Resu
     if is_recording(cli, what) {
         return recording(cli, arguments, output);
     }
-    if !is_token(what) {
+    if !is_token(what) && super::plans::load(cli, what)?.is_none() {
         let is_there = Path::new(what).exists();
         let problem = if is_there { "" } else { " that exists" };
         return Err(CliError::Input(format!(

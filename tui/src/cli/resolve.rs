@@ -11,7 +11,7 @@ use orrery_scenarios::{Override, PlanFile, Scenario, Token};
 
 use super::args::Which;
 use super::output::Output;
-use super::{Cli, CliError, environment};
+use super::{Cli, CliError, environment, plans};
 
 /// What all output says about a run in real time.
 pub(super) const REAL_TIME: &str =
@@ -84,6 +84,13 @@ pub(super) fn is_token(text: &str) -> bool {
     text.contains('@') && text.contains('~')
 }
 
+/// Whether a text names no run, so that it can only be a topic or words to search for.
+pub(super) fn is_query(cli: &Cli, text: &str) -> bool {
+    let path = Path::new(text);
+    let is_file = path.extension().is_some() || path.exists() && !path.is_dir();
+    !is_token(text) && !is_file && cli.catalogue.get(text).is_none()
+}
+
 /// Whether a text is the path of a recording, or of an empty file that was meant to become one.
 pub(super) fn is_recording(cli: &Cli, text: &str) -> bool {
     let path = Path::new(text);
@@ -101,6 +108,9 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
             "`{}` is a recording, which is a run already: `orrery tui {path}` opens it, `orrery replay {path}` reruns it and compares",
             which.what
         )));
+    }
+    if let Some(plan) = plans::load(cli, &which.what)? {
+        return plans::resolve(cli, plan, which);
     }
     if !is_token(&which.what) {
         let scenario = with_plan(load(cli, &which.what)?, which)?;

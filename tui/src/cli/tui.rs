@@ -1,5 +1,6 @@
 //! `orrery tui`: the debugger.
 
+use std::cell::RefCell;
 use std::fs::File;
 use std::io::{ErrorKind, IsTerminal, Write as _};
 use std::path::{Path, PathBuf};
@@ -8,17 +9,18 @@ use std::rc::Rc;
 use orrery_harness::recording::{self, RecordedSession};
 use orrery_harness::sweep::is_progress;
 use orrery_harness::{Case, Session};
+use orrery_scenarios::Token;
 use orrery_scenarios::lesson::Lesson;
-use orrery_scenarios::{Catalogue, PlanFile, Token};
 
-use crate::ui::model::Model;
+use crate::ui::model::{Model, Settings};
+use crate::ui::picker::Picker;
 use crate::{terminal, ui};
 
 use super::args::{Class, Tui, Which};
 use super::kept::Kept;
 use super::output::Output;
-use super::resolve::{is_recording, resolve, unknown_protocol};
-use super::{Cli, CliError, Exit, environment, lesson, list};
+use super::resolve::{is_query, is_recording, resolve, unknown_protocol};
+use super::{Cli, CliError, Exit, environment, lesson, list, plans};
 
 /// The largest number of plan files for one scenario and seed in a folder.
 const FILES_MOST: u32 = 999;
@@ -60,23 +62,45 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         }
         Ok(resolved.subject.begin(&resolved.case)?)
     };
+    // These lines are printed when the terminal has been restored.
+    let farewells = Rc::new(RefCell::new(Vec::new()));
     let prepare = |model: &mut Model| {
         for_class(model, &arguments.class);
         name_scenario(cli, model);
+        let farewells = Rc::clone(&farewells);
+        let catalogue = cli.catalogue.clone();
+        model.on_leaving_play = Some(Box::new(move |model| {
+            farewells.borrow_mut().push(plans::farewell(&catalogue, model));
+        }));
     };
-    let failed = |error: ui::UiError| CliError::Input(error.to_string());
-    if let Some(what) = arguments.what.as_ref().filter(|what| is_progress(Path::new(what))) {
-        let open = |token: &str| open(token).map_err(|error| error.to_string());
-        ui::follow(Path::new(what), &options, files(cli, arguments.fresh), open).map_err(failed)?;
-        return Ok(Exit::AsExpected);
+    let files = files(cli, arguments.fresh);
+    let mut open_entry = |name: &str| open(name).map_err(|error| error.to_string());
+    let shown = match &arguments.what {
+        None => ui::pick_with(picker(cli)?, &options, (&mut open_entry, files), &prepare),
+        Some(what) if is_progress(Path::new(what)) => {
+            ui::follow(Path::new(what), &options, files, open_entry)
+        }
+        Some(what)
+            if arguments.beside.is_empty()
+                && let Some(picker) = topic(cli, what)? =>
+        {
+            ui::pick_with(picker, &options, (&mut open_entry, files), &prepare)
+        }
+        Some(what) => {
+            let beside: Result<Vec<_>, CliError> =
+                arguments.beside.iter().map(|what| beside(cli, what)).collect();
+            ui::present(open(what)?, beside?, &options, files, prepare)
+        }
+    };
+    for line in farewells.take() {
+        output.line(line)?;
     }
-    if let Some(what) = &arguments.what {
-        let beside: Result<Vec<_>, CliError> =
-            arguments.beside.iter().map(|what| beside(cli, what)).collect();
-        ui::present(open(what)?, beside?, &options, files(cli, arguments.fresh), prepare)
-            .map_err(failed)?;
-        return Ok(Exit::AsExpected);
-    }
+    shown.map_err(|error| CliError::Input(error.to_string()))?;
+    Ok(Exit::AsExpected)
+}
+
+/// The list of all that can be opened.
+fn picker(cli: &Cli) -> Result<Picker, CliError> {
     let mut entries = sweeps();
     if cli.is_builtin {
         entries.extend(lesson::entries()?);
@@ -90,10 +114,16 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
             is_lesson: false,
         });
     }
-    let mut open = |name: &str| open(name).map_err(|error| error.to_string());
-    ui::pick_with(entries, &options, (&mut open, files(cli, arguments.fresh)), &prepare)
-        .map_err(failed)?;
-    Ok(Exit::AsExpected)
+    Ok(Picker::new(entries, Settings::default()))
+}
+
+/// That list at a topic or a search, if `what` names no run and the search finds something.
+fn topic(cli: &Cli, what: &str) -> Result<Option<Picker>, CliError> {
+    if !is_query(cli, what) || !terminal::has_screen() {
+        return Ok(None);
+    }
+    let mut picker = picker(cli)?;
+    Ok(picker.look_up(what).then_some(picker))
 }
 
 /// Gives the debugger the scenario of its run, unless that is a recording.
@@ -161,7 +191,7 @@ pub(super) fn files(cli: &Cli, is_fresh: bool) -> ui::Files {
     }
 }
 
-fn export(stem: &str, ending: &str, text: &str) -> Result<String, String> {
+pub(super) fn export(stem: &str, ending: &str, text: &str) -> Result<String, String> {
     let (mut file, path) = new_file(stem, ending)?;
     file.write_all(text.as_bytes()).map_err(|error| format!("cannot write {path}: {error}"))?;
     Ok(path)
@@ -170,42 +200,20 @@ fn export(stem: &str, ending: &str, text: &str) -> Result<String, String> {
 /// Writes plan files into the current folder.
 fn saver(cli: &Cli) -> ui::Saver {
     let catalogue = cli.catalogue.clone();
-    Rc::new(move |case| save(&catalogue, case, None))
-}
-
-/// Writes the interventions in the run of `case` as a plan file, to `out` or to a new file in the current folder.
-pub(super) fn save(
-    catalogue: &Catalogue,
-    case: &Case,
-    out: Option<&Path>,
-) -> Result<ui::Saved, String> {
-    let text = PlanFile::write(&case.scenario, case.only_interventions, &case.interventions)
-        .map_err(|error| error.to_string())?;
-    let token: Token = case.token.parse().map_err(|error| format!("{error}"))?;
-    let (scenario, seed, overrides, bugs) =
-        token.resolve(catalogue).map_err(|error| error.to_string())?;
-    let path = if let Some(out) = out {
-        let path = out.display().to_string();
-        std::fs::write(out, &text).map_err(|error| format!("cannot write {path}: {error}"))?;
-        path
-    } else {
-        export(&stem(case, seed), "plan.toml", &text)?
-    };
-    let plan = PlanFile::load(&path).map_err(|errors| errors.plain())?;
-    let token = Token::of(&scenario.with_plan(plan), seed, &overrides, &bugs).to_string();
-    Ok(ui::Saved { path, token })
+    Rc::new(move |case| plans::save(&catalogue, case, None))
 }
 
 /// The beginning of the names of files about a run.
-fn stem(case: &Case, seed: u64) -> String {
-    let stem = case.scenario.trim_end_matches(".toml").replace(['/', '\\'], "-");
+pub(super) fn stem(scenario: &str, seed: u64) -> String {
+    let stem = scenario.trim_end_matches(".toml").replace(['/', '\\'], "-");
     let stem = stem.trim_start_matches(['.', '-']);
     format!("{stem}-{seed}")
 }
 
 /// Creates an empty file in the current folder, for the recording of a run that cannot be repeated.
 pub(super) fn new_recording(case: &Case) -> Result<PathBuf, CliError> {
-    let (_, path) = new_file(&stem(case, case.seed), "orrery").map_err(CliError::Input)?;
+    let (_, path) =
+        new_file(&stem(&case.scenario, case.seed), "orrery").map_err(CliError::Input)?;
     Ok(path.into())
 }
 

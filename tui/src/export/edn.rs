@@ -12,7 +12,14 @@ pub(super) fn export(
     session: &dyn Session,
     range: RangeInclusive<u64>,
 ) -> Result<String, SessionError> {
-    let mut records = session.history()?;
+    let mut records = match (session.case(), session.marks().last()) {
+        // The history comes from a second run, which must not go further than this one has.
+        (Some(case), Some(last)) if !session.is_complete() => {
+            let so_far = orrery_harness::Case { stop_at: last.time, ..case.clone() };
+            session.reopen(&so_far)?.history()?
+        }
+        _ => session.history()?,
+    };
     let mut open = BTreeSet::new();
     records.retain(|record| {
         let is_within = record.event.is_some_and(|event| range.contains(&event));

@@ -25,8 +25,12 @@ pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> Strin
     let report = session.report();
     let mut end = Map::new();
     end.insert("verdict".into(), report.verdict.word().into());
-    end.insert("digest".into(), report.digest.as_str().into());
-    end.insert("events".into(), report.events.into());
+    if session.is_complete() {
+        end.insert("digest".into(), report.digest.as_str().into());
+        end.insert("events".into(), report.events.into());
+    } else {
+        end.insert("events".into(), session.events().into());
+    }
     if let Some(failure) = &report.violation {
         end.insert("violation".into(), json!(failure));
     }

@@ -223,6 +223,15 @@ pub fn export(
     while !model.has_made(crate::ui::Place::End) && !model.is_hiding() {
         model.make(u64::MAX);
     }
+    export_made(model, format, range)
+}
+
+/// Like [`export`], for the part of the run that has been made.
+pub(crate) fn export_made(
+    model: &mut Model,
+    format: Format,
+    range: Option<RangeInclusive<u64>>,
+) -> Result<String, ExportError> {
     let range = chosen(model.session(), format, range)?;
     let here = model.cursor();
     let has_labels = model.branches.has_labels();

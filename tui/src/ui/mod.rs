@@ -52,6 +52,8 @@ use update::Command;
 
 #[doc(inline)]
 pub use model::{Exporter, Saved, Saver};
+#[cfg(feature = "cli")]
+pub(crate) use state::free_play::played_overrides;
 #[cfg(not(target_family = "wasm"))]
 pub use terminal::in_terminal::{follow, pick, run, run_beside, take_lesson};
 #[cfg(feature = "cli")]
@@ -172,10 +174,11 @@ fn choose_with(
                     picker.message = Some((Tone::Bad, format!("{name} does not open: {problem}")));
                 }
                 Ok(mut lesson) => {
-                    if drive(&mut lesson, console)? == Command::Leave {
+                    let command = drive(&mut lesson, console)?;
+                    picker.settings.theme = lesson.model.settings.theme;
+                    if command == Command::Leave {
                         return Ok(());
                     }
-                    picker.settings.theme = lesson.model.settings.theme;
                 }
             }
             continue;
@@ -187,10 +190,11 @@ fn choose_with(
                     picker.message = None;
                     let mut dashboard = Dashboard::new(Box::new(sweep), look.settings(true));
                     let with = (&mut *open, files.clone());
-                    if dashboard::watch(&mut dashboard, &look, console, with)? == Command::Leave {
+                    let command = dashboard::watch(&mut dashboard, &look, console, with)?;
+                    picker.settings.theme = dashboard.settings.theme;
+                    if command == Command::Leave {
                         return Ok(());
                     }
-                    picker.settings.theme = dashboard.settings.theme;
                 }
             }
             continue;
@@ -209,10 +213,10 @@ fn choose_with(
             Ok(mut model) => {
                 let driven = drive(&mut model, console);
                 model.keep();
+                picker.settings.theme = model.settings.theme;
                 if driven? == Command::Leave {
                     return Ok(());
                 }
-                picker.settings.theme = model.settings.theme;
             }
         }
     }
@@ -241,6 +245,10 @@ fn at_start(mut model: Model, options: &Options) -> Result<Model, UiError> {
         // A time is only known to be over at the next event, which is then no longer hidden.
         model.go(if model.is_predicting() { model.last() } else { event });
         model.status = None;
+    } else if model.is_free_play() && !model.is_hiding() && model.last_change() > 0 {
+        let event = model.last_change();
+        model.make(event.saturating_sub(model.last()));
+        model.go(event);
     } else if model.cursor() == 0 && model.source().is_some() {
         model.go_to_started();
         // The description says what will happen.

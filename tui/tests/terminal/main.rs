@@ -3,6 +3,8 @@
 //! These tests are a program of their own. Processes of other tests could inherit a terminal, and all threads share the panic hook.
 
 mod panic;
+#[cfg(unix)]
+mod sessions;
 
 use std::io::{Read, Write};
 use std::num::NonZeroU16;
@@ -27,6 +29,10 @@ struct Terminal {
     keys: Box<dyn Write + Send>,
     child: Box<dyn Child + Send + Sync>,
     pty: PtyPair,
+    /// What it answers when it is asked for its background.
+    background: &'static str,
+    /// What the program has written since the last such question.
+    unanswered: String,
     /// Only one program runs at a time. A terminal that another test's program has inherited would stay open after its
     /// own program ends.
     _turn: MutexGuard<'static, ()>,
@@ -42,6 +48,12 @@ impl Terminal {
     }
 
     fn open_as(kind: &str, folder: &std::path::Path, arguments: &[&str]) -> Self {
+        let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_orrery"));
+        command.args(arguments);
+        Self::start(kind, folder, command)
+    }
+
+    fn start(kind: &str, folder: &std::path::Path, mut command: CommandBuilder) -> Self {
         let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
         let (rows, cols) = (ROWS.get(), COLUMNS.get());
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
@@ -49,8 +61,6 @@ impl Terminal {
         // The test must not use the saved runs of a user or of an earlier test.
         let state = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("state");
         let _ = std::fs::remove_dir_all(&state);
-        let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_orrery"));
-        command.args(arguments);
         command.cwd(std::path::absolute(folder).unwrap());
         command.env("TERM", kind);
         command.env("LANG", "C.UTF-8");
@@ -71,7 +81,16 @@ impl Terminal {
         #[expect(clippy::disallowed_methods, reason = "a pseudo-terminal blocks its reader")]
         std::thread::spawn(read);
         let screen = vt100::Parser::new(ROWS, COLUMNS, 0);
-        Self { screen, bytes, keys, child, pty, _turn: turn }
+        Self {
+            screen,
+            bytes,
+            keys,
+            child,
+            pty,
+            background: "0000/0000/0000",
+            unanswered: String::new(),
+            _turn: turn,
+        }
     }
 
     /// Reads until the screen satisfies `wanted`.
@@ -81,6 +100,12 @@ impl Terminal {
                 panic!("never saw {what}:\n{}", self.screen.screen().contents());
             };
             self.screen.process(&bytes);
+            self.unanswered.push_str(&String::from_utf8_lossy(&bytes));
+            // The question ends with one for the terminal's attributes.
+            if self.unanswered.contains("\x1b[c") {
+                self.unanswered.clear();
+                self.press(&format!("\x1b]11;rgb:{}\x07\x1b[?62c", self.background));
+            }
         }
     }
 

@@ -11,6 +11,7 @@ mod properties;
 mod protocol_figures;
 mod runs;
 mod screens;
+mod shortcuts;
 mod stories;
 mod support;
 mod travel;

@@ -70,7 +70,8 @@ impl Viewer {
         let session = run.subject.begin(&run.case).map_err(|error| error.to_string())?;
         let (scenario, seed, overrides, bugs) = run.unplanned.clone();
         let saver = move |case: &Case| {
-            let text = plan_of(case)?;
+            let text = PlanFile::write_run(&scenario, case, &overrides, &bugs)
+                .map_err(|error| error.to_string())?;
             let token =
                 Token::of(&planned(&scenario, Some((PLAN, &text)))?, seed, &overrides, &bugs);
             Ok(Saved { path: download(PLAN, &text), token: token.to_string() })

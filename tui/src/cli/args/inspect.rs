@@ -40,7 +40,7 @@ pub(in crate::cli) struct Link {
     /// Where the page opens: an event's number, a time such as 1.2s, `violation`, `end` or `start` [default: the violation, or else the start]
     #[arg(long, value_name = "PLACE", value_parser = place)]
     pub at: Option<Place>,
-    /// The address of the lab [default: the variable `ORRERY_SITE`, or else a server on this machine at port 8000]
+    /// The address of the lab [default: the variable `ORRERY_SITE`, or else that of `orrery web`]
     #[arg(long, value_name = "URL")]
     pub site: Option<String>,
 }
@@ -78,7 +78,7 @@ fn place(text: &str) -> Result<Place, String> {
 
 #[derive(Debug, Default, Args)]
 pub(in crate::cli) struct Tui {
-    /// A scenario's name, the token of a run, or a path to a .toml file, a recording or the progress file of a sweep
+    /// A scenario's name, a topic, the token of a run, or a path to a scenario, a plan file, a recording or the progress file of a sweep
     /// [default: a list to choose from]
     #[arg(value_name = "SCENARIO|FILE|TOKEN")]
     pub what: Option<String>,
@@ -99,7 +99,7 @@ pub(in crate::cli) struct Tui {
     /// Where to start: an event's number, a time such as 1.2s, `violation`, `end` or `start`
     #[arg(long, value_name = "PLACE")]
     pub at: Option<String>,
-    /// The colours: dark, light, colour-blind, high-contrast or mono [default: dark, or mono if the environment asks for no colours]
+    /// The colours: dark, light, colour-blind, high-contrast or mono [default: your last choice with `t`, or else as the terminal's background]
     #[arg(long)]
     pub theme: Option<String>,
     /// Draw with ASCII characters only

@@ -85,6 +85,9 @@ pub(super) enum Command {
     Export(Export),
     /// Print the address of a run in the lab for browsers
     Link(Link),
+    /// Serve the lab for browsers on this machine, or write its files
+    #[cfg(feature = "web")]
+    Web(super::web::Web),
     /// Show what caused an event of a run
     Why(Why),
     /// Estimate from which event on a failing run was bound to fail
@@ -126,7 +129,7 @@ pub(super) enum SchemaOf {
 /// The choice of a run.
 #[derive(Clone, Debug, Default, Args)]
 pub(super) struct Which {
-    /// A scenario's name, a path to a .toml file, or the token of a run
+    /// A scenario's name, a path to a scenario or plan file, or the token of a run
     #[arg(value_name = "SCENARIO|FILE|TOKEN")]
     pub what: String,
     /// The seed of all random values [default: the scenario's]

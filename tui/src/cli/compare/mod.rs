@@ -152,8 +152,11 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
                 "a token names one run; a comparison takes scenarios, and `--seed` or `--seeds A..B`",
             )));
         }
-        let scenario = load(cli, what)?;
-        let compared = scenario.compared();
+        // A plan file belongs to one entry of its scenario.
+        let is_plan = super::plans::load(cli, what)?.is_some();
+        let scenario = if is_plan { None } else { Some(load(cli, what)?) };
+        let compared =
+            scenario.as_ref().map(orrery_scenarios::Scenario::compared).unwrap_or_default();
         let choices: Vec<Option<Override>> = if !arguments.protocols.is_empty() {
             arguments.protocols.iter().map(|name| Some(chosen("protocol", name))).collect()
         } else if compared.is_empty() {

@@ -122,7 +122,14 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
         }
     } else {
         let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
-        if !is_scenario && !which.what.contains(['/', '.', '@']) {
+        // For a topic such as `2pc`, `resolve` suggests scenarios.
+        let is_topic = || {
+            !names.iter().any(|name| name.starts_with(&which.what))
+                && !orrery_scenarios::topics::Index::of(&cli.catalogue)
+                    .search(&which.what)
+                    .is_empty()
+        };
+        if !is_scenario && !which.what.contains(['/', '.', '@']) && !is_topic() {
             let hint = did_you_mean(&which.what, &names, "protocols");
             return Err(CliError::Input(format!(
                 "there is no protocol or scenario `{}`: {hint}",

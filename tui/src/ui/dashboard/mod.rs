@@ -220,10 +220,10 @@ pub fn watch(
             Ok(mut model) => {
                 let driven = drive(&mut model, console);
                 model.keep();
+                dashboard.settings.theme = model.settings.theme;
                 if driven? == Command::Leave {
                     return Ok(Command::Leave);
                 }
-                dashboard.settings.theme = model.settings.theme;
             }
         }
     }

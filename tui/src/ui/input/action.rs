@@ -186,7 +186,7 @@ pub enum Action {
     Suspend,
     /// Redraws the screen.
     Redraw,
-    /// Types a character into the open prompt.
+    /// Types a character into the open prompt. Elsewhere, it chooses the request, fault or setting with that key.
     Type(char),
     /// Deletes the last character.
     Erase,

@@ -332,6 +332,18 @@ pub static KEYS: &[Binding] = &[
         Alone(3, "about"),
         "about the scenario: its description, its settings and their effect",
     ),
+    bind(CHANGE, &[Char('W')], A::Type('W'), Silent, "write: the first request of free play"),
+    bind(CHANGE, &[Char('R')], A::Type('R'), Silent, "read: the second request of free play"),
+    bind(CHANGE, &[Char('D')], A::Type('D'), Silent, "down: crash the selected node"),
+    bind(CHANGE, &[Char('U')], A::Type('U'), Silent, "up: restart a crashed node"),
+    bind(
+        CHANGE,
+        &[Char('p')],
+        A::Type('p'),
+        Silent,
+        "partition: cut off the smaller half, with the selected node",
+    ),
+    bind(CHANGE, &[Char('H')], A::Type('H'), Silent, "heal the network"),
     bind(CHANGE, &[Char('u')], A::Undo, Silent, "undo the last intervention"),
     bind(
         CHANGE,

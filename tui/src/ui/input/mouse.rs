@@ -95,7 +95,7 @@ fn in_list(model: &mut Model, mouse: Mouse) -> Option<Command> {
     if mouse.gesture != Gesture::Press {
         return None;
     }
-    let area = view::body_now(model)?;
+    let area = view::menu_area(model, &view::arrangement_now(model)?);
     let menu = model.menus.last_mut()?;
     match menu::entry_at(menu, area, mouse) {
         menu::Hit::Entry(place) if place == menu.chosen => return in_menu(model, &Action::Accept),

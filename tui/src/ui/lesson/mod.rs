@@ -418,7 +418,7 @@ impl App for LessonApp {
             if self.scroll(&action) {
                 return None;
             }
-            if matches!(action, Action::Type(_)) && self.asking().is_some() {
+            if matches!(action, Action::Type('0'..='9' | 'n')) && self.asking().is_some() {
                 self.open.get_or_insert_default();
             }
             if self.open.is_some() {

@@ -14,6 +14,13 @@ const PAGE: usize = 10;
 /// Executes `action` in an open list.
 pub fn in_menu(model: &mut Model, action: &Action) -> Option<Command> {
     if model.is_in_fault_menu()
+        && let Action::Type(letter) = action
+        && let Some(place) = model.entry_with(*letter)
+    {
+        model.menus.last_mut()?.chosen = place;
+        return accept(model);
+    }
+    if model.is_in_fault_menu()
         && matches!(action, Action::NodeLeft | Action::NodeRight | Action::Type(_))
     {
         model.aim(action);
@@ -70,6 +77,10 @@ fn accept(model: &mut Model) -> Option<Command> {
         }
         return None;
     };
+    if menu.list == Some(List::Branches) && then == Then::Act(Action::ShowAll) {
+        model.unfold_branches(menu.chosen);
+        return None;
+    }
     if let Some(closer) = closer_choice(model, &then) {
         // Moving a node to the other side keeps the same list open.
         if matches!(then, Then::Sides(_, Some(_))) {

@@ -1,6 +1,5 @@
-//! The list that `i` opens. Up and down choose the verb, left and right its node.
+//! The list that `i` opens. Up and down choose the verb, left and right its node. Each verb also has a letter.
 
-use orrery_harness::marks::leads;
 use orrery_sim::NodeId;
 use orrery_sim::plan::Action as Intervention;
 use orrery_sim::plan::{Target, Version};
@@ -9,6 +8,7 @@ use super::interventions::{self, intervention};
 use super::menu::{Entry, Menu, Then};
 use crate::ui::input::action::Action;
 use crate::ui::state::model::Model;
+use crate::ui::state::shortcuts::Shortcut;
 
 /// The most nodes that the chosen line names.
 const NAMED: usize = 7;
@@ -16,11 +16,7 @@ const NAMED: usize = 7;
 impl Model {
     /// Opens the list of what can be done at the cursor. Free play begins with the leader, or with a running node.
     pub fn open_menu(&mut self) {
-        let running = self.session().view().nodes.iter().rev().filter(|node| node.is_up);
-        let leader = running.max_by_key(|node| leads(&node.role).then_some(node.epoch));
-        if let Some(node) = leader.filter(|_| self.is_free_play() && !self.is_pinned) {
-            self.selected = node.id;
-        }
+        self.selected = self.target();
         self.menus = vec![self.fault_menu(self.selected)];
         self.has_fault_menu = true;
     }
@@ -88,7 +84,42 @@ impl Model {
         }
     }
 
-    /// The list as it is drawn: its chosen line also names the nodes to choose from.
+    /// The letter of an entry. Those that also work without the list are the same here.
+    fn letter_of(&self, entry: &Entry) -> Option<char> {
+        let action = match &entry.then {
+            Then::Do(action) => &**action,
+            Then::Sides(..) => return Some(Shortcut::Partition.letter()),
+            Then::Choose(list) => {
+                let known = interventions::LETTERS.iter().find(|(title, _)| *title == list.title);
+                return known.map(|(_, letter)| *letter);
+            }
+            _ => return None,
+        };
+        Some(match action {
+            Intervention::Request { operation, .. } => {
+                let place = self.requests().iter().position(|it| it.operation == *operation)?;
+                [Shortcut::Write, Shortcut::Read].get(place)?.letter()
+            }
+            Intervention::Crash { .. } => Shortcut::Crash.letter(),
+            Intervention::Restart(_) => Shortcut::Restart.letter(),
+            Intervention::Heal(_) => Shortcut::Heal.letter(),
+            Intervention::Cut(_) => 'x',
+            Intervention::Pause(_) => 'z',
+            Intervention::Resume(_) => 'Z',
+            Intervention::Wipe(_) => 'w',
+            Intervention::Release(_) => 'e',
+            Intervention::Reseed(_) => 's',
+            _ if action.installed().is_some() => 'v',
+            _ => return None,
+        })
+    }
+
+    /// The place of the first entry with this letter.
+    pub(in crate::ui) fn entry_with(&self, letter: char) -> Option<usize> {
+        self.menus.last()?.entries.iter().position(|entry| self.letter_of(entry) == Some(letter))
+    }
+
+    /// The list as it is drawn: each line begins with its letter, and the chosen one also names the nodes to choose from.
     pub(in crate::ui) fn with_nodes(&self, menu: &Menu) -> Menu {
         let mut menu = menu.clone();
         if let Some(entry) = menu.entries.get_mut(menu.chosen)
@@ -101,6 +132,11 @@ impl Model {
             let names: Vec<_> =
                 nodes.iter().skip(first).take(NAMED).map(|node| name(node.id)).collect();
             entry.text = format!("{:<30} < {} >", entry.text, names.join(" "));
+        }
+        for (place, entry) in menu.entries.iter_mut().enumerate() {
+            let letter =
+                self.letter_of(entry).filter(|letter| self.entry_with(*letter) == Some(place));
+            entry.text = format!("{}  {}", letter.unwrap_or(' '), entry.text);
         }
         menu
     }

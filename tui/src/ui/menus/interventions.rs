@@ -25,6 +25,26 @@ const JUMP: i64 = 10_000_000_000;
 /// The largest number of clients to choose from.
 const CLIENTS: u32 = 8;
 
+// The titles of the lists that the first one opens.
+const MESSAGE: &str = "which message?";
+const TIMER: &str = "which timer?";
+const REQUEST: &str = "from which client to which node?";
+const NETWORK: &str = "which network fault?";
+const CLOCK: &str = "which clock fault?";
+const DISK: &str = "which disk fault?";
+const CONDUCT: &str = "how?";
+
+/// These titles, each with the letter that opens its list.
+pub(super) const LETTERS: [(&str, char); 7] = [
+    (MESSAGE, 'm'),
+    (TIMER, 't'),
+    (REQUEST, 'r'),
+    (NETWORK, 'n'),
+    (CLOCK, 'c'),
+    (DISK, 'd'),
+    (CONDUCT, 'b'),
+];
+
 pub(in crate::ui) fn intervention(
     text: impl Into<String>,
     intervention: Intervention<Json>,
@@ -47,28 +67,24 @@ pub fn menu(view: &WorldView, selected: NodeId, clients: u32, seed: u64) -> Menu
     let messages: Vec<Entry> = flights.map(of_message).collect();
     if !messages.is_empty() {
         let text = format!("a message ... ({})", messages.len());
-        entries.push(choice(text, "which message?", messages));
+        entries.push(choice(text, MESSAGE, messages));
     }
     let timers: Vec<Entry> = view.nodes.iter().flat_map(timers).collect();
     if !timers.is_empty() {
         let text = format!("a timer fires now ... ({})", timers.len());
-        entries.push(choice(text, "which timer?", timers));
+        entries.push(choice(text, TIMER, timers));
     }
     if 0 < clients {
         entries.push(choice(
             String::from("send a request ..."),
-            "from which client to which node?",
+            REQUEST,
             requests(clients, selected),
         ));
     }
     if 1 < view.nodes.len() {
         let text = String::from("partition the network ...");
         entries.push(Entry { text, then: Then::Sides(BTreeSet::from([selected]), None) });
-        entries.push(choice(
-            String::from("the network ..."),
-            "which network fault?",
-            network(selected),
-        ));
+        entries.push(choice(String::from("the network ..."), NETWORK, network(selected)));
     }
     if !view.closed.is_empty() || !view.clogged.is_empty() {
         entries.push(intervention("heal all partitions", Intervention::Heal(None)));
@@ -119,9 +135,9 @@ fn of_node(node: &NodeView) -> Vec<Entry> {
         format!("cut {id} off from all others"),
         Intervention::Cut(Cut::Isolate(target())),
     ));
-    entries.push(choice(format!("the clock of {id} ..."), "which clock fault?", clock(id)));
-    entries.push(choice(format!("the disk of {id} ..."), "which disk fault?", disk(id)));
-    entries.push(choice(format!("{id} misbehaves ..."), "how?", conduct(id)));
+    entries.push(choice(format!("the clock of {id} ..."), CLOCK, clock(id)));
+    entries.push(choice(format!("the disk of {id} ..."), DISK, disk(id)));
+    entries.push(choice(format!("{id} misbehaves ..."), CONDUCT, conduct(id)));
     entries
 }
 

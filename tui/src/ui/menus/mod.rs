@@ -5,3 +5,4 @@ mod fault_menu;
 pub mod interventions;
 pub mod menu;
 pub mod picker;
+mod runs;

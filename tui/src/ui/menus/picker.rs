@@ -123,6 +123,21 @@ impl Picker {
         picker
     }
 
+    /// Opens the topic with this title, or else searches for it. Returns whether that shows anything.
+    #[cfg(feature = "cli")]
+    pub(crate) fn look_up(&mut self, query: &str) -> bool {
+        let topic =
+            self.index.topics().iter().position(|topic| topic.title.eq_ignore_ascii_case(query));
+        match topic {
+            Some(topic) if self.shows_topics() => {
+                self.chosen = topic;
+                self.accept();
+            }
+            _ => self.search(|typed| typed.push_str(query)),
+        }
+        !self.shown.is_empty()
+    }
+
     /// The entry that is chosen. `None` on a topic.
     pub fn entry(&self) -> Option<&PickerEntry> {
         let Row::Entry(place, _) = self.shown.get(self.chosen)? else { return None };

@@ -8,7 +8,9 @@ use crate::ui::input::prompt::{Prompt, Question, Remark};
 use crate::ui::render::text::{Line, Pen, clip, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::render::view;
+use crate::ui::state::free_play::END_KEYS;
 use crate::ui::state::model::{Model, SPEEDS, Weight};
+use crate::ui::state::shortcuts::Shortcut;
 
 use super::words;
 
@@ -16,7 +18,11 @@ use super::words;
 pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let width = usize::from(area.width);
     let wordings = [Wording::Full, Wording::Short, Wording::Shortest];
-    let settings = model.overrides().iter().map(|change| [" ", &change.to_string()].concat());
+    // Free play ignores the end with which it was saved.
+    let ignored = if model.is_free_play() { &END_KEYS[..] } else { &[] };
+    let settings =
+        model.overrides().iter().filter(|change| !ignored.contains(&change.key.as_str()));
+    let settings = settings.map(|change| [" ", &change.to_string()].concat());
     let settings: String = settings.collect();
     let mut lines =
         wordings.into_iter().map(|wording| first_line(model, theme, wording, &settings));
@@ -235,6 +241,21 @@ fn found(model: &Model) -> String {
 
 fn draw_hints(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let line = hint_line(model.hints(), theme, area.width.into());
+    Pen::new(buffer, area, theme).line(0, 0, &line);
+}
+
+/// Draws the keys of free play, after the node on which they act. A key without an effect is faint.
+pub(in crate::ui) fn draw_shortcuts(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
+    let mut line = Line::of(Tone::Plain, " ").then(Tone::Selected, model.target().to_string());
+    for shortcut in Shortcut::ALL {
+        let Some(label) = model.label_of(shortcut) else { continue };
+        let (key, words) = match model.intervention_of(shortcut) {
+            Ok(_) => (Tone::Key, Tone::Plain),
+            Err(_) => (Tone::Faint, Tone::Faint),
+        };
+        line.add(key, format!("  {}", shortcut.letter()));
+        line.add(words, format!(" {label}"));
+    }
     Pen::new(buffer, area, theme).line(0, 0, &line);
 }
 

@@ -1,6 +1,7 @@
 //! The parts of the screen. Each is a function from the model to lines of text, or into a buffer.
 
 pub(super) mod about;
+pub(super) mod cluster;
 pub mod difference;
 pub mod event;
 pub mod explanation;

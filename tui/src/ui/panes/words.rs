@@ -215,7 +215,7 @@ pub fn cut_words(closed: &[(NodeId, NodeId)], nodes: u32, theme: &Theme) -> Stri
 }
 
 /// The groups that `closed` keeps apart, if it closes exactly all links between groups, both ways.
-fn groups(closed: &[(NodeId, NodeId)], nodes: u32) -> Option<Vec<Vec<NodeId>>> {
+pub(super) fn groups(closed: &[(NodeId, NodeId)], nodes: u32) -> Option<Vec<Vec<NodeId>>> {
     // With more nodes the result would not fit on a screen, and the cost grows with their square.
     if 64 < nodes || closed.is_empty() {
         return None;

@@ -16,6 +16,14 @@ const ALL_PANES: u16 = 30;
 /// The columns of the pane beside the diagram, which has room for five tabs.
 const BESIDE: u16 = 50;
 
+/// The smallest screen on which the network stands above that pane.
+const STACKED: u16 = 40;
+/// The lines that this pane then keeps, and the most that the network takes.
+const BELOW_NETWORK: u16 = 8;
+const NETWORK: u16 = 16;
+/// The smallest width at which the projector shows the network beside the figure.
+const WIDE: u16 = 130;
+
 /// The place of each part of the screen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Arrangement {
@@ -58,6 +66,46 @@ impl Arrangement {
         };
         panes.insert(0, (Pane::Figure, figure));
         Self { panes, has_tabs, ..self }
+    }
+
+    /// Puts the network above the pane beside the diagram, if the screen is high enough.
+    pub(super) fn stack_network(&mut self) {
+        if let [_, (Pane::SpaceTime, _), (pane, area)] = self.panes[..]
+            && pane != Pane::Network
+            && self.hints.bottom() >= STACKED
+            && area.height >= 2 * BELOW_NETWORK
+        {
+            let (above, below) = split_top(area, NETWORK.min(area.height - BELOW_NETWORK));
+            self.panes.splice(2.., [(Pane::Network, above), (pane, below)]);
+        }
+    }
+
+    /// Gives the network more room: beside the projector's figure, or in place of the table of nodes.
+    pub(super) fn enlarge_network(&mut self, focus: Pane) {
+        if let [(Pane::Figure, area)] = self.panes[..]
+            && !self.has_tabs
+            && area.width >= WIDE
+        {
+            let (left, right) = split_right(area, area.width / 5 * 2);
+            self.panes = vec![(Pane::Figure, left), (Pane::Network, right)];
+        } else if let (Some(nodes), Some(network)) =
+            (self.place(Pane::Nodes), self.place(Pane::Network))
+            && !self.has_tabs
+            && focus != Pane::Nodes
+        {
+            self.panes.retain(|(pane, _)| !matches!(pane, Pane::Nodes | Pane::Network));
+            self.panes.push((Pane::Network, nodes.union(network)));
+        }
+    }
+
+    /// Takes a line from the lowest panes, and leaves it free below the overview of the run.
+    pub(super) fn free_line(&mut self) {
+        for (_, area) in &mut self.panes {
+            if area.bottom() == self.scrubber.y {
+                area.height -= 1;
+            }
+        }
+        self.scrubber.y -= 1;
     }
 }
 

@@ -232,7 +232,7 @@ const fn dark(tone: Tone) -> Colours {
         Tone::Faint | Tone::Frame => Color::Indexed(244),
         Tone::Key | Tone::Focus => Color::Cyan,
         Tone::Changed | Tone::Role => Color::Yellow,
-        Tone::Fault | Tone::Lost => Color::Magenta,
+        Tone::Fault | Tone::Lost => Color::Indexed(176),
         Tone::Violation | Tone::Bad => Color::LightRed,
         Tone::Message | Tone::Client => Color::LightBlue,
         Tone::Story => Color::LightCyan,

@@ -10,8 +10,8 @@ use super::theme::{Theme, Tone};
 use crate::ui::input::action::Pane;
 use crate::ui::input::mouse::Mouse;
 use crate::ui::panes::{
-    about, difference, event, explanation, figure, header, help, history, menu, network, nodes,
-    pending, scrubber, space_time,
+    about, cluster, difference, event, explanation, figure, header, help, history, menu, network,
+    nodes, pending, scrubber, space_time,
 };
 use crate::ui::state::model::{Model, Sheet};
 
@@ -26,10 +26,14 @@ pub fn draw(model: &Model, area: Rect, buffer: &mut Buffer) {
         draw_pane(model, &theme, &places, (pane, place), buffer);
     }
     scrubber::draw(model, &theme, places.scrubber, buffer);
+    if model.is_free_play() && model.menus.is_empty() {
+        let line = Rect { y: places.scrubber.bottom(), ..places.hints };
+        header::draw_shortcuts(model, &theme, line, buffer);
+    }
     header::draw_foot(model, &theme, places.status, places.hints, buffer);
     if let Some(menu) = model.menus.last() {
         let aimed = model.is_in_fault_menu().then(|| model.with_nodes(menu));
-        menu::draw(aimed.as_ref().unwrap_or(menu), &theme, body(&places), buffer);
+        menu::draw(aimed.as_ref().unwrap_or(menu), &theme, menu_area(model, &places), buffer);
     }
     if let Some(prompt) = &model.prompt {
         // The line in which the user types remains visible, wherever it is.
@@ -63,15 +67,41 @@ pub fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
 fn arrangement(model: &Model, area: Rect) -> Option<Arrangement> {
     let Model { focus, lower, is_zoomed, .. } = *model;
     let focus = if model.drawing.is_opening && !is_zoomed { Pane::Event } else { focus };
+    let lower = if model.drawing.is_opening { Pane::Event } else { lower };
     let wishes = Wishes { focus, lower, is_zoomed, scrubber: scrubber::height(model, area.height) };
-    let places = layout::arrange(area, wishes)?;
-    if model.drawing.is_hidden {
-        return Some(places);
+    let mut places = layout::arrange(area, wishes)?;
+    if !model.drawing.is_hidden {
+        places = places.with_figure(wishes, |most| {
+            let (width, height) = inner_size(most);
+            figure::height(model, width, height).min(height) as u16 + 2
+        });
+        if model.session().header().nodes as usize <= cluster::MOST_NODES {
+            // The description and a pane in use need their room.
+            if matches!(focus, Pane::SpaceTime | Pane::Figure) {
+                places.stack_network();
+            }
+            if model.is_free_play() {
+                places.enlarge_network(focus);
+            }
+        }
     }
-    Some(places.with_figure(wishes, |most| {
-        let (width, height) = inner_size(most);
-        figure::height(model, width, height).min(height) as u16 + 2
-    }))
+    if model.is_free_play() {
+        places.free_line();
+    }
+    Some(places)
+}
+
+/// The area for the open list. Those of faults leave the figure visible, because it shows the nodes that they act on.
+pub(in crate::ui) fn menu_area(model: &Model, places: &Arrangement) -> Rect {
+    const LEAST_HEIGHT: u16 = 9;
+    let body = body(places);
+    match places.place(Pane::Figure) {
+        Some(figure) if model.has_fault_menu => {
+            let height = (body.bottom() - figure.bottom()).max(LEAST_HEIGHT).min(body.height);
+            Rect { y: body.bottom() - height, height, ..body }
+        }
+        _ => body,
+    }
 }
 
 /// The current positions of everything on the screen.

@@ -4,23 +4,16 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use orrery_harness::session::Session;
+use orrery_harness::text::shell_path;
 use orrery_harness::{Case, describe};
-use orrery_sim::SimTime;
-use orrery_sim::plan::Action as Intervention;
+use orrery_sim::plan::{Action as Intervention, Target};
 use serde_json::Value as Json;
 
 use super::model::{Model, Saved};
 use super::source::Source;
 use crate::ui::analysis::endings::Drawn;
-use crate::ui::menus::menu::{Entry, List, Menu, Then};
 use crate::ui::navigation::index::Index;
-use crate::ui::panes::words;
-use crate::ui::render::theme::{Theme, Tone};
 
-/// The width of a run's picture.
-const BAR: usize = 24;
-/// The longest name to show completely.
-const NAME: usize = 26;
 /// The number of runs that free play keeps.
 const PLAYED: usize = 32;
 
@@ -39,6 +32,10 @@ pub struct Branch {
     pub marks: BTreeMap<u64, String>,
     /// The token that reproduces the run, since its interventions were saved.
     pub saved: Option<String>,
+    /// The plan file to which they were saved.
+    pub(crate) file: Option<String>,
+    /// The name that it had before the user could change it.
+    pub(in crate::ui) first_name: String,
     /// Its scenario, if that is known.
     pub(in crate::ui) source: Option<Rc<Source>>,
 }
@@ -56,12 +53,15 @@ pub struct Branches {
     here: usize,
     next: u32,
     has_labels: bool,
+    /// The runs that the user has unfolded in the open list.
+    pub(in crate::ui) unfolded: Vec<u32>,
 }
 
 impl Branches {
     /// Starts with the one run that was opened.
     pub fn new(session: Box<dyn Session>) -> Self {
-        let mut branches = Self { all: vec![], here: 0, next: 0, has_labels: true };
+        let mut branches =
+            Self { all: vec![], here: 0, next: 0, has_labels: true, unfolded: vec![] };
         let name = opened_name(&*session);
         branches.add(name, None, session);
         branches
@@ -89,7 +89,18 @@ impl Branches {
         }
         let marks = BTreeMap::new();
         self.here = self.all.len();
-        self.all.push(Branch { id, name, origin, session, index, marks, saved: None, source });
+        self.all.push(Branch {
+            id,
+            first_name: name.clone(),
+            name,
+            origin,
+            session,
+            index,
+            marks,
+            saved: None,
+            file: None,
+            source,
+        });
         id
     }
 
@@ -176,7 +187,7 @@ impl Branches {
     }
 
     /// All branches with their depth. Each comes after its parent.
-    fn tree(&self) -> Vec<(usize, &Branch)> {
+    pub(in crate::ui) fn tree(&self) -> Vec<(usize, &Branch)> {
         let mut tree: Vec<(usize, &Branch)> = vec![];
         for branch in &self.all {
             let parent = branch
@@ -211,91 +222,7 @@ fn fork_name(case: Option<&Case>) -> String {
     last.map(|item| describe::action(&item.action)).unwrap_or_default()
 }
 
-/// A small picture of a run: the part that it shares with its parent, its landmarks, and its end.
-fn picture(branch: &Branch, longest: SimTime, theme: &Theme) -> String {
-    let marks = branch.session.marks();
-    let signs = &theme.signs;
-    let slice = |time: SimTime| {
-        let part =
-            u128::from(time.as_nanos()) * BAR as u128 / u128::from(longest.as_nanos().max(1));
-        (part as usize).min(BAR - 1)
-    };
-    let time_of =
-        |event: u64| branch.session.mark_of(event).map_or(SimTime::ZERO, |mark| mark.time);
-    let left = branch.origin.map_or(0, |(_, event)| event);
-    let shared = if left == 0 { 0 } else { slice(time_of(left)) };
-    let end = slice(marks.last().map_or(SimTime::ZERO, |mark| mark.time));
-    let mut cells = vec![" "; BAR];
-    for (place, cell) in cells.iter_mut().enumerate().take(end + 1) {
-        *cell = if place < shared { signs.future } else { signs.wire };
-    }
-    let landmarks = branch.index.landmarks();
-    for event in &landmarks[landmarks.partition_point(|event| *event <= left)..] {
-        let sign = branch.session.mark_of(*event);
-        if let Some((sign, tone)) = sign.and_then(|mark| words::mark(mark, theme))
-            && matches!(tone, Tone::Fault | Tone::Role | Tone::Violation)
-        {
-            cells[slice(time_of(*event))] = sign;
-        }
-    }
-    cells.concat()
-}
-
 impl Model {
-    /// Opens the list of runs.
-    pub fn open_branches(&mut self) {
-        let chosen = self
-            .branches
-            .tree()
-            .iter()
-            .position(|(_, branch)| branch.id == self.branches.here().id);
-        self.menus = vec![self.branches_menu(chosen.unwrap_or(0))];
-    }
-
-    /// The list of runs as they are now.
-    pub fn branches_menu(&self, chosen: usize) -> Menu {
-        let theme = Theme::new(self.settings.theme, self.settings.is_ascii);
-        let tree = self.branches.tree();
-        let end =
-            |branch: &Branch| branch.session.marks().last().map_or(SimTime::ZERO, |mark| mark.time);
-        let longest = self.branches.all.iter().map(end).max().unwrap_or_default();
-        let name = |(depth, branch): &(usize, &Branch)| {
-            let indent = "  ".repeat((*depth).min(4));
-            crate::ui::render::text::clip(
-                &format!("{indent}{}", branch.name),
-                NAME,
-                theme.signs.ellipsis,
-            )
-        };
-        let width = tree.iter().map(|each| name(each).chars().count()).max().unwrap_or(0);
-        let entry = |each: &(usize, &Branch)| {
-            let branch = each.1;
-            let here = if branch.id == self.branches.here().id { theme.signs.local } else { " " };
-            let picture = picture(branch, longest, &theme);
-            let is_open =
-                branch.session.free_play().is_some() && branch.index.violation().is_none();
-            let has_ended = branch.session.is_complete() && !is_open;
-            let (verdict, more) = if has_ended {
-                (words::ending(&*branch.session, &theme).0, "")
-            } else {
-                (theme.signs.ellipsis, "+")
-            };
-            let events = format!("{}{more}", branch.session.events());
-            let left =
-                branch.origin.map_or_else(String::new, |(_, event)| format!(" left at #{event}"));
-            let text =
-                format!("{here} {:<width$} {picture} {verdict} {events:>6}{left}", name(each));
-            Entry { text, then: Then::Branch(branch.id) }
-        };
-        let entries = tree.iter().map(entry).collect();
-        Menu::of_list(
-            List::Branches,
-            "runs: their time, how they end, how many events",
-            entries,
-            chosen,
-        )
-    }
-
     /// Creates a run with this intervention at the cursor and switches to it. If that is impossible, reports the
     /// reason.
     pub fn intervene(&mut self, action: &Intervention<Json>) {
@@ -311,13 +238,23 @@ impl Model {
     pub fn try_intervene(&mut self, action: &Intervention<Json>) -> Result<(), String> {
         let fork = self.session().fork(action).map_err(|error| error.to_string())?;
         self.reseeds += u64::from(matches!(action, Intervention::Reseed(_)));
-        self.open_fork(fork_name(fork.case()), fork);
+        let name = self.request_name(action).unwrap_or_else(|| fork_name(fork.case()));
+        self.open_fork(name, fork);
         self.say(if self.is_free_play() {
             "] shows what follows, Space plays it, u undoes the change"
         } else {
             "another run now: u goes back, T shows all runs, w saves it to a file"
         });
         Ok(())
+    }
+
+    /// The words of free play for a request that it offers.
+    fn request_name(&self, action: &Intervention<Json>) -> Option<String> {
+        let Intervention::Request { operation, to: Some(Target::Node(node)), .. } = action else {
+            return None;
+        };
+        let request = self.requests().into_iter().find(|it| it.operation == *operation)?;
+        Some(format!("{} at {node}", request.label))
     }
 
     /// Switches to a run that differs from this one after the cursor.
@@ -342,6 +279,9 @@ impl Model {
     pub fn undo(&mut self) {
         let parent = self.branches.here().origin.map(|(parent, _)| parent);
         match parent.or_else(|| self.source()?.before) {
+            None if self.last_change() > 0 => {
+                self.say("these changes come from a file: a new change before one replaces it");
+            }
             None => self.say("this run has no interventions: i adds one"),
             Some(parent) if self.branches.get(parent).is_none() => {
                 self.say(format!("free play keeps only {PLAYED} runs: T shows them"));
@@ -387,24 +327,33 @@ impl Model {
         self.go(here);
     }
 
-    /// Saves the interventions to a plan file and shows the token that reproduces the run. Returns the token if this
-    /// succeeded.
+    /// The case that a plan file must reproduce. `None` if the run has no interventions.
+    pub(crate) fn changed_case(&self) -> Option<Case> {
+        let case = self.session().case().filter(|case| !case.interventions.is_empty())?;
+        Some(match self.source() {
+            Some(source) if self.is_free_play() => source.with_end(case),
+            _ => case.clone(),
+        })
+    }
+
+    /// Saves the interventions to a plan file and shows the command that opens it. Returns the token that reproduces the run
+    /// if this succeeded.
     pub fn save(&mut self) -> Option<String> {
-        let case = self.session().case().filter(|case| !case.interventions.is_empty());
-        let saved = match (case, &self.files.saver) {
+        let saved = match (self.changed_case(), &self.files.saver) {
             (None, _) => {
                 self.say("this run has no interventions: i adds one");
                 return None;
             }
             (Some(_), None) => Err(String::from("nothing can be written from here")),
-            (Some(case), Some(saver)) => match self.source().filter(|_| self.is_free_play()) {
-                Some(source) => saver(&source.with_end(case)),
-                None => saver(case),
-            },
+            (Some(case), Some(saver)) => saver(&case),
         };
         match saved {
             Ok(Saved { path, token }) => {
-                self.say(format!("written to {path}; this reproduces the run: {token}"));
+                self.say(format!(
+                    "written to a file; open it with: orrery tui {}",
+                    shell_path(&path)
+                ));
+                self.branches.here_mut().file = Some(path);
                 self.branches.here_mut().saved = Some(token);
             }
             Err(problem) => self.problem(problem),

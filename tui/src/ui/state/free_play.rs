@@ -1,8 +1,10 @@
 //! Free play: the run is made a little ahead of the cursor, and has no end.
 
+use orrery_harness::Case;
 use orrery_harness::play::Request;
 use orrery_harness::standing::Standing;
-use orrery_sim::plan::{Action as Intervention, Target};
+use orrery_scenarios::Override;
+use orrery_sim::plan::{Action as Intervention, Item, Target};
 use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;
 
@@ -13,7 +15,45 @@ const AHEAD: u64 = 1_000;
 /// The message if only routine events follow.
 pub(in crate::ui) const QUIET: &str = "nothing new happens: i makes a request or a fault";
 
+/// The overrides that let an ordinary run repeat free play: how far it goes, and how its history is checked.
+pub(in crate::ui) const END_KEYS: [&str; 2] = ["stop_at", "check.history.linearizable"];
+
+/// `overrides` with the [`END_KEYS`] for a case of free play.
+pub(super) fn with_end(overrides: &[Override], case: &Case) -> Vec<Override> {
+    let mut overrides = overrides.to_vec();
+    let seconds = case.stop_at.as_nanos().div_ceil(1_000_000_000);
+    let has_requests =
+        case.interventions.iter().any(|item| matches!(item.action, Intervention::Request { .. }));
+    let model = if has_requests { case.checks.linearizable.clone() } else { None };
+    for (key, value) in END_KEYS.into_iter().zip([Some(format!("{seconds}s")), model]) {
+        overrides.retain(|change| change.key != key);
+        overrides.extend(value.map(|value| Override { key: key.into(), value }));
+    }
+    overrides
+}
+
+/// Makes a session of free play past its last change. Returns `overrides` with that end.
+#[cfg(feature = "cli")]
+pub(crate) fn played_overrides(
+    session: &mut dyn orrery_harness::Session,
+    overrides: &[Override],
+) -> Option<Vec<Override>> {
+    let case = session.case()?;
+    session.advance(last_change(case).saturating_add(AHEAD).min(case.event_budget));
+    Some(with_end(overrides, session.case()?))
+}
+
+fn last_change(case: &Case) -> u64 {
+    let events = case.interventions.iter().filter_map(Item::behind);
+    events.max().map_or(0, |behind| behind.saturating_add(1))
+}
+
 impl Model {
+    /// The event of the last intervention; 0 if there is none.
+    pub(in crate::ui) fn last_change(&self) -> u64 {
+        self.session().case().map_or(0, last_change)
+    }
+
     /// Whether the current run is free play.
     pub fn is_free_play(&self) -> bool {
         self.session().free_play().is_some()

@@ -74,6 +74,11 @@ struct LeftStop {
 impl Model {
     /// Saves the session, if there is a keeper and something to save.
     pub fn keep(&self) {
+        if let Some(callback) = &self.on_leaving_play
+            && self.is_free_play()
+        {
+            callback(self);
+        }
         // A prediction restores only a part of the session, and must not replace it. Free play always starts afresh.
         let Some(keeper) =
             self.files.keeper.as_ref().filter(|_| !self.prediction.is_on && !self.is_free_play())

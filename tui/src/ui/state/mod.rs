@@ -2,12 +2,13 @@
 
 pub mod branches;
 mod drawing;
-mod free_play;
+pub(super) mod free_play;
 pub mod keep;
 pub(super) mod limited_session;
 pub mod model;
 pub(super) mod predict;
 #[cfg(target_family = "wasm")]
 mod revision;
+pub(super) mod shortcuts;
 mod source;
 pub mod update;

@@ -87,6 +87,8 @@ pub type Saver = Rc<dyn Fn(&Case) -> Result<Saved, String>>;
 /// Writes a file with this stem, extension and content. Returns its path, or why it failed.
 pub type Exporter = Rc<dyn Fn(&str, &str, &str) -> Result<String, String>>;
 
+type Callback = Box<dyn Fn(&Model)>;
+
 /// A plan file that was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Saved {
@@ -111,6 +113,8 @@ pub struct Model {
     pub(in crate::ui) reseeds: u64,
     /// The functions that access files.
     pub(in crate::ui) files: Files,
+    /// What is called when free play is closed.
+    pub(crate) on_leaving_play: Option<Callback>,
     /// Whether the rest of an incomplete run is being made.
     pub is_making: bool,
     /// Whether a lesson hides the rest of the run.
@@ -177,6 +181,7 @@ impl Model {
             exploration: None,
             reseeds: 0,
             files: Files::default(),
+            on_leaving_play: None,
             is_making: true,
             is_held: false,
             is_solved: false,
@@ -246,21 +251,31 @@ impl Model {
         self
     }
 
-    /// Exports the run: all of it, or as many events up to the cursor as fit.
+    /// Exports the events that have been made, or as many up to the cursor as fit.
     pub fn export(&mut self, format: Format) {
         let Some(exporter) = self.files.exporter.clone() else {
             return self.problem("nothing can be written from here");
         };
+        let is_whole = self.has_made(Place::End);
+        if format == Format::Rust && !is_whole {
+            return self
+                .problem("a test needs the verdict, and the run has not ended: G continues it");
+        }
         let header = self.session().header();
         let stem = format!("{}-{}", header.scenario.trim_end_matches(".toml"), header.seed);
         let stem = stem.replace(['/', '\\'], "-");
         let range = format.range_around(self.session());
-        let written = export::export(self, format, Some(range.clone()))
+        let written = export::export_made(self, format, Some(range.clone()))
             .map_err(|error| error.to_string())
             .and_then(|text| exporter(&stem, format.extension(), &text));
         match written {
             Ok(path) => {
-                self.say(format!("written to {path}, events {} to {}", range.start(), range.end()));
+                let rest = if is_whole { "" } else { "; the run has not ended" };
+                self.say(format!(
+                    "written to {path}, events {} to {}{rest}",
+                    range.start(),
+                    range.end()
+                ));
             }
             Err(problem) => self.problem(problem),
         }

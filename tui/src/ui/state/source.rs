@@ -5,10 +5,11 @@ use std::rc::Rc;
 use orrery_harness::{Case, MarkKind, Registry, Session};
 use orrery_scenarios::{Override, Scenario, Setting, Token};
 use orrery_sim::SimTime;
-use orrery_sim::plan::Action;
 
 use super::branches::Branch;
+use super::free_play::with_end;
 use super::model::Model;
+use crate::ui::input::action::Pane;
 
 /// All that is needed to make a run again with other settings.
 #[derive(Clone)]
@@ -31,17 +32,7 @@ impl Source {
 
     /// A case of free play, with a token that says how far it was played and how its history was checked.
     pub(in crate::ui) fn with_end(&self, case: &Case) -> Case {
-        let mut overrides = self.overrides.clone();
-        let seconds = case.stop_at.as_nanos().div_ceil(1_000_000_000);
-        let has_requests =
-            case.interventions.iter().any(|item| matches!(item.action, Action::Request { .. }));
-        let model = case.checks.linearizable.clone().filter(|_| has_requests);
-        for (key, value) in
-            [("stop_at", Some(format!("{seconds}s"))), ("check.history.linearizable", model)]
-        {
-            overrides.retain(|change| change.key != key);
-            overrides.extend(value.map(|value| Override { key: key.into(), value }));
-        }
+        let overrides = with_end(&self.overrides, case);
         let token = Token::of(&self.scenario, case.seed, &overrides, &self.bugs).to_string();
         Case { token, ..case.clone() }
     }
@@ -61,6 +52,7 @@ impl Model {
         if let Some(session) = source.free_play(self.session()) {
             self.branches.replace(session);
             self.look_ahead();
+            self.lower = Pane::Network;
         }
         self.branches.here_mut().source = Some(Rc::new(source));
     }

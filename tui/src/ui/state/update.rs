@@ -5,6 +5,7 @@ use orrery_sim::NodeId;
 
 use super::free_play::QUIET;
 use super::model::{Model, SPEEDS, Sheet};
+use super::shortcuts::Shortcut;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::input::mouse::point;
 use crate::ui::input::prompt::Question;
@@ -136,6 +137,7 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
             model.play.is_on = false;
             model.open_menu();
         }
+        Action::Type(letter) => model.use_shortcut(Shortcut::of(letter)?),
         Action::Undo => model.undo(),
         Action::Branches => model.open_branches(),
         Action::Compare => model.compare(),
@@ -344,23 +346,26 @@ fn tick(model: &mut Model) -> Option<Command> {
     None
 }
 
-/// Selects the next node with a lane.
+/// Selects the next node with a lane. Free play draws its nodes in a ring, so there the first one follows the last.
 fn select(model: &mut Model, is_right: bool) {
-    let (now, count) = (model.selected, model.session().header().nodes.max(1));
-    let is_seen = |node: &NodeId| !model.hidden.contains(node);
-    let next = if is_right {
-        NodeId::all(count).filter(is_seen).find(|node| now < *node)
+    let now = model.target();
+    let all = NodeId::all(model.session().header().nodes.max(1));
+    let seen: Vec<NodeId> = all.filter(|node| !model.hidden.contains(node)).collect();
+    let (next, other_end) = if is_right {
+        (seen.iter().find(|node| **node > now), seen.first())
     } else {
-        NodeId::all(count).filter(is_seen).take_while(|node| *node < now).last()
+        (seen.iter().rfind(|node| **node < now), seen.last())
     };
-    choose(model, next.unwrap_or(now));
+    let next = if model.is_free_play() { next.or(other_end) } else { next };
+    choose(model, next.copied().unwrap_or(now));
 }
 
 /// Selects `node`, whatever happens next.
 pub(in crate::ui) fn choose(model: &mut Model, node: NodeId) {
     model.selected = node;
     model.is_pinned = true;
-    model.say(format!("{node} stays selected; Esc follows the events again"));
+    let escape = if model.is_free_play() { "ends that" } else { "follows the events again" };
+    model.say(format!("{node} stays selected; Esc {escape}"));
 }
 
 /// Hides the lane of the selected node, unless it is the last one.

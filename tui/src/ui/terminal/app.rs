@@ -112,6 +112,13 @@ impl Model {
             let digits: Vec<String> =
                 ('1'..).take(self.named_settings().len()).map(String::from).collect();
             hints.insert(1, (digits.join("/"), "change a setting"));
+        } else if self.is_free_play() && self.context() == Context::Run {
+            hints.push(("u".into(), "undo"));
+            let node = if self.is_projecting() { "j/k" } else { "h/l" };
+            let first = ["?", "]/[", "Space", node, "u", "i", "q"];
+            hints.sort_by_key(|(keys, _)| {
+                first.iter().position(|it| it == keys).unwrap_or(first.len())
+            });
         }
         hints
     }
@@ -128,6 +135,9 @@ impl App for Model {
                 if is_aiming || self.is_choosing_sides() || self.is_in_about() =>
             {
                 Some(Action::Type(digit))
+            }
+            Key::Char(letter) if is_aiming && self.entry_with(letter).is_some() => {
+                Some(Action::Type(letter))
             }
             Key::Char('a') if self.is_in_about() => Some(Action::Back),
             _ => keys::action_of(self.context(), key),

@@ -13,7 +13,8 @@ use crate::terminal;
 use crate::ui::dashboard::{self, Dashboard, FAILURES};
 use crate::ui::lesson::LessonApp;
 use crate::ui::menus::picker::{Picker, PickerEntry};
-use crate::ui::state::model::Model;
+use crate::ui::render::theme::ThemeName;
+use crate::ui::state::model::{Model, Settings};
 use crate::ui::{Files, Options, UiError, at_start, choose_with};
 
 impl Options {
@@ -68,13 +69,11 @@ pub(crate) fn present(
     for session in beside {
         model.open_beside(session);
     }
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
-        let driven = drive(&mut model, &mut screen);
+    on_screen(options, move |screen, theme| {
+        model.settings.theme = theme;
+        let driven = drive(&mut model, screen);
         model.keep();
-        driven?;
-        Ok(())
+        driven.map(|_| model.settings.theme)
     })
 }
 
@@ -85,11 +84,10 @@ pub(crate) fn present(
 pub fn take_lesson(lesson: Prepared, options: &Options, files: Files) -> Result<(), UiError> {
     let app = LessonApp::new(lesson, options.settings(false), |model| model.with_files(files));
     let mut app = app.map_err(UiError::Run)?;
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
-        drive(&mut app, &mut screen)?;
-        Ok(())
+    on_screen(options, move |screen, theme| {
+        app.model.settings.theme = theme;
+        drive(&mut app, screen)?;
+        Ok(app.model.settings.theme)
     })
 }
 
@@ -105,12 +103,11 @@ pub fn follow(
     mut open: impl FnMut(&str) -> Result<Box<dyn Session>, String>,
 ) -> Result<(), UiError> {
     let sweep = Follower::open(path, FAILURES)?;
-    check_terminal()?;
-    guarded(move || {
-        let mut screen = Screen::take()?;
+    on_screen(options, move |screen, theme| {
         let mut dashboard = Dashboard::new(Box::new(sweep), options.settings(false));
-        dashboard::watch(&mut dashboard, options, &mut screen, (&mut open, files))?;
-        Ok(())
+        dashboard.settings.theme = theme;
+        dashboard::watch(&mut dashboard, options, screen, (&mut open, files))?;
+        Ok(dashboard.settings.theme)
     })
 }
 
@@ -124,21 +121,42 @@ pub fn pick(
     files: Files,
     mut open: impl FnMut(&str) -> Result<Box<dyn Session>, String>,
 ) -> Result<(), UiError> {
-    pick_with(entries, options, (&mut open, files), &|_| {})
+    pick_with(Picker::new(entries, options.settings(true)), options, (&mut open, files), &|_| {})
 }
 
 /// Like [`pick`]. `prepare` first sets up the debugger for each run.
 pub(crate) fn pick_with(
-    entries: Vec<PickerEntry>,
+    mut picker: Picker,
     options: &Options,
     with: (&mut crate::ui::Open<'_>, Files),
     prepare: &dyn Fn(&mut Model),
 ) -> Result<(), UiError> {
+    on_screen(options, move |screen, theme| {
+        picker.settings = Settings { theme, ..options.settings(true) };
+        choose_with(&mut picker, options, screen, with, prepare)?;
+        Ok(picker.settings.theme)
+    })
+}
+
+/// Gives the terminal to `show`, which gets the first theme and returns the last one.
+fn on_screen(
+    options: &Options,
+    show: impl FnOnce(&mut Screen, ThemeName) -> io::Result<ThemeName>,
+) -> Result<(), UiError> {
     check_terminal()?;
     guarded(move || {
         let mut screen = Screen::take()?;
-        let mut picker = Picker::new(entries, options.settings(true));
-        Ok(choose_with(&mut picker, options, &mut screen, with, prepare)?)
+        if options.theme.is_some() || options.no_color {
+            show(&mut screen, options.settings(false).theme)?;
+            return Ok(());
+        }
+        let background = screen.background()?;
+        let first = background.theme();
+        let last = show(&mut screen, first)?;
+        if last != first {
+            background.remember(last);
+        }
+        Ok(())
     })
 }
 

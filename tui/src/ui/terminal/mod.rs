@@ -2,8 +2,14 @@
 
 pub mod app;
 #[cfg(not(target_family = "wasm"))]
+mod background;
+#[cfg(not(target_family = "wasm"))]
+mod events;
+#[cfg(not(target_family = "wasm"))]
 pub(super) mod in_terminal;
 #[cfg(not(target_family = "wasm"))]
 pub mod screen;
 #[cfg(not(target_family = "wasm"))]
 pub mod signals;
+#[cfg(not(target_family = "wasm"))]
+mod watchdog;

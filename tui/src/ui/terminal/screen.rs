@@ -8,10 +8,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use crossterm::event::{
-    self, Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, MouseButton, MouseEvent,
-    MouseEventKind,
-};
+use crossterm::event::{self, Event};
 use crossterm::{cursor, execute, style, terminal};
 use ratatui::Terminal;
 use ratatui::backend::CrosstermBackend;
@@ -19,9 +16,10 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::app::{Console, Input};
+use super::background::Background;
+use super::events::{inputs_of, is_interrupt, read_events};
 use super::signals::Signals;
-use crate::ui::input::key::Key;
-use crate::ui::input::mouse::{Gesture, Mouse};
+use super::watchdog::Watchdog;
 use crate::ui::state::update::{Command, TICK_MILLIS};
 
 /// How often signals are checked while nothing else happens.
@@ -32,6 +30,7 @@ const TICK: Duration = Duration::from_millis(TICK_MILLIS);
 pub struct Screen {
     terminal: Terminal<CrosstermBackend<Stdout>>,
     signals: &'static Signals,
+    watchdog: Watchdog,
     ticks: Ticks,
     /// Whether the debugger captures the mouse.
     has_mouse: bool,
@@ -51,9 +50,11 @@ impl Screen {
         // theme leaves colours out instead.
         style::force_color_output(true);
         let terminal = Terminal::new(CrosstermBackend::new(io::stdout()))?;
+        let signals = Signals::take()?;
         let screen = Self {
             terminal,
-            signals: Signals::take()?,
+            signals,
+            watchdog: Watchdog::start(signals).inspect_err(|_| signals.give_back())?,
             ticks: Ticks::default(),
             has_mouse: true,
             given_back: vec![],
@@ -63,7 +64,16 @@ impl Screen {
         Ok(screen)
     }
 
+    /// Asks the terminal for its background.
+    pub(super) fn background(&self) -> io::Result<Background> {
+        let mut shared = self.watchdog.hold();
+        // Keys that were typed ahead would be mistaken for the answer.
+        read_events(&mut shared.events, Duration::ZERO)?;
+        Ok(Background::detect())
+    }
+
     fn suspend(&mut self) -> io::Result<()> {
+        let _held = self.watchdog.hold();
         leave(&mut io::stdout())?;
         self.signals.suspend()?;
         enter(&mut io::stdout(), self.has_mouse)?;
@@ -73,6 +83,7 @@ impl Screen {
 
 impl Drop for Screen {
     fn drop(&mut self) {
+        let _held = self.watchdog.hold();
         // Errors cannot be handled here, and the terminal may have disappeared.
         let _ = leave(&mut io::stdout());
         self.signals.give_back();
@@ -99,7 +110,7 @@ fn take_mouse(out: &mut impl Write) -> io::Result<()> {
     execute!(out, event::EnableMouseCapture, style::Print(NO_MOVES))
 }
 
-fn leave(out: &mut impl Write) -> io::Result<()> {
+pub(super) fn leave(out: &mut impl Write) -> io::Result<()> {
     // Each is tried, even if another fails.
     let _ = execute!(out, event::DisableBracketedPaste);
     let written = execute!(
@@ -119,12 +130,29 @@ impl Console for Screen {
     }
 
     fn draw(&mut self, paint: &mut dyn FnMut(Rect, &mut Buffer)) -> io::Result<()> {
+        // Painting can take long, so it happens while the watchdog is awake.
+        self.terminal.autoresize()?;
+        let area = self.terminal.get_frame().area();
+        let mut painted = Buffer::empty(area);
+        paint(area, &mut painted);
+
+        let mut shared = self.watchdog.hold();
         #[cfg(feature = "builtin")]
         if orrery_process::has_printed() {
             self.terminal.clear()?;
         }
         execute!(io::stdout(), terminal::BeginSynchronizedUpdate)?;
-        let drawn = self.terminal.draw(|frame| paint(frame.area(), frame.buffer_mut())).map(|_| ());
+        if std::mem::take(&mut shared.has_written) {
+            // This clears the screen without asking the terminal for its cursor.
+            self.terminal.resize(area)?;
+        }
+        let show = |frame: &mut ratatui::Frame<'_>| {
+            // Otherwise the size has just changed, and another frame follows.
+            if frame.area() == area {
+                *frame.buffer_mut() = painted;
+            }
+        };
+        let drawn = self.terminal.draw(show).map(|_| ());
         execute!(io::stdout(), terminal::EndSynchronizedUpdate)?;
         drawn
     }
@@ -134,20 +162,20 @@ impl Console for Screen {
         if !inputs.is_empty() || self.pasted.is_some() {
             return Ok(inputs);
         }
-        let mut timeout = self.ticks.wait(is_playing);
-        while self.pasted.is_none() {
-            // Checked before each event, because the terminal may disappear directly after the last key.
-            if is_gone_after(timeout) {
-                return Ok(vec![Input::Stop]);
-            }
-            if !event::poll(Duration::ZERO)? {
-                break;
-            }
-            match event::read()? {
+        let mut shared = self.watchdog.hold();
+        let timeout = self.ticks.wait(is_playing);
+        if shared.events.is_empty() && !read_events(&mut shared.events, timeout)? {
+            return Ok(vec![Input::Stop]);
+        }
+        // What follows pasted text waits for the next call.
+        let paste = shared.events.iter().position(|event| matches!(event, Event::Paste(_)));
+        let count = paste.map_or(shared.events.len(), |place| place + 1);
+        shared.is_interrupted = shared.events.iter().any(is_interrupt);
+        for event in shared.events.drain(..count) {
+            match event {
                 Event::Paste(text) => self.pasted = Some(text),
                 other => inputs.extend(inputs_of(&other)),
             }
-            timeout = Duration::ZERO;
         }
         if self.ticks.is_due(is_playing) {
             inputs.push(Input::Tick);
@@ -187,27 +215,6 @@ impl Console for Screen {
     }
 }
 
-/// Waits for input, a signal or the timeout, and returns whether the terminal disappeared meanwhile. crossterm 0.29
-/// never returns from reading a terminal that has hung up, so it must not be called then.
-#[cfg(unix)]
-fn is_gone_after(timeout: Duration) -> bool {
-    use rustix::event::{PollFd, PollFlags, Timespec, poll};
-    let stdin = io::stdin();
-    let mut watched = [PollFd::new(&stdin, PollFlags::IN)];
-    let timeout = Timespec::try_from(timeout).ok();
-    // An interruption means that there was a signal, which the caller checks next.
-    let is_ready = poll(&mut watched, timeout.as_ref()).is_ok_and(|ready| 0 < ready);
-    is_ready && watched[0].revents().intersects(PollFlags::HUP | PollFlags::ERR | PollFlags::NVAL)
-}
-
-/// Waits for input or the timeout.
-#[cfg(not(unix))]
-fn is_gone_after(timeout: Duration) -> bool {
-    // An error will occur again when the input is read.
-    let _ = event::poll(timeout);
-    false
-}
-
 /// When the next tick is due.
 #[derive(Default)]
 struct Ticks {
@@ -241,69 +248,6 @@ impl Ticks {
         }
         is_due
     }
-}
-
-fn inputs_of(event: &Event) -> Vec<Input> {
-    match event {
-        Event::Key(key) => {
-            // A terminal sends Alt with a key as Esc and the key, which looks the same as typing both quickly. Nothing
-            // here uses Alt, so it counts as two keys.
-            let is_alt = key.modifiers.contains(KeyModifiers::ALT) && !is_typed_by_alt_gr(*key);
-            let pressed = key_of(*key);
-            let esc = pressed.filter(|_| is_alt).map(|_| Key::Esc);
-            esc.into_iter().chain(pressed).map(Input::Key).collect()
-        }
-        Event::Resize(..) => vec![Input::Resize],
-        Event::Mouse(mouse) => mouse_of(*mouse).map(Input::Mouse).into_iter().collect(),
-        Event::FocusGained | Event::FocusLost | Event::Paste(_) => Vec::new(),
-    }
-}
-
-/// Whether a character was typed with `AltGr`, such as `@` and `[` on many keyboards. Windows and some terminals report
-/// Ctrl and Alt with it. ASCII letters and digits are never typed with `AltGr`, so with these, both keys were really
-/// pressed.
-fn is_typed_by_alt_gr(key: KeyEvent) -> bool {
-    let is_both = key.modifiers.contains(KeyModifiers::CONTROL | KeyModifiers::ALT);
-    is_both
-        && matches!(key.code, KeyCode::Char(letter) if letter.is_ascii_punctuation() || !letter.is_ascii())
-}
-
-/// What the mouse did, unless nothing here uses it.
-fn mouse_of(mouse: MouseEvent) -> Option<Mouse> {
-    let gesture = match mouse.kind {
-        MouseEventKind::Down(MouseButton::Left) => Gesture::Press,
-        MouseEventKind::Drag(MouseButton::Left) => Gesture::Drag,
-        MouseEventKind::ScrollDown => Gesture::WheelDown,
-        MouseEventKind::ScrollUp => Gesture::WheelUp,
-        _ => return None,
-    };
-    Some(Mouse { x: mouse.column, y: mouse.row, gesture })
-}
-
-/// The key of an event of the terminal, unless it is one that nothing here uses.
-fn key_of(key: KeyEvent) -> Option<Key> {
-    if key.kind == KeyEventKind::Release {
-        return None;
-    }
-    let is_ctrl = key.modifiers.contains(KeyModifiers::CONTROL) && !is_typed_by_alt_gr(key);
-    Some(match key.code {
-        KeyCode::Char(letter) if is_ctrl => Key::Ctrl(letter.to_ascii_lowercase()),
-        KeyCode::Char(letter) => Key::Char(letter),
-        KeyCode::Up => Key::Up,
-        KeyCode::Down => Key::Down,
-        KeyCode::Left => Key::Left,
-        KeyCode::Right => Key::Right,
-        KeyCode::PageUp => Key::PageUp,
-        KeyCode::PageDown => Key::PageDown,
-        KeyCode::Home => Key::Home,
-        KeyCode::End => Key::End,
-        KeyCode::Tab => Key::Tab,
-        KeyCode::BackTab => Key::BackTab,
-        KeyCode::Enter => Key::Enter,
-        KeyCode::Esc => Key::Esc,
-        KeyCode::Backspace => Key::Backspace,
-        _ => return None,
-    })
 }
 
 /// The escape sequence that makes a terminal copy `text` to the clipboard, even over a remote connection (OSC 52).
@@ -376,23 +320,5 @@ mod tests {
         {
             assert!(text.contains(sequence), "{sequence:?} in {text:?}");
         }
-    }
-
-    #[test]
-    fn keys_are_translated_and_releases_are_not_presses() {
-        let press = |code, modifiers| key_of(KeyEvent::new(code, modifiers));
-        assert_eq!(press(KeyCode::Char('c'), KeyModifiers::CONTROL), Some(Key::Ctrl('c')));
-        assert_eq!(press(KeyCode::Char('J'), KeyModifiers::SHIFT), Some(Key::Char('J')));
-        assert_eq!(press(KeyCode::F(1), KeyModifiers::NONE), None);
-        let alt = Event::Key(KeyEvent::new(KeyCode::Char('q'), KeyModifiers::ALT));
-        assert_eq!(inputs_of(&alt), [Key::Esc, Key::Char('q')].map(Input::Key));
-        for letter in ['@', '[', ']', '{', '}', '\\', '|', '~', '€', 'ą'] {
-            let typed =
-                KeyEvent::new(KeyCode::Char(letter), KeyModifiers::CONTROL | KeyModifiers::ALT);
-            assert_eq!(inputs_of(&Event::Key(typed)), [Input::Key(Key::Char(letter))]);
-        }
-        let mut release = KeyEvent::new(KeyCode::Char('j'), KeyModifiers::NONE);
-        release.kind = KeyEventKind::Release;
-        assert_eq!(key_of(release), None);
     }
 }

@@ -82,9 +82,14 @@ impl Signals {
         Ok(())
     }
 
+    /// Whether a signal asks the program to end.
+    pub(super) fn is_stopping(&self) -> bool {
+        self.stop.load(Ordering::SeqCst) != 0
+    }
+
     /// The signal received since the last call.
     pub fn pending(&self) -> Option<Input> {
-        if self.stop.load(Ordering::SeqCst) != 0 {
+        if self.is_stopping() {
             return Some(Input::Stop);
         }
         self.has_suspend.swap(false, Ordering::SeqCst).then_some(Input::Suspend)

@@ -1,0 +1,122 @@
+//! Saves a changed run as a plan file, and opens it by the name of that file.
+
+use std::fs;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::path::Path;
+
+use orrery_harness::Case;
+use orrery_harness::text::shell_path;
+use orrery_scenarios::{Catalogue, PlanFile, Token};
+
+use crate::ui::model::Model;
+use crate::ui::{Saved, played_overrides};
+
+use super::args::Which;
+use super::resolve::{Resolved, complete};
+use super::tui::{export, stem};
+use super::{Cli, CliError, environment};
+
+const ENDING: &str = ".plan.toml";
+
+/// Writes the interventions in the run of `case` as a plan file, to `out` or to a new file in the current folder.
+pub(super) fn save(
+    catalogue: &Catalogue,
+    case: &Case,
+    out: Option<&Path>,
+) -> Result<Saved, String> {
+    let token: Token = case.token.parse().map_err(|error| format!("{error}"))?;
+    let (scenario, seed, overrides, bugs) =
+        token.resolve(catalogue).map_err(|error| error.to_string())?;
+    let text = PlanFile::write_run(&scenario, case, &overrides, &bugs)
+        .map_err(|error| error.to_string())?;
+    let path = if let Some(out) = out {
+        let path = out.display().to_string();
+        fs::write(out, &text).map_err(|error| format!("cannot write {path}: {error}"))?;
+        path
+    } else {
+        export(&stem(&case.scenario, seed), "plan.toml", &text)?
+    };
+    let plan = PlanFile::load(&path).map_err(|errors| errors.plain())?;
+    let token = Token::of(&scenario.with_plan(plan), seed, &overrides, &bugs).to_string();
+    Ok(Saved { path, token })
+}
+
+/// The line that says how to return to the free play of `model`. Unsaved changes are written into the state folder.
+pub(super) fn farewell(catalogue: &Catalogue, model: &Model) -> String {
+    match arguments_of(catalogue, model) {
+        Ok(run) => {
+            format!("to return: {} tui {run} --at {}", environment::command(), model.cursor())
+        }
+        Err(problem) => format!("this free play is not saved: {problem}"),
+    }
+}
+
+fn arguments_of(catalogue: &Catalogue, model: &Model) -> Result<String, String> {
+    let branch = model.branches.here();
+    if let Some(file) = &branch.file {
+        return Ok(shell_path(file));
+    }
+    let Some(case) = model.changed_case() else {
+        let token = model.session().header().token.parse::<Token>();
+        return token.map(|token| token.arguments()).map_err(|error| error.to_string());
+    };
+    let folder = environment::state_folder().unwrap_or_default();
+    fs::create_dir_all(&folder)
+        .map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
+    // The name depends on the run, so a later session does not replace the file of an earlier one.
+    let mut hasher = DefaultHasher::new();
+    format!("{} {:?}", case.token, case.interventions).hash(&mut hasher);
+    let name =
+        format!("{}-{:08x}{ENDING}", stem(&case.scenario, case.seed), hasher.finish() as u32);
+    Ok(shell_path(save(catalogue, &case, Some(&folder.join(name)))?.path))
+}
+
+/// The plan file at the path `what`. `None` if that is something else.
+pub(super) fn load(cli: &Cli, what: &str) -> Result<Option<PlanFile>, CliError> {
+    if !Path::new(what).is_file() || cli.catalogue.get(what).is_some() {
+        return Ok(None);
+    }
+    let is_named_so = what.ends_with(ENDING);
+    match PlanFile::load(what) {
+        Ok(plan) if plan.scenario().is_some() => Ok(Some(plan)),
+        Ok(_) if is_named_so => Err(CliError::Input(format!(
+            "the plan file `{what}` names no scenario: write `SCENARIO --plan {}`",
+            shell_path(what)
+        ))),
+        Err(errors) if is_named_so && cli.catalogue.load(what).is_err() => Err(errors.into()),
+        _ => Ok(None),
+    }
+}
+
+/// The run of a plan file. The options of `which` take precedence over those of the file.
+pub(super) fn resolve(cli: &Cli, plan: PlanFile, which: &Which) -> Result<Resolved, CliError> {
+    if which.plan.is_some() {
+        return Err(CliError::Input(format!(
+            "`{}` is a plan file already: leave out --plan",
+            which.what
+        )));
+    }
+    let seed = which.seed.or(plan.seed()).or_else(|| seed_in_name(&plan));
+    let overrides = [plan.overrides(), &which.shorthands.and(&which.set)].concat();
+    let mut bugs = plan.bugs().to_vec();
+    bugs.extend(which.bugs.iter().filter(|bug| !plan.bugs().contains(bug)).cloned());
+    let scenario = cli.catalogue.load(plan.scenario().unwrap_or_default())?.with_plan(plan);
+    let run = complete(cli, scenario, seed, overrides, bugs)?;
+    // Free play goes on after its scenario's `stop_at`, and files of release 0.1.3 do not say how far.
+    if run.overrides.iter().all(|change| change.key != "stop_at")
+        && let Some(play) = run.scenario.play(&run.overrides)
+        && let Some(mut session) = run.subject.begin(&run.case)?.begin_free_play(play)
+        && let Some(overrides) = played_overrides(&mut *session, &run.overrides)
+    {
+        return complete(cli, run.scenario, seed, overrides, run.bugs);
+    }
+    Ok(run)
+}
+
+/// The seed in a name such as `raft-play-42-1.plan.toml`. Files of release 0.1.3 have it only there.
+fn seed_in_name(plan: &PlanFile) -> Option<u64> {
+    let name = Path::new(plan.name()).file_name()?.to_str()?;
+    let (start, _number) = name.strip_suffix(ENDING)?.rsplit_once('-')?;
+    let seed = start.rsplit('-').next()?.parse().ok()?;
+    (start == stem(plan.scenario()?, seed)).then_some(seed)
+}

@@ -1,0 +1,109 @@
+//! Finds the files of the lab.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::{env, fs, io};
+
+use orrery_harness::text::shell_path;
+use orrery_scenarios::local_sources;
+
+use crate::cli::environment;
+
+/// The variable that names a site in another place.
+const VARIABLE: &str = "ORRERY_SITE_FOLDER";
+/// Where `.ci/package` puts the site: below an archive's folder, or below the prefix into which a wheel is installed.
+const PACKAGED: &str = "share/orrery/site";
+
+/// The files of the site, by their paths in an address. Only these are served, so a request never becomes a path on the disk.
+pub(super) struct Site {
+    folder: PathBuf,
+    files: BTreeMap<String, PathBuf>,
+}
+
+impl Site {
+    pub(super) fn find() -> Result<Self, String> {
+        let folder = folder()?;
+        let unreadable = |error| format!("cannot read {}: {error}", folder.display());
+        let mut files = BTreeMap::new();
+        list(&folder, "", &mut files).map_err(unreadable)?;
+        Ok(Self { folder: folder.canonicalize().map_err(unreadable)?, files })
+    }
+
+    pub(super) fn file(&self, name: &str) -> Option<&Path> {
+        self.files.get(name).map(PathBuf::as_path)
+    }
+
+    /// Copies the files into a folder that is new, empty, or an earlier copy. Returns their number.
+    pub(super) fn copy_to(&self, out: &Path) -> Result<usize, String> {
+        let shown = out.display();
+        if out.canonicalize().is_ok_and(|out| out == self.folder) {
+            return Err(format!("{shown} is the site itself: name another folder"));
+        }
+        let mut present = fs::read_dir(out).into_iter().flatten().flatten();
+        if !is_site(out) && present.any(|entry| !is_hidden(&entry)) {
+            return Err(format!("{shown} has other files: name a new or empty folder"));
+        }
+        for (name, from) in &self.files {
+            let to = out.join(name);
+            fs::create_dir_all(to.parent().unwrap_or(out))
+                .and_then(|()| fs::write(&to, fs::read(from)?))
+                .map_err(|error| format!("cannot write {}: {error}", to.display()))?;
+        }
+        Ok(self.files.len())
+    }
+}
+
+fn is_site(folder: &Path) -> bool {
+    ["index.html", "lab.wasm.gz"].iter().all(|name| folder.join(name).is_file())
+}
+
+fn is_hidden(entry: &fs::DirEntry) -> bool {
+    entry.file_name().as_encoded_bytes().starts_with(b".")
+}
+
+/// The folder of the site, or how to get one.
+fn folder() -> Result<PathBuf, String> {
+    if let Some(named) = environment::variable(VARIABLE).filter(|named| !named.is_empty()) {
+        if !is_site(Path::new(&named)) {
+            let folder = shell_path(&named);
+            return Err(format!(
+                "{VARIABLE} names a folder without the lab: `.ci/site {folder}` builds it"
+            ));
+        }
+        return Ok(named.into());
+    }
+    let program = env::current_exe().and_then(fs::canonicalize).unwrap_or_default();
+    // On Windows, `pip install --user` puts programs one folder deeper.
+    let prefixes = program.ancestors().skip(1).take(if cfg!(windows) { 3 } else { 2 });
+    let clone = local_sources().and_then(|sources| Some(sources.parent()?.to_owned()));
+    let built = clone.as_ref().map(|clone| clone.join("dist/site"));
+    let mut folders = prefixes.map(|prefix| prefix.join(PACKAGED)).chain(built);
+    folders.find(|folder| is_site(folder)).ok_or_else(|| match clone {
+        Some(clone) => format!(
+            "the lab for browsers is not built. This command builds it, with Node.js 20:\n  {}",
+            shell_path(clone.join(".ci/site"))
+        ),
+        None => format!(
+            "this program has no lab for browsers in {PACKAGED} beside it. In a clone of Orrery, `.ci/site FOLDER` \
+             builds one, and the variable {VARIABLE} names that folder"
+        ),
+    })
+}
+
+/// Adds the files below `folder`, except hidden ones and symbolic links.
+fn list(folder: &Path, prefix: &str, files: &mut BTreeMap<String, PathBuf>) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        if is_hidden(&entry) {
+            continue;
+        }
+        let name = format!("{prefix}{}", entry.file_name().display());
+        let kind = entry.file_type()?;
+        if kind.is_dir() {
+            list(&entry.path(), &format!("{name}/"), files)?;
+        } else if kind.is_file() {
+            files.insert(name, entry.path());
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,77 @@
+//! Topics and plan files in place of a scenario's name.
+
+use std::path::Path;
+
+use serde_json::Value as Json;
+
+use crate::support::{err, out, program, scratch};
+
+fn report(folder: &Path, arguments: &str) -> Json {
+    let output =
+        program().args(arguments.split(' ')).arg("--json").current_dir(folder).output().unwrap();
+    serde_json::from_slice(&output.stdout)
+        .unwrap_or_else(|_| panic!("{arguments}: {}", err(&output)))
+}
+
+fn write_plan(folder: &Path, name: &str, scenario: &str, rest: &str) {
+    std::fs::write(folder.join(name), format!("format = 1\nscenario = \"{scenario}\"\n{rest}"))
+        .unwrap();
+}
+
+#[test]
+fn a_topic_leads_to_its_scenarios_and_a_typo_to_the_nearest_name() {
+    for (arguments, wanted) in [
+        (["run", "raft"], "`raft/play`"),
+        (["why", "rafy"], "`raft/play`"),
+        (["hunt", "2pc"], "`commit/"),
+        (["lesson", "paxos"], "`paxos/"),
+        (["run", "raft/elction"], "`raft/election`"),
+    ] {
+        let output = program().args(arguments).output().unwrap();
+        assert!(err(&output).contains(&format!("did you mean {wanted}")), "{}", err(&output));
+    }
+}
+
+#[test]
+fn a_plan_file_names_its_whole_run() {
+    let folder = &scratch("plan-by-name");
+    let items = "plan = [{ behind = 9, crash = \"n1\" }]";
+    let options = "seed = 7\nset = [\"stop_at=400ms\"]\nbugs = [\"R1\"]\n";
+    write_plan(folder, "mine.toml", "raft/election", &[options, items].concat());
+    let spelt =
+        report(folder, "run raft/election --seed 7 --set stop_at=400ms --bug R1 --plan mine.toml");
+    for command in ["run mine.toml", "replay mine.toml"] {
+        assert_eq!(report(folder, command)["token"], spelt["token"]);
+    }
+    assert_eq!(report(folder, "run mine.toml --seed 8")["seed"], 8);
+    write_plan(folder, "raft-election-9-1.plan.toml", "raft/election", items);
+    assert_eq!(report(folder, "run raft-election-9-1.plan.toml")["seed"], 9);
+
+    write_plan(folder, "bad.plan.toml", "raft/election", &["set = 1\n", items].concat());
+    let output = program().args(["run", "bad.plan.toml"]).current_dir(folder).output().unwrap();
+    assert!(err(&output).contains("`set` is a list"), "{}{}", out(&output), err(&output));
+}
+
+#[test]
+fn saved_free_play_runs_past_its_last_change() {
+    let folder = &scratch("plan-of-play");
+    write_plan(folder, "late.toml", "raft/play", "plan = [{ behind = 400, crash = \"n5\" }]");
+    assert!(report(folder, "run late.toml")["events"].as_u64().unwrap() > 400);
+    assert!(report(folder, "run late.toml --set stop_at=1s")["events"].as_u64().unwrap() < 400);
+}
+
+#[test]
+fn flapping_alone_does_not_keep_an_endless_run_going() {
+    let folder = &scratch("plan-flaps");
+    let flap =
+        r#"{ behind = 3, flap = { cut = "halves", on = "1s", off = "1s", until = "9000h" } }"#;
+    let events = |more: &str, end: &str| {
+        write_plan(folder, "flap.toml", "paxos/play", &format!("plan = [{flap}, {more}]"));
+        report(folder, &format!("run flap.toml --set stop_at={end}"))["events"].as_u64().unwrap()
+    };
+    assert!(events("", "1000h") < 10);
+    assert!(events("", "50s") > 50);
+    for later in [r#"{ behind = 50, crash = "n1" }"#, r#"{ at = "50s", crash = "n1" }"#] {
+        assert!((51..60).contains(&events(later, "1000h")), "{later}");
+    }
+}

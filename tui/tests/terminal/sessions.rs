@@ -1,0 +1,83 @@
+//! How a session begins and ends, in a shell.
+
+use std::path::Path;
+
+use portable_pty::CommandBuilder;
+
+use super::Terminal;
+
+/// Runs a script in which `$0` is the program.
+fn shell(script: &str) -> Terminal {
+    let mut command = CommandBuilder::new("sh");
+    command.args(["-c", script, env!("CARGO_BIN_EXE_orrery")]);
+    Terminal::start("xterm-256color", Path::new(env!("CARGO_TARGET_TMPDIR")), command)
+}
+
+#[test]
+fn the_theme_follows_the_background_and_is_remembered_for_it() {
+    let mut terminal = shell(r#"for seed in 1 2 3; do "$0" tui ping/hello --seed $seed; done"#);
+    // `t` names the theme after the one with which the debugger has opened.
+    for (seed, background, next) in [
+        (1, "ffff/ffff/ffff", "colour-blind"),
+        (2, "0000/0000/0000", "light"),
+        (3, "fdfd/f6f6/e3e3", "high-contrast"),
+    ] {
+        terminal.background = background;
+        terminal.wait_for(&format!("ping/hello@{seed}"));
+        terminal.press("t");
+        terminal.wait_for(&format!("colours: {next}"));
+        terminal.press("q");
+    }
+    assert_eq!(terminal.closed(), 0);
+}
+
+#[test]
+fn it_reads_the_terminal_if_its_input_is_an_ended_pipe() {
+    let mut terminal = shell(r#"true | "$0" tui ping/hello --at 3"#);
+    terminal.wait_for("event 3/");
+    terminal.press("j");
+    terminal.wait_for("event 4/");
+    terminal.press("q");
+    assert_eq!(terminal.closed(), 0);
+}
+
+#[test]
+fn a_topic_opens_its_list() {
+    let mut terminal = Terminal::open(&["tui", "gossip"]);
+    terminal.wait_for("Esc returns to the topics");
+    terminal.wait_for("gossip/play");
+    terminal.press("\u{3}");
+    assert_eq!(terminal.closed(), 0);
+}
+
+#[test]
+fn quitting_free_play_saves_it_and_says_how_to_return() {
+    let mut terminal = shell(
+        r#""$0" tui paxos/play --seed 7 --set nodes=5; read line; "$0" tui "$XDG_STATE_HOME"/orrery/*.plan.toml"#,
+    );
+    terminal.wait_for("D crash");
+    terminal.press("DDq");
+    terminal.wait_for("to return: ");
+    terminal.wait_for(" --at 7");
+    terminal.press("\r");
+    terminal.wait_for("paxos/play@7 nodes=5 +2 │ event 7");
+    terminal.press("q");
+    assert_eq!(terminal.closed(), 0);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn ctrl_c_ends_a_debugger_that_is_stuck() {
+    // `w` reads the scenario again. By then it is a named pipe, to which nobody writes.
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stuck.toml");
+    let _ = std::fs::remove_file(&path);
+    std::fs::write(&path, include_str!("../../../scenarios/catalogue/paxos/play.toml")).unwrap();
+    let mut terminal = shell(r#"exec "$0" tui stuck.toml"#);
+    terminal.wait_for("D crash");
+    std::fs::remove_file(&path).unwrap();
+    assert!(std::process::Command::new("mkfifo").arg(&path).status().unwrap().success());
+    terminal.press("Dw");
+    terminal.wait_for("working ... Ctrl-c quits");
+    terminal.press("\u{3}");
+    assert_eq!(terminal.closed(), 130);
+}
