@@ -10,7 +10,27 @@ defaults:
   run:
     shell: bash
 jobs:
+  site:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Install the Rust of rust-toolchain.toml
+        run: rustup toolchain install && rustup target add wasm32-unknown-unknown
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: .ci/site
+      - uses: actions/upload-artifact@v4
+        with:
+          name: site
+          path: dist/site
+          if-no-files-found: error
   build:
+    needs: site
     strategy:
       fail-fast: false
       matrix:
@@ -33,13 +53,17 @@ jobs:
       - name: The tag names the version
         if: github.ref_type == 'tag'
         run: grep -x "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - run: python .ci/package ${{ matrix.system }} --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - uses: actions/download-artifact@v4
+        with:
+          name: site
+          path: target/site
+      - run: python .ci/package ${{ matrix.system }} --site target/site --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: python .ci/try-package
       - if: matrix.system == 'windows'
         run: cargo test --locked --package orrery-sandbox --test windows
       - uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.system }}
+          name: packages-${{ matrix.system }}
           path: dist/
           if-no-files-found: error
   release:
@@ -51,6 +75,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v4
         with:
+          pattern: packages-*
           path: dist
           merge-multiple: true
       - run: gh release create "$GITHUB_REF_NAME" dist/* --draft --verify-tag --repo "$GITHUB_REPOSITORY"

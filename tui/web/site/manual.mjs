@@ -31,7 +31,7 @@ no-section-label = true
  */
 export function writeManual(root, out) {
   const book = mkdtempSync(join(tmpdir(), "orrery-manual-"));
-  /** @type {(path: string, text: string) => void} */
+  /** @type {(path: string, text: string | Uint8Array) => void} */
   const write = (path, text) => {
     mkdirSync(dirname(join(book, "src", path)), { recursive: true });
     writeFileSync(join(book, "src", path), text);
@@ -48,8 +48,8 @@ export function writeManual(root, out) {
         pages.add(target);
         return whole;
       }
-      if (target.endsWith(".svg")) {
-        write(target, readFileSync(join(root, target), "utf8"));
+      if (/\.(svg|png)$/.test(target)) {
+        write(target, readFileSync(join(root, target)));
         return whole;
       }
       // With this ending, every server shows the file.

@@ -1,11 +1,12 @@
 // Serves the site in ORRERY_SITE_FOLDER, and opens it in Chromium. ORRERY is the program.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
+import { createInterface } from "node:readline";
 import { after, before } from "node:test";
 import { gzipSync } from "node:zlib";
 import axe from "axe-core";
@@ -64,6 +65,19 @@ after(async () => {
   rmSync(scratch, { recursive: true });
 });
 
+/**
+ * Runs `orrery web` for one test, and returns the address that it prints.
+ * @param {import("node:test").TestContext} test
+ * @param {string[]} words
+ */
+export async function served(test, ...words) {
+  const env = { ...process.env, ORRERY_SITE_FOLDER: folder };
+  const child = spawn(program, ["web", "--port", "0", ...words], { env, stdio: ["ignore", "pipe", "inherit"] });
+  test.after(() => child.kill());
+  for await (const line of createInterface(child.stdout)) return line;
+  assert.fail("`orrery web` prints no address");
+}
+
 /** Opens an address for one test. The test fails if the page throws, or asks any other server. */
 export async function visit(test, address, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options });
@@ -71,8 +85,10 @@ export async function visit(test, address, options = {}) {
   page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => problems.push(error.message));
   page.on("response", (response) => response.ok() || problems.push(`${response.status()} ${response.url()}`));
+  const { origin } = new URL(address, site);
+  const home = site.startsWith(`${origin}/`) ? site : `${origin}/`;
   await context.route(
-    (url) => url.protocol.startsWith("http") && !url.href.startsWith(site),
+    (url) => url.protocol.startsWith("http") && !url.href.startsWith(home),
     (route) => problems.push(route.request().url()) && route.abort(),
   );
   test.after(async () => {
