@@ -21,6 +21,7 @@ mod folders;
 mod golden;
 mod knobs;
 pub mod lesson;
+mod notes;
 mod overrides;
 mod plan_file;
 mod property_test;

@@ -196,6 +196,7 @@ impl Scenario {
         for change in overrides {
             change.apply(&mut document, subject, &mut problems);
         }
+        self.select_notes(&mut document, overrides, &mut problems);
         let ready = prepare(&document, &mut problems);
         let plan_file = self.plan_file.as_ref();
         if let Some(file) = plan_file {

@@ -89,7 +89,7 @@ impl Scenario {
         self.header().settings.iter().map(|offer| self.setting(offer, overrides)).collect()
     }
 
-    fn setting(&self, offer: &Offer, overrides: &[Override]) -> Setting {
+    pub(crate) fn setting(&self, offer: &Offer, overrides: &[Override]) -> Setting {
         let key = &offer.key.name;
         let (own, others): (Vec<_>, Vec<_>) =
             overrides.iter().cloned().partition(|change| change.sets(key));

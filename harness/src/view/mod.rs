@@ -5,6 +5,7 @@ pub mod figure;
 pub mod live;
 pub mod marks;
 pub mod motif;
+mod network;
 pub mod play;
 pub mod recording;
 pub mod scan;

@@ -1,14 +1,15 @@
 //! Tells a violated property from a lack of progress, and finds what is in the way.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
+use orrery_sim::client::HistoryKind;
 use orrery_sim::{ClientId, Duration, NodeId};
 
 use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::report::{Failure, FailureKind, Report, Verdict};
 use crate::run::runner::Runner;
 use crate::view::live;
+use crate::view::network::Cuts;
 use crate::view::play::FreePlay;
 use crate::view::session::{NodeView, Session, WorldView};
 
@@ -27,6 +28,8 @@ pub enum Standing {
     Violated(Failure),
     /// The run has no verdict.
     Unknown,
+    /// No safety property is violated, no quorum is missing and no client waits, but the run has missed a goal.
+    GoalMissed(Stall),
 }
 
 impl Standing {
@@ -38,7 +41,8 @@ impl Standing {
             _ if !is_free && !session.is_complete() => Self::Unknown,
             (Some(failure), _) if failure.kind() == FailureKind::Undecided => Self::Unknown,
             (Some(failure), _) if !failure.is_goal() => Self::Violated(failure.clone()),
-            (_, Some(stall)) => Self::Stalled(stall),
+            (_, Some(stall)) if stall.lacks_progress() => Self::Stalled(stall),
+            (_, Some(stall)) => Self::GoalMissed(stall),
             (Some(failure), None) => Self::Violated(failure.clone()),
             (None, None) if is_free || report.verdict == Verdict::Pass => Self::Safe,
             (None, None) => Self::Unknown,
@@ -50,6 +54,7 @@ impl Standing {
         match self {
             Self::Safe => "safe",
             Self::Stalled(_) => "stalled",
+            Self::GoalMissed(_) => "missed",
             Self::Violated(_) => "violated",
             Self::Unknown => "unknown",
         }
@@ -59,27 +64,27 @@ impl Standing {
     pub fn headline(&self) -> String {
         match self {
             Self::Safe => "Safe".into(),
-            Self::Stalled(stall) => stall.headline().into(),
+            Self::Stalled(stall) | Self::GoalMissed(stall) => stall.headline().into(),
             Self::Violated(failure) => format!("Violated: {}", failure.rule),
             Self::Unknown => "No verdict".into(),
         }
     }
 
-    /// Why the run is stalled, or the facts of the violation; otherwise empty.
+    /// Why the run is stalled, the goal that it has missed, or the facts of the violation; otherwise empty.
     pub fn reason(&self) -> String {
         match self {
-            Self::Stalled(stall) => stall.reason(),
+            Self::Stalled(stall) | Self::GoalMissed(stall) => stall.reason(),
             Self::Violated(failure) => failure.facts.join("; "),
             Self::Safe | Self::Unknown => String::new(),
         }
     }
 }
 
-/// A lack of progress, without a violation of safety.
+/// A lack of progress or a missed goal, without a violation of safety.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Stall {
-    /// What is in the way.
+    /// What is in the way. A missing quorum or a waiting client comes last.
     pub obstacles: Vec<Obstacle>,
     /// Whether the run has safety properties, and all of them were checked.
     pub is_checked: bool,
@@ -105,6 +110,10 @@ pub enum Obstacle {
     TooFew(Option<String>),
     /// A client has waited this long for a response.
     Waiting(ClientId, Duration),
+    /// A client has given up, and no request has been answered since it asked.
+    GaveUp(ClientId),
+    /// These directed links are cut, and all nodes can still reach each other over others.
+    CutLinks(Vec<(NodeId, NodeId)>),
 }
 
 impl Stall {
@@ -130,41 +139,59 @@ impl Stall {
         })
     }
 
-    /// The stall of a concluded run, with the faults that remain at its end.
+    /// The stall of a concluded run. The faults that remain at its end are named only if it makes no progress.
     pub(super) fn at_end(report: &Report, runner: &Runner) -> Option<Self> {
         let mut stall = Self::of_report(report, runner.properties())?;
         let view = live::view(runner.world());
-        let (groups, before) = (groups(&view), stall.obstacles.len());
-        stall.obstacles.extend(faults(&view, &groups));
-        if before < stall.obstacles.len() && !has_core(runner, &groups) {
-            stall.obstacles.push(Obstacle::TooFew(None));
+        let faults = lasting_faults(&view);
+        let cause = if !faults.is_empty() && !has_core(runner, &view) {
+            Some(Obstacle::TooFew(None))
+        } else {
+            unserved_client(&view, runner)
+        };
+        if let Some(cause) = cause {
+            stall.obstacles.extend(faults);
+            stall.obstacles.push(cause);
         }
         Some(stall)
     }
 
     /// The stall at one moment of free play: too few nodes can work together, or a client has used half of its patience.
     pub(super) fn in_play(play: &FreePlay, view: &WorldView, runner: &Runner) -> Option<Self> {
-        let groups = groups(view);
-        let last = if play.needs.is_some() && !has_core(runner, &groups) {
+        let cause = if play.needs.is_some() && !has_core(runner, view) {
             Obstacle::TooFew(play.needs.clone())
         } else {
-            let oldest = view.operations.iter().find(|operation| operation.ended.is_none())?;
-            let waited = view.time.since(oldest.invoked);
-            let is_long = runner.case().clients.patience.as_nanos() / 2 <= waited.as_nanos();
-            is_long.then_some(Obstacle::Waiting(oldest.client, waited))?
+            waiting_client(view, runner.case().clients.patience)?
         };
-        let obstacles = faults(view, &groups).chain([last]).collect();
+        let mut obstacles = lasting_faults(view);
+        obstacles.push(cause);
         Some(Self { obstacles, is_checked: !runner.monitors().names().is_empty() })
+    }
+
+    /// Many goals only pin the story of a scenario, so a missed one does not show a lack of progress.
+    const fn lacks_progress(&self) -> bool {
+        matches!(
+            self.obstacles.as_slice().last(),
+            Some(Obstacle::TooFew(_) | Obstacle::Waiting(..) | Obstacle::GaveUp(_))
+        )
     }
 
     /// The stall in a few words. It claims safety only if that was checked.
     pub const fn headline(&self) -> &'static str {
-        if self.is_checked { "Safe, but no progress" } else { "No violation, but no progress" }
+        match (self.is_checked, self.lacks_progress()) {
+            (true, true) => "Safe, but no progress",
+            (true, false) => "Safe, but goal missed",
+            (false, true) => "No violation, but no progress",
+            (false, false) => "No violation, but goal missed",
+        }
     }
 
     /// The obstacles, as sentences.
     pub fn reason(&self) -> String {
-        self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect::<Vec<_>>().join(" ")
+        let sentences: Vec<_> =
+            self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect();
+        let opening = if self.lacks_progress() { "" } else { "The story went differently. " };
+        format!("{opening}{}", sentences.join(" "))
     }
 }
 
@@ -182,6 +209,14 @@ impl fmt::Display for Obstacle {
                 }
                 _ => write!(f, "A partition splits the nodes into {} groups", groups.len()),
             },
+            Self::CutLinks(links) => match links[..] {
+                [(from, to)] => write!(f, "The link from {from} to {to} is cut"),
+                [(one, other), back] if back == (other, one) => {
+                    write!(f, "The link between {one} and {other} is cut")
+                }
+                _ => f.write_str("Several links are cut"),
+            },
+            Self::GaveUp(client) => write!(f, "{client} has given up without a response"),
             Self::Held(1) => f.write_str("1 message is held"),
             Self::Held(count) => write!(f, "{count} messages are held"),
             Self::TooFew(Some(needs)) => f.write_str(needs.trim_end_matches('.')),
@@ -208,45 +243,67 @@ const fn is_down(node: &NodeView) -> bool {
     !node.is_up && 0 < node.incarnation
 }
 
-fn faults(view: &WorldView, groups: &[Vec<NodeId>]) -> impl Iterator<Item = Obstacle> {
+/// The cuts, crashes, pauses, faults of disks and holds that last at this moment.
+pub fn lasting_faults(view: &WorldView) -> Vec<Obstacle> {
     let those = |is_so: fn(&NodeView) -> bool| {
         let nodes = view.nodes.iter().filter(|node| is_so(node)).map(|node| node.id);
         Some(nodes.collect::<Vec<_>>()).filter(|nodes| !nodes.is_empty())
     };
     let all = [
+        network_fault(view),
         those(is_down).map(Obstacle::Down),
         those(|node| node.is_paused).map(Obstacle::Paused),
         those(|node| !node.disk.is_empty()).map(Obstacle::FaultyDisk),
-        (1 < groups.len()).then(|| Obstacle::Partition(groups.to_vec())),
         (!view.kept_back.is_empty()).then_some(Obstacle::Held(view.kept_back.len())),
     ];
-    all.into_iter().flatten()
+    all.into_iter().flatten().collect()
 }
 
-fn has_core(runner: &Runner, groups: &[Vec<NodeId>]) -> bool {
+fn network_fault(view: &WorldView) -> Option<Obstacle> {
+    if view.closed.is_empty() && view.clogged.is_empty() {
+        return None;
+    }
+    let cuts = Cuts::of_view(view);
+    let sides = cuts.groups(view.nodes.iter().map(|node| node.id));
+    Some(if sides.len() > 1 {
+        Obstacle::Partition(sides)
+    } else {
+        Obstacle::CutLinks(cuts.links())
+    })
+}
+
+/// The client that has waited longest, if that is at least half of `patience`.
+fn waiting_client(view: &WorldView, patience: Duration) -> Option<Obstacle> {
+    let oldest = view.operations.iter().find(|operation| operation.ended.is_none())?;
+    let waited = view.time.since(oldest.invoked);
+    let is_long = waited.as_nanos() >= patience.as_nanos() / 2;
+    is_long.then_some(Obstacle::Waiting(oldest.client, waited))
+}
+
+/// A client that has asked and given up since the last response of a run, or that has waited long at its end.
+fn unserved_client(view: &WorldView, runner: &Runner) -> Option<Obstacle> {
+    let mut given_up = vec![];
+    for entry in runner.world().history().iter().rev() {
+        match entry.what {
+            HistoryKind::Ok(_) | HistoryKind::Fail => break,
+            HistoryKind::Info => given_up.push(entry.operation),
+            HistoryKind::Invoke(_) if given_up.contains(&entry.operation) => {
+                return Some(Obstacle::GaveUp(entry.operation.client));
+            }
+            HistoryKind::Invoke(_) => {}
+        }
+    }
+    // A client may have more patience than the run has time.
+    let length = Duration::from_nanos(view.time.as_nanos());
+    waiting_client(view, runner.case().clients.patience.min(length))
+}
+
+fn has_core(runner: &Runner, view: &WorldView) -> bool {
+    let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
+    let groups = Cuts::of_view(view).groups(running.map(|node| node.id));
     let (definition, world) = (runner.definition(), runner.world());
     // The protocol knows its current members, but assumes that all nodes which are up can work together.
-    let is_connected = matches!(groups, [all] if all.len() == world.up().count());
+    let is_connected = matches!(&groups[..], [all] if all.len() == world.up().count());
     let known = is_connected.then(|| definition.has_core(world.into())).flatten();
     known.unwrap_or_else(|| groups.iter().any(|set| definition.is_core(world.node_count(), set)))
-}
-
-/// The strongly connected components of the running nodes.
-fn groups(view: &WorldView) -> Vec<Vec<NodeId>> {
-    let cut: BTreeSet<_> = view.closed.iter().chain(&view.clogged).collect();
-    let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
-    let mut rest: Vec<NodeId> = running.map(|node| node.id).collect();
-    let mut groups = vec![];
-    while let Some(first) = rest.first().copied() {
-        let unreached = |link: fn(NodeId, NodeId) -> (NodeId, NodeId)| {
-            let (mut open, mut others) = (vec![first], rest[1..].to_vec());
-            while let Some(from) = open.pop() {
-                open.extend(others.extract_if(.., |to| !cut.contains(&link(from, *to))));
-            }
-            others
-        };
-        let apart = [unreached(|from, to| (from, to)), unreached(|from, to| (to, from))].concat();
-        groups.push(rest.extract_if(.., |node| !apart.contains(node)).collect());
-    }
-    groups
 }

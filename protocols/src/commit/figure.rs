@@ -43,7 +43,7 @@ pub(super) fn sketch(site: &Site) -> Sketch {
     sketch
         .column("locks", locks(&participant.bank))
         .column(
-            "blocked",
+            "queued",
             listed(Tone::Bad, Some(participant.waiting.len()).filter(|count| 0 < *count)),
         )
         .column("accounts", accounts(participant.bank.balances()))

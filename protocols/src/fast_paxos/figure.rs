@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::{Facts, author, ballot_of, joined, listed, or, when};
+use crate::figure::{Facts, author, ballot_of, joined, learned, listed, or, when};
 
 use super::acceptor::Acceptor;
 use super::coordinator::Phase;
@@ -26,7 +26,7 @@ pub(super) fn sketch(process: &Process) -> Sketch {
             Cell::or_dash(rnd.map(|round| author(round.coordinator).on(number(round)))),
         )
         .column("vote", vote)
-        .column("learned", listed(Tone::Good, process.learned().map(|vote| &vote.value)))
+        .column("learned", learned(process.learned().map(|vote| &vote.value)))
         .column("has counted", listed(Tone::Warning, counted(process)))
         .curve("nodes that learned", Combine::Sum, process.learned().is_some())
         .curve("highest round", Combine::Highest, rnd.map_or(0, |round| round.count))

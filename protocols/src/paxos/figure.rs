@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::{Facts, author, ballot_of, listed, or};
+use crate::figure::{Facts, author, ballot_of, colour_of, learned, or};
 
 use super::acceptor::Acceptor;
 use super::ballot::{Ballot, Proposal};
@@ -14,16 +14,16 @@ pub(super) fn sketch(process: &Process) -> Sketch {
     let mut sketch = Sketch::new();
     if let Some(Acceptor { promised, accepted }) = &process.acceptor {
         let promise = promised.map(|ballot| author(ballot.proposer).on(number(ballot)));
-        let accepted =
-            accepted.as_ref().map(|proposal| author(proposal.ballot.proposer).on(words(proposal)));
+        let accepted = accepted.as_ref().map(|proposal| {
+            colour_of(&proposal.value, author(proposal.ballot.proposer)).on(words(proposal))
+        });
         sketch = sketch
             .column("promised", Cell::or_dash(promise))
             .column("accepted", Cell::or_dash(accepted))
             .curve("highest round", Combine::Highest, promised.map_or(0, |ballot| ballot.round));
     }
     if process.learner.is_some() {
-        sketch = sketch
-            .column("learned", listed(Tone::Good, process.learned().map(|chosen| &chosen.value)));
+        sketch = sketch.column("learned", learned(process.learned().map(|chosen| &chosen.value)));
     }
     if let Some(proposer) = &process.proposer {
         sketch = sketch
@@ -48,7 +48,8 @@ fn attempt(proposer: &Proposer) -> Option<Cell> {
         }
     };
     let ballot = proposer.phase.ballot().or(proposer.tried)?;
-    Some(author(ballot.proposer).on(format!("{} at {}", or(value, "any"), number(ballot))))
+    let value = or(value, "any");
+    Some(colour_of(&value, author(ballot.proposer)).on(format!("{value} at {}", number(ballot))))
 }
 
 fn progress(process: &Process, proposer: &Proposer) -> Cell {

@@ -1,4 +1,4 @@
-//! Raft as its paper draws it: the logs side by side, with the term of each entry in its box.
+//! Raft as its paper draws it: the logs side by side, with the term and the command of each entry in its box.
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Tone};
 
@@ -10,9 +10,15 @@ use super::{
     Configuration, Entry, Index, Message, Note, Payload, Record, Role, Round, Server, Term, Timer,
 };
 
+/// The most keys whose values get columns.
+const KEYS: usize = 2;
+/// The number of entries at the end of a log whose commands are drawn.
+const COMMANDS: usize = 16;
+
 pub(super) fn sketch(server: &Server) -> Sketch {
     let Server { log, current_term, commit_index, last_applied, .. } = server;
     let mut sketch = Sketch::new()
+        .badge("term", current_term.0)
         .column("term", Tone::Series(current_term.0).on(current_term.0))
         .column("voted for", vote(server))
         .column("commit", commit_index.0);
@@ -20,16 +26,34 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     if log.base_index() < server.configuration_index() {
         sketch = sketch.column("voters", members(server.configuration()));
     }
+    let values = server.state_machine.values();
+    if values.len() <= KEYS {
+        for (key, value) in values {
+            sketch = sketch.column(key, value);
+        }
+    }
+    let indices = log.base_index().0 + 1..log.last_index().0 + 1;
+    if !indices.is_empty() {
+        let last = indices.clone().rev().take(COMMANDS);
+        let commands = last.filter_map(|index| Some((index, command(log.get(Index(index))?))));
+        sketch = sketch.details("box: term, command", commands);
+    }
     with_role(sketch, server)
-        .strip("log", log.base_index().0 + 1..log.last_index().0 + 1, |index| {
+        .strip("log", indices, |index| {
             let entry = log.get(Index(index))?;
             let text = format!("{}{}", entry.term.0, when(entry.configuration().is_some(), "c"));
             let stage = stage(index, commit_index.0, last_applied.0);
             Some(Slot::new(text, Tone::Series(entry.term.0), stage))
         })
-        .curve("term", Combine::Highest, current_term.0)
         .curve("committed", Combine::Highest, commit_index.0)
         .curve("leaders", Combine::Sum, server.is_leader())
+}
+
+fn command(entry: &Entry) -> String {
+    match &entry.payload {
+        Payload::Command(command) => command.boxed(),
+        Payload::Configuration(_) => String::from("config"),
+    }
 }
 
 /// Adds a candidate's votes, or what a leader knows of the other logs.

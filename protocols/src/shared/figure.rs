@@ -113,6 +113,21 @@ pub fn author(node: NodeId) -> Tone {
     Tone::Series(node.0.into())
 }
 
+/// The colour that a value names, or else `other`. "red" in blue letters would mislead.
+pub(crate) fn colour_of(value: &str, other: Tone) -> Tone {
+    match value {
+        "red" => Tone::Bad,
+        "green" => Tone::Good,
+        "blue" => Tone::Series(0),
+        _ => other,
+    }
+}
+
+/// The value that a node has learned, or a dash.
+pub(crate) fn learned(value: Option<&String>) -> Cell {
+    Cell::or_dash(value.map(|value| colour_of(value, Tone::Good).on(value)))
+}
+
 /// The stage of a position in a log that is committed and applied up to these positions.
 pub const fn stage(position: u64, committed: u64, applied: u64) -> Stage {
     if position <= applied {

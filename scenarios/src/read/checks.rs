@@ -300,6 +300,8 @@ pub(super) fn notes(
     for tree in tree.map(|tree| list(tree, "`notes`", problems)).unwrap_or_default() {
         let Some(mut fields) = Fields::of(tree, "an entry of `notes`", problems) else { continue };
         let (when, say) = (fields.get("when"), fields.get("say"));
+        // The scenario has already selected the notes by this key.
+        fields.get(crate::notes::WITH);
         fields.finish(problems);
         if when.is_none() || say.is_none() {
             let help = "write `{ when = \"note Elected\", say = \"{node} leads\" }`";

@@ -142,6 +142,7 @@ fn properties(protocols: &[&str]) -> Json {
             table("A sentence that is shown when something happens.", &["when", "say"], json!({
                 "when": reference("predicate"),
                 "say": text("The sentence. Words in braces are replaced by fields of the event: `{node}`."),
+                "with": { "type": "object", "description": "The keys of `settings` that the sentence depends on, each with the value or the values for which it is true." },
             })),
             "The narration of the run.",
         ),

@@ -16,6 +16,7 @@ mod known_answers;
 mod lasting;
 mod lessons;
 mod monitors;
+mod offered;
 mod protocols;
 mod rare;
 mod real_bugs;

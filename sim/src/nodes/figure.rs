@@ -15,6 +15,7 @@
 //! assert_eq!(sketch.strips[0].slots.len(), 3);
 //! ```
 
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::ops::Range;
 
@@ -173,6 +174,8 @@ pub struct Path {
     pub caption: String,
     /// The end of each hop, and its label.
     pub hops: Vec<(NodeId, Cell)>,
+    /// The position that the request seeks, and its label.
+    pub target: Option<(u32, Cell)>,
 }
 
 /// One node's part of the figure. Its name, its role and whether it is down are drawn without being asked for.
@@ -207,6 +210,16 @@ pub struct Sketch {
     pub queue: u64,
     /// The boxes of other nodes that it points at: the pointer's name, the node, and the number of the box.
     pub pointers: Vec<(&'static str, NodeId, u64)>,
+    /// The name and the value of the number that is drawn at the node, such as its term.
+    pub badge: Option<(&'static str, u64)>,
+    /// What the boxes of its first strip contain, in words for the legend.
+    pub box_legend: Option<&'static str>,
+    /// More text for boxes of its first strip, by their numbers.
+    pub details: BTreeMap<u64, String>,
+    /// The states of its links to other nodes.
+    pub links: Vec<(NodeId, Cell)>,
+    /// Its side of a partition, counted from 1. The figure sets it, because a node cannot know it.
+    pub side: Option<u64>,
 }
 
 fn angle(position: u64, size: u128) -> u32 {
@@ -236,6 +249,29 @@ impl Sketch {
         let first = numbers.start.max(numbers.end.saturating_sub(MOST as u64));
         let slots = (first..numbers.end).map(slot).collect();
         self.strips.push(Strip { name: name.to_string(), first, slots });
+        self
+    }
+
+    /// Adds text to boxes of the first strip, which is shown where there is room. `legend` says what a box contains.
+    pub fn details(
+        mut self,
+        legend: &'static str,
+        details: impl IntoIterator<Item = (u64, String)>,
+    ) -> Self {
+        self.box_legend = Some(legend);
+        self.details.extend(details.into_iter().take(MOST));
+        self
+    }
+
+    /// Writes a number at the node: in a browser, and beside its name on a ring.
+    pub const fn badge(mut self, name: &'static str, value: u64) -> Self {
+        self.badge = Some((name, value));
+        self
+    }
+
+    /// Draws the node's links in a browser. A link with [`Tone::Bad`] is blocked, and any other is an arrow.
+    pub fn links(mut self, links: impl IntoIterator<Item = (NodeId, Cell)>) -> Self {
+        self.links.extend(links.into_iter().take(MOST));
         self
     }
 
@@ -276,7 +312,15 @@ impl Sketch {
 
     /// Draws a [`Path`] across the ring, unless another node has one of a higher `rank`.
     pub fn path(mut self, rank: u64, caption: String, hops: Vec<(NodeId, Cell)>) -> Self {
-        self.path = Some(Path { rank, caption, hops });
+        self.path = Some(Path { rank, caption, hops, target: None });
+        self
+    }
+
+    /// Marks the position that the [path](Self::path) seeks, on a ring with `size` positions. Call it after `path`.
+    pub fn target(mut self, position: u64, size: u128, label: impl Into<Cell>) -> Self {
+        if let Some(path) = &mut self.path {
+            path.target = Some((angle(position, size), label.into()));
+        }
         self
     }
 
@@ -287,7 +331,8 @@ impl Sketch {
         self
     }
 
-    /// Puts the node into a tier. The lab in a browser draws tiers side by side, the lowest `rank` first.
+    /// Puts the node into a tier. The lab in a browser draws tiers side by side, the lowest `rank` first. A small crowd has
+    /// one line for each.
     pub fn tier(mut self, rank: usize, name: impl Display) -> Self {
         self.tier = Some((rank, name.to_string()));
         self

@@ -65,12 +65,19 @@ impl Picture {
 
 /// The nodes, the ring or graph, and the chart at the cursor. What differs from `before` is marked.
 pub(super) fn pictures(model: &Model, before: Option<&Figure>) -> [Picture; 3] {
-    let figure = model.session().figure();
+    let view = model.session().view();
+    let figure = model.session().figure().annotated(view);
+    let before = before.map(|before| before.clone().annotated(view));
     // A large crowd fills the height, which leaves out the table.
     let height =
         if 32 < figure.nodes.len() { (figure.nodes.len().isqrt() / 2 + 6).min(50) } else { 34 };
-    let layout =
-        Layout { width: 100, height, is_ascii: true, against: before, ..Layout::default() };
+    let layout = Layout {
+        width: 100,
+        height,
+        is_ascii: true,
+        against: before.as_ref(),
+        ..Layout::default()
+    };
     let circle = Circle::of(&figure).map(|shown| circle(&shown, &figure)).unwrap_or_default();
     let chart = model.chart(&figure).as_ref().map(chart).unwrap_or_default();
     [nodes(&figure.nodes_grid(&layout)), circle, chart]
@@ -190,7 +197,9 @@ impl Labels {
 }
 
 fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
-    let centre = CIRCLE + 50;
+    let has_badges = figure.nodes.iter().any(|node| node.sketch.badge.is_some());
+    let room_for_badges = if has_badges { 24 } else { 0 };
+    let centre = CIRCLE + 50 + room_for_badges;
     let size = 2 * centre.unsigned_abs() as usize;
     let mut picture = Picture { width: size, height: size, elements: vec![] };
     let at = |position: u32, radius: i64| {
@@ -235,13 +244,12 @@ fn circle(circle: &Circle<'_>, figure: &Figure) -> Picture {
     for (position, node, tone) in &circle.places {
         let (x, y) = at(*position, CIRCLE);
         // A name moves along the circle, in hundredths of a turn.
-        let places =
-            [0, 1, 99, 2, 98, 3, 97].map(|by| at(position % TURN + by * TURN / 100, CIRCLE + 27));
-        let name = labels.put(
-            "c s h",
-            &node.to_string(),
-            if circle.places.len() <= 40 { &places } else { &[] },
-        );
+        let places = [0, 1, 99, 2, 98, 3, 97]
+            .map(|by| at(position % TURN + by * TURN / 100, CIRCLE + 27 + room_for_badges / 2));
+        let badge = figure.nodes[node.index()].sketch.badge;
+        let text = badge.map_or_else(|| node.to_string(), |(_, badge)| format!("{node}:{badge}"));
+        let name =
+            labels.put("c s h", &text, if circle.places.len() <= 40 { &places } else { &[] });
         picture.add(*tone, &format!("{name}<circle class='solid' cx='{x}' cy='{y}' r='6'/>"));
     }
     picture

@@ -7,13 +7,13 @@ use super::support::live::{choose, make_all, opened, status};
 use super::support::screens::{keys, screen};
 
 /// Chooses an intervention.
-fn act(model: &mut Model, entry: &str) {
+pub(super) fn act(model: &mut Model, entry: &str) {
     keys(model, "i");
     choose(model, entry);
 }
 
 /// Goes from landmark to landmark until the narration has these words.
-fn until(model: &mut Model, words: &str) {
+pub(super) fn until(model: &mut Model, words: &str) {
     for _ in 0..80 {
         let next = model.landmark(true).unwrap_or_else(|| panic!("nothing says `{words}`"));
         model.go(next);
@@ -26,7 +26,7 @@ fn until(model: &mut Model, words: &str) {
     panic!("nothing says `{words}` soon");
 }
 
-fn assert_shows(model: &mut Model, texts: &[&str]) {
+pub(super) fn assert_shows(model: &mut Model, texts: &[&str]) {
     let shown = screen(model, (80, 24));
     assert!(texts.iter().all(|text| shown.contains(text)), "{texts:?} in\n{shown}");
 }
@@ -163,7 +163,7 @@ fn a_small_ring_names_every_node() {
     model.make(131);
     model.go(131);
     let shown = screen(model, (80, 24));
-    let ring: String = shown.lines().take(10).flat_map(|line| line.chars().skip(40)).collect();
+    let ring: String = shown.lines().take(10).flat_map(|line| line.chars().skip(36)).collect();
     for node in 1..=model.session().header().nodes {
         let name = format!("n{node}");
         assert!(

@@ -288,3 +288,9 @@ fn a_rumor_in_transit_is_not_put_out() {
     keys(&mut app, "uji<Enter>");
     assert!(screen(&mut app, USUAL).contains("too late"));
 }
+
+#[test]
+fn the_first_lesson_opens_on_running_servers() {
+    let (_, mut app) = open("raft/first-election");
+    assert_eq!(screen(&mut app, USUAL).matches("follower").count(), 5);
+}

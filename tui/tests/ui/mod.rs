@@ -6,6 +6,7 @@ mod dashboard;
 mod figure;
 mod free_play;
 mod lesson;
+mod pictures;
 mod predict;
 mod properties;
 mod protocol_figures;

@@ -4,6 +4,8 @@ import { button, byId, html, patch, prose, set, write } from "./dom";
 import type { Frame, Send } from "./protocol";
 
 const HINT = "Click a node or a message. Drag a line to partition.";
+/** The most requests that get a button. A node's card has all. */
+const REQUESTS = 2;
 
 export function showControls(frame: Frame, send: Send): void {
   const { narration, standing, cursor, last } = frame;
@@ -18,7 +20,7 @@ export function showControls(frame: Frame, send: Send): void {
       class: standing.kind === "open" ? "faint" : standing.kind,
       "data-digest": frame.outcome?.digest ?? "",
     }),
-    isViolated ? "Violated: why?" : standing.title + (standing.kind === "stalled" ? ": why?" : ""),
+    isViolated ? "Violated: why?" : standing.title + (["stalled", "missed"].includes(standing.kind) ? ": why?" : ""),
   );
   Object.assign(byId("scrubber"), { max: last, value: cursor });
   patch(
@@ -35,10 +37,14 @@ function showActions({ picture, requests, isEndless, canUndo, hasLeaders, lesson
   const action = (id: string, text: string, isOn: boolean, act: () => void) =>
     button(text, () => isOn && act(), { id, "data-key": id, "aria-disabled": String(!isOn) });
   const { leader } = picture;
-  const [label, operation = ""] = (isEndless && requests?.[0]) || [];
+  const offers = isEndless ? (requests ?? []).slice(0, REQUESTS) : [];
   patch(
     byId("actions"),
-    label && action("request", label, true, () => send({ do: "ask", node: leader, operation })),
+    ...offers.map(([label, operation], place) =>
+      action(place === 0 ? "request" : `request-${place}`, label, true, () =>
+        send({ do: "ask", node: leader, operation }),
+      ),
+    ),
     hasLeaders &&
       !lesson &&
       action("crash", "Crash the leader", leader !== null, () => send({ do: "crash", node: leader ?? 0 })),

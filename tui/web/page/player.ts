@@ -181,7 +181,9 @@ export class Player {
       const hasPlayed = this.isPlaying && inputs.at(-1)?.do === "play" && !frame.hasStopped && !isTold;
       this.clock.time = hasPlayed ? Math.max(frame.time, Math.min(this.clock.time, frame.next ?? 0)) : frame.time;
       // The same sentence about another node needs no time to read.
-      const [now, before] = [frame, this.frame].map((one) => one?.narration?.text.replace(/\d+/g, ""));
+      const [now, before] = [frame, this.frame].map((one) =>
+        one?.narration?.text.replace(/^Each of .*?(and n\d+|nodes)|n?\d+/g, ""),
+      );
       if (isTold && now !== before) this.clock.rest = READING;
     }
     this.frame = frame;

@@ -88,6 +88,7 @@ export interface SimNode {
   timers: [kind: string, due: number][];
   /** Its place on the ring, clockwise from the top, from 0 to 1. */
   position: number | null;
+  badge: [name: string, value: number] | null;
   tier: [rank: number, name: string] | null;
   votes: [won: number, sought: number] | null;
   queue: number;
@@ -101,6 +102,8 @@ export interface Message {
   payload: string;
   tone: string;
   isResponse: boolean;
+  /** Whether it only repeats an earlier one, as a heartbeat does. */
+  isRoutine: boolean;
   sent: number;
   /** Null while the message is held. */
   arrives: number | null;
@@ -132,6 +135,8 @@ export interface World {
   links: Pair[];
   cuts: Cut[];
   edges: [...Pair, Cell][];
+  /** A link with the tone `bad` is blocked. */
+  linkStates: [...Pair, Cell][];
   hops: [...Pair, Cell][];
   caption: string | null;
   marks: [position: number, Cell][];
@@ -149,12 +154,16 @@ export interface TableRow {
   columns: [heading: string, Cell][];
   beliefs: [node: string, Cell][];
   strips: Strip[];
+  /** More text for the boxes of the first strip, by their numbers. */
+  details: Record<number, string>;
 }
 
 export interface Table {
   rows: TableRow[];
   /** The heading of the rows' beliefs. */
   beliefs: string | null;
+  /** What a box with details contains. */
+  boxLegend: string | null;
   pointers: [name: string, node: number, box: number][];
   legend: [stage: string, words: string][];
 }
@@ -206,7 +215,7 @@ export interface Lesson {
 }
 
 export interface Standing {
-  kind: "open" | "safe" | "stalled" | "violated" | "unknown";
+  kind: "open" | "safe" | "stalled" | "missed" | "violated" | "unknown";
   title: string;
   why: string[];
 }

@@ -36,7 +36,7 @@ pub(crate) fn narration(model: &Model) -> Option<Json> {
     let row = model.row(told.filter(|_| !is_news).unwrap_or(event))?;
     let is_told = !row.narration.is_empty();
     let text = match (fault.and_then(FaultWord::kind), row.node, &row.new_role) {
-        _ if is_told => row.narration.join("; "),
+        _ if is_told => model.sentence(row.number)?,
         (Some(ActionKind::Request), ..) => "A client has a new request".into(),
         (Some(ActionKind::Fire), Some(node), _) => format!("A timer of {node} fires early"),
         (Some(ActionKind::Heal), ..) => format!("Repair: {}", row.title),

@@ -36,6 +36,9 @@ pub(crate) fn describe(model: &Model, figure: &Figure, traffic: &Traffic) -> Jso
             .iter()
             .map(move |(to, label)| (std::mem::replace(&mut at, *to).0, to.0, cell(label)))
     });
+    let link_states = figure.nodes.iter().filter(|node| !node.is_down).flat_map(|node| {
+        node.sketch.links.iter().map(|(to, state)| (node.id.0, to.0, cell(state)))
+    });
     let leaders = view.nodes.iter().filter(|node| leads(&node.role));
     let marks = figure.marks().take(LINES).map(|(at, mark)| (turn(*at), cell(mark)));
     json!({
@@ -48,6 +51,7 @@ pub(crate) fn describe(model: &Model, figure: &Figure, traffic: &Traffic) -> Jso
         "links": traffic.links(),
         "cuts": cuts(model),
         "edges": edges.take(LINES).collect::<Vec<_>>(),
+        "linkStates": link_states.take(ROWS * ROWS).collect::<Vec<_>>(),
         "hops": hops.filter(|(from, to, _)| from != to).collect::<Vec<_>>(),
         "caption": figure.path().map(|(_, path)| &path.caption),
         "marks": marks.collect::<Vec<_>>(),
@@ -86,6 +90,7 @@ fn node(view: &NodeView, drawn: &NodeFigure, words: Option<&Vocabulary>) -> Json
         "tone": tones::of_node(drawn, &view.role, words),
         "timers": timers,
         "position": sketch.positions.first().copied().map(turn),
+        "badge": sketch.badge,
         "tier": sketch.tier,
         "votes": sketch.votes.filter(|_| view.is_up),
         "queue": if view.is_up { sketch.queue } else { 0 },
@@ -152,6 +157,7 @@ pub(crate) fn table(model: &Model, figure: &Figure) -> Json {
     json!({
         "rows": nodes.iter().map(|node| row(node)).collect::<Vec<_>>(),
         "beliefs": sketches().find_map(|sketch| Some(&sketch.beliefs.as_ref()?.0)),
+        "boxLegend": sketches().find_map(|sketch| sketch.box_legend),
         "pointers": pointers.collect::<Vec<_>>(),
         "legend": legend.into_iter().map(|(one, words)| [stage(one), words]).collect::<Vec<_>>(),
     })
@@ -160,6 +166,7 @@ pub(crate) fn table(model: &Model, figure: &Figure) -> Json {
 pub(crate) fn row(node: &NodeFigure) -> Json {
     let Sketch { columns, beliefs, strips, .. } = &node.sketch;
     let columns = columns.iter().map(|(heading, text)| json!([heading, cell(text)]));
+    let side = node.side().map(|side| json!(["side", cell(&side)]));
     let beliefs = beliefs.iter().flat_map(|(_, about)| about);
     let beliefs = beliefs.map(|(id, text)| json!([id.to_string(), cell(text)]));
     let slot =
@@ -171,7 +178,8 @@ pub(crate) fn row(node: &NodeFigure) -> Json {
     json!({
         "id": node.id.0,
         "isDown": node.is_down,
-        "columns": columns.collect::<Vec<_>>(),
+        "columns": side.into_iter().chain(columns).collect::<Vec<_>>(),
+        "details": node.sketch.details,
         "beliefs": beliefs.collect::<Vec<_>>(),
         "strips": strips.iter().map(strip).collect::<Vec<_>>(),
     })

@@ -15,7 +15,8 @@ pub(crate) const fn class(tone: Tone) -> &'static str {
         Tone::Warning => "warning",
         Tone::Good => "good",
         Tone::Bad => "bad",
-        Tone::Series(number) => SERIES[(number % 6) as usize],
+        // A series begins with blue, as in a terminal.
+        Tone::Series(number) => SERIES[[1, 0, 4, 3, 2, 5][(number % 6) as usize]],
     }
 }
 
@@ -48,7 +49,7 @@ pub(crate) fn of_node(node: &NodeFigure, role: &str, words: Option<&Vocabulary>)
         _ if leads(role) => return "leader",
         _ => {
             let place = number(role, words.map(|words| words.roles));
-            decided.unwrap_or(Tone::Series([1, 0, 3, 2, 4, 5][(place % 6) as usize]))
+            decided.unwrap_or(Tone::Series([0, 1, 3, 4, 2, 5][(place % 6) as usize]))
         }
     })
 }

@@ -31,6 +31,8 @@ pub(crate) struct Traffic {
     /// The run and the event up to which it has been read.
     read: (u32, u64),
     sent: BTreeMap<MessageAddress, SimTime>,
+    /// The messages in flight that only repeat earlier ones, such as heartbeats.
+    routine: BTreeSet<MessageAddress>,
     /// The last event that used each link.
     links: BTreeMap<(u32, u32), u64>,
     asked: BTreeMap<ClientId, Option<NodeId>>,
@@ -51,9 +53,15 @@ impl Traffic {
         }
         for row in rows(model, first.max(self.read.1), here) {
             self.classify(model, &row);
+            // A sync or a retry is routine, but what it sends is not.
+            let is_routine = matches!(row.kind, RowKind::Timer | RowKind::Arrive { .. })
+                && model.is_routine(row.number);
             for message in row.sent.iter().map(|sent| sent.message) {
                 let (from, to) = (message.from.0, message.to.0);
                 self.sent.insert(message, row.time);
+                if is_routine {
+                    self.routine.insert(message);
+                }
                 self.links.insert((from.min(to), from.max(to)), row.number);
             }
             if let RowKind::Ask { client, .. } = row.kind {
@@ -63,6 +71,7 @@ impl Traffic {
         let view = model.session().view();
         let flying: BTreeSet<_> = view.in_flight.iter().map(|flight| flight.message).collect();
         self.sent.retain(|message, _| flying.contains(message));
+        self.routine.retain(|message| flying.contains(message));
         self.links.retain(|(one, other), used| first < *used && one != other);
         self.read = (branch, here);
     }
@@ -112,6 +121,7 @@ impl Traffic {
                 "payload": payload,
                 "tone": tones::of_message(kind, words.as_ref()),
                 "isResponse": self.is_response(kind),
+                "isRoutine": self.routine.contains(message),
                 "sent": sent.as_nanos(),
                 "arrives": arrives.map(SimTime::as_nanos),
             })

@@ -178,7 +178,8 @@ impl Viewer {
 
     fn describe(&mut self, wanted: &Wanted) -> Json {
         let model = &*self.screen.model();
-        let (session, figure) = (model.session(), model.session().figure());
+        let session = model.session();
+        let figure = session.figure().annotated(session.view());
         let (here, is_endless) = (model.cursor(), model.is_free_play());
         let horizon = if is_endless { (self.reach + 1).next_multiple_of(GROWTH) } else { u64::MAX };
         let last = model.last().min(horizon);

@@ -161,6 +161,24 @@ test("each kind of system has its layout", async (t) => {
   assert.deepEqual(await page.locator(".tier").allTextContents(), ["users", "site", "cloud"]);
 });
 
+test("the pictures show their mechanisms", async (t) => {
+  const page = await visit(t, "#run=raft/play&at=500ms");
+  await click(page, "write x=1");
+  await pressUntil(page, "ArrowRight", '.applied .detail:text("x=1")');
+  assert.equal(await page.textContent(".leader .badge"), "1");
+  await page.goto(`${site}#run=paxos/play&at=3`);
+  await shows(page, "#actions", /propose red.*propose blue/);
+  await page.goto(`${site}#run=peers/chord&at=71`);
+  await shows(page, "#picture text", "222?");
+  assert.equal(await page.textContent('[data-node="2"] .badge'), "246");
+  await page.goto(`${site}#run=peers/swarm&at=500`);
+  await shows(page, "#side .legend", "⊣ choked");
+  assert.ok((await count(page, ".link-state.bad")) > 0);
+  await page.goto(`${site}#run=store/hospital&at=20`);
+  await page.locator("#picture.tiers").waitFor();
+  assert.deepEqual(await page.locator(".tier").allTextContents(), ["eu", "us"]);
+});
+
 test("a setting shows its effect", async (t) => {
   const page = await visit(t, "#run=store/last-write&at=0");
   await page.selectOption('#settings select:has(option:text-is("off"))', "off");

@@ -1,6 +1,7 @@
 //! Describes typed steps as text: the rows that users and files see.
 
 mod general;
+mod sentence;
 
 use std::sync::Arc;
 
@@ -18,6 +19,8 @@ use crate::run::runner::Runner;
 use crate::run::words::{self, Words};
 use crate::view::marks::{FaultWord, Mark, MarkKind};
 use crate::view::session::{EffectKind, Row, RowKind, SentRow};
+
+use sentence::{fill, plain};
 
 /// Turns the events of one run into rows and marks. [`Describer::look`] must see each event once, in order.
 #[derive(Clone)]
@@ -88,7 +91,8 @@ impl Describer {
 
     fn narrate<N: Node>(&mut self, world: &World<N>) -> Vec<String> {
         if self.repeats {
-            return self.narrate_again(world).into_iter().collect();
+            let note = self.narrate_again(world);
+            return sentence::with_request(world, note).into_iter().collect();
         }
         if let Event::Deed(ActionOutcome { item: Some(place), .. }) = world.last().event {
             self.has_left_plan |= self.first_intervention <= place;
@@ -102,13 +106,13 @@ impl Describer {
             }
             if narration.when.event.is_none() {
                 if occurrences.after_event(&narration.when, world) && applies(narration) {
-                    told.push(fill(&narration.say, None));
+                    told.push(fill(&narration.say, None, world, Value::to_string));
                 }
                 continue;
             }
             facts(world, &mut |fact: &EventFacts<'_>| {
                 if occurrences.after_fact(&narration.when, fact, world) && applies(narration) {
-                    told.push(fill(&narration.say, Some(fact)));
+                    told.push(fill(&narration.say, Some(fact), world, Value::to_string));
                 }
             });
         }
@@ -124,11 +128,11 @@ impl Describer {
             if when.event.is_some() {
                 facts(world, &mut |fact: &EventFacts<'_>| {
                     if matches.after_fact(when, fact, world) || is_again(matches) {
-                        told.get_or_insert_with(|| fill_with(say, Some(fact), plain));
+                        told.get_or_insert_with(|| fill(say, Some(fact), world, plain));
                     }
                 });
             } else if matches.after_event(when, world) || is_again(matches) {
-                told.get_or_insert_with(|| fill(say, None));
+                told.get_or_insert_with(|| fill(say, None, world, plain));
             }
         }
         told
@@ -182,64 +186,6 @@ pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
         .with_new_role(told.new_role)
         .with_narration(!told.narration.is_empty())
         .with_loss(step.outcomes.iter().any(is_lost))
-}
-
-/// Replaces the names in the braces of a sentence by fields of the event.
-fn fill(sentence: &str, fact: Option<&EventFacts<'_>>) -> String {
-    fill_with(sentence, fact, Value::to_string)
-}
-
-/// A value as a sentence has it: `3` for the term `t3`, and for the output `Value(3)`.
-fn plain(value: &Value) -> String {
-    match value {
-        Value::Id(kind, number) if !["NodeId", "ClientId"].contains(kind) => number.to_string(),
-        Value::Variant(_, inner) if matches!(**inner, Value::Text(_) | Value::Int(_)) => {
-            plain(inner)
-        }
-        _ => value.to_string(),
-    }
-}
-
-fn fill_with(sentence: &str, fact: Option<&EventFacts<'_>>, show: fn(&Value) -> String) -> String {
-    let mut filled = String::new();
-    let mut rest = sentence;
-    while let Some((before, after)) = rest.split_once('{') {
-        filled.push_str(before);
-        let Some((name, tail)) = after.split_once('}') else {
-            filled.push('{');
-            rest = after;
-            continue;
-        };
-        match fact.and_then(|fact| field(fact, name, show)) {
-            Some(value) => filled.push_str(&value),
-            None => filled.extend(["{", name, "}"]),
-        }
-        rest = tail;
-    }
-    filled.push_str(rest);
-    filled
-}
-
-fn field(fact: &EventFacts<'_>, name: &str, show: fn(&Value) -> String) -> Option<String> {
-    let node = |id: Option<NodeId>| id.map(|id| id.to_string());
-    match name {
-        "node" if fact.node.is_some() => node(fact.node),
-        "from" if fact.from.is_some() => node(fact.from),
-        "to" if fact.to.is_some() => node(fact.to),
-        "client" if fact.client.is_some() => fact.client.map(|client| client.to_string()),
-        "name" => Some(fact.name.to_string()),
-        _ => {
-            let payload = fact.payload.map(|payload| payload())?;
-            if name == "payload" {
-                return Some(show(&payload));
-            }
-            let mut value = &payload;
-            for step in name.split('.') {
-                value = value.field(step)?;
-            }
-            Some(show(value))
-        }
-    }
 }
 
 /// Sets the row's kind, title and payload.

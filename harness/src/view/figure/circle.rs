@@ -17,7 +17,9 @@ const EDGES: usize = 24;
 /// The fewest and the most lines of a circle made of characters.
 const LINES: (usize, usize) = (7, 21);
 /// The distances from the centre at which a mark looks for room, in percent of the radius.
-const DEPTHS: [i64; 3] = [80, 62, 44];
+const DEPTHS: [i64; 4] = [80, 62, 44, 30];
+/// The most columns by which a name moves aside.
+const SHIFT: usize = 4;
 
 /// The largest radius in columns to which a low circle is stretched.
 const FLATTEST: i64 = 15;
@@ -92,6 +94,12 @@ impl<'a> Circle<'a> {
         }
         let radius = (lines as u64 - 1).cast_signed() / 2;
         let frame = self.frame(radius, layout.width)?;
+        let (frame, mut spans) =
+            self.with_badges(figure, &frame, layout.width).unwrap_or_else(|| {
+                let names = self.names(figure, &frame);
+                (frame, names)
+            });
+        frame.put_marks(&mut spans, figure);
         let cell = |point| frame.cell(point);
         let dot = if layout.is_ascii { '.' } else { '·' };
         let mut signs: BTreeMap<(usize, usize), (Tone, char)> = BTreeMap::new();
@@ -106,7 +114,6 @@ impl<'a> Circle<'a> {
             heads.push((along(15), (label.tone, arrow(to_x - x, to_y - y, layout.is_ascii))));
         }
         signs.extend(heads);
-        let mut spans = self.texts(figure, &frame);
         for ((y, x), (tone, sign)) in signs {
             put(&mut spans, y, Span::new(x, tone, sign), 0);
         }
@@ -138,20 +145,39 @@ impl<'a> Circle<'a> {
         (2 * found.across.unsigned_abs() as usize + 4 <= width).then_some(found)
     }
 
-    /// The names and the marks that have room. The nodes on the path come first.
-    fn texts(&self, figure: &Figure, frame: &Frame) -> Spans {
+    /// A frame like `narrow` that fills the width, and all names with their badges: `n3:139`. `None` if not all have room.
+    fn with_badges(&self, figure: &Figure, narrow: &Frame, width: usize) -> Option<(Frame, Spans)> {
+        let mut labels = vec![];
+        for &(position, id, tone) in &self.places {
+            let (_, badge) = figure.nodes[id.index()].sketch.badge?;
+            let label = Span { node: Some(id), tone, ..Span::heading(0, format!("{id}:{badge}")) };
+            labels.push((position, label));
+        }
+        let longest = labels.iter().map(|(_, label)| label.end()).max()?;
+        let across = i64::try_from(width.checked_sub(longest)? / 2).ok()?.min(narrow.across + 6);
+        (0..=EVEN).find_map(|spread| {
+            let frame = Frame { across, spread, places: narrow.places.clone(), ..*narrow };
+            let mut cells: Vec<_> =
+                labels.iter().map(|(at, label)| (frame.cell(frame.point(*at)), label)).collect();
+            cells.sort_by_key(|(cell, _)| *cell);
+            let mut spans = Spans::new();
+            // From left to right, a name may make way for the one before it.
+            let has_all = cells.into_iter().all(|((y, x), label)| {
+                let last = (x + SHIFT).min(width - label.end());
+                (x..=last).any(|x| put(&mut spans, y, Span { x, ..label.clone() }, 1))
+            });
+            has_all.then_some((frame, spans))
+        })
+    }
+
+    /// The names that have room. The nodes on the path come first.
+    fn names(&self, figure: &Figure, frame: &Frame) -> Spans {
         let (mut spans, mut places, path) = (Spans::new(), self.places.clone(), figure.path());
         places.sort_by_key(|(_, id, _)| {
             path.is_some_and(|(from, path)| from == *id || path.hops.iter().any(|hop| hop.0 == *id))
         });
         for place in places.into_iter().rev() {
             frame.put_name(&mut spans, place);
-        }
-        for (position, mark) in figure.marks() {
-            let (x, y) = frame.point(*position);
-            let mut cells =
-                DEPTHS.iter().map(|depth| frame.cell((x * depth / 100, y * depth / 100)));
-            cells.any(|(y, x)| put(&mut spans, y, Span::of(x.saturating_sub(1), mark, 5), 1));
         }
         spans
     }
@@ -187,6 +213,15 @@ impl Frame {
         let scaled = |at: i64, radius: i64| ((at + RADIUS) * radius + RADIUS / 2) / RADIUS;
         let [y, x] = [scaled(y, self.radius), scaled(x, self.across)].map(i64::unsigned_abs);
         (y as usize, x as usize)
+    }
+
+    fn put_marks(&self, spans: &mut Spans, figure: &Figure) {
+        for (position, mark) in figure.marks() {
+            let (x, y) = self.point(*position);
+            let mut cells =
+                DEPTHS.iter().map(|depth| self.cell((x * depth / 100, y * depth / 100)));
+            cells.any(|(y, x)| put(spans, y, Span::of(x.saturating_sub(1), mark, 5), 1));
+        }
     }
 
     fn put_name(&self, spans: &mut Spans, (position, id, tone): (u32, NodeId, Tone)) -> bool {

@@ -6,12 +6,15 @@ use std::rc::Rc;
 use orrery_sim::figure::{Cell, Tone};
 
 use super::grid::{Grid, Shape, Span, clipped};
-use super::{Figure, Layout, NodeFigure};
+use super::{CROWDED, Figure, Layout, NodeFigure};
 
 /// The dots of a Braille character.
 const BRAILLE: usize = 8;
 /// The largest number of lines for the counts.
 const COUNT_LINES: usize = 2;
+
+/// The signs of the first numbers of a series. The others are letters.
+const SHAPES: [char; 6] = ['■', '▲', '▼', '□', '△', '▽'];
 
 /// The state of a node: the one that it declares, or its role.
 pub(super) fn state(node: &NodeFigure) -> &Cell {
@@ -26,6 +29,7 @@ fn dot(x: usize, tone: Tone, is_ascii: bool) -> Span {
         Tone::Warning => ('◆', '*'),
         Tone::Good => ('●', '#'),
         Tone::Bad => ('×', 'x'),
+        Tone::Series(number @ 0..6) if !is_ascii => [SHAPES[number as usize]; 2].into(),
         Tone::Series(number) => [char::from(b'A' + (number % 26) as u8); 2].into(),
     };
     Span { shape: Shape::Dot, ..Span::new(x, tone, if is_ascii { ascii } else { sign }) }
@@ -59,6 +63,10 @@ pub(super) fn counts(figure: &Figure, layout: &Layout<'_>) -> Grid {
 /// The counts, and below them the dots in the order of the nodes. They are as far apart as the room allows.
 pub(super) fn grid(figure: &Figure, layout: &Layout<'_>) -> Grid {
     let mut grid = counts(figure, layout);
+    if let Some(groups) = groups(figure, layout, layout.height.saturating_sub(grid.height())) {
+        grid.put_below(0, groups);
+        return grid;
+    }
     let (nodes, top) = (figure.nodes.len(), grid.height());
     let (width, lines) = (layout.width.max(2), layout.height.saturating_sub(top).max(1));
     let packed = if nodes <= width * lines || layout.is_ascii { 1 } else { BRAILLE };
@@ -86,6 +94,51 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>) -> Grid {
         grid.put(grid.height(), Span::new(0, Tone::Faint, words));
     }
     grid
+}
+
+/// The dots by tier and by side of a partition. `None` if there is only one group, or if they need more than `height` lines.
+fn groups(figure: &Figure, layout: &Layout<'_>, height: usize) -> Option<Grid> {
+    let mut groups: BTreeMap<_, Vec<&NodeFigure>> = BTreeMap::new();
+    for node in &figure.nodes {
+        groups.entry((&node.sketch.tier, node.sketch.side)).or_default().push(node);
+    }
+    if !(2..=height).contains(&groups.len()) {
+        return None;
+    }
+    let heading =
+        |group: &[&NodeFigure]| Span::heading(0, clipped(&group_name(group[0]), layout.width / 3));
+    let left = groups.values().map(|group| heading(group).end()).max()? + 2;
+    let has_names = figure.nodes.len() <= CROWDED;
+    let pitch = if has_names { "o n10 ".len() } else { 1 };
+    let across = layout.width.saturating_sub(left) / pitch;
+    if across == 0 {
+        return None;
+    }
+    let mut grid = Grid::default();
+    for group in groups.values() {
+        let top = grid.height();
+        grid.put(top, heading(group));
+        for (place, node) in group.iter().enumerate() {
+            let x = left + place % across * pitch;
+            let y = top + place / across;
+            let tone = state(node).tone;
+            let is_changed = layout.other(node).is_some_and(|other| state(other) != state(node));
+            grid.put(y, Span { node: Some(node.id), is_changed, ..dot(x, tone, layout.is_ascii) });
+            if has_names {
+                grid.put(
+                    y,
+                    Span { node: Some(node.id), ..Span::new(x + 2, tone, node.id.to_string()) },
+                );
+            }
+        }
+    }
+    (grid.height() <= height).then_some(grid)
+}
+
+fn group_name(node: &NodeFigure) -> String {
+    let tier = node.sketch.tier.iter().map(|(_, name)| name.clone());
+    let side = node.side().map(|side| format!("side {}", side.text));
+    tier.chain(side).collect::<Vec<_>>().join(", ")
 }
 
 /// Eight nodes in one character, which has only one colour: the commonest. Faint nodes have no dot.

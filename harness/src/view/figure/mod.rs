@@ -1,6 +1,7 @@
 //! The figure of a world: the [sketches](orrery_sim::figure) of its nodes, laid out on a grid of characters. Terminals
 //! print the grid, and exports draw it as shapes.
 
+mod annotate;
 pub mod chart;
 pub mod circle;
 mod crowd;
@@ -75,6 +76,14 @@ impl Layout<'_> {
 }
 
 impl NodeFigure {
+    /// Its side of a partition: `A`, `B`, and so on.
+    pub fn side(&self) -> Option<Cell> {
+        let number = self.sketch.side?;
+        let tone = Tone::Series(number + 2);
+        let letter = ('A'..='Z').zip(1..).find(|(_, place)| *place == number);
+        Some(letter.map_or_else(|| tone.on(number), |(letter, _)| tone.on(letter)))
+    }
+
     /// A node of a world that is tracing.
     pub(crate) fn of(world: &World<AnyNode>, id: NodeId) -> Self {
         let derived = |node: &AnyNode| derived::sketch(&Value::brief(node, SHOWN), node.epoch());
@@ -129,9 +138,11 @@ impl Figure {
         CROWDED < self.nodes.len() || self.nodes.iter().any(|node| node.sketch.dot.is_some())
     }
 
-    /// The marks that nodes which are up have on the ring.
+    /// The target of the path, and the marks that nodes which are up have on the ring.
     pub fn marks(&self) -> impl Iterator<Item = &(u32, Cell)> {
-        self.nodes.iter().filter(|node| !node.is_down).flat_map(|node| &node.sketch.marks)
+        let target = self.path().and_then(|(_, path)| path.target.as_ref());
+        let up = self.nodes.iter().filter(|node| !node.is_down);
+        target.into_iter().chain(up.flat_map(|node| &node.sketch.marks))
     }
 
     /// The path that the ring shows, and the node at which it begins.
@@ -155,15 +166,17 @@ impl Figure {
             let drawn = |width, height| circle.grid(self, &Layout { width, height, ..*layout });
             let beside = drawn(spare(&grid).saturating_sub(reserved), layout.height);
             let free = layout.height.saturating_sub(grid.height() + 1);
+            let has_badges = self.nodes.iter().any(|node| node.sketch.badge.is_some());
+            let share = layout.width * if has_badges { 11 } else { 9 } / 20;
             if let Some(circle) = beside {
                 grid.put_beside(GAP, circle);
             } else if let Some(circle) = drawn(grid.width(), free) {
                 grid.put_below(1, circle);
             } else if circle.is_ring
                 && RING <= self.nodes.len()
-                && let Some(circle) = drawn(layout.width * 9 / 20, layout.height)
+                && let Some(circle) = drawn(share, layout.height)
             {
-                let width = layout.width.saturating_sub(layout.width * 9 / 20 + GAP);
+                let width = layout.width.saturating_sub(share + GAP);
                 grid = self.rows(&Layout { width, chart: None, ..*layout }, wanted);
                 grid.put_beside(GAP + width.saturating_sub(grid.width()), circle);
             }

@@ -1,6 +1,7 @@
 //! The forms with one row per node: columns, strips and the matrix.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
 
 use unicode_width::UnicodeWidthStr;
@@ -21,6 +22,14 @@ const CELL: usize = 40;
 const BOX: usize = 10;
 /// The columns that the first strip or the matrix keeps, however many other columns there are.
 const RESERVED: usize = 36;
+/// The same for a strip with details, which fill any room.
+const RESERVED_WITH_DETAILS: usize = 24;
+/// The number of boxes that the details of later ones may not push out of a strip.
+const KEPT: usize = 8;
+/// The fewest columns that are worth a clipped detail.
+const CLIPPED: usize = 6;
+/// A table with fewer columns than this is narrow.
+const NARROW: usize = 90;
 
 /// The visible rows.
 struct Table<'a> {
@@ -35,17 +44,27 @@ enum Wide<'a> {
     Matrix(&'a str),
 }
 
+/// The boxes of all nodes that have one number.
+struct BoxColumn {
+    number: u64,
+    /// The width between their borders.
+    inner: usize,
+    has_details: bool,
+}
+
 pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
     let table = Table { rows: &visible(&figure.nodes, layout, wanted), layout };
     let wides = table.wides();
-    let reserved = wides
-        .first()
-        .map_or(0, |wide| GAP + table.wide(*wide, RESERVED.min(layout.width / 2)).width());
+    let most = if table.box_legend().is_some() { RESERVED_WITH_DETAILS } else { RESERVED };
+    let reserved =
+        wides.first().map_or(0, |wide| GAP + table.wide(*wide, most.min(layout.width / 2)).width());
+    // On a narrow screen, the columns move together to make room for the sides of a partition.
+    let gap = if table.has_sides() && layout.width < NARROW { 1 } else { GAP };
     let mut band = table.names();
     let mut left_out = vec![];
     for (heading, column) in table.columns() {
-        if band.width() + GAP + column.width() + reserved <= layout.width {
-            band.put_beside(GAP, column);
+        if band.width() + gap + column.width() + reserved <= layout.width {
+            band.put_beside(gap, column);
         } else {
             left_out.push(heading);
         }
@@ -115,9 +134,12 @@ impl Table<'_> {
         grid
     }
 
-    /// The role, the declared columns, and one column for each label of edges.
+    /// The side, the role, the declared columns, and one column for each label of edges.
     fn columns(&self) -> Vec<(&str, Grid)> {
         let mut columns = vec![];
+        if self.has_sides() {
+            columns.push(self.column("side", NodeFigure::side));
+        }
         if self.rows.iter().any(|node| !node.status.text.is_empty()) {
             columns.push(self.column("role", |node| Some(node.status.clone())));
         }
@@ -189,15 +211,7 @@ impl Table<'_> {
         let start = strips().map(|strip| strip.first).min().unwrap_or(0);
         let heading = Span::heading(0, clipped(name, width / 2));
         let mut x = heading.end().max(end.to_string().len() + 2) + 1;
-        let mut left = width.saturating_sub(x);
-        let sized = |number: u64| {
-            let slots = self.rows.iter().filter_map(|node| slot(node, name, number));
-            let widest = slots.map(|slot| slot.cell.text.width()).max().unwrap_or(0);
-            let inner = widest.clamp(1, BOX).max(number.to_string().len() - 1);
-            left = left.checked_sub(inner + 2)?;
-            Some((number, inner))
-        };
-        let shown: Vec<(u64, usize)> = (start..end).rev().map_while(sized).collect();
+        let shown = self.boxes(name, start..end, width.saturating_sub(x));
         let first = end - shown.len() as u64;
         let mut grid = Grid::default();
         grid.put(0, heading);
@@ -209,16 +223,57 @@ impl Table<'_> {
                 grid.put(y, Span::new(0, Tone::Faint, format!("..{}", hidden - 1)));
             }
         }
-        for (number, inner) in shown.into_iter().rev() {
+        for BoxColumn { number, inner, has_details } in shown.into_iter().rev() {
             grid.put(0, Span::new(x + 1, Tone::Faint, number.to_string()));
             for (node, y) in self.rows.iter().zip(1..) {
-                let Some(filled) = slot(node, name, number) else { continue };
+                let Some(filled) = shown_slot(node, name, number, has_details) else { continue };
                 let content = |node: &NodeFigure| slot(node, name, number).cloned();
-                grid.put(y, self.placed(boxed(x, filled, inner), node, name, content));
+                grid.put(y, self.placed(boxed(x, &filled, inner), node, name, content));
             }
             x += inner + 2;
         }
         grid
+    }
+
+    /// The boxes that fit into `width`, the last one first. The last ones get their details first.
+    fn boxes(&self, name: &str, numbers: Range<u64>, width: usize) -> Vec<BoxColumn> {
+        let sized = |number: u64, has_details| {
+            let slots =
+                self.rows.iter().filter_map(|node| shown_slot(node, name, number, has_details));
+            let widest = slots.map(|slot| slot.cell.text.width()).max().unwrap_or(0);
+            let most = if has_details { 2 * BOX } else { BOX };
+            let inner = widest.clamp(1, most).max(number.to_string().len() - 1);
+            BoxColumn { number, inner, has_details }
+        };
+        let mut boxes: Vec<_> =
+            numbers.rev().take(width / 3).map(|number| sized(number, false)).collect();
+        let needed: usize = boxes.iter().take(KEPT).map(|column| column.inner + 2).sum();
+        // Even a narrow strip has room for the details of its last boxes.
+        let mut spare = width.saturating_sub(needed).max(width / 3);
+        for column in &mut boxes {
+            let wanted = sized(column.number, true).inner - column.inner;
+            let has_any = self.rows.iter().any(|node| detail(node, name, column.number).is_some());
+            if !has_any || spare < wanted.min(CLIPPED) {
+                break;
+            }
+            column.has_details = true;
+            column.inner += wanted.min(spare);
+            spare = spare.saturating_sub(wanted);
+        }
+        let mut used = 0;
+        boxes.retain(|column| {
+            used += column.inner + 2;
+            used <= width
+        });
+        boxes
+    }
+
+    fn has_sides(&self) -> bool {
+        self.rows.iter().any(|node| node.sketch.side.is_some())
+    }
+
+    fn box_legend(&self) -> Option<&'static str> {
+        self.rows.iter().find_map(|node| node.sketch.box_legend)
     }
 
     /// What each node believes about the others. If not all fit, columns with warnings come first.
@@ -292,6 +347,12 @@ impl Table<'_> {
                 grid.put(0, words);
             }
         }
+        if let Some(words) = self.box_legend() {
+            let words = Span::new(grid.width() + 2 * GAP, Tone::Faint, clipped(words, CELL));
+            if words.end() <= self.layout.width {
+                grid.put(0, words);
+            }
+        }
         grid
     }
 }
@@ -322,6 +383,18 @@ fn end_of(strip: &Strip) -> u64 {
 fn slot<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a Slot> {
     let strip = strip(node, name)?;
     strip.slots.get(number.checked_sub(strip.first)? as usize)?.as_ref()
+}
+
+fn detail<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a String> {
+    if node.sketch.strips.first()?.name == name { node.sketch.details.get(&number) } else { None }
+}
+
+fn shown_slot(node: &NodeFigure, name: &str, number: u64, has_details: bool) -> Option<Slot> {
+    let mut slot = slot(node, name, number)?.clone();
+    if has_details && let Some(detail) = detail(node, name, number) {
+        slot.cell.text = format!("{} {detail}", slot.cell.text);
+    }
+    Some(slot)
 }
 
 fn beliefs(node: &NodeFigure) -> &[(NodeId, Cell)] {

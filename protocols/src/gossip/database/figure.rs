@@ -1,6 +1,7 @@
 //! The figure of the epidemic database: each site's entries, and the rumors that it spreads.
 
 use orrery_sim::figure::{Combine, MOST, Sketch, Tone};
+use orrery_sim::real::fingerprint;
 
 use crate::figure::{Facts, author, few, listed, when};
 
@@ -9,6 +10,9 @@ use super::message::{Means, Message, Note, Timer};
 use super::registration::Record;
 use super::site::Site;
 
+/// The most keys that the state of a dot names.
+const NAMED: usize = 3;
+
 pub(super) fn sketch(site: &Site) -> Sketch {
     let shown = || site.entries.iter().take(MOST);
     let newest = shown().max_by_key(|(_, entry)| entry.timestamp);
@@ -16,12 +20,12 @@ pub(super) fn sketch(site: &Site) -> Sketch {
         None => Tone::Faint.on("empty"),
         Some(_) if !site.hot.is_empty() => Tone::Warning.on("spreading"),
         Some(_) if shown().any(|(_, entry)| entry.is_death()) => {
-            Tone::Plain.on("with a death certificate")
+            content(site).on("with a death certificate")
         }
-        // With a few keys, the count shows which sites an update has missed.
-        Some(_) if (2..=9).contains(&site.entries.len()) => Tone::Series(site.entries.len() as u64)
-            .on(format!("with {} values", site.entries.len())),
-        Some(_) => Tone::Good.on("with values"),
+        Some(_) if site.entries.len() <= NAMED => {
+            content(site).on(format!("with {}", few(site.entries.keys())))
+        }
+        Some(_) => content(site).on(format!("with {} values", site.entries.len())),
     };
     let tone = newest.map_or(Tone::Plain, |(_, entry)| author(entry.timestamp.site));
     Sketch::new()
@@ -32,6 +36,12 @@ pub(super) fn sketch(site: &Site) -> Sketch {
         .curve("entries held", Combine::Sum, site.entries.len())
         .curve("hot rumors", Combine::Sum, site.hot.len())
         .curve("entries sent", Combine::Sum, site.entries_sent)
+}
+
+/// Sites with the same updates have the same colour. A timestamp identifies its update.
+fn content(site: &Site) -> Tone {
+    let updates: Vec<_> = site.entries.values().map(|entry| entry.timestamp).collect();
+    Tone::Series(fingerprint(&updates))
 }
 
 fn pair((key, entry): (&String, &Entry)) -> String {

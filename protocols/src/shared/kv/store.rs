@@ -222,6 +222,10 @@ impl Store {
         }
     }
 
+    pub(crate) const fn values(&self) -> &BTreeMap<String, String> {
+        &self.values
+    }
+
     /// Sets a value, and reuses the memory of the previous one.
     fn set(&mut self, key: &str, value: &str) {
         match self.values.get_mut(key) {

@@ -243,7 +243,10 @@ impl Chord {
         let mut fingers: Vec<_> = self.fingers.iter().flatten().map(|finger| finger.node).collect();
         fingers.dedup();
         let before = Some(self.predecessor.node).filter(|node| *node != self.me.node);
-        let sketch = Sketch::new().column("id", self.me.id).column("pred", Cell::or_dash(before));
+        let sketch = Sketch::new()
+            .badge("id", self.me.id)
+            .column("id", self.me.id)
+            .column("pred", Cell::or_dash(before));
         // A network with values has a curve that says more.
         let sketch = if self.has_values {
             sketch
@@ -279,7 +282,8 @@ impl Chord {
         let hops =
             path.iter().zip(1..).map(|(node, hop)| (*node, Tone::Warning.on(format!("hop {hop}"))));
         let hops = hops.chain(owner.map(|owner| (owner, Tone::Good.on(""))));
-        sketch.path(time.as_nanos().unsigned_abs(), caption, hops.collect())
+        let sketch = sketch.path(time.as_nanos().unsigned_abs(), caption, hops.collect());
+        sketch.target(*key, u128::from(self.mask) + 1, Tone::Warning.on(format!("{key}?")))
     }
 
     /// If `next` owns a key, the successors behind it that store its value too.

@@ -68,6 +68,8 @@ pub struct Peer {
     plan: Uploads,
     #[serde(skip)]
     upload_time: Duration,
+    #[serde(skip)]
+    nodes: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     torrent: Option<Torrent>,
 }
@@ -82,8 +84,15 @@ impl Node for Peer {
         start.journal.records().for_each(|(piece, content)| data[*piece as usize] = Some(*content));
         let upload_time =
             Duration::from_nanos(UPLOAD.as_nanos().div_ceil(parameters.speed(start.id).into()));
-        let mut peer =
-            Self { data, upload: None, neighbours: vec![], plan, upload_time, torrent: None };
+        let mut peer = Self {
+            data,
+            upload: None,
+            neighbours: vec![],
+            plan,
+            upload_time,
+            nodes: ctx.node_count(),
+            torrent: None,
+        };
         if strategy == Strategy::Rarest {
             peer.announce(3, ctx);
         } else if strategy == Strategy::Bittorrent {
@@ -145,7 +154,7 @@ impl Node for Peer {
         };
         let sketch = Sketch::new().curve("copies of pieces", Combine::Sum, self.pieces().count());
         let sketch = match &self.torrent {
-            Some(torrent) => torrent.sketch(sketch),
+            Some(torrent) => torrent.sketch(sketch, self.nodes),
             None => sketch,
         };
         if AS_SIGNS.contains(&self.data.len()) {

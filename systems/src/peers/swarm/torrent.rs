@@ -36,6 +36,8 @@ const SILENCE: u32 = 4;
 const PATIENCE: u32 = 16;
 /// The credit for one piece. Credit halves in each round.
 const CREDIT: u32 = 4;
+/// The most nodes of a swarm whose figure shows every link.
+const DRAWN: u32 = 16;
 
 #[derive(Clone, Default, Serialize)]
 pub(super) struct Torrent {
@@ -144,7 +146,27 @@ impl Torrent {
     }
 
     /// Adds the unchoked neighbours: those that have earned a slot, and the one that was drawn.
-    pub(super) fn sketch(&self, sketch: Sketch) -> Sketch {
+    /// The sign and the state of the link to a peer. `None` unless that is unchoked, or wants a piece.
+    fn link(&self, peer: NodeId) -> Option<(char, Cell)> {
+        if !self.unchoked.contains(&peer) {
+            let is_interested = self.have & !self.neighbours.get(&peer)?.pieces != 0;
+            is_interested.then(|| ('x', Tone::Bad.on("choked")))
+        } else if self.optimistic == Some(peer) {
+            Some(('>', Tone::Warning.on("by luck")))
+        } else {
+            Some(('>', Tone::Good.on("unchoked")))
+        }
+    }
+
+    pub(super) fn sketch(&self, sketch: Sketch, nodes: u32) -> Sketch {
+        if nodes <= DRAWN {
+            let links = NodeId::all(nodes).filter_map(|peer| Some((peer, self.link(peer)?.1)));
+            let sign = |peer| self.link(peer).map_or('.', |(sign, _)| sign);
+            let signs: String = NodeId::all(nodes).map(sign).collect();
+            let cell =
+                if self.is_free_rider { Tone::Bad.on(signs + " free rider") } else { signs.into() };
+            return sketch.links(links).column("to n1..: > open, x choked", cell);
+        }
         let earned = self.unchoked.iter().filter(|node| self.optimistic != Some(**node));
         let Cell { tone, text } = if self.is_free_rider {
             Tone::Bad.on("free rider")

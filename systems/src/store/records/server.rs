@@ -191,7 +191,10 @@ impl Node for Server {
         let first = first.and_then(|(key, entries)| Some(format!("{key}: {}", entries.first()?)));
         let sketch = Sketch::new()
             .dot(state)
-            .column("region", Tone::Series((self.id.0 % self.parameters.regions).into()).on(region))
+            .column(
+                "region",
+                Tone::Series(((self.id.0 - 1) % self.parameters.regions).into()).on(region),
+            )
             .column("records", self.records.len())
             .column("an entry", Cell::or_dash(first))
             .column("spare", count(self.spare))
@@ -199,7 +202,8 @@ impl Node for Server {
             .column("foreign", count(foreign.count()))
             .column("silent", listed(Tone::Warning, silent))
             .curve("copies", Combine::Sum, self.records.len());
-        Some(sketch)
+        let regions = self.parameters.regions as usize;
+        Some(if regions > 1 { sketch.tier(self.id.index() % regions, region) } else { sketch })
     }
 
     fn label(data: Labelled<'_, Records>) -> Option<String> {

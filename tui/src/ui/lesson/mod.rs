@@ -169,6 +169,10 @@ impl LessonApp {
             None => self.lesson.task_start(),
         };
         self.travel(event);
+        // The figure is empty until the nodes have started.
+        if event == 0 && self.told().is_some() {
+            self.model.go_to_started();
+        }
         self.model.point_at(self.lesson.lesson.points(place));
         let pane = self.told().and_then(|(step, _)| step.pane.clone());
         let pane = pane.unwrap_or_else(|| String::from("figure"));

@@ -52,9 +52,18 @@ impl Landmarks {
 }
 
 impl Model {
-    /// The next or the previous landmark of the selected kind.
+    /// The next or the previous landmark of the selected kind. Of repeated sentences, only the last one counts.
     pub fn landmark(&self, is_forward: bool) -> Option<u64> {
-        let (here, index) = (self.cursor(), self.index());
+        let merges = matches!(self.landmarks, Landmarks::All | Landmarks::Told);
+        let mut event = self.landmark_from(self.cursor(), is_forward)?;
+        while merges && self.is_repeated(event) {
+            event = self.landmark_from(event, is_forward)?;
+        }
+        Some(event)
+    }
+
+    fn landmark_from(&self, here: u64, is_forward: bool) -> Option<u64> {
+        let index = self.index();
         match (self.landmarks, is_forward) {
             (Landmarks::All, true) => index.landmark_after(here),
             (Landmarks::All, false) => index.landmark_before(here),

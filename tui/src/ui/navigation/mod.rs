@@ -4,4 +4,5 @@ pub mod find;
 pub mod index;
 pub mod landmarks;
 pub mod place;
+mod repeats;
 pub mod watches;

@@ -5,6 +5,7 @@ use ratatui::layout::Rect;
 
 use orrery_harness::figure::circle::Circle;
 use orrery_harness::figure::{Grid, Layout, Shape, Span};
+use orrery_harness::standing::lasting_faults;
 
 use crate::ui::input::action::Pane;
 use crate::ui::render::frame::{self, Caption};
@@ -14,15 +15,17 @@ use crate::ui::state::model::Model;
 
 use super::words;
 
-/// The lines for the narration in the pane, and for event and narration on the projector.
+/// The fewest lines for the narration in the pane, and for event and narration on the projector.
 const CAPTION: usize = 2;
 const PROJECTED_CAPTION: usize = 5;
+/// The lines that the figure keeps, however long the narration is.
+const LOWEST: usize = 4;
 /// The largest factor by which the projector enlarges a table.
 const ENLARGED: usize = 4;
 
 /// The lines that the pane needs, if it may have `height` of them.
 pub fn height(model: &Model, width: usize, height: usize) -> usize {
-    let caption = caption_height(model, width);
+    let caption = caption_height(model, width, height);
     let room = height.saturating_sub(caption);
     // Heading and legend come and go. The pane keeps its size.
     let table = (model.session().header().nodes as usize + 2).min(room);
@@ -39,26 +42,47 @@ fn stall(model: &Model) -> Option<Line> {
 pub(super) fn tells_all(model: &Model, theme: &Theme) -> bool {
     let place =
         crate::ui::render::view::arrangement_now(model).and_then(|all| all.place(Pane::Figure));
-    place.map(|place| usize::from(place.width.saturating_sub(2))).is_some_and(|width| {
-        let lines = caption_lines(model, theme).into_iter().flat_map(|line| line.wrap(width, 2));
-        lines.count() <= caption_height(model, width)
+    place.is_some_and(|place| {
+        let [width, height] = inner_size(place);
+        wrapped_caption(model, theme, width).len() <= caption_height(model, width, height)
     })
 }
 
-fn caption_height(model: &Model, width: usize) -> usize {
+fn inner_size(area: Rect) -> [usize; 2] {
+    [area.width, area.height].map(|all| usize::from(all.saturating_sub(2)))
+}
+
+fn wrapped_caption(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
+    caption_lines(model, theme).into_iter().flat_map(|line| line.wrap(width, 2)).collect()
+}
+
+fn caption_height(model: &Model, width: usize, height: usize) -> usize {
     let is_narrated = model.session().case().is_some_and(|case| !case.narration.is_empty())
         || model.index().narrated_by(u64::MAX).is_some()
         || model.branches.here().marks.values().any(|note| !note.is_empty());
-    let stall = stall(model).map_or(0, |line| line.wrap(width, 2).len() + 1);
-    match model.is_projecting() {
-        true => PROJECTED_CAPTION,
-        false if is_narrated => CAPTION.max(stall),
-        false => stall,
+    let fewest = if model.is_projecting() {
+        PROJECTED_CAPTION
+    } else if is_narrated || stall(model).is_some() {
+        CAPTION
+    } else {
+        return 0;
+    };
+    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    wrapped_caption(model, &theme, width).len().min(height.saturating_sub(LOWEST)).max(fewest)
+}
+
+/// The faults that last at the cursor follow the title. There they take no line from the figure.
+fn with_faults(mut title: Line, model: &Model) -> Line {
+    for fault in lasting_faults(model.session().view()) {
+        title.add(Tone::Fault, format!("{fault}. "));
     }
+    title
 }
 
 fn grid(model: &Model, width: usize, height: usize, has_chart: bool) -> Grid {
-    let figure = model.session().figure();
+    let view = model.session().view();
+    let figure = model.session().figure().annotated(view);
+    let before = model.drawing.before.clone().map(|before| before.annotated(view));
     let narrated =
         model.index().narrated_by(model.cursor()).and_then(|event| model.mark(event)?.node);
     let pointed =
@@ -70,7 +94,7 @@ fn grid(model: &Model, width: usize, height: usize, has_chart: bool) -> Grid {
         width,
         height,
         is_ascii: model.settings.is_ascii,
-        against: model.drawing.before.as_ref(),
+        against: before.as_ref(),
         focus: Some(model.selected),
         chart: model.chart(&figure).filter(|_| has_chart && is_wanted),
     };
@@ -79,13 +103,14 @@ fn grid(model: &Model, width: usize, height: usize, has_chart: bool) -> Grid {
 
 /// Draws the pane with its frame.
 pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut Buffer) {
-    let [width, height] = [area.width, area.height].map(|all| usize::from(all.saturating_sub(2)));
-    let room = height.saturating_sub(caption_height(model, width));
+    let [width, height] = inner_size(area);
+    let room = height.saturating_sub(caption_height(model, width, height));
     let figure = model.session().figure();
     let is_enlarged = model.is_projecting() && !figure.is_crowd() && Circle::of(&figure).is_none();
     let mut grid = grid(model, width, room, !is_enlarged);
     let offset = model.scroll[Pane::Figure.index()].min(grid.height().saturating_sub(room));
     let position = frame::position(offset, room, grid.height());
+    let title = with_faults(title, model);
     let caption = Caption { title, position, is_focused: model.focus == Pane::Figure };
     let inner = frame::draw(&caption, theme, area, buffer);
     grid.lines.drain(..offset);
@@ -100,8 +125,7 @@ pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut 
     };
     let mut pen = Pen::new(buffer, inner, theme);
     draw_grid(&grid, scale, &model.drawing.pointed, theme, &mut pen);
-    let lines = caption_lines(model, theme).into_iter().flat_map(|line| line.wrap(width, 2));
-    let mut lines: Vec<Line> = lines.collect();
+    let mut lines = wrapped_caption(model, theme, width);
     // The last line ends with an ellipsis if more follow.
     let rest = lines.split_off((height - room).saturating_sub(1).min(lines.len()));
     lines.extend(rest.into_iter().reduce(Line::and));

@@ -260,7 +260,7 @@ pub(super) fn failure(model: &Model) -> (&'static str, Tone) {
 pub(super) fn shown_row(model: &Model, event: u64) -> Option<Rc<Row>> {
     let row = model.row(event)?;
     let is_goal = row.violation.is_some()
-        && matches!(model.standing(), Standing::Stalled(_))
+        && matches!(model.standing(), Standing::Stalled(_) | Standing::GoalMissed(_))
         && !model.is_free_play();
     Some(if is_goal { Rc::new(Row { violation: None, ..Row::clone(&row) }) } else { row })
 }
@@ -269,16 +269,18 @@ pub(super) fn shown_row(model: &Model, event: u64) -> Option<Rc<Row>> {
 pub(super) fn standing(standing: &Standing, theme: &Theme) -> Line {
     let (sign, tone) = match standing {
         Standing::Safe => (theme.signs.good, Tone::Good),
-        Standing::Stalled(_) => (STALLED, Tone::Fault),
+        Standing::Stalled(_) | Standing::GoalMissed(_) => (STALLED, Tone::Fault),
         Standing::Violated(_) => (theme.signs.bad, Tone::Violation),
         _ => ("?", Tone::Bad),
     };
     Line::of(tone, format!("{sign} {}", standing.headline()))
 }
 
-/// Why the run makes no progress, if it makes none.
+/// Why the run makes no progress, or which goal it has missed.
 pub(super) fn stall(model: &Model) -> Option<Line> {
-    let Standing::Stalled(stall) = model.standing() else { return None };
+    let (Standing::Stalled(stall) | Standing::GoalMissed(stall)) = model.standing() else {
+        return None;
+    };
     Some(Line::of(Tone::Fault, format!("{STALLED} {}", stall.reason())))
 }
 

@@ -122,7 +122,7 @@ impl Model {
     /// The last narrated event up to the cursor, and its narration.
     pub(crate) fn narration(&self) -> Option<(u64, String)> {
         let event = self.index().narrated_by(self.cursor())?;
-        Some((event, self.row(event)?.narration.join("; ")))
+        Some((event, self.sentence(event)?))
     }
 
     /// The user's note on an event.

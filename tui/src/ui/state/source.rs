@@ -11,6 +11,10 @@ use super::free_play::with_end;
 use super::model::Model;
 use crate::ui::input::action::Pane;
 
+/// The most nodes whose setup is skipped when a run opens, and the most events for each.
+const SET_UP_NODES: usize = 128;
+const SET_UP_EVENTS: usize = 4;
+
 /// All that is needed to make a run again with other settings.
 #[derive(Clone)]
 pub(in crate::ui) struct Source {
@@ -69,6 +73,12 @@ impl Model {
     /// The settings that the scenario names.
     pub(in crate::ui) fn named_settings(&self) -> Vec<Setting> {
         self.source().map_or_else(Vec::new, |source| source.scenario.settings(&source.overrides))
+    }
+
+    /// Whether a setting that the scenario offers has been changed.
+    pub(in crate::ui) fn has_other_setting(&self) -> bool {
+        !self.overrides().is_empty()
+            && self.named_settings().iter().any(|setting| setting.current > 0)
     }
 
     /// Whether the text over the panes is the description with the settings.
@@ -140,5 +150,40 @@ impl Model {
             }
         }
         self.go(started);
+        self.skip_empty_figure();
+    }
+
+    /// Some nodes have nothing to draw before their first messages, such as those of a ring. Goes to where all have, if that is
+    /// soon and nothing is told before.
+    fn skip_empty_figure(&mut self) {
+        let start = self.cursor();
+        let nodes = self.session().header().nodes as usize;
+        if self.is_hiding() || nodes > SET_UP_NODES || self.undrawn_nodes() < nodes {
+            return;
+        }
+        for event in (start + 1..).take(SET_UP_EVENTS * nodes) {
+            self.make(u64::from(self.last() < event));
+            let Some(mark) = self.mark(event) else { break };
+            if mark.is_narrated()
+                || !matches!(mark.kind, MarkKind::Timer | MarkKind::Synced | MarkKind::Arrive(_))
+            {
+                break;
+            }
+            self.go(event);
+            if self.undrawn_nodes() == 0 {
+                return;
+            }
+        }
+        self.go(start);
+    }
+
+    fn undrawn_nodes(&self) -> usize {
+        let figure = self.session().figure();
+        let sketches = figure.nodes.iter().map(|node| &node.sketch);
+        sketches
+            .filter(|sketch| {
+                sketch.columns.is_empty() && sketch.strips.is_empty() && sketch.dot.is_none()
+            })
+            .count()
     }
 }

@@ -10,6 +10,8 @@ export interface Place {
   radius: number;
   /** Whether the role stands above the node (-1), below it (1), or has no room (0). */
   side: number;
+  /** On a ring, the direction away from its centre. */
+  outwards?: Point;
 }
 
 export interface Layout {
@@ -66,15 +68,17 @@ function ring(nodes: SimNode[], { box, centre, places }: Layout): NonNullable<La
     .sort((one, other) => one.position - other.position);
   const [count, half] = [placed.length, Math.min(box.width, box.height) / 2];
   const radius = clamp((half * 2) / count, 2, count > 8 ? 20 : 27);
-  const hasRoles = count <= 8 && nodes.some(({ role }) => role);
-  const size = Math.max(1, half - radius - (hasRoles ? 32 : 10));
+  const hasBadges = nodes.some(({ badge }) => badge);
+  const hasRoles = count <= 8 && !hasBadges && nodes.some(({ role }) => role);
+  const size = Math.max(1, half - radius - (hasRoles || hasBadges ? 32 : 10));
   const evenness = clamp((count * (2 * radius + 8)) / (2 * Math.PI * size));
   const first = placed[0]?.position ?? 0;
   const blend = (position: number, rank: number) =>
     (1 - evenness) * position + evenness * (first + rank / (count || 1));
   for (const [rank, { id, position }] of placed.entries()) {
     const at = around(centre, size, blend(position, rank));
-    places.set(id, { at, radius, side: hasRoles ? (at[1] < centre[1] ? -1 : 1) : 0 });
+    const outwards = around([0, 0], 1, blend(position, rank));
+    places.set(id, { at, radius, outwards, side: hasRoles ? (at[1] < centre[1] ? -1 : 1) : 0 });
   }
   const inside = { x: centre[0] - size / 2, y: centre[1] - size / 2, width: size, height: size };
   grid(

@@ -140,8 +140,11 @@ export class Picture {
       this.layers.nodes.children[index]?.querySelector(".timer")?.setAttribute("stroke-dasharray", `${left} 1`);
       isFree(layout.place(id).at, `n${id}`);
     }
+    // Among many messages, the routine ones fade.
+    const isBusy = world.messages.length > FEW;
+    const hasLabels = world.messages.filter(({ isRoutine }) => !isRoutine).length <= FEW;
     // The message that arrives last keeps the label of its kind.
-    for (const [index, { from, to, sent, arrives, label }] of [...world.messages.entries()].reverse()) {
+    for (const [index, { from, to, sent, arrives, label, isRoutine }] of [...world.messages.entries()].reverse()) {
       const [start, end] = [layout.place(from), layout.place(to === from ? 0 : to)];
       const length = distance(start.at, end.at);
       const [lead, tail] = [Math.min(start.radius + 20, length / 3), Math.min(end.radius + 18, length / 3)];
@@ -158,9 +161,10 @@ export class Picture {
       const margin = Math.min(length / 2, lead + half * across + (half > 20 ? 30 : 0));
       const near = along(start.at, end.at, clamp(way, margin, length - margin), 20 + half * down + 9 * across);
       const at: Point = [clamp(near[0], half, layout.box.x + layout.box.width - half), near[1]];
-      const hasLabel = world.messages.length <= FEW && !isBlocked && !named.has(label) && isFree(at, label);
+      const isFaded = isBusy && isRoutine;
+      const hasLabel = hasLabels && !isFaded && !isBlocked && !named.has(label) && isFree(at, label);
       if (hasLabel && label.length > 4) named.add(label);
-      set(shape, { transform: `translate(${x} ${y})`, opacity: isBlocked ? 0.35 : 1 });
+      set(shape, { transform: `translate(${x} ${y})`, opacity: isFaded ? 0.12 : isBlocked ? 0.35 : 1 });
       set(shape.lastElementChild, { x: at[0] - x, y: at[1] - y, display: hasLabel ? "inline" : "none" });
     }
   }

@@ -2,7 +2,7 @@
 
 import type { Select } from "../card";
 import { type Child, clip, set, svg } from "../dom";
-import type { Client, Cut, Send, SimNode, World } from "../protocol";
+import type { Cell, Client, Cut, Send, SimNode, World } from "../protocol";
 import { along, around, arrow, detour, distance, divider, LETTER, type Line, type Point, spacer } from "./geometry";
 import type { Layout, Place } from "./layout";
 
@@ -20,8 +20,8 @@ export function control(shape: SVGElement, action: () => void, isInOrder = true)
   return set(shape, { role: "button", tabindex: isInOrder ? 0 : -1 });
 }
 
-export function node(shown: SimNode, { at, radius, side }: Place, isMarked: boolean): SVGElement {
-  const { id, tone, role, state, isDown, isPaused, votes, queue } = shown;
+export function node(shown: SimNode, { at, radius, side, outwards }: Place, isMarked: boolean): SVGElement {
+  const { id, tone, role, state, isDown, isPaused, votes, queue, badge } = shown;
   const kind = ["node", tone, isDown && "down", isPaused && "paused", isMarked && "marked", radius < NAMED && "small"];
   const [won, sought] = votes && votes[1] <= 9 && radius >= NAMED ? votes : [0, 0];
   const pip = (_: unknown, place: number) => {
@@ -33,7 +33,7 @@ export function node(shown: SimNode, { at, radius, side }: Place, isMarked: bool
   return svg(
     "g",
     { class: kind.filter(Boolean).join(" "), transform: `translate(${at})`, "data-node": id, "data-key": id },
-    svg("title", {}, [`n${id}`, role, state !== role && state].filter(Boolean).join(" ")),
+    svg("title", {}, [`n${id}`, role, state !== role && state, badge?.join(" ")].filter(Boolean).join(" ")),
     svg("circle", { class: "body", r: radius }),
     radius >= NAMED && svg("circle", { class: "timer", r: radius + 5, pathLength: 1, transform: "rotate(-90)" }),
     radius >= NAMED &&
@@ -43,10 +43,32 @@ export function node(shown: SimNode, { at, radius, side }: Place, isMarked: bool
         radius > 25 && id < 100 ? "name large" : "name",
       ),
     side !== 0 && text([0, side * (radius + 21)], clip(role, 18), "role"),
+    badge && radius >= NAMED && badgeAt(String(badge[1]), radius, outwards),
     ...Array.from({ length: sought }, pip),
     radius > 24 && queue > 0 && path(bars.join(""), "queue warning"),
     radius > 24 && queue > 6 && text([-radius - 28, -22], String(queue), "warning"),
   );
+}
+
+/** A node's number, such as its term. It sits on the node's shoulder, or outside of a ring. */
+function badgeAt(value: string, radius: number, outwards: Point | undefined): Element {
+  const half = (value.length * LETTER) / 2;
+  if (outwards) return text([outwards[0] * (radius + 11 + half), outwards[1] * (radius + 18)], value, "badge");
+  return svg(
+    "g",
+    { class: "badge", transform: `translate(${radius * 0.8 + half} ${-radius * 0.65})` },
+    svg("rect", { x: -half - 7, y: -12, width: 2 * half + 14, height: 24, rx: 12 }),
+    text([0, 0], value),
+  );
+}
+
+/** An open link is an arrow. A blocked one is a short line that ends at a bar. */
+function linkState(from: Place, to: Place, [words, tone]: Cell): Element {
+  const end = (aside: number) => along(from.at, to.at, from.radius + 34, aside);
+  const middle = along(from.at, to.at, distance(from.at, to.at) / 2, 14);
+  const line =
+    tone === "bad" ? `M${from.at}L${end(0)}M${end(-5)}L${end(5)}` : arrow(from.at, to.at, to.radius + 7, middle);
+  return svg("g", { class: `link-state ${tone}` }, svg("title", {}, words), path(line, "edge"));
 }
 
 /** What lies behind the nodes: links, the ring with its keys, the protocol's edges, and the hops of a lookup. */
@@ -56,13 +78,21 @@ export function ground(world: World, { place, ring, centre, headings }: Layout, 
   const closed = new Set(world.cuts.flatMap(({ pairs }) => pairs.map(String)));
   const hasLinks =
     world.links.length <= Math.min(LINES, 3 * world.nodes.length) &&
-    (world.layout === "tiers" || (world.layout === "circle" && world.edges.length === 0));
+    (world.layout === "tiers" || (world.layout === "circle" && world.edges.length + world.linkStates.length === 0));
   const links = (hasLinks ? world.links : []).map(([one, other]) => {
     const line = `M${place(one).at}L${place(other).at}`;
     const isCut = closed.has(`${one},${other}`) || closed.has(`${other},${one}`);
     const link = svg("g", { class: isCut ? "link closed" : "link" }, path(line, "reach"), path(line, "line"));
     link.onclick = isCut ? null : () => select({ kind: "link", one, other });
     return link;
+  });
+  const keys = world.marks.flatMap(([position, [words, tone]], index) => {
+    const at = (depth: number) => around(centre, (ring?.radius ?? 0) - depth, ring?.turn(position) ?? 0);
+    return [
+      path(`M${at(0)}L${at(30)}`, `key ${tone}`),
+      // The first mark is the key that a look-up seeks.
+      (index === 0 || world.marks.length <= 40) && label(at(46), clip(words, 6), tone),
+    ];
   });
   const arrows = [...world.hops, ...(world.edges.length <= LINES ? world.edges : [])].map(
     ([from, to, [words, tone]], index, all) => {
@@ -74,16 +104,10 @@ export function ground(world: World, { place, ring, centre, headings }: Layout, 
       return svg("g", { class: tone }, path(arrow(start, end, place(to).radius + 7, via), "edge"), name);
     },
   );
-  const keys = world.marks.flatMap(([position, [words, tone]]) => {
-    const at = (depth: number) => around(centre, (ring?.radius ?? 0) - depth, ring?.turn(position) ?? 0);
-    return [
-      path(`M${at(0)}L${at(30)}`, `key ${tone}`),
-      world.marks.length <= 40 && label(at(46), clip(words, 6), tone),
-    ];
-  });
   return [
     ring && svg("circle", { class: "orbit", cx: centre[0], cy: centre[1], r: ring.radius }),
     ...links,
+    ...world.linkStates.map(([from, to, state]) => linkState(place(from), place(to), state)),
     ...keys,
     ...arrows,
     ...headings.map(([[x, y], name]) => label([x, y], name, "tier") || text([x, y + 20], name, "tier")),

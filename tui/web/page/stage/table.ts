@@ -1,6 +1,6 @@
 // What stands beside the picture: the nodes' states and logs, the counts of a crowd, and a curve.
 
-import { byId, type Child, html, patch, svg } from "../dom";
+import { byId, type Child, clip, html, patch, svg } from "../dom";
 import type { Chart, Frame, Table, TableRow, World } from "../protocol";
 import { boxOf, clamp, LETTER } from "./geometry";
 
@@ -10,6 +10,11 @@ interface Span {
   numbers: number[];
   width: number;
 }
+
+/** The most letters of the detail in a box. */
+const DETAIL = 10;
+/** A row of signs, such as `##.?`, which must line up with the rows of other nodes. */
+const SIGNS = /^[#.?>x]{3}/;
 
 const side = byId("side");
 
@@ -30,6 +35,7 @@ export function showSide({ picture, table, chart, lesson }: Frame): void {
     hasTable && table.beliefs && matrix(table, lesson?.points ?? []),
     ...(rows.length > 0 ? tables({ ...table, rows }, names, box.width - 8, lesson?.points ?? []) : []),
     names.length > 0 && legend(table),
+    picture.linkStates.length > 0 && linkLegend(picture),
     chart && hasChart && rows.length <= 8 && curve(chart),
   ];
   const lines = content.flatMap((part) => (part ? [...part.querySelectorAll("tr")] : [])).length;
@@ -42,11 +48,12 @@ export function showSide({ picture, table, chart, lesson }: Frame): void {
 }
 
 function counts({ nodes }: World): Element {
-  const groups = [...Map.groupBy(nodes, ({ state }) => state)]
-    .filter(([state]) => state)
-    .sort(([one], [other]) => one.localeCompare(other));
-  const entry = ([state, all]: (typeof groups)[number]) =>
-    html("span", {}, html("i", { class: `dot ${all[0]?.tone}` }), html("b", {}, `${all.length} `), state);
+  // Sites with different contents can have the same words.
+  const named = nodes.filter(({ state }) => state);
+  const groups = [...Map.groupBy(named, ({ role, state, tone }) => (state === role ? state : `${state} ${tone}`))];
+  groups.sort(([one], [other]) => one.localeCompare(other));
+  const entry = ([, all]: (typeof groups)[number]) =>
+    html("span", {}, html("i", { class: `dot ${all[0]?.tone}` }), html("b", {}, `${all.length} `), all[0]?.state);
   return html("div", { class: "bar counts" }, ...groups.map(entry));
 }
 
@@ -81,7 +88,9 @@ function span({ rows, pointers }: Table, name: string, room: number): Span {
   const size = Math.max(...strips.map((strip) => strip.first + strip.slots.length)) - first;
   // A log, whose entries are a series, keeps its room while it grows. Other strips shrink their boxes to fit.
   const isLog = size === 0 || slots.some(([, tone]) => /^s\d/.test(tone));
-  const least = Math.max(1, ...slots.map(([text]) => text.length)) * 10 + 10;
+  const details = rows.flatMap((row) => (row.strips[0]?.name === name ? Object.values(row.details) : []));
+  const texts = [...slots.map(([text]) => text), ...details.map((text) => clip(text, DETAIL))];
+  const least = Math.max(1, ...texts.map((text) => text.length)) * 10 + 10;
   const width = Math.max(least, isLog ? 36 : Math.min(38, room / size));
   const length = clamp(Math.floor(room / width + 0.01), 1, isLog ? 64 : size);
   const used = Math.max(...strips.map((strip) => strip.first + strip.slots.findLastIndex(Boolean) + 1));
@@ -107,7 +116,7 @@ function grid(table: Table, headings: string[], spans: Span[], points: string[])
   const line = (row: TableRow) => {
     const cells = headings.map((heading) => {
       const [text, tone] = row.columns.find(([name]) => name === heading)?.[1] ?? ["", ""];
-      return html("td", { class: `${tone} ${marked(row.id, heading)}` }, text);
+      return html("td", { class: `${tone} ${marked(row.id, heading)} ${SIGNS.test(text) ? "signs" : ""}` }, text);
     });
     const strips = spans.map((one) => html("td", { class: marked(row.id, one.name) }, strip(row, one, table)));
     return html(
@@ -134,7 +143,7 @@ function boxes(width: number, children: Child[]): Element {
 
 const pointerNames = ({ pointers }: Table) => [...new Set(pointers.map(([name]) => name))];
 
-function strip({ id, strips }: TableRow, { name, numbers, width }: Span, table: Table): Child {
+function strip({ id, strips, details }: TableRow, { name, numbers, width }: Span, table: Table): Child {
   const own = strips.find((one) => one.name === name);
   if (!own) return undefined;
   const pointers = own === strips[0] ? table.pointers.filter(([, node]) => node === id) : [];
@@ -143,7 +152,14 @@ function strip({ id, strips }: TableRow, { name, numbers, width }: Span, table: 
     const signs = pointers
       .filter(([, , at]) => at === number)
       .map(([title]) => html("i", { title, class: `pointer p${pointerNames(table).indexOf(title)}` }));
-    return html("span", { class: `slot ${tone} ${stage}` }, text, ...signs);
+    const detail = own === strips[0] ? details[number] : undefined;
+    return html(
+      "span",
+      { class: `slot ${tone} ${stage}` },
+      text,
+      detail && html("span", { class: "detail" }, clip(detail, DETAIL)),
+      ...signs,
+    );
   };
   return boxes(width, numbers.map(box));
 }
@@ -154,7 +170,16 @@ function legend(table: Table): Element {
     { class: "bar legend" },
     ...table.legend.map(([stage, words]) => html("span", {}, html("i", { class: `slot faint ${stage}` }), words)),
     ...pointerNames(table).map((name, place) => html("span", {}, html("i", { class: `pointer p${place}` }), name)),
+    table.boxLegend && html("span", {}, table.boxLegend),
   );
+}
+
+function linkLegend({ linkStates }: World): Element {
+  const states = [...new Map(linkStates.map(([, , state]) => state))].sort();
+  const entries = states.map(([words, tone]) =>
+    html("span", { class: tone }, `${tone === "bad" ? "⊣" : "→"} ${words}`),
+  );
+  return html("div", { class: "bar legend" }, ...entries);
 }
 
 function curve({ title, heights, end }: Chart): Element {

@@ -1,0 +1,55 @@
+//! Merges landmarks in a row that say the same about different nodes.
+
+use orrery_harness::MarkKind;
+use orrery_sim::NodeId;
+
+use crate::ui::state::model::Model;
+
+/// The most nodes that a merged sentence names.
+const NAMED: usize = 6;
+
+impl Model {
+    /// The narration of an event. It includes the nodes of which the landmarks directly before it have said the same.
+    pub fn sentence(&self, event: u64) -> Option<String> {
+        let mut nodes = vec![];
+        let mut first = event;
+        while let Some(earlier) = self.index().landmark_before(first)
+            && self.is_repeated(earlier)
+        {
+            nodes.extend(self.mark(earlier)?.node);
+            first = earlier;
+        }
+        if nodes.is_empty() {
+            return Some(self.row(event)?.narration.join("; "));
+        }
+        let (node, rest) = self.subject_and_rest(event)?;
+        nodes.push(node);
+        nodes.sort_unstable();
+        nodes.dedup();
+        if nodes.len() > NAMED {
+            return Some(format!("Each of {} nodes {rest}", nodes.len()));
+        }
+        let last = nodes.pop()?;
+        let others: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+        Some(format!("Each of {} and {last} {rest}", others.join(", ")))
+    }
+
+    /// Whether the next landmark says the same as this one about another node.
+    pub(super) fn is_repeated(&self, event: u64) -> bool {
+        let Some((node, rest)) = self.subject_and_rest(event) else { return false };
+        let next = self.index().landmark_after(event).and_then(|next| self.subject_and_rest(next));
+        next.is_some_and(|(next_node, next_rest)| next_node != node && next_rest == rest)
+    }
+
+    /// Splits a sentence that begins with the node of its event. Only reactions to messages are merged: timers can repeat for ever.
+    fn subject_and_rest(&self, event: u64) -> Option<(NodeId, String)> {
+        let mark = self.mark(event)?;
+        let is_reaction = matches!(mark.kind, MarkKind::Arrive(_) | MarkKind::Synced);
+        if !is_reaction || !mark.is_narrated() || mark.is_violation() {
+            return None;
+        }
+        let node = mark.node?;
+        let sentence = self.row(event)?.narration.join("; ");
+        Some((node, sentence.strip_prefix(&format!("{node} "))?.to_string()))
+    }
+}
