@@ -190,8 +190,8 @@ impl Stall {
     pub fn reason(&self) -> String {
         let sentences: Vec<_> =
             self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect();
-        let opening = if self.lacks_progress() { "" } else { "The story went differently. " };
-        format!("{opening}{}", sentences.join(" "))
+        let end = if self.lacks_progress() { "" } else { " The story went differently." };
+        sentences.join(" ") + end
     }
 }
 

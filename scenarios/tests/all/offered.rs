@@ -85,7 +85,7 @@ fn look_different(one: &Case, other: &Case) -> bool {
         [one, other].map(|case| registry.get(&case.protocol).unwrap().begin(case).unwrap());
     let mut event = 0;
     while runs.iter().any(|run| !run.is_complete()) {
-        event += 1 + event / 8;
+        event += 1 + event / 32;
         if picture(&mut *runs[0], event) != picture(&mut *runs[1], event) {
             return true;
         }

@@ -52,11 +52,11 @@ fn the_three_screens_of_a_lecture() {
 #[test]
 fn the_last_change_is_marked_and_lessons_can_point() {
     let mut model = opened("raft/figure-8", &[], 107);
-    assert_eq!(marked(&mut model, Modifier::UNDERLINED), "(2)");
+    assert_eq!(marked(&mut model, Modifier::UNDERLINED), "(2 x=red )");
     keys(&mut model, "j");
     assert_eq!(marked(&mut model, Modifier::UNDERLINED), "");
     model.point_at(vec![String::from("n5 log")]);
-    assert_eq!(marked(&mut model, Modifier::REVERSED), "(1)(3)");
+    assert_eq!(marked(&mut model, Modifier::REVERSED), "(1 no-op)(3 x=blue)");
 }
 
 #[test]
@@ -103,7 +103,10 @@ fn two_branches_have_their_figures_side_by_side() {
     keys(&mut model, "=");
     make_all(&mut model);
     let shown = screen(&mut model, SIZES[1]);
-    assert!(shown.lines().any(|line| line.contains("(1)") && line.contains("[1]")), "{shown}");
+    assert!(
+        shown.lines().any(|line| line.contains("(1 no-op)") && line.contains("[1 no-op]")),
+        "{shown}"
+    );
 }
 
 #[test]
@@ -132,12 +135,14 @@ fn node(id: u32, text: &str, forms: u8, length: u64) -> Rc<NodeFigure> {
     let others = || NodeId::all(id.min(3));
     let slot = |_| Some(Slot::new(text, Tone::Series(length), Stage::Applied));
     let sketch =
-        (0..6).filter(|bit| forms >> bit & 1 == 1).fold(Sketch::new(), |sketch, bit| match bit {
+        (0..8).filter(|bit| forms >> bit & 1 == 1).fold(Sketch::new(), |sketch, bit| match bit {
             0 => sketch.column(text, text),
             1 => sketch.strip(text, 0..length + u64::from(id), slot),
             2 => sketch.dot(text),
             3 => sketch.beliefs(text, others().map(|id| (id, text.into()))),
             4 => sketch.on_ring(u64::from(id) * length, 100),
+            5 => sketch.details("legend", (length / 2..length).map(|at| (at, text.into()))),
+            6 => sketch.tier(id as usize % 2, text).badge("id", length),
             _ => sketch.edges(text, others()),
         });
     Rc::new(NodeFigure { id: NodeId(id), is_down: id == 2, status: text.into(), sketch })
@@ -146,7 +151,7 @@ fn node(id: u32, text: &str, forms: u8, length: u64) -> Rc<NodeFigure> {
 proptest! {
     #[test]
     fn any_figure_keeps_its_width_and_shows_no_control_character(
-        (nodes, text, forms, length) in (0..50_u32, "[a 語\u{1b}\n\t]{0,30}", 0..64_u8, 0..200_u64),
+        (nodes, text, forms, length) in (0..50_u32, "[a 語\u{1b}\n\t]{0,30}", 0..=255_u8, 0..200_u64),
         (width, height) in (0..200_usize, 0..40_usize),
     ) {
         let figure = Figure { nodes: (1..=nodes).map(|id| node(id, &text, forms, length)).collect() };

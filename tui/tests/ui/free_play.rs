@@ -7,7 +7,7 @@ use super::support::live::{choose, make_all, opened, status};
 use super::support::screens::{keys, screen};
 
 /// Chooses an intervention.
-pub(super) fn act(model: &mut Model, entry: &str) {
+fn act(model: &mut Model, entry: &str) {
     keys(model, "i");
     choose(model, entry);
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use orrery::ui::model::{Model, Settings};
 use orrery_scenarios::{Catalogue, PlanFile, registry};
 
-use super::free_play::{act, assert_shows, until};
+use super::free_play::{assert_shows, until};
 use super::support::live::{choose, make_all, opened};
 use super::support::screens::{keys, screen};
 
@@ -65,7 +65,7 @@ fn a_partition_shows_while_it_lasts_and_a_retry_is_told() {
 #[test]
 fn the_words_for_the_network_come_from_its_links() {
     let items = [
-        "{ at = '1ms', cut = { groups = [['n1'], ['n2']] } }",
+        "{ at = '1ms', cut = { between = [['n1'], ['n2']] } }",
         "{ name = 'second', at = '2ms', cut = { isolate = 'n3' } }",
         "{ at = '3ms', heal = 'second' }",
         "{ at = '4ms', heal = 'all' }",
@@ -85,10 +85,8 @@ fn the_words_for_the_network_come_from_its_links() {
 #[test]
 fn a_node_that_does_not_run_takes_no_request() {
     for (fault, words) in [("crash", "which is down"), ("pause", "waits in its inbox")] {
-        let model = &mut opened("paxos/play", &[], &[]);
-        act(model, fault);
-        act(model, "propose red");
-        until(model, words);
+        let fault = format!("{{ at = '1ms', {fault} = 'n1' }}");
+        until(&mut planned("raft/play", &[&fault, &put("2ms", "1", "n1")]), words);
     }
 }
 
@@ -148,6 +146,8 @@ fn chord_opens_on_its_ring_and_follows_one_look_up() {
 #[test]
 fn regions_have_a_line_each() {
     assert_shows(&mut opened("store/hospital", &[], &[]), &["eu  ○ n1  ○ n3", "us  ○ n2  ○ n4"]);
+    let model = &mut opened("store/hospital", &["residency=false"], &[]);
+    assert_shows(model, &["│data residency: off"]);
 }
 
 #[test]

@@ -183,6 +183,17 @@ fn is_meant(span: &Span, part: &str) -> bool {
     }
 }
 
+/// What stands in place of the first sentence. The title may be false with other settings, so these replace it.
+fn opening(model: &Model) -> String {
+    let changed = model.changed_settings();
+    if changed.is_empty() {
+        return model.session().header().title.clone();
+    }
+    let words =
+        changed.iter().map(|setting| format!("{}: {}", setting.label, setting.chosen().label));
+    words.collect::<Vec<_>>().join(", ")
+}
+
 /// The user's note, the violation and the narration. The narration stays until the next one.
 fn caption_lines(model: &Model, theme: &Theme) -> Vec<Line> {
     let (here, header) = (words::shown_row(model, model.cursor()), model.session().header());
@@ -196,7 +207,7 @@ fn caption_lines(model: &Model, theme: &Theme) -> Vec<Line> {
     let note = model.note(model.cursor());
     lines.extend(note.map(|note| Line::of(Tone::Key, format!("Note: {note}"))));
     lines.push(match model.narration() {
-        None => Line::of(Tone::Faint, &header.title),
+        None => Line::of(Tone::Faint, opening(model)),
         Some((event, text)) if event == model.cursor() => {
             Line::of(Tone::Story, format!("{} {text}", theme.signs.story))
         }

@@ -112,7 +112,7 @@ fn outcome(model: &Model, theme: &Theme, wording: Wording) -> Line {
     }
     let (sign, tone, ending) = words::ending(session, theme);
     // The scenario expects nothing of a run that the user has changed.
-    let is_changed = model.branches.here().origin.is_some() || model.has_other_setting();
+    let is_changed = model.branches.here().origin.is_some() || !model.changed_settings().is_empty();
     let expected = if report.as_expected || is_changed || !is_short { "" } else { " (unexpected)" };
     line.add(Tone::Plain, if is_full { "the run ends: " } else { "" });
     line.add(tone, format!("{sign} {ending}{expected}"));

@@ -75,10 +75,12 @@ impl Model {
         self.source().map_or_else(Vec::new, |source| source.scenario.settings(&source.overrides))
     }
 
-    /// Whether a setting that the scenario offers has been changed.
-    pub(in crate::ui) fn has_other_setting(&self) -> bool {
-        !self.overrides().is_empty()
-            && self.named_settings().iter().any(|setting| setting.current > 0)
+    /// The settings that the scenario names, and that this run has changed.
+    pub(in crate::ui) fn changed_settings(&self) -> Vec<Setting> {
+        if self.overrides().is_empty() {
+            return vec![];
+        }
+        self.named_settings().into_iter().filter(|setting| setting.current > 0).collect()
     }
 
     /// Whether the text over the panes is the description with the settings.
