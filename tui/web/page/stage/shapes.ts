@@ -147,7 +147,9 @@ export function cut(
       return from < to ? `M${along(one, other, gap)}L${along(other, one, gap)}` : "";
     });
   const d = line ? `M${line[0]}L${line[1]}` : (isPartition ? fences() : links()).join("");
-  const at = line ? line[0] : along(start, end, distance(start, end) / 2);
+  const [x, y] = line ? line[0] : along(start, end, distance(start, end) / 2);
+  // The button stays within the picture.
+  const at: Point = [Math.min(x, box.x + box.width - 52), y];
   const heal = () => send({ do: "heal", cut: id });
   const reach = path(d, "reach");
   reach.onclick = heal;

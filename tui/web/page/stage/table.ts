@@ -13,6 +13,8 @@ interface Span {
 
 /** The most letters of the detail in a box. */
 const DETAIL = 10;
+/** The fewest boxes that a long log with details shows beside the columns. */
+const LOG = 6;
 /** A row of signs, such as `##.?`, which must line up with the rows of other nodes. */
 const SIGNS = /^[#.?>x]{3}/;
 
@@ -65,7 +67,10 @@ function tables(table: Table, names: string[], width: number, points: string[]):
   }
   const left = [...headings.values()].reduce((room, letters) => room - letters * LETTER - 14, width - 44);
   const spans = (room: number) => names.map((name) => span(table, name, room));
-  if (left >= 180 * names.length || names.length === 0)
+  // Boxes with details are wide, and a log must still show its last entries and the next one.
+  const detailed = Math.max(0, ...table.rows.map(({ details }) => Object.keys(details).length));
+  const needed = detailed > 0 ? Math.min(detailed + 1, LOG) * (spans(width)[0]?.width ?? 0) : 0;
+  if (left >= Math.max(180 * names.length, needed) || names.length === 0)
     return [grid(table, [...headings.keys()], spans(left / names.length), points)];
   const strips = spans(width - 56).map((one) => grid(table, [], [one], points));
   return headings.size > 0 ? [...strips, grid(table, [...headings.keys()], [], points)] : strips;
