@@ -174,9 +174,10 @@ test("the pictures show their mechanisms", async (t) => {
   await page.goto(`${site}#run=peers/swarm&at=500`);
   await shows(page, "#side .legend", "⊣ choked");
   assert.ok((await count(page, ".link-state.bad")) > 0);
-  await page.goto(`${site}#run=store/hospital&at=20`);
+  await page.goto(`${site}#run=store/hospital&at=388`);
   await page.locator("#picture.tiers").waitFor();
   assert.deepEqual(await page.locator(".tier").allTextContents(), ["eu", "us"]);
+  assert.ok((await count(page, '.message[opacity="0.12"]')) > 16, "heartbeats fade");
 });
 
 test("a setting shows its effect", async (t) => {

@@ -26,6 +26,9 @@ const FEW = 16;
 /** A shorter drag is a click. */
 const DRAG = 40;
 
+/** A heartbeat that carries a counter repeats no earlier one, and is still routine. */
+const mayFade = ({ isRoutine, label }: Message) => isRoutine || label === "Heartbeat";
+
 export class Picture {
   private readonly root = byId<SVGSVGElement>("picture");
   private readonly layers = { ground: svg("g", {}), cuts: svg("g", {}), nodes: svg("g", {}), messages: svg("g", {}) };
@@ -142,9 +145,10 @@ export class Picture {
     }
     // Among many messages, the routine ones fade.
     const isBusy = world.messages.length > FEW;
-    const hasLabels = world.messages.filter(({ isRoutine }) => !isRoutine).length <= FEW;
+    const hasLabels = world.messages.filter((message) => !mayFade(message)).length <= FEW;
     // The message that arrives last keeps the label of its kind.
-    for (const [index, { from, to, sent, arrives, label, isRoutine }] of [...world.messages.entries()].reverse()) {
+    for (const [index, message] of [...world.messages.entries()].reverse()) {
+      const { from, to, sent, arrives, label } = message;
       const [start, end] = [layout.place(from), layout.place(to === from ? 0 : to)];
       const length = distance(start.at, end.at);
       const [lead, tail] = [Math.min(start.radius + 20, length / 3), Math.min(end.radius + 18, length / 3)];
@@ -161,7 +165,7 @@ export class Picture {
       const margin = Math.min(length / 2, lead + half * across + (half > 20 ? 30 : 0));
       const near = along(start.at, end.at, clamp(way, margin, length - margin), 20 + half * down + 9 * across);
       const at: Point = [clamp(near[0], half, layout.box.x + layout.box.width - half), near[1]];
-      const isFaded = isBusy && isRoutine;
+      const isFaded = isBusy && mayFade(message);
       const hasLabel = hasLabels && !isFaded && !isBlocked && !named.has(label) && isFree(at, label);
       if (hasLabel && label.length > 4) named.add(label);
       set(shape, { transform: `translate(${x} ${y})`, opacity: isFaded ? 0.12 : isBlocked ? 0.35 : 1 });
