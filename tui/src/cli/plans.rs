@@ -1,12 +1,12 @@
 //! Saves a changed run as a plan file, and opens it by the name of that file.
 
 use std::fs;
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
 
 use orrery_harness::Case;
 use orrery_harness::text::shell_path;
 use orrery_scenarios::{Catalogue, PlanFile, Token};
+use orrery_sim::real::fingerprint;
 
 use crate::ui::model::Model;
 use crate::ui::{Saved, played_overrides};
@@ -64,10 +64,9 @@ fn arguments_of(catalogue: &Catalogue, model: &Model) -> Result<String, String> 
     fs::create_dir_all(&folder)
         .map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
     // The name depends on the run, so a later session does not replace the file of an earlier one.
-    let mut hasher = DefaultHasher::new();
-    format!("{} {:?}", case.token, case.interventions).hash(&mut hasher);
+    let hash = fingerprint(&(&case.token, &case.interventions));
     let name =
-        format!("{}-{:08x}{ENDING}", stem(&case.scenario, case.seed), hasher.finish() as u32);
+        format!("{}-{:08x}{ENDING}", stem(&case.scenario, case.seed), hash as u32);
     Ok(shell_path(save(catalogue, &case, Some(&folder.join(name)))?.path))
 }
 

@@ -145,7 +145,6 @@ impl Torrent {
         requests.fold(0, |set, (piece, _)| set | 1 << piece)
     }
 
-    /// Adds the unchoked neighbours: those that have earned a slot, and the one that was drawn.
     /// The sign and the state of the link to a peer. `None` unless that is unchoked, or wants a piece.
     fn link(&self, peer: NodeId) -> Option<(char, Cell)> {
         if !self.unchoked.contains(&peer) {
@@ -158,6 +157,7 @@ impl Torrent {
         }
     }
 
+    /// Adds the state of each link. A large swarm shows only the unchoked neighbours.
     pub(super) fn sketch(&self, sketch: Sketch, nodes: u32) -> Sketch {
         if nodes <= DRAWN {
             let links = NodeId::all(nodes).filter_map(|peer| Some((peer, self.link(peer)?.1)));
