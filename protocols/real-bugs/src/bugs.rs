@@ -16,7 +16,7 @@ pub(crate) const VARIABLE: &str = "ORRERY_REAL_BUG";
 pub(crate) const NO_ASSERTIONS: &str = "ORRERY_NO_ASSERTIONS";
 
 /// The file that gets the switch for bugs.
-const LIBRARY: &str = "protocols/src/lib.rs";
+pub(crate) const LIBRARY: &str = "protocols/src/lib.rs";
 const SWITCH: &str = r#"
 /// Whether this real bug is switched on. `cargo real-bugs` added this function.
 pub fn real_bug(name: &str) -> bool {
@@ -125,7 +125,7 @@ pub(crate) fn edited(root: &Path, bugs: &[Bug]) -> Result<BTreeMap<String, Strin
     Err(format!("update protocols/real-bugs/bugs.toml:\n{}", problems.join("\n")).into())
 }
 
-fn read(root: &Path, file: &str) -> Result<String> {
+pub(crate) fn read(root: &Path, file: &str) -> Result<String> {
     let path = root.join(file);
     fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()).into())
 }

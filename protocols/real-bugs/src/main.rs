@@ -3,6 +3,7 @@
 
 mod bugs;
 mod copy;
+mod stories;
 mod table;
 mod trial;
 
@@ -48,6 +49,9 @@ struct Options {
     /// Also sweep the protocol's chaos scenarios for this time
     #[arg(long, value_name = "LIMIT")]
     sweep: Option<String>,
+    /// Measure the stories of the planted and real bugs with these numbers, in place of the search
+    #[arg(long, value_name = "A,B", value_delimiter = ',')]
+    stories: Vec<stories::Half>,
     /// Cargo's profile for the build
     #[arg(long, default_value = "release")]
     profile: String,
@@ -104,6 +108,10 @@ fn run(options: &Options) -> Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
+    if !options.stories.is_empty() {
+        stories::print_table(&program(options, &bugs)?, &bugs, &options.stories, &options.only)?;
+        return Ok(ExitCode::SUCCESS);
+    }
     duration(&options.time).ok_or("--time needs a value such as 30s or 5min")?;
     let sweep_limit =
         duration(options.sweep_time()).ok_or("--sweep needs a value such as 30s or 5min")?;
@@ -113,14 +121,21 @@ fn run(options: &Options) -> Result<ExitCode> {
     if chosen.is_empty() {
         return Err(format!("no bug's name or protocol contains `{}`", options.only).into());
     }
-    let program = if let Some(program) = &options.program {
-        absolute(program)?
-    } else {
-        let to = root().join("target/real-bugs");
-        copy::update(root(), &to, &bugs::edited(root(), &bugs)?)?;
-        copy::build(&to, &options.profile)?
-    };
-    print_table(&program, &chosen, options, sweep_limit)
+    print_table(&program(options, &bugs)?, &chosen, options, sweep_limit)
+}
+
+/// The program with the switches. It is built, unless the options name it.
+fn program(options: &Options, bugs: &[Bug]) -> Result<PathBuf> {
+    if let Some(program) = &options.program {
+        return Ok(absolute(program)?);
+    }
+    let mut files = bugs::edited(root(), bugs)?;
+    if !options.stories.is_empty() {
+        stories::switches::add(root(), &mut files)?;
+    }
+    let to = root().join("target/real-bugs");
+    copy::update(root(), &to, &files)?;
+    copy::build(&to, &options.profile)
 }
 
 /// Prints a row when its bug is measured. A bug that cannot be measured makes the command fail, after the other rows.

@@ -1,0 +1,66 @@
+//! Counts the stories that show a wrong step: an event in which the bug changed a node's state or effects.
+//!
+//! The story and the wrong steps come from two processes, so the story's writer cannot know them.
+
+mod sample;
+pub(crate) mod switches;
+
+use std::collections::BTreeMap;
+use std::io::{Write as _, stdout};
+use std::path::Path;
+
+use clap::ValueEnum;
+
+use crate::Result;
+use crate::bugs::Bug;
+use sample::{Sample, Score, Source};
+
+/// The bugs with even numbers are for development, and the others for confirmation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(crate) enum Half {
+    Even,
+    Odd,
+}
+
+/// Prints a row for each bug of these halves whose name contains `only`, and then the totals.
+pub(crate) fn print_table(program: &Path, bugs: &[Bug], halves: &[Half], only: &str) -> Result<()> {
+    let mut samples = Sample::all(program, bugs)?;
+    samples.retain(|sample| halves.contains(&sample.half()) && sample.name.contains(only));
+    if samples.is_empty() {
+        return Err(format!("no bug of these halves has `{only}` in its name").into());
+    }
+    let mut out = stdout();
+    writeln!(out, "| bug | {} |", Source::ALL.map(Source::heading).join(" | "))?;
+    writeln!(out, "|---|---|---|---|")?;
+    let mut scores: BTreeMap<(Half, Source), Vec<Score>> = BTreeMap::new();
+    for sample in samples {
+        let mut cells = vec![];
+        for source in Source::ALL {
+            let score =
+                sample.score(source).map_err(|error| format!("{}: {error}", sample.name))?;
+            cells.push(score.map_or_else(|| String::from("no failing run"), cell));
+            if let Some(score) = score {
+                scores.entry((sample.half(), source)).or_default().push(score);
+            }
+        }
+        writeln!(out, "| {} | {} |", sample.name, cells.join(" | "))?;
+    }
+    writeln!(out)?;
+    for ((half, source), scores) in scores {
+        writeln!(out, "{half:?} bugs, {}: {}", source.heading(), total(scores))?;
+    }
+    Ok(())
+}
+
+fn cell(score: Score) -> String {
+    let word = if score.shows_wrong_step { "shown" } else { "left out" };
+    format!("{word}, {} lines", score.lines)
+}
+
+fn total(mut scores: Vec<Score>) -> String {
+    scores.sort_by_key(|score| score.lines);
+    let all = scores.len();
+    let shown = scores.iter().filter(|score| score.shows_wrong_step).count();
+    let median = scores[all / 2].lines;
+    format!("{shown} of {all} stories show a wrong step. The median story has {median} lines.")
+}
