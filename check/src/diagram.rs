@@ -5,7 +5,7 @@ use std::fmt::{self, Write as _};
 
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
-use crate::history::{Clock, Moment, OperationId, Outcome};
+use crate::history::{Clock, Moment, OperationId, Outcome, ProcessId};
 use crate::interval::{Band, WindowOperation};
 
 /// The widest line drawn.
@@ -24,8 +24,18 @@ pub(crate) fn lanes_with(
     stuck: Option<OperationId>,
     bands: &[Band],
 ) -> String {
+    named_lanes(window, stuck, bands, &|process| process.to_string())
+}
+
+/// Like `lanes_with`, with these names for the processes.
+pub(crate) fn named_lanes(
+    window: &[WindowOperation],
+    stuck: Option<OperationId>,
+    bands: &[Band],
+    name: &dyn Fn(ProcessId) -> String,
+) -> String {
     let processes: BTreeSet<_> = window.iter().map(|operation| operation.process).collect();
-    let names = processes.iter().map(|process| process.to_string().len());
+    let names = processes.iter().map(|process| name(*process).len());
     let kinds = bands.iter().map(|band| band.kind.name().len() + 1);
     let margin = names.chain(kinds).max().unwrap_or(0) + 2;
     let columns = Columns::new(window, WIDTH - margin);
@@ -38,9 +48,9 @@ pub(crate) fn lanes_with(
     let mut text = format!("{:margin$}{}", "", columns.axis());
     text.truncate(text.trim_end().len());
     text.push('\n');
-    let rows = rows.into_iter().map(|(process, row)| {
-        (process.to_string(), String::from_utf8(row).expect("bars are ASCII"))
-    });
+    let rows = rows
+        .into_iter()
+        .map(|(process, row)| (name(process), String::from_utf8(row).expect("bars are ASCII")));
     let bands = bands.iter().map(|band| (band.kind.name().to_owned(), band_row(band, &columns)));
     for (name, row) in rows.chain(bands) {
         let line = format!("{name:margin$}{row}");
@@ -78,11 +88,15 @@ pub(crate) fn cut_to(text: &str, width: usize) -> String {
 }
 
 /// Lists the operations by number, one per line.
-pub(crate) fn legend(window: &[WindowOperation], with_ids: bool) -> String {
+pub(crate) fn legend(
+    window: &[WindowOperation],
+    with_ids: bool,
+    name: &dyn Fn(ProcessId) -> String,
+) -> String {
     let mut text = String::new();
     let digits = window.len().to_string().len();
     let who = |WindowOperation { id, process, .. }: &WindowOperation| {
-        if with_ids { format!("{id} of {process}") } else { process.to_string() }
+        if with_ids { format!("{id} of {}", name(*process)) } else { name(*process) }
     };
     let process_width = window.iter().map(|o| who(o).len()).max().unwrap_or(0);
     let description_width = window.iter().map(|o| o.description.width()).max().unwrap_or(0).min(40);
@@ -137,8 +151,13 @@ pub(crate) fn place(operation: &WindowOperation) -> String {
     text
 }
 
-/// Formats a moment: `5us`, or `#3` for the third entry of a file without times.
+/// Formats a moment: `5us`, or `#3` for the third entry of a file without times. The time of a run's event is written as
+/// that run writes it: `0.000005s`.
 pub(crate) fn moment(at: &Moment) -> String {
+    if at.event.is_some() && at.clock == Clock::Nanoseconds {
+        let micros = at.time / 1_000;
+        return format!("{}.{:06}s", micros / 1_000_000, micros % 1_000_000);
+    }
     label(at.time, at.clock)
 }
 
@@ -172,7 +191,7 @@ fn time(nanoseconds: u64) -> String {
 /// The moments of a window, and the column of each.
 struct Columns {
     times: Vec<u64>,
-    clock: Clock,
+    labels: Vec<String>,
     spacing: usize,
     /// The column of the last moment.
     last: usize,
@@ -183,17 +202,14 @@ struct Columns {
 
 impl Columns {
     fn new(window: &[WindowOperation], room: usize) -> Self {
-        let times: BTreeSet<u64> = window
-            .iter()
-            .flat_map(|o| [Some(o.invoked.time), o.returned.map(|returned| returned.time)])
-            .flatten()
-            .collect();
-        let times: Vec<u64> = times.into_iter().collect();
+        let moments = window.iter().flat_map(|o| [Some(o.invoked), o.returned]).flatten();
+        let labels: BTreeMap<u64, String> = moments.map(|at| (at.time, moment(&at))).collect();
+        let (times, labels): (Vec<_>, Vec<_>) = labels.into_iter().unzip();
         // After the last moment there is room for a bar of length 0, with its number and mark.
         let tail = window.len().to_string().len() + 3;
         let spacing = ((room - tail) / times.len().max(1)).clamp(1, SPACING);
         let last = (times.len().saturating_sub(1) * spacing).min(room - tail);
-        Self { times, clock: clock(window), spacing, last, width: last + tail, room }
+        Self { times, labels, spacing, last, width: last + tail, room }
     }
 
     /// Returns the column of a time. Moments for which there is no room share the last column.
@@ -204,8 +220,8 @@ impl Columns {
 
     fn axis(&self) -> String {
         let mut axis = String::new();
-        for &moment in &self.times {
-            let (column, label) = (self.of(moment), label(moment, self.clock));
+        for (time, label) in self.times.iter().zip(&self.labels) {
+            let column = self.of(*time);
             let is_free = axis.is_empty() || column > axis.len();
             if is_free && column + label.len() <= self.room {
                 write!(axis, "{:1$}{label}", "", column - axis.len())
@@ -245,7 +261,6 @@ fn cut(text: &str, width: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::ProcessId;
 
     #[test]
     fn times_lose_nothing() {
@@ -270,7 +285,7 @@ mod tests {
             returned: None,
         };
         let window = [operation(1, "put(x, 日本語)"), operation(2, "put(x, e\u{301}\n\u{1b}[2J)")];
-        let drawn = legend(&window, false);
+        let drawn = legend(&window, false, &|process| process.to_string());
         assert_eq!(
             drawn,
             "1  p1  put(x, 日本語)  from #2, never returned\n2  p1  put(x, e\u{301}  [2J)  from #2, never returned\n"
@@ -299,7 +314,8 @@ mod tests {
         };
         for count in [0, 1, 5, 40, 200] {
             let window: Vec<_> = (0..count).map(operation).collect();
-            let text = lanes(&window, Some(OperationId(3))) + &legend(&window, false);
+            let text = lanes(&window, Some(OperationId(3)))
+                + &legend(&window, false, &|process| process.to_string());
             assert!(text.lines().all(|line| line.len() <= WIDTH), "{text}");
         }
     }

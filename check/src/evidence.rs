@@ -381,13 +381,16 @@ impl Explanation {
 
     /// Returns one line for each operation of the window, with the numbers of the diagram.
     pub fn legend(&self) -> String {
-        // The list must explain each name that the text uses.
+        diagram::legend(&self.window, self.uses_ids(), &|process| process.to_string())
+    }
+
+    /// Returns whether the text names operations by their ids, which the legend must then explain.
+    pub(crate) fn uses_ids(&self) -> bool {
         let texts = self.edges.iter().map(|edge| &edge.reason).chain([&self.sentence]);
         let mut words = texts.flat_map(|text| text.split(|c: char| !c.is_alphanumeric()));
         let mut ids: Vec<String> = self.window.iter().map(|it| it.id.to_string()).collect();
         ids.sort_unstable();
-        let with_ids = words.any(|word| ids.binary_search_by(|id| id.as_str().cmp(word)).is_ok());
-        diagram::legend(&self.window, with_ids)
+        words.any(|word| ids.binary_search_by(|id| id.as_str().cmp(word)).is_ok())
     }
 
     /// Returns the whole explanation as text, with these bands below the lanes.

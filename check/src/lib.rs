@@ -84,6 +84,7 @@ pub struct Readme;
 pub mod aggregates;
 pub mod causal;
 mod checker;
+mod clients;
 pub mod convergence;
 mod cycle;
 mod diagram;
@@ -112,6 +113,7 @@ mod writers;
 #[doc(hidden)]
 pub mod xml;
 
+pub use clients::ClientNames;
 pub use finding::{Budget, Edge, Explanation, Finding, Happening, Report, Unknown, Witness};
 pub use history::{
     Clock, Entry, EntryKind, History, HistoryBuilder, HistoryError, Moment, Operation, OperationId,

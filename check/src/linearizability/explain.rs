@@ -11,6 +11,7 @@ use super::parts::Part;
 use super::search::{Answer, OperationOf, Search};
 use super::shorten::{Earlier, SHORT, Short, shorten};
 use super::shrink::{READABLE, Shrunk};
+use super::sources::{Flaw, wrong_write};
 use super::visibility::{self, Visibility};
 use super::window::Window;
 use super::{candidate, kinds, shrink, trim};
@@ -24,6 +25,8 @@ enum Pattern {
     FutureRead,
     /// No operation on this key can have led to the response.
     OutOfThinAir,
+    /// The response shows the effect of one operation more than once.
+    Doubled,
     /// The response was outdated by an operation that had returned before the invocation.
     Stale,
     /// The responses of two operations cannot both be right, in any order.
@@ -36,7 +39,7 @@ impl Pattern {
         match self {
             Self::DirtyRead => "dirty-read",
             Self::FutureRead => "future-read",
-            Self::OutOfThinAir => "out-of-thin-air",
+            Self::OutOfThinAir | Self::Doubled => "out-of-thin-air",
             Self::Stale => "stale",
             Self::Conflict => "conflict",
         }
@@ -177,7 +180,13 @@ fn tell<M: Model>(
     states.sort();
     let around = around(model, start, prefix.iter().copied().chain([stuck]));
 
-    let (pattern, against) = classify(model, part, &prefix, stuck, consistency);
+    let wrong = wrong_write(model, part, stuck, consistency);
+    let (pattern, against) = match wrong {
+        Some((Flaw::Failed, write)) => (Pattern::DirtyRead, Some(write)),
+        Some((Flaw::Later, write)) => (Pattern::FutureRead, Some(write)),
+        Some((Flaw::Doubled, write)) => (Pattern::Doubled, Some(write)),
+        Some((Flaw::Missing, _)) | None => classify(model, part, &prefix, stuck, consistency),
+    };
     let show = |operation: &OperationOf<M>| show(model, &shrunk.window, operation);
     let mut shown = window.clone();
     // An operation that failed or was invoked later is no part of the contradiction, but the
@@ -192,6 +201,9 @@ fn tell<M: Model>(
     if pattern == Pattern::OutOfThinAir {
         sentence
             .extend(confused(model, part, stuck, &states).map(|confused| format!(" {confused}")));
+    }
+    if let Some((Flaw::Missing, write)) = wrong {
+        sentence.extend([" (The value lacks ", &show(write).description, ".)"]);
     }
     if is_partial {
         sentence.push_str(" In responses, `..` stands for what operations not shown here wrote.");
@@ -386,6 +398,7 @@ fn sentence<M: Model>(
             format!("shows the effect of {other}, which failed and so never took effect")
         }
         Pattern::FutureRead => format!("shows the effect of {other}, which was invoked later"),
+        Pattern::Doubled => format!("shows the effect of {other} more than once"),
         Pattern::OutOfThinAir => {
             format!("has a response that no operation there can have led to; {left}")
         }

@@ -21,6 +21,7 @@ mod settle;
 mod shortcut;
 mod shorten;
 mod shrink;
+mod sources;
 mod stream;
 mod subjects;
 mod trim;

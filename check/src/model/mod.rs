@@ -287,6 +287,18 @@ pub trait Model {
         None
     }
 
+    /// Splits the value that a read returned into the writes that it consists of, in their order, as indexes of `writes`. These are
+    /// the inputs of all operations, failed ones included. Returns `None` unless there is exactly one way.
+    #[doc(hidden)]
+    fn sources(
+        &self,
+        _input: &Self::Input,
+        _output: &Self::Output,
+        _writes: &[&Self::Input],
+    ) -> Option<Vec<usize>> {
+        None
+    }
+
     /// Describes the operation in a few words, for explanations. An `output` of `None` is unknown.
     fn describe(&self, input: &Self::Input, output: Option<&Self::Output>) -> String {
         match output {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::history::History;
 use crate::model::{self, Asked, Automaton, Call, Guard, Remainder, Rest, Shortcut};
 use crate::models::monitors::zones::{self, Kind};
-use crate::models::pieces::{Left, Pieces, Writer};
+use crate::models::pieces::{self, Left, Pieces, Writer};
 use crate::models::{prefixes, provenance};
 
 /// A store in which every key is absent at first.
@@ -379,25 +379,40 @@ impl model::Model for From {
                 // If nothing remains, only appends made the value. Without them, the key has its
                 // initial value.
                 let value = if value.is_empty() { initial.clone() } else { Some(value) };
-                Rest::Part(Output::Value(value), format!("get({key}) -> {words}"))
+                Rest::Part(Output::Value(value), format!("get({key}) -> {}", text(Some(&words))))
             }
         }))
     }
 
+    fn sources(&self, input: &Input, output: &Output, writes: &[&Input]) -> Option<Vec<usize>> {
+        let Output::Value(Some(value)) = output else { return None };
+        let mut written = Vec::new();
+        for (index, write) in writes.iter().enumerate() {
+            if let Input::Put { key, value }
+            | Input::Append { key, value }
+            | Input::Cas { key, new: value, .. } = write
+                && key == input.key()
+            {
+                written.push((&**value, Writer { index, appends: self.builds_on_state(write) }));
+            }
+        }
+        pieces::writers(self.initial.as_deref(), written, value)
+    }
+
     fn describe(&self, input: &Input, output: Option<&Output>) -> String {
         let question = match input {
-            Input::Put { key, value } => format!("put({key}, {value})"),
+            Input::Put { key, value } => format!("put({key}, {})", text(Some(value))),
             Input::Get { key } => format!("get({key})"),
             Input::Cas { key, expected, new } => {
-                format!("cas({key}, {} to {new})", text(expected.as_deref()))
+                format!("cas({key}, {} to {})", text(expected.as_deref()), text(Some(new)))
             }
-            Input::Append { key, value } => format!("append({key}, {value})"),
+            Input::Append { key, value } => format!("append({key}, {})", text(Some(value))),
             Input::Delete { key } => format!("delete({key})"),
         };
         let answer = match output {
             None => "?",
             Some(Output::Written) => "ok",
-            Some(Output::Value(value)) => text(value.as_deref()),
+            Some(Output::Value(value)) => &text(value.as_deref()),
             Some(Output::Swapped(true)) => "swapped",
             Some(Output::Swapped(false)) => "not swapped",
             Some(Output::Deleted(true)) => "deleted",
@@ -407,7 +422,7 @@ impl model::Model for From {
     }
 
     fn describe_state(&self, state: &Option<String>) -> String {
-        text(state.as_deref()).to_owned()
+        text(state.as_deref())
     }
 }
 
@@ -494,6 +509,10 @@ impl model::Model for Model {
         ABSENT.remainder(calls)
     }
 
+    fn sources(&self, input: &Input, output: &Output, writes: &[&Input]) -> Option<Vec<usize>> {
+        ABSENT.sources(input, output, writes)
+    }
+
     fn describe(&self, input: &Input, output: Option<&Output>) -> String {
         ABSENT.describe(input, output)
     }
@@ -503,8 +522,14 @@ impl model::Model for Model {
     }
 }
 
-fn text(value: Option<&str>) -> &str {
-    value.unwrap_or("absent")
+/// Returns a value as explanations show it. One such as `c1.9` gets quotes, because runs name their operations so.
+fn text(value: Option<&str>) -> String {
+    let value = value.unwrap_or("absent");
+    let parts = value.strip_prefix('c').and_then(|rest| rest.split_once('.'));
+    if parts.is_some_and(|(client, _)| client.parse::<u32>().is_ok()) {
+        return format!("\"{value}\"");
+    }
+    value.to_owned()
 }
 
 /// What the response of an operation shows about the value that it found.

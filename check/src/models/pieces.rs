@@ -5,7 +5,7 @@
 //! hundred texts in the same values. As for [`provenance`](super::provenance), there must be only
 //! one way to split a value.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most texts in a value that is easy to read.
 const SHORT: usize = 24;
@@ -104,6 +104,31 @@ impl Pieces {
         }
         if is_less { Left::Part(value, words) } else { Left::Whole }
     }
+}
+
+/// Returns the operations that wrote the texts of `value`, in order. Returns `None` unless there is one way to split the value, and
+/// each of its texts has one writer.
+pub(crate) fn writers(
+    initial: Option<&str>,
+    written: Vec<(&str, Writer)>,
+    value: &str,
+) -> Option<Vec<usize>> {
+    let mut by_text: BTreeMap<String, Vec<Writer>> = BTreeMap::new();
+    for (text, writer) in written {
+        by_text.entry(text.to_owned()).or_default().push(writer);
+    }
+    // An empty text leaves no trace, and an initial one has no writer.
+    if by_text.contains_key("") || initial.is_some_and(|text| !text.is_empty()) {
+        return None;
+    }
+    let lengths = by_text.keys().map(String::len).collect();
+    let texts: Vec<_> = by_text.into_iter().collect();
+    let (1, pieces) = read(value, &texts, &lengths) else { return None };
+    let writer = |(place, piece): (usize, u32)| match texts[piece as usize].1[..] {
+        [writer] if place == 0 || writer.appends => Some(writer.index),
+        _ => None,
+    };
+    pieces.into_iter().enumerate().map(writer).collect()
 }
 
 /// Returns in how many ways the value consists of texts, up to 255, and the numbers of the texts of one way.

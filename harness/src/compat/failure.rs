@@ -112,6 +112,14 @@ impl<'a> Citations<'a> {
         })
     }
 
+    /// The events that a fact names as `#87`, `event 87`, or first in `events 87 and 119`.
+    pub(crate) fn numbers(fact: &str) -> impl Iterator<Item = u64> {
+        let rests = ["(#", " #", "event ", "events "].map(|before| fact.split(before).skip(1));
+        rests.into_iter().flatten().filter_map(|rest| {
+            rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
+        })
+    }
+
     /// The times, as in `0.456000s`, in microseconds.
     pub(crate) fn micros(&self) -> impl Iterator<Item = u64> {
         self.0.iter().filter_map(|word| {

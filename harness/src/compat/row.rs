@@ -1,7 +1,8 @@
 //! What a row carries in its texts.
 
-use super::effect::{EffectKind, FAILED};
+use super::effect::EffectKind;
 use super::failure::without_source;
+use crate::view::describe::sides;
 use crate::view::session::{Row, RowKind};
 
 const TIMER: &str = "timer ";
@@ -13,10 +14,19 @@ impl Row {
         effects.filter_map(move |(other, detail)| (other == kind).then_some(detail))
     }
 
-    /// Whether the node answered that an operation has failed.
-    pub(crate) fn has_failed_operation(&self) -> bool {
-        self.effects_of(EffectKind::Answer)
-            .any(|detail| matches!(detail.split_once(' '), Some((_operation, FAILED))))
+    /// Its title, in which a cut names its sides: `cut n1 n2 | n3`. The title itself, which recordings compare, has only the node that
+    /// is isolated or is a bridge.
+    pub fn title_with_sides(&self) -> String {
+        match (&self.kind, self.node) {
+            (RowKind::Fault { word, pairs }, Some(node)) if !pairs.is_empty() => {
+                let is_bridge = pairs.iter().all(|(from, to)| *from != node && *to != node);
+                let bridge =
+                    if is_bridge { format!(", with {node} as a bridge") } else { String::new() };
+                let whole = format!("{word} {}{bridge}", sides(pairs));
+                self.title.replacen(&format!("{word} {node}"), &whole, 1)
+            }
+            _ => self.title.clone(),
+        }
     }
 
     /// The title of the event in which a timer fires.

@@ -23,7 +23,7 @@ use super::progress::{Progress, name_slow_claim, tell};
 use super::saved::Store;
 use super::settings::{Settings, variable};
 use super::watchdog::Call;
-use super::{Adapter, Failing, Viewer, adapter, kept, wording};
+use super::{Adapter, Failing, Viewer, adapter, kept};
 
 /// The name of the current test. It is the name of the thread, or empty if tests run on the main thread.
 pub(super) fn test_name() -> String {
@@ -220,10 +220,6 @@ impl Test<'_> {
         }
         let next =
             if is_shrunk { "\n  looking for the smallest run that fails this way" } else { "" };
-        let summary = self
-            .finished(&case)
-            .map(|runner| wording::unified(&summary, &runner))
-            .unwrap_or(summary);
         tell(&format!(
             "{name}: seed {seed} fails: {summary}\n  again: ORRERY_SEED={token} {command}{next}"
         ));
@@ -278,9 +274,6 @@ impl Test<'_> {
         again: &str,
         deadline: Deadline,
     ) -> String {
-        if let Some(runner) = self.finished(case) {
-            parts = vec![wording::unified(&parts.join("\n"), &runner)];
-        }
         parts.extend(deadline.stop().map(|stop| match stop {
             Stop::TimeLimit => format!(
                 "\nA smaller run may exist: the search ended after {}. ORRERY_SHRINK_TIME=0 removes the limit.",

@@ -6,7 +6,7 @@ pub use orrery_check::record::Record;
 use orrery_check::record::{self, Place, RecordKind};
 use orrery_check::subject::{Checker, Options, subject, subjects};
 use orrery_check::{
-    Budget, Clock, Entry, EntryKind, Finding, History, Model, ProcessId, Report, kv,
+    Budget, ClientNames, Clock, Entry, EntryKind, Finding, History, Model, ProcessId, Report, kv,
     linearizability,
 };
 use orrery_sim::client::{HistoryEntry, HistoryKind};
@@ -54,7 +54,7 @@ pub fn linearizable<P: Protocol>(
 ) -> Result<Judgement, String> {
     if model == "kv" {
         let converted = convert(history, administrative)?;
-        return Ok(judged(&converted, &kv::Model));
+        return Ok(judged(&converted, &kv::Model, &|| client_names(history)));
     }
     let subject = subject(model)
         .filter(|_| MODELS.contains(&model))
@@ -99,7 +99,7 @@ fn judged_as<P: Protocol>(
         return Ok(Judgement::Unknown(orrery_check::Unknown::NoOperations.to_string()));
     }
     let report = (subject.judge)(&mut records.into_iter().map(Ok), options);
-    report.map(judgement).map_err(|error| error.message)
+    report.map(|report| judgement(report, &|| client_names(history))).map_err(|error| error.message)
 }
 
 /// Checks whether the history of a run is linearizable for `model`, which is either the protocol's own or one of
@@ -114,8 +114,24 @@ pub(crate) fn check_linearizable(
 }
 
 /// Whether a history is linearizable for `model`.
-pub(crate) fn judged<M: Model>(history: &History<M::Input, M::Output>, model: &M) -> Judgement {
-    judgement(linearizability::check(history, model, Budget::default()))
+pub(crate) fn judged<M: Model>(
+    history: &History<M::Input, M::Output>,
+    model: &M,
+    names: &dyn Fn() -> ClientNames,
+) -> Judgement {
+    judgement(linearizability::check(history, model, Budget::default()), names)
+}
+
+/// The client behind each process of a history.
+pub fn client_names<P: Protocol>(history: &Sequence<HistoryEntry<P>>) -> ClientNames {
+    history.iter().map(|entry| client_name(entry.process, entry.operation)).collect()
+}
+
+pub(crate) fn client_name(
+    process: orrery_sim::ProcessId,
+    operation: OperationId,
+) -> (ProcessId, String) {
+    (ProcessId(process.0.into()), operation.client.to_string())
 }
 
 /// The number of an operation, unique within the run, as histories require it.
@@ -124,7 +140,7 @@ pub(crate) const fn number(operation: OperationId) -> u64 {
 }
 
 /// Converts the report of a checker.
-fn judgement(report: Report) -> Judgement {
+fn judgement(report: Report, names: &dyn Fn() -> ClientNames) -> Judgement {
     match report.finding {
         Finding::Holds(_) => Judgement::Holds,
         // The runner decides what a history without evidence means for the verdict.
@@ -135,8 +151,9 @@ fn judgement(report: Report) -> Judgement {
                 Some((stuck, other)) => (Some(stuck), Some(other)),
                 None => (None, None),
             };
-            let mut facts = vec![explanation.sentence.clone()];
-            facts.extend(stuck.into_iter().chain(other).map(ToString::to_string));
+            let names = names();
+            let mut facts = vec![names.sentence(&explanation)];
+            facts.extend(stuck.into_iter().chain(other).map(|it| names.operation(it)));
             let is_linearizability = explanation.rule == LINEARIZABILITY;
             // A violation that is a cycle has no single answer to blame. But the cycle was complete when its last
             // answer came.
@@ -152,7 +169,7 @@ fn judgement(report: Report) -> Judgement {
                 facts,
                 event: moment.and_then(|moment| moment.event).unwrap_or(0),
                 time_ns: moment.map_or(0, |moment| moment.time),
-                picture: Some(explanation.diagram()),
+                picture: Some(names.diagram(&explanation, &[])),
                 ..Failure::new(kind, explanation.rule, source)
             }))
         }

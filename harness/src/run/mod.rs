@@ -11,6 +11,7 @@ pub mod model;
 pub(crate) mod oracles;
 pub(crate) mod panics;
 pub mod properties;
+pub(crate) mod readable;
 pub(crate) mod replay_verdict;
 pub mod report;
 pub mod runner;

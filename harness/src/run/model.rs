@@ -104,7 +104,9 @@ where
             }
         });
         let converted = History::from_entries(entries.collect::<Vec<_>>());
-        let judged = converted.map(|history| history::judged(&history, &self.model));
+        let names =
+            || history.iter().map(|it| history::client_name(it.process, it.operation)).collect();
+        let judged = converted.map(|history| history::judged(&history, &self.model, &names));
         Some(judged.map_err(|error| error.to_string()))
     }
 }

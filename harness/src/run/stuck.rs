@@ -3,6 +3,7 @@
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{ClientId, Labelled, Node, NodeId, Value, World};
 
+use crate::run::readable::readable;
 use crate::run::words::Words;
 
 /// The largest number of nodes to describe. The others are only counted.
@@ -43,9 +44,10 @@ fn waiting_clients<N: Node>(world: &World<N>) -> Vec<String> {
 /// What a node waits for, if it is up.
 fn node<N: Node>(world: &World<N>, id: NodeId) -> Option<String> {
     world.node(id)?;
+    let words = Words::new(world, true);
     let mut waits = Vec::new();
     let behind: Vec<String> =
-        world.waiting_for_disk(id).map(|effect| Words::VALUES.effect(effect)).collect();
+        world.waiting_for_disk(id).map(|effect| words.effect(effect)).collect();
     if let Some(first) = behind.first() {
         waits.push(format!("for its disk, with {} effects behind it: {first}", behind.len()));
     }
@@ -53,8 +55,8 @@ fn node<N: Node>(world: &World<N>, id: NodeId) -> Option<String> {
         .timers(id)
         .take(TIMERS_SHOWN)
         .map(|(timer, due)| match due {
-            Some(due) => format!("{} at {due}", Value::of(&timer)),
-            None => format!("{}, which its clock never reaches", Value::of(&timer)),
+            Some(due) => format!("{} at {due}", readable(Value::of(&timer))),
+            None => format!("{}, which its clock never reaches", readable(Value::of(&timer))),
         })
         .collect();
     if !timers.is_empty() {

@@ -10,6 +10,7 @@ use orrery_sim::{Labelled, Node, NodeId, Protocol, SimTime, World};
 
 use crate::compat::effect::{EffectKind, FAILED};
 use crate::run::panics;
+use crate::run::readable::{readable, with_quoted_values};
 
 type Label<P> = fn(&<P as Protocol>::Config, Labelled<'_, P>) -> Option<String>;
 
@@ -30,7 +31,11 @@ impl<'a, P: Protocol> Words<'a, P> {
     pub(crate) fn of(&self, data: Labelled<'_, P>) -> String {
         let label =
             self.0.and_then(|(config, label)| panics::catch(|| label(config, data)).ok()?);
-        label.unwrap_or_else(|| data.value().to_string())
+        match label {
+            Some(label) => with_quoted_values(label, data),
+            None if self.0.is_some() => readable(data.value()).to_string(),
+            None => data.value().to_string(),
+        }
     }
 
     /// The tree of `Value(None)` is that of a variant without content, which would hide that a read found nothing.

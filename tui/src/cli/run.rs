@@ -6,6 +6,7 @@ use std::io::{BufWriter, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use orrery_check::ClientNames;
 use orrery_check::finding::{Explanation, Finding};
 use orrery_check::formats;
 use orrery_check::subject::Options;
@@ -228,7 +229,10 @@ fn moments(resolved: &Resolved, report: &Report, output: &Output) -> Result<Mome
 
 /// The complete explanation of an incorrect clients' history. `None` if something else failed, or if only the
 /// protocol's own model can check it.
-fn explanation(resolved: &Resolved, report: &Report) -> Result<Option<Explanation>, CliError> {
+fn explanation(
+    resolved: &Resolved,
+    report: &Report,
+) -> Result<Option<(Explanation, ClientNames)>, CliError> {
     if !report.violation.as_ref().is_some_and(Failure::is_of_history) {
         return Ok(None);
     }
@@ -238,10 +242,19 @@ fn explanation(resolved: &Resolved, report: &Report) -> Result<Option<Explanatio
         let records = resolved.subject.history(&resolved.case)?;
         let judged = (subject.judge)(&mut records.into_iter().map(Ok), &options);
         if let Ok(Finding::Violated(explanation)) = judged.map(|judged| judged.finding) {
-            return Ok(Some(*explanation));
+            return Ok(Some((*explanation, client_names(resolved)?)));
         }
     }
     Ok(None)
+}
+
+/// Makes the run again, to learn the client behind each process of its history.
+fn client_names(resolved: &Resolved) -> Result<ClientNames, CliError> {
+    let Some(definition) = resolved.subject.definition() else { return Ok(ClientNames::default()) };
+    let mut runner =
+        orrery_harness::Runner::new(&*definition, &resolved.case, &RunOptions::default())?;
+    while runner.step() {}
+    Ok(orrery_harness::history::client_names(runner.world().history()))
 }
 
 /// Makes the run again and writes the clients' history. Returns the number of entries.

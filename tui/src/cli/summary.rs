@@ -2,6 +2,7 @@
 
 use std::io;
 
+use orrery_check::ClientNames;
 use orrery_check::finding::Explanation;
 use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use orrery_harness::report::Failure;
@@ -84,14 +85,14 @@ impl Moments {
 
     /// Draws the operations that violate the rule, together with the leaders, partitions and outages at that time, and
     /// lists them.
-    fn picture(&self, explanation: &Explanation) -> String {
+    fn picture(&self, explanation: &Explanation, names: &ClientNames) -> String {
         let window = &explanation.window;
         let from = window.iter().map(|operation| operation.invoked.time).min().unwrap_or(0);
         let ends = window.iter().map(|operation| operation.returned.map(|moment| moment.time));
         let to = ends.map(|end| end.unwrap_or(u64::MAX)).max().unwrap_or(u64::MAX);
         let bands = self.meanwhile.iter().flat_map(|all| all.between(from, to, BANDS));
-        let diagram = explanation.diagram_with(&bands.collect::<Vec<_>>());
-        format!("{diagram}\n{}", explanation.legend())
+        let diagram = names.diagram(explanation, &bands.collect::<Vec<_>>());
+        format!("{diagram}\n{}", names.legend(explanation))
     }
 }
 
@@ -137,7 +138,7 @@ pub(super) fn stalled(stall: &Stall, report: &Report, output: &mut Output) -> io
 pub(super) fn failure(
     moments: &Moments,
     report: &Report,
-    explanation: Option<&Explanation>,
+    explanation: Option<&(Explanation, ClientNames)>,
     output: &mut Output,
 ) -> io::Result<()> {
     let Some(failure) = &report.violation else { return Ok(()) };
@@ -145,7 +146,7 @@ pub(super) fn failure(
         output.prose(&format!("  - {fact}"), 4)?;
     }
     let picture = match explanation {
-        Some(explanation) => Some(moments.picture(explanation)),
+        Some((explanation, names)) => Some(moments.picture(explanation, names)),
         None => failure.picture.clone(),
     };
     if let Some(picture) = picture {

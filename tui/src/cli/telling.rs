@@ -2,6 +2,7 @@
 
 use std::io;
 
+use orrery_check::ClientNames;
 use orrery_check::finding::Explanation;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::report::FailureKind;
@@ -32,7 +33,7 @@ pub(super) struct Telling<'a> {
     pub report: &'a Report,
     pub properties: &'a [PropertyResult],
     pub moments: &'a Moments,
-    pub explanation: Option<Explanation>,
+    pub explanation: Option<(Explanation, ClientNames)>,
     pub baseline: Option<&'a Baseline>,
     /// What the debugger opens: a token or a recording.
     pub run: String,

@@ -1,6 +1,8 @@
 //! `orrery why`: shows the causes of an event.
 
-use orrery_harness::session::{Row, RowKind};
+use std::collections::BTreeMap;
+
+use orrery_harness::session::{EffectKind, Row, RowKind};
 use orrery_harness::{Session, why};
 use serde_json::json;
 
@@ -64,17 +66,53 @@ pub(super) fn why(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exi
     Ok(Exit::AsExpected)
 }
 
+/// Prints a chain of causes, and counts what it leaves out.
 fn tell_chain(session: &dyn Session, chain: &[u64], output: &mut Output) -> Result<(), CliError> {
-    let skipped = chain.len().saturating_sub(TOLD);
-    for (place, number) in chain.iter().enumerate() {
-        if 0 < skipped && place == TOLD / 2 {
-            output.line(format!("      ... {skipped} more ..."))?;
-        }
-        if !(TOLD / 2..TOLD / 2 + skipped).contains(&place) {
-            tell(session, *number, output)?;
+    let rows: Vec<_> = chain.iter().filter_map(|event| session.row(*event)).collect();
+    let is_last = |row: &Row| chain.last() == Some(&row.number);
+    let rows: Vec<_> = rows.iter().filter(|row| is_last(row) || !is_bare_sync(row)).collect();
+
+    // Of repeated rounds, the first and the last are enough.
+    let mut rounds: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+    for (place, row) in rows.iter().enumerate() {
+        rounds.entry((row.node, &row.title, &row.new_role)).or_default().push(place);
+    }
+    let mut places = vec![];
+    for alike in rounds.into_values() {
+        match alike[..] {
+            [first, _, _, .., last] => places.extend([first, last]),
+            _ => places.extend(alike),
         }
     }
+    places.sort_unstable();
+    if places.len() > TOLD {
+        places.drain(TOLD / 2..places.len() - TOLD / 2);
+    }
+
+    let mut next = 0;
+    for place in &places {
+        if *place > next {
+            output.line(format!("      ... {} more ...", place - next))?;
+        }
+        tell(session, rows[*place].number, output)?;
+        next = place + 1;
+    }
+    if places.len() < chain.len() {
+        let all = chain.len();
+        let left_out = all - places.len();
+        output.line(format!(
+            "  Left out: {left_out} of {all} events. `--json` lists the whole chain."
+        ))?;
+    }
     Ok(())
+}
+
+/// Whether a sync has only released messages.
+fn is_bare_sync(row: &Row) -> bool {
+    row.kind == RowKind::Synced
+        && row.notes.is_empty()
+        && row.new_role.is_none()
+        && row.effects_of(EffectKind::Answer).next().is_none()
 }
 
 fn nodes(session: &dyn Session, cone: &why::Cone) -> usize {
@@ -89,7 +127,7 @@ fn tell(session: &dyn Session, event: u64, output: &mut Output) -> Result<(), Cl
     let title = match payload {
         Some(payload) if payload.starts_with(title) => payload.clone(),
         Some(payload) if !title.contains(payload) => format!("{title} {payload}"),
-        _ => title.clone(),
+        _ => row.title_with_sides(),
     };
     let is_named = matches!(row.kind, RowKind::Fault { .. });
     let node = node.filter(|_| !is_named).map(|node| format!("{node} ")).unwrap_or_default();

@@ -5,10 +5,10 @@ use crate::find::shrink::{self, ShrinkOptions};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 use crate::run::report::{Failure, Report};
-use crate::view::story::{changed_parameters, of_failure, setting};
+use crate::view::story::{EVENTS, changed_parameters, of_failure, setting};
 
 /// A whole run whose story has more lines is also shrunk as an episode.
-const LONG_STORY: usize = 24;
+const LONG_STORY: usize = EVENTS;
 
 /// A failure that a search has found.
 pub struct Found(pub(super) Find, pub(super) super::Method);

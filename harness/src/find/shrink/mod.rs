@@ -184,8 +184,8 @@ pub fn shrink_until(
     })
 }
 
-/// The events that led to the failure of the run of `case`, one in a line: faults, operations with their answers, and
-/// the messages and syncs that caused the failure. `report` is the report of this run. If parameters differ from the
+/// The events that led to the failure of the run of `case`, one in a line: its faults, and the events
+/// that changed the data involved, each with its changes. `report` is the report of this run. If parameters differ from the
 /// defaults, the first line names them.
 ///
 /// # Errors

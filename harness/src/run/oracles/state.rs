@@ -8,6 +8,7 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::{Digest, Node, Value};
 
 use crate::run::panics;
+use crate::run::readable::readable;
 
 /// The most characters of a value in a fact.
 const QUOTED: usize = 48;
@@ -101,7 +102,7 @@ pub(super) fn difference<'a>(
     }
     let entries = |value: &'a Value| -> Vec<(String, &'a Value)> {
         match value {
-            Value::Map(all) => all.iter().map(|(key, value)| (key.to_string(), value)).collect(),
+            Value::Map(all) => all.iter().map(|(key, value)| (text(key), value)).collect(),
             _ => children(value).into_iter().map(|(name, value)| (name.into(), value)).collect(),
         }
     };
@@ -124,6 +125,10 @@ pub(super) fn difference<'a>(
     })
 }
 
+fn text(value: &Value) -> String {
+    readable(value.clone()).to_string()
+}
+
 /// A field as a fact names it.
 pub(super) fn named(path: &[impl Borrow<str>]) -> String {
     if path.is_empty() { String::from("the state") } else { format!("`{}`", path.join(".")) }
@@ -132,7 +137,7 @@ pub(super) fn named(path: &[impl Borrow<str>]) -> String {
 /// A value as a fact quotes it.
 pub(super) fn quoted(value: Option<&Value>) -> String {
     let value = value.filter(|value| **value != Value::Null);
-    let mut text = value.map_or_else(|| String::from("nothing"), Value::to_string);
+    let mut text = value.map_or_else(|| String::from("nothing"), text);
     if let Some((end, _)) = text.char_indices().nth(QUOTED) {
         text.replace_range(end.., " ..");
     }

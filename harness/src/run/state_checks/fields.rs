@@ -159,7 +159,7 @@ pub(super) fn quoted(value: &Value) -> String {
     if *value == Value::Null {
         return "nothing".into();
     }
-    let mut text = value.to_string();
+    let mut text = crate::run::readable::readable(value.clone()).to_string();
     if let Some((end, _)) = text.char_indices().nth(QUOTED) {
         text.replace_range(end.., " ..");
     }

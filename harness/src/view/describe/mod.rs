@@ -301,7 +301,7 @@ fn action_title(performed: &ActionOutcome) -> String {
     }
     parts.extend(performed.client.map(|client| client.to_string()));
     if performed.node.is_none() && !performed.pairs.is_empty() {
-        parts.push(pairs(&performed.pairs));
+        parts.push(sides(&performed.pairs));
     }
     if !performed.detail.is_empty() {
         parts.push(format!("({})", performed.detail));
@@ -312,7 +312,7 @@ fn action_title(performed: &ActionOutcome) -> String {
 }
 
 /// Directed links in a few words. `n1 n2 | n3 n4` means both ways between two groups.
-fn pairs(pairs: &[(NodeId, NodeId)]) -> String {
+pub(crate) fn sides(pairs: &[(NodeId, NodeId)]) -> String {
     let mut left: Vec<NodeId> = pairs.iter().map(|(from, _)| *from).collect();
     left.dedup();
     let of = |from: NodeId| -> Vec<NodeId> {

@@ -1,32 +1,39 @@
-//! Writes a run as a story, one event in a line. This file has the wording, and the others select the events.
+//! Writes a failing run as a story, one event in a line.
+//!
+//! `trace` records what each event changed. `slice` follows that data from the failure, `select` chooses the nearest events, and
+//! `line` words them.
 
-mod details;
-mod episode;
+mod changes;
+mod event;
 mod highlights;
-mod ranked;
+mod line;
+mod select;
 mod setting;
+mod slice;
 mod suspect;
+mod trace;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use orrery_sim::NodeId;
-use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::Arrival;
 
+use crate::compat::failure::Citations;
 use crate::run::case::Case;
 use crate::run::report::{Failure, Report};
+use crate::run::words::Words;
 use crate::support::text::one_line;
 use crate::view::session::{EffectKind::Answer, Row, RowKind, Session};
-use crate::view::why::{self, Cone};
+use crate::view::why;
 
-use details::Details;
 pub use highlights::Highlights;
+use line::Writer;
+pub(crate) use select::EVENTS;
+use select::Selection;
 pub(crate) use setting::{changed_parameters, setting};
+use trace::Trace;
 
 /// The most characters of one part of a line, such as the message or the notes.
 const WIDTH: usize = 240;
-/// The most lines that are added for the last checkpoints and transfers.
-const ORIGIN_LINES: usize = 6;
 /// The longest message that a brief line quotes. Of longer ones, only the kind is named.
 const LABEL: usize = 64;
 
@@ -42,125 +49,59 @@ pub(crate) fn of_failure(
     let failure = report.violation.as_ref();
     let failed = failure.map_or(0, |failure| failure.event);
     let last = if failed == 0 { session.events() } else { failed };
-    let cone = why::cone(&*session, last);
-    let cited = why::grounds(&*session, last).into_keys().collect();
-    let step = if suspect.is_some() { "suspect step" } else { "first suspect step" };
-    let (suspected, why) = suspect.or_else(|| suspect::first(session.rerun()?, last)).unzip();
-    let end = last.max(suspected.unwrap_or(0));
-    let details = session.rerun().map(|run| Details::of(run, end)).unwrap_or_default();
-    let is_goal = failure.is_some_and(Failure::is_goal);
-    let mut origins = details.origins();
-    origins.retain(|event| is_goal || cone.events.contains(event));
-    let in_full =
-        origins.iter().chain(details.restarts.values()).chain(&suspected).copied().collect();
-    let story = Story { session, last, cone, cited, is_goal, details, in_full };
+    let Some(mut runner) = session.rerun() else { return chain_of_causes(&*session, last) };
+    let is_example = suspect.is_some();
+    let (suspected, doubt) = suspect.or_else(|| suspect::first(session.rerun()?, last)).unzip();
+    let trace = Trace::of(&mut runner, last.max(suspected.unwrap_or(0)));
 
-    let mut lines = if case.is_episode() { episode::lines(&story) } else { ranked::lines(&story) };
-    let untold = origins.into_iter().rev().filter(|event| !lines.contains_key(event));
-    story.add(untold.take(ORIGIN_LINES).chain(suspected).collect(), &mut lines);
-    story.add(lines.keys().filter_map(|event| story.referred_to(*event)).collect(), &mut lines);
-    let mark = |event: u64| {
-        let text = why.as_ref().filter(|_| suspected == Some(event))?;
-        let indent = " ".repeat(stamped(&*story.session.row(event)?, "").len());
-        Some(format!("{indent}^ {step}: {}", one_line(text)))
-    };
-    lines.into_iter().flat_map(|(event, line)| [Some(line), mark(event)]).flatten().collect()
-}
+    let mut evidence = evidence(&*session, failure, last);
+    evidence.extend(suspected);
+    evidence.retain(|event| (1..=trace.last()).contains(event));
+    let distances = slice::distances(&trace, failure, &evidence);
+    let selection = Selection::new(&trace, &evidence, &distances, case.is_episode());
+    let words = Words::new(runner.world(), true);
+    let writer = Writer::new(&trace, &selection, words, case.is_episode());
 
-/// The lines of a story, by event.
-type Lines = BTreeMap<u64, String>;
-
-/// A failing run, from which events are selected.
-struct Story {
-    session: Box<dyn Session>,
-    /// The event at which it fails.
-    last: u64,
-    cone: Cone,
-    /// The events that the facts of the failure name.
-    cited: BTreeSet<u64>,
-    is_goal: bool,
-    details: Details,
-    /// The events whose checkpoints are shown with their records.
-    in_full: BTreeSet<u64>,
-}
-
-impl Story {
-    fn add(&self, events: Vec<u64>, lines: &mut Lines) {
-        for row in events.into_iter().filter_map(|event| self.session.row(event)) {
-            lines.entry(row.number).or_insert_with(|| self.line(&row));
+    let mut lines = vec![];
+    for row in selection.shown.iter().filter_map(|event| session.row(*event)) {
+        lines.push(writer.line(&row));
+        if let Some(doubt) = &doubt
+            && suspected == Some(row.number)
+        {
+            let indent = " ".repeat(stamped(&row, "").len());
+            let step = if is_example { "suspect step" } else { "first suspect step" };
+            lines.push(format!("{indent}^ {step}: {}", one_line(doubt)));
         }
     }
-
-    /// The checkpoint of a restart, or the sending of a late request.
-    fn referred_to(&self, event: u64) -> Option<u64> {
-        self.details.restarts.get(&event).or(self.details.late_requests.get(&event)).copied()
+    let all = trace.events.len();
+    let left_out = all - selection.shown.len();
+    // The example of a suspect has no token, so the debugger cannot show it.
+    if left_out > 0 && !is_example {
+        lines.push(format!(
+            "  Left out: {left_out} of {all} events. The debugger (`tui`) shows them all."
+        ));
     }
-
-    /// Whether a crash fell into the event or destroyed writes, or a request arrived late.
-    fn is_disturbed(&self, event: u64) -> bool {
-        self.details.losses.contains_key(&event) || self.details.late_requests.contains_key(&event)
-    }
-
-    fn has_new_epoch(&self, row: &Row) -> bool {
-        row.kind != RowKind::Start && self.details.epochs.contains_key(&row.number)
-    }
-
-    /// A line with all that an event did. Each part is clipped alone, so that a long message hides no consequence.
-    fn line(&self, row: &Row) -> String {
-        let (Details { epochs, checkpoints, restarts, losses, late_requests, .. }, event) =
-            (&self.details, &row.number);
-        let from = restarts.get(event).map(|from| format!(" from the checkpoint of #{from}"));
-        let state = match (new_role(row), epochs.get(event).cloned()) {
-            (Some(role), Some(epoch)) => Some(format!("{role} in {epoch}")),
-            (role, epoch) => role.or(epoch),
-        };
-        let checkpoint = checkpoints.get(event).map(|records| {
-            if self.in_full.contains(event) {
-                format!("checkpoint [{}]", listed(records))
-            } else {
-                String::from("checkpoint")
-            }
-        });
-        let parts = [Some(listed(&row.notes)), state, checkpoint, Some(listed(&answers(row)))];
-        let lost = losses.get(event).filter(|lost| !lost.is_empty());
-        let text = [
-            followed(clipped(input(row)) + &from.unwrap_or_default(), parts.into_iter().flatten()),
-            lost.map(|lost| format!(" [lost in the crash: {}]", listed(lost))).unwrap_or_default(),
-            self.lateness(late_requests.get(event).copied()),
-        ];
-        stamped(row, &text.concat())
-    }
-
-    /// The remark on a late message or request, which the event `sent` has sent.
-    fn lateness(&self, sent: Option<u64>) -> String {
-        let sent = sent.and_then(|sent| self.session.marks().get(sent as usize - 1));
-        sent.map(|sent| format!(" [late: sent at {}]", sent.time)).unwrap_or_default()
-    }
+    lines
 }
 
-/// The highest number of a message that has arrived on each link.
-#[derive(Default)]
-struct Arrivals(BTreeMap<(NodeId, NodeId), u64>);
-
-impl Arrivals {
-    /// Adds the message of `row`. Returns whether a later one of its link, or a copy, has arrived before it.
-    fn is_overtaken(&mut self, row: &Row) -> bool {
-        let Some((message, sent)) = arrival(row) else { return false };
-        let highest = self.0.entry((message.from, message.to)).or_default();
-        let is_late = message.number <= *highest;
-        *highest = message.number.max(*highest);
-        is_late && 0 < sent
+/// The events that show the failure: the last one, and those that its facts name. A missed goal has none.
+fn evidence(session: &dyn Session, failure: Option<&Failure>, last: u64) -> BTreeSet<u64> {
+    if failure.is_some_and(Failure::is_goal) {
+        return BTreeSet::new();
     }
+    let mut events: BTreeSet<u64> = why::grounds(session, last).into_keys().collect();
+    for fact in failure.iter().flat_map(|failure| &failure.facts) {
+        events.extend(Citations::numbers(fact));
+    }
+    events.insert(last);
+    events
 }
 
-/// The message that a node handled in this event, and the event that sent it.
-fn arrival(row: &Row) -> Option<(MessageAddress, u64)> {
-    let RowKind::Arrive { message, sent_at, fate, .. } = row.kind else { return None };
-    (fate == Arrival::Handled).then_some((message, sent_at))
-}
-
-fn has_answer(row: &Row) -> bool {
-    row.effects_of(Answer).next().is_some()
+/// The story of a run that cannot be repeated, so that its states are unknown.
+fn chain_of_causes(session: &dyn Session, last: u64) -> Vec<String> {
+    let chain = why::cone(session, last).chain;
+    let rows = chain[chain.len().saturating_sub(EVENTS)..].iter().filter_map(|it| session.row(*it));
+    rows.map(|row| stamped(&row, &event_line(&row))).collect()
 }
 
 /// An event in one line: who told whom what, and the notes, roles and answers that followed.
@@ -183,7 +124,7 @@ fn input(row: &Row) -> String {
             format!("{} -> {} {payload}{fate}", message.from, message.to)
         }
         RowKind::Ask { client, .. } => format!("{client} -> {node} {}", row.title),
-        RowKind::Fault { .. } => row.title.clone(),
+        RowKind::Fault { .. } => row.title_with_sides(),
         RowKind::Panic => format!("{node} panics: {}", row.title),
         _ => format!("{node} {}", row.title),
     }
@@ -202,21 +143,9 @@ fn followed(input: String, consequences: impl Iterator<Item = String>) -> String
     if more.is_empty() { input } else { format!("{input}: {}", more.join("; ")) }
 }
 
-fn clipped(mut text: String) -> String {
-    if let Some((end, _)) = text.char_indices().nth(WIDTH) {
+fn clipped(mut text: String, width: usize) -> String {
+    if let Some((end, _)) = text.char_indices().nth(width) {
         text.replace_range(end.., " ..");
-    }
-    text
-}
-
-/// The items that begin within the width, and the number of the others.
-fn listed(items: &[String]) -> String {
-    let mut text = String::new();
-    for (place, item) in items.iter().enumerate() {
-        if WIDTH <= text.len() {
-            return format!("{text}; and {} more", items.len() - place);
-        }
-        text.extend([if place == 0 { "" } else { "; " }, &clipped(item.clone())]);
     }
     text
 }
@@ -226,9 +155,9 @@ fn brief_line(row: &Row) -> String {
     let is_fault = matches!(row.kind, RowKind::Fault { .. });
     let node = row.node.map_or(String::new(), |node| format!("{node} "));
     let told = match (row.narration.first(), &row.new_role) {
-        (Some(told), _) if is_fault => format!("{}: {told}", row.title),
+        (Some(told), _) if is_fault => format!("{}: {told}", row.title_with_sides()),
         (Some(told), _) => told.clone(),
-        (None, _) if is_fault => row.title.clone(),
+        (None, _) if is_fault => row.title_with_sides(),
         (None, Some(role)) => format!("{node}is now {role}"),
         (None, None) => match (&row.kind, &row.payload) {
             (RowKind::Arrive { message, .. }, Some(label)) if label.len() <= LABEL => {

@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use super::clipped;
+use super::{WIDTH, clipped};
 use crate::run::case::Case;
 use crate::run::definition::Definition;
 use crate::support::text::one_line;
@@ -42,6 +42,6 @@ fn differences(path: &str, value: &Json, default: &Json) -> Vec<String> {
                 differences(&format!("{path}{dot}{key}"), value, &default[key])
             })
             .collect(),
-        _ => vec![one_line(&clipped(format!("{path} = {value}")))],
+        _ => vec![one_line(&clipped(format!("{path} = {value}"), WIDTH))],
     }
 }

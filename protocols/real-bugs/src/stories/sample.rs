@@ -134,7 +134,7 @@ impl<'a> Sample<'a> {
         #[derive(Deserialize)]
         struct Steps {
             wrong: BTreeSet<u64>,
-            digests: Vec<String>,
+            results: Vec<String>,
         }
         let kept = path.with_extension("wrong");
         if let Ok(text) = fs::read_to_string(&kept) {
@@ -145,7 +145,7 @@ impl<'a> Sample<'a> {
             let mut runs = vec![];
             for solution in bug.solutions(root())? {
                 fs::write(path.with_file_name("node.py"), solution)?;
-                runs.push(self.measure::<Steps>(source, "steps")?.digests);
+                runs.push(self.measure::<Steps>(source, "steps")?.results);
             }
             let same = runs[0].iter().zip(&runs[1]).take_while(|(right, wrong)| right == wrong);
             BTreeSet::from([same.count() as u64 + 1])

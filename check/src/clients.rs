@@ -1,0 +1,57 @@
+//! Words an explanation with the names of clients. A history knows only processes, and a client becomes a new process after each unknown outcome.
+
+use std::collections::BTreeMap;
+
+use crate::diagram;
+use crate::evidence::Explanation;
+use crate::history::ProcessId;
+use crate::interval::{Band, WindowOperation};
+
+/// In a sentence, a process stands before one of its operations or one of these words. A value such as `p1` does not.
+const VERBS: [&str; 5] = ["did ", "put it ", "ran ", "read:", "saw "];
+
+/// The name of the client behind each process. A process that has none keeps its own, such as `p3`.
+#[derive(Clone, Debug, Default)]
+pub struct ClientNames(BTreeMap<ProcessId, String>);
+
+impl FromIterator<(ProcessId, String)> for ClientNames {
+    fn from_iter<I: IntoIterator<Item = (ProcessId, String)>>(names: I) -> Self {
+        Self(names.into_iter().collect())
+    }
+}
+
+impl ClientNames {
+    fn of(&self, process: ProcessId) -> String {
+        self.0.get(&process).cloned().unwrap_or_else(|| process.to_string())
+    }
+
+    /// Returns the operation in one line.
+    pub fn operation(&self, operation: &WindowOperation) -> String {
+        let WindowOperation { process, description, .. } = operation;
+        format!("{} {description} ({})", self.of(*process), diagram::place(operation))
+    }
+
+    /// Returns [`Explanation::sentence`] with these names. That field is released as text, so they are put in afterwards.
+    pub fn sentence(&self, explanation: &Explanation) -> String {
+        let mut sentence = explanation.sentence.clone();
+        for WindowOperation { process, description, .. } in &explanation.window {
+            let client = self.of(*process);
+            for next in VERBS.into_iter().chain([description.as_str()]) {
+                sentence =
+                    sentence.replace(&format!("{process} {next}"), &format!("{client} {next}"));
+            }
+        }
+        sentence
+    }
+
+    /// Like [`Explanation::diagram_with`].
+    pub fn diagram(&self, explanation: &Explanation, bands: &[Band]) -> String {
+        let name = |process| self.of(process);
+        diagram::named_lanes(&explanation.window, explanation.marked(), bands, &name)
+    }
+
+    /// Like [`Explanation::legend`].
+    pub fn legend(&self, explanation: &Explanation) -> String {
+        diagram::legend(&explanation.window, explanation.uses_ids(), &|process| self.of(process))
+    }
+}

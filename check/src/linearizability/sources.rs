@@ -1,0 +1,62 @@
+//! Explains an impossible value by the writes that it consists of.
+
+use std::collections::BTreeSet;
+
+use crate::model::Model;
+use crate::shown::precedes;
+
+use super::consistency::Consistency;
+use super::parts::Part;
+use super::search::OperationOf;
+
+/// What is wrong with one write in a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Flaw {
+    Failed,
+    /// It was invoked after the read had returned.
+    Later,
+    Doubled,
+    Missing,
+}
+
+/// Returns a write that makes the response of `read` impossible, if the model can [split](Model::sources) that response.
+pub(super) fn wrong_write<'a, M: Model>(
+    model: &M,
+    part: &Part<'a, M>,
+    read: &OperationOf<M>,
+    consistency: Consistency,
+) -> Option<(Flaw, &'a OperationOf<M>)> {
+    let all: Vec<_> = part.operations.iter().chain(&part.failed).copied().collect();
+    let inputs: Vec<_> = all.iter().map(|operation| &operation.input).collect();
+    let sources = model.sources(&read.input, read.output()?, &inputs)?;
+    let has_real_time = consistency == Consistency::Linearizable;
+
+    let mut seen = BTreeSet::new();
+    for write in sources.iter().map(|&index| all[index]) {
+        if write.is_failed() {
+            return Some((Flaw::Failed, write));
+        }
+        if has_real_time && precedes(read, write) {
+            return Some((Flaw::Later, write));
+        }
+        if !seen.insert(write.id) {
+            return Some((Flaw::Doubled, write));
+        }
+    }
+    if !has_real_time {
+        return None;
+    }
+
+    // A write may be absent because another one has overwritten it, but not if the value began before it.
+    let first = all[*sources.first()?];
+    let only_grows = part.operations.iter().all(|other| {
+        model.builds_on_state(&other.input) || model.is_pure(&other.input, other.output())
+    });
+    let missing = part.operations.iter().find(|write| {
+        model.builds_on_state(&write.input)
+            && !seen.contains(&write.id)
+            && precedes(write, read)
+            && (only_grows || precedes(first, write))
+    });
+    missing.map(|write| (Flaw::Missing, *write))
+}

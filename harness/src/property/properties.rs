@@ -1,0 +1,114 @@
+//! The methods of a property test that say what must hold.
+
+use std::sync::Arc;
+
+use orrery_sim::{Duration, Monitor};
+
+use super::claims::Always;
+use super::{Held, PropertyTest, Seen};
+use crate::find::hunt::Oracle;
+use crate::run::case::{Goal, Lasting, Swarm};
+use crate::run::definition::Testable;
+use crate::run::model::Judge;
+
+impl<N: Testable> PropertyTest<N> {
+    /// Asserts that this holds after every event. The closure returns a `bool`, or an `Err` that says what is wrong. It
+    /// is called often, so it should be fast.
+    pub fn always<H: Held>(
+        self,
+        name: &'static str,
+        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
+    ) -> Self {
+        let holds = Arc::new(move |seen: &Seen<'_, N>| holds(seen).held());
+        self.monitor(Always::new(name, holds))
+    }
+
+    /// Asserts that this monitor finds no violation after any event. A monitor has memory, unlike
+    /// [`always`](Self::always).
+    pub fn monitor(mut self, monitor: impl Monitor<N> + Sync + 'static) -> Self {
+        self.claims.monitors.push(Arc::new(monitor));
+        self
+    }
+
+    /// Declares a kind of [suspect](crate::hunt::Suspect) harmless, such as `late-duplicate/Heartbeat`, or all kinds of an oracle.
+    /// A [hunt](Self::hunt) then fails only if harm follows from such a step, and does not list it.
+    ///
+    /// Panics if `kind` does not begin with the name of an [oracle](Oracle).
+    #[track_caller]
+    pub fn harmless(mut self, kind: &str) -> Self {
+        let names: Vec<&str> = Oracle::ALL.iter().map(|oracle| oracle.name()).collect();
+        assert!(
+            Oracle::of_kind(kind).is_some(),
+            "`{kind}` is no kind of suspect: begin it with one of {}",
+            names.join(", ")
+        );
+        self.case.checks.add_harmless_suspect(kind);
+        self
+    }
+
+    /// Asserts that no checkpoint resets a durable field, and that the epoch of a running node never falls. Without this, a
+    /// [hunt](Self::hunt) lists such a step as a [suspect](crate::hunt::Suspect), and fails only if harm follows.
+    pub fn oracles(mut self) -> Self {
+        self.case.checks.add_oracles();
+        self
+    }
+
+    /// Asserts that the clients' history is linearizable for `model`.
+    pub fn linearizable(mut self, model: impl Judge<N::Protocol> + 'static) -> Self {
+        self.case.checks.linearizable = Some(model.name());
+        self.claims.model = Some(Arc::new(model));
+        self
+    }
+
+    /// Asserts that this becomes true in at least one run. This checks that the test covers what it is meant to.
+    pub fn sometimes(
+        mut self,
+        name: &'static str,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.claims.sometimes.push((name, Arc::new(holds)));
+        self.case.checks.sometimes.push(name.to_string());
+        self
+    }
+
+    /// Asserts that this becomes true in every run, within this time after the last fault has ended.
+    pub fn after_heal(
+        mut self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.claims.sometimes.push((name, Arc::new(holds)));
+        self.case.checks.goals.push(Goal {
+            name: name.to_string(),
+            when: None,
+            after: Some(Swarm::QUIET.to_string()),
+            within: Some(within),
+        });
+        self
+    }
+
+    /// Like [`after_heal`](Self::after_heal), but it must be true at every moment from `within` after the faults on. So a
+    /// stall is found even if it ends by itself.
+    pub fn stays_after_heal(
+        mut self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.case.checks.set_lasting(name, Lasting::Stays);
+        self.after_heal(name, within, holds)
+    }
+
+    /// Like [`after_heal`](Self::after_heal), but it must become true again and again, each time within this time. The property
+    /// sees only the responses since it was last true; [`Seen::world`] has the whole history.
+    pub fn recurs_after_heal(
+        mut self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.case.checks.set_lasting(name, Lasting::Recurs);
+        self.after_heal(name, within, holds)
+    }
+}

@@ -1,0 +1,255 @@
+//! The methods of a property test that describe its nodes, clients and faults.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use proptest::strategy::Strategy;
+
+use orrery_sim::client::Completion;
+use orrery_sim::registration::Workload;
+use orrery_sim::{Bug, Clock, Disk, Duration, Links, NodeId, SimTime};
+
+use super::claims::{self, Drawn, drawn};
+use super::faults::Faults;
+use super::{Answers, PropertyTest, strategies};
+use crate::run::case::{Case, Liveness, Swarm};
+use crate::run::definition::{ConfigOf, OperationOf, Testable};
+use crate::run::upgrade::NewVersion;
+
+/// The number of keys of a [workload](PropertyTest::workload). Few keys make operations conflict.
+const KEYS: u32 = 2;
+
+/// How many faults are aimed in a test that names moments and no number.
+const AIMED: u32 = 50;
+
+impl<N: Testable> PropertyTest<N> {
+    /// Sets the number of nodes.
+    pub fn nodes(mut self, count: u32) -> Self {
+        self.case.nodes = count;
+        self
+    }
+
+    /// Sets the number of clients. Each invokes one operation after the other.
+    pub fn clients<S>(mut self, count: u32, operations: S) -> Self
+    where
+        S: Strategy<Value = OperationOf<N>> + Send + Sync + 'static,
+    {
+        self.case.clients.count = count;
+        self.case.clients.workload = Some(claims::any_workload());
+        self.claims.operations = Some(Arc::new(move |draw| drawn(&operations, draw)));
+        self
+    }
+
+    /// Like [`clients`](Self::clients), with operations that are [made from their names](Workload::generator), and that write
+    /// unique values: `.workload(3, ["put", "get"])`. A name that is given twice is twice as frequent.
+    pub fn workload<'a>(
+        mut self,
+        clients: u32,
+        operations: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        let mut workload = Workload { keys: KEYS, mix: BTreeMap::new() };
+        for name in operations {
+            *workload.mix.entry(name.into()).or_default() += 1;
+        }
+        self.case.clients.count = clients;
+        self.case.clients.workload = Some(workload);
+        self.claims.operations = None;
+        self
+    }
+
+    /// Lets clients wait this long for a response, and then give up. They do not ask again in between, as they do by default.
+    pub const fn patience(mut self, limit: Duration) -> Self {
+        self.case.clients.timeout = limit;
+        self.case.clients.patience = limit;
+        self
+    }
+
+    /// Completes each operation by the responses that its client has received, just before the client invokes it. So a lock
+    /// can be released with the token that came with it.
+    ///
+    /// ```text
+    /// .clients(2, prop_oneof![Just(Op::Acquire), Just(Op::Release { token: 0 })])
+    /// .completed(|operation, answers| match (operation, answers.answered().last()) {
+    ///     (Op::Release { .. }, Some(last)) => Op::Release { token: last.output.token },
+    ///     (operation, _) => operation,
+    /// })
+    /// ```
+    pub fn completed(
+        mut self,
+        complete: impl Fn(OperationOf<N>, &Answers<'_, N::Protocol>) -> OperationOf<N>
+        + Send
+        + Sync
+        + 'static,
+    ) -> Self {
+        self.claims.completion = Some(Completion::new(move |client, operation, history| {
+            complete(operation, &Answers::of_client(client, history))
+        }));
+        self
+    }
+
+    /// Gives single nodes another configuration: `configure` changes that of each node in turn.
+    pub fn configured(
+        mut self,
+        configure: impl Fn(NodeId, &mut ConfigOf<N>) + Send + Sync + 'static,
+    ) -> Self {
+        self.claims.configure = Some(Arc::new(configure));
+        self
+    }
+
+    /// Upgrades the nodes one by one to this configuration while the faults occur, and rolls them back in half of the runs. Each
+    /// restarts on its journal. With [`Versioned`](crate::upgrade::Versioned), the new version is another type.
+    pub fn upgrade_to(mut self, config: ConfigOf<N>) -> Self {
+        self.claims.upgraded = Some(config);
+        self.case.set_new_version(&self.case.new_version().unwrap_or_default());
+        self
+    }
+
+    /// Never rolls an [upgraded](Self::upgrade_to) node back.
+    pub fn without_rollbacks(mut self) -> Self {
+        self.case.set_new_version(&NewVersion { is_one_way: true, ..NewVersion::default() });
+        self
+    }
+
+    /// Sets the faults that the protocol claims to tolerate. Each run has some of them.
+    pub fn faults(mut self, faults: Faults) -> Self {
+        self.claims.faults = faults;
+        self
+    }
+
+    /// Sets how long faults occur. The default is five seconds, or more for long [`outages`](Self::outages).
+    pub const fn faults_for(mut self, duration: Duration) -> Self {
+        self.storm = Some(duration);
+        self
+    }
+
+    /// Sets how long a crash, pause, partition or disk fault lasts. The default is `ms(0)..ms(500)`, which never lets a
+    /// longer timeout expire. For a timeout of four seconds, write `.outages(ms(0)..secs(12))`. Short outages are more
+    /// frequent than long ones.
+    ///
+    /// Faults then occur for five times the longest outage, and for at least five seconds. If
+    /// [`faults_for`](Self::faults_for) sets this time, it must be at least twice the longest outage.
+    pub const fn outages(mut self, lengths: Range<Duration>) -> Self {
+        self.outages = Some(lengths);
+        self
+    }
+
+    /// Sets the real time after which the test fails if a handler or a property has not returned. The default is ten
+    /// seconds, and zero is no limit. `ORRERY_HANG=60` overrides it, in seconds.
+    pub const fn hangs_after(mut self, limit: Duration) -> Self {
+        self.hang_limit = limit;
+        self
+    }
+
+    /// The name of [`faults_for`](Self::faults_for) in release 0.1.0.
+    #[deprecated(note = "use `faults_for`")]
+    pub const fn stormy_for(self, duration: Duration) -> Self {
+        self.faults_for(duration)
+    }
+
+    /// Adds up to this many faults that wait for a moment instead of a time: a node writes a record, changes its role,
+    /// sends a message, and so on. They are of the kinds that [`faults`](Self::faults) allows. 50 suit five seconds.
+    pub const fn aimed(mut self, faults: u32) -> Self {
+        self.aimed = faults;
+        self
+    }
+
+    /// Aims the faults of [`aimed`](Self::aimed) at this moment, and at no derived ones. It is a
+    /// [predicate](orrery_sim::predicate) with an event, such as `note Voted`. Call it once for each moment.
+    ///
+    /// Panics if the text is not such a predicate.
+    #[track_caller]
+    pub fn aim_at(mut self, moment: &str) -> Self {
+        match crate::run::swarm::moment(moment) {
+            Ok(moment) => self.case.plan.items.push(Swarm::aim_at(moment)),
+            Err(error) => panic!("{error}"),
+        }
+        if self.aimed == 0 {
+            self.aimed = AIMED;
+        }
+        self
+    }
+
+    /// After the faults, keeps as many nodes down or partitioned for good as the fault model allows.
+    /// The properties of [`after_heal`](Self::after_heal) then see only the others, the [core](super::Seen::core).
+    pub fn heals_only_a_core(mut self) -> Self {
+        self.case.liveness = Some(Liveness { at: SimTime::ZERO, is_harsh: false });
+        self
+    }
+
+    /// Plants this bug, if the node's code has it.
+    pub fn bug(mut self, bug: &Bug) -> Self {
+        self.claims.bugs.push(*bug);
+        self.case.bugs.push(bug.id.to_string());
+        self
+    }
+
+    /// Sets the properties of the network: the same for all runs with `Just`, or generated for each. See
+    /// [`strategies::links`].
+    pub fn links<S>(self, links: S) -> Self
+    where
+        S: Strategy<Value = Links> + Send + Sync + 'static,
+    {
+        self.draws(links, |case, links| case.links = links)
+    }
+
+    /// Makes each link a connection, such as TCP provides: it loses and duplicates no message until it breaks. Partitions and
+    /// crashes break connections, and so do random faults. Nodes are told by
+    /// [`on_disconnected`](orrery_sim::Node::on_disconnected) and [`on_connected`](orrery_sim::Node::on_connected).
+    pub const fn connections(mut self) -> Self {
+        self.has_connections = true;
+        self
+    }
+
+    /// Sets the properties of all disks. See [`strategies::disks`].
+    pub fn disks<S>(self, disks: S) -> Self
+    where
+        S: Strategy<Value = Disk> + Send + Sync + 'static,
+    {
+        self.draws(disks, |case, disk| case.disk = disk)
+    }
+
+    /// Sets the clocks, one for each node, for runs in which no fault changes them. See [`strategies::clocks`].
+    pub fn clocks<S>(self, clocks: S) -> Self
+    where
+        S: Strategy<Value = Vec<Clock>> + Send + Sync + 'static,
+    {
+        self.draws(clocks, |case, clocks| case.clocks = clocks)
+    }
+
+    /// Sets how many faults there are at most, and how severe they are. [`faults`](Self::faults) sets their kinds, and
+    /// [`faults_for`](Self::faults_for) their duration. See [`strategies::swarms`].
+    pub fn swarm<S>(self, swarms: S) -> Self
+    where
+        S: Strategy<Value = Swarm> + Send + Sync + 'static,
+    {
+        self.draws(swarms, |case, swarm| {
+            if let Some(present) = &mut case.swarm {
+                *present = Swarm {
+                    from: present.from,
+                    until: present.until,
+                    drift_ppb: present.drift_ppb,
+                    ..swarm
+                };
+            }
+        })
+    }
+
+    /// Adds a plan, generated for each run, to the random faults. See [`strategies::plans`] and
+    /// [`strategies::requests`].
+    pub fn plan<S>(self, plans: S) -> Self
+    where
+        S: Strategy<Value = Vec<strategies::PlanItem>> + Send + Sync + 'static,
+    {
+        self.draws(plans, |case, items| case.plan.items.extend(items))
+    }
+
+    fn draws<S>(mut self, strategy: S, set: fn(&mut Case, S::Value)) -> Self
+    where
+        S: Strategy + Send + Sync + 'static,
+    {
+        let drawn: Drawn = Arc::new(move |case, draw| set(case, drawn(&strategy, draw)));
+        self.claims.drawn.push(drawn);
+        self
+    }
+}

@@ -1,0 +1,228 @@
+//! What a story knows about one event. A row cannot hold this: its fields are released, and recordings compare its text.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::context::{Effect, Ending};
+use orrery_sim::erased::AnyProtocol;
+use orrery_sim::journal::Change as Write;
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::predicate::EventKind;
+use orrery_sim::step::{self, ActionOutcome, Step};
+use orrery_sim::{NodeId, OperationId, Protocol, SimTime, Value};
+
+use super::changes::{Change, Scalars, add_scalars};
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Input {
+    Start,
+    Message {
+        from: NodeId,
+    },
+    Timer,
+    Sync,
+    /// A connection was made or broken.
+    Connection,
+    Request {
+        operation: OperationId,
+        attempt: u32,
+    },
+    GiveUp(OperationId),
+    Fault(Option<ActionKind>),
+    /// An action that changed nothing, or that only brings about the next event.
+    #[default]
+    Implied,
+}
+
+pub(super) struct Sent {
+    pub to: NodeId,
+    pub kind: &'static str,
+    pub payload: <AnyProtocol as Protocol>::Message,
+    /// Whether the network lost it or a copy.
+    pub is_lost: bool,
+    /// The events in which it was handled.
+    pub arrivals: Vec<u64>,
+}
+
+/// How an event made its writes durable.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Durability {
+    #[default]
+    NoSync,
+    Background,
+    /// A message or an answer left before the sync.
+    SyncAfterSend,
+    Sync,
+}
+
+#[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "these facts are independent")]
+pub(super) struct Event {
+    pub number: u64,
+    pub time: SimTime,
+    pub node: Option<NodeId>,
+    pub input: Input,
+    /// The kind of its message, timer or request, or the word of its action.
+    pub kind: &'static str,
+    /// Whether a handler ran.
+    pub is_handled: bool,
+    /// The event that set its timer, asked for its sync, or triggered its fault.
+    pub cause: Option<u64>,
+    /// The event that made its message, its delayed request, or the answer that its sync releases.
+    pub sender: Option<u64>,
+    /// Whether a later message of its link, or a later attempt, came first.
+    pub is_overtaken: bool,
+    pub duplicate_of: Option<u64>,
+    /// The message that a fault has hit.
+    pub target: Option<MessageAddress>,
+    /// The key of its request.
+    pub key: Option<String>,
+    /// Those of its input, its changes and its output.
+    pub scalars: Scalars,
+
+    pub changes: Vec<Change>,
+    pub has_new_role: bool,
+    /// The old and the new epoch, if they differ.
+    pub epochs: Option<(u64, u64)>,
+    pub writes: Vec<Write<<AnyProtocol as Protocol>::Record>>,
+    pub durability: Durability,
+    pub sent: Vec<Sent>,
+    /// The operations that it has ended.
+    pub answers: Vec<OperationId>,
+    pub has_redirected: bool,
+    pub has_notes: bool,
+
+    pub has_crash_inside: bool,
+    /// The effects that a crash has destroyed, each with its event.
+    pub losses: Vec<(u64, Effect<AnyProtocol>)>,
+    /// The event that wrote the checkpoint from which a restart begins.
+    pub checkpoint: Option<u64>,
+}
+
+/// An event without its nodes and values. The events of repeated rounds have equal shapes.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Shape<'a> {
+    kind: &'a str,
+    fields: BTreeSet<&'a str>,
+    sent: BTreeSet<&'a str>,
+    flags: [bool; 6],
+}
+
+impl Event {
+    /// The event with its input alone.
+    pub(super) fn of(step: &Step<AnyProtocol>) -> Self {
+        let mut target = None;
+        let (input, kind, data) = match &step.event {
+            step::Event::Start { .. } => (Input::Start, "start", Value::Null),
+            step::Event::Arrive { message, kind, payload, .. } => {
+                (Input::Message { from: message.from }, kind.name, Value::of(payload))
+            }
+            step::Event::Timer { timer, .. } => {
+                (Input::Timer, AnyProtocol::kind(timer).name, Value::of(timer))
+            }
+            step::Event::Synced { .. } => (Input::Sync, "synced", Value::Null),
+            step::Event::SyncFailed { .. } => (Input::Fault(None), "sync failed", Value::Null),
+            step::Event::Ask { operation, attempt, payload, .. } => {
+                let kind = payload.as_ref().map_or("", |payload| AnyProtocol::kind(payload).name);
+                let input = Input::Request { operation: *operation, attempt: *attempt };
+                (input, kind, Value::of(payload))
+            }
+            step::Event::GiveUp { operation } => (Input::GiveUp(*operation), "", Value::Null),
+            step::Event::Deed(action) => {
+                target = action.message;
+                (input_of(action), action.word, Value::Null)
+            }
+        };
+        let mut event = Self {
+            number: step.number,
+            time: step.time,
+            node: step.event.node(),
+            input,
+            kind,
+            is_handled: step.handled_by.is_some(),
+            cause: step.cause.filter(|cause| (1..step.number).contains(cause)),
+            target,
+            has_notes: !step.notes.is_empty(),
+            ..Self::default()
+        };
+        add_scalars(&data, &mut event.scalars);
+        if let Some(operation) = event.request() {
+            event.scalars.insert(operation.to_string());
+            event.key = data.field("key").map(Value::to_string);
+        }
+        event
+    }
+
+    pub(super) fn add_answer<O>(&mut self, operation: OperationId, ending: &Ending<O>) {
+        self.scalars.insert(operation.to_string());
+        match ending {
+            Ending::Elsewhere(_) | Ending::HandedOver(_) => self.has_redirected = true,
+            Ending::Ok(_) | Ending::Fail | Ending::Unknown => self.answers.push(operation),
+        }
+    }
+
+    pub(super) fn add_sync(&mut self, in_background: bool) {
+        let durability = if in_background {
+            Durability::Background
+        } else if self.sent.is_empty() && self.answers.is_empty() {
+            Durability::Sync
+        } else {
+            Durability::SyncAfterSend
+        };
+        self.durability = self.durability.max(durability);
+    }
+
+    pub(super) const fn request(&self) -> Option<OperationId> {
+        if let Input::Request { operation, .. } = self.input { Some(operation) } else { None }
+    }
+
+    /// The sender of its message.
+    pub(super) const fn peer(&self) -> Option<NodeId> {
+        if let Input::Message { from } = self.input { Some(from) } else { None }
+    }
+
+    pub(super) const fn is_fault(&self) -> bool {
+        matches!(self.input, Input::Fault(_)) || self.has_crash_inside
+    }
+
+    /// Whether it has changed its node, or ended an operation.
+    pub(super) const fn has_effect(&self) -> bool {
+        !self.changes.is_empty() || self.is_milestone() || !self.writes.is_empty()
+    }
+
+    /// Whether it gave a client a result, or its node a new role or epoch.
+    pub(super) const fn is_milestone(&self) -> bool {
+        self.has_new_role || self.epochs.is_some() || !self.answers.is_empty()
+    }
+
+    /// The events in which its messages were handled.
+    pub(super) fn arrivals(&self) -> impl Iterator<Item = u64> {
+        self.sent.iter().flat_map(|sent| sent.arrivals.iter().copied())
+    }
+
+    pub(super) fn shape(&self) -> Shape<'_> {
+        Shape {
+            kind: self.kind,
+            fields: self.changes.iter().map(|change| change.field.as_str()).collect(),
+            sent: self.sent.iter().map(|sent| sent.kind).collect(),
+            flags: [
+                self.is_handled,
+                self.has_new_role,
+                self.writes.is_empty(),
+                self.answers.is_empty(),
+                self.has_redirected,
+                self.duplicate_of.is_some(),
+            ],
+        }
+    }
+}
+
+fn input_of(action: &ActionOutcome) -> Input {
+    use ActionKind::{Deliver, Duplicate, Fire, Moment, Request, Reseed};
+    match (action.kind(), EventKind::of_word(action.word)) {
+        (Some(Deliver | Duplicate | Fire | Moment | Request | Reseed), _) => Input::Implied,
+        (_, Some(EventKind::Connected | EventKind::Disconnected)) => Input::Connection,
+        (Some(ActionKind::Cut | ActionKind::Calm), _) => Input::Fault(action.kind()),
+        _ if !action.changed && action.detail.is_empty() => Input::Implied,
+        (kind, _) => Input::Fault(kind),
+    }
+}

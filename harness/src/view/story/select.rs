@@ -1,0 +1,214 @@
+//! Spends the lines of a story on the events nearest to its failure, and folds those that repeat.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::plan::ActionKind;
+use orrery_sim::{NodeId, OperationId};
+
+use super::event::{Event, Input};
+use super::trace::Trace;
+
+/// The events of a story, unless its faults or the moves of its episode need more.
+pub(crate) const EVENTS: usize = 18;
+/// So many events are added to the faults in any case.
+const CAUSES: usize = 12;
+/// The most faults of a story.
+const FAULTS: usize = 16;
+/// The moves of an episode are folded if more than so many are alike.
+const REPEATS: usize = 5;
+/// An event is left out if its distance and its repetitions cost more.
+const MAX_COST: u32 = 12;
+
+/// The shape, the node and the sender of events that repeat each other.
+type Group = (usize, Option<NodeId>, Option<NodeId>);
+
+/// The events that a story shows.
+pub(super) struct Selection<'a> {
+    trace: &'a Trace,
+    pub shown: BTreeSet<u64>,
+    /// The event with which the faults of an episode end.
+    pub end_of_moves: Option<u64>,
+    /// The number of each event's shape.
+    shapes: Vec<usize>,
+    groups: BTreeMap<Group, Vec<u64>>,
+    /// The operations on other keys than those of the evidence.
+    unrelated: BTreeSet<OperationId>,
+}
+
+impl<'a> Selection<'a> {
+    pub(super) fn new(
+        trace: &'a Trace,
+        evidence: &BTreeSet<u64>,
+        distances: &BTreeMap<u64, u32>,
+        is_episode: bool,
+    ) -> Self {
+        let mut selection = Self {
+            trace,
+            shown: evidence.clone(),
+            end_of_moves: None,
+            shapes: vec![],
+            groups: BTreeMap::new(),
+            unrelated: on_other_keys(trace, evidence),
+        };
+        let mut numbers = BTreeMap::new();
+        for event in &trace.events {
+            let next = numbers.len();
+            selection.shapes.push(*numbers.entry(event.shape()).or_insert(next));
+            selection.groups.entry(selection.group(event)).or_default().push(event.number);
+        }
+        if is_episode {
+            selection.add_moves();
+        } else {
+            let faults = trace.events.iter().filter(|it| it.is_fault() || is_late_request(it));
+            selection.shown.extend(faults.rev().take(FAULTS).map(|event| event.number));
+        }
+        selection.add_nearest(distances, is_episode);
+        selection.add_references();
+        selection
+    }
+
+    fn group(&self, event: &Event) -> Group {
+        (self.shapes[event.number as usize - 1], event.node, event.peer())
+    }
+
+    /// How many events that are left out repeat this one. Only the first line of a group counts them.
+    pub(super) fn repetitions(&self, event: &Event) -> usize {
+        let group = &self.groups[&self.group(event)];
+        if group.iter().find(|number| self.shown.contains(number)) != Some(&event.number) {
+            return 0;
+        }
+        group.iter().filter(|number| !self.shown.contains(number)).count()
+    }
+
+    /// Shrinking has shown that the failure needs each delivery of an episode, so only long repetitions are folded.
+    fn add_moves(&mut self) {
+        use ActionKind::{Calm, Cut};
+        let events = &self.trace.events;
+        let end = events.iter().find(|event| matches!(event.input, Input::Fault(Some(Cut | Calm))));
+        self.end_of_moves = end.map(|event| event.number);
+        self.shown.extend(self.end_of_moves);
+        let end = self.end_of_moves.unwrap_or(u64::MAX);
+
+        let mut moves: BTreeMap<Group, Vec<u64>> = BTreeMap::new();
+        for event in events {
+            if is_fault_of_node(event) {
+                self.shown.insert(event.number);
+            } else if event.number < end && is_move(event, end) {
+                moves.entry(self.group(event)).or_default().push(event.number);
+            }
+        }
+        for alike in moves.into_values() {
+            if alike.len() > REPEATS {
+                self.shown.extend([alike[0], alike[alike.len() - 1]]);
+            } else {
+                self.shown.extend(alike);
+            }
+        }
+    }
+
+    fn add_nearest(&mut self, distances: &BTreeMap<u64, u32>, is_episode: bool) {
+        let mut costs = BTreeMap::new();
+        for (number, distance) in distances {
+            let event = self.trace.event(*number);
+            if !self.shown.contains(number) && may_be_cause(event) {
+                costs.insert(*number, distance + self.routine_cost(event));
+            }
+        }
+        // If an episode fails within its moves, they have told nearly all.
+        let least = if is_episode && self.end_of_moves.is_none() { CAUSES / 4 } else { CAUSES };
+        for _ in 0..EVENTS.saturating_sub(self.shown.len()).max(least) {
+            let totals = costs.iter().map(|(number, cost)| {
+                (cost + self.repetition_cost(self.trace.event(*number)), Reverse(*number))
+            });
+            let Some((..=MAX_COST, Reverse(number))) = totals.min() else { break };
+            costs.remove(&number);
+            self.shown.insert(number);
+        }
+    }
+
+    /// What is added to the distance of an event that is frequent, changes nothing, or concerns another key.
+    fn routine_cost(&self, event: &Event) -> u32 {
+        let mut cost = self.groups[&self.group(event)].len().ilog2().min(4);
+        if !event.has_effect() && !event.has_notes {
+            cost += 1;
+        }
+        if matches!(event.input, Input::Sync | Input::Start) && event.answers.is_empty() {
+            cost += 3;
+        }
+        let mut operations = event.answers.iter().copied().chain(event.request()).peekable();
+        if operations.peek().is_some() && operations.all(|it| self.unrelated.contains(&it)) {
+            cost += 4;
+        }
+        cost
+    }
+
+    /// What is added for the events of the same shape that are shown already.
+    fn repetition_cost(&self, event: &Event) -> u32 {
+        let group = self.group(event);
+        let shown = self.shown.iter().map(|number| self.group(self.trace.event(*number)));
+        let alike = shown.filter(|other| other.0 == group.0);
+        alike.map(|other| if other == group { 2 } else { 1 }).sum()
+    }
+
+    /// Adds the checkpoint of each restart, and the sending of each late request.
+    fn add_references(&mut self) {
+        for number in self.shown.clone() {
+            let event = self.trace.event(number);
+            self.shown.extend(event.checkpoint);
+            if is_late_request(event) {
+                self.shown.extend(event.sender);
+            }
+        }
+    }
+}
+
+fn on_other_keys(trace: &Trace, evidence: &BTreeSet<u64>) -> BTreeSet<OperationId> {
+    let requests = trace.events.iter().filter_map(|it| it.request().zip(it.key.as_ref()));
+    let mut keys: BTreeMap<OperationId, &String> = requests.collect();
+    let answered = evidence.iter().flat_map(|number| &trace.event(*number).answers);
+    let wanted: BTreeSet<_> =
+        answered.filter_map(|operation| keys.get(operation).copied()).collect();
+    keys.retain(|_, key| !wanted.is_empty() && !wanted.contains(key));
+    keys.into_keys().collect()
+}
+
+const fn is_late_request(event: &Event) -> bool {
+    event.request().is_some() && event.is_overtaken
+}
+
+/// The other actions of an episode only steer its messages and syncs.
+const fn is_fault_of_node(event: &Event) -> bool {
+    use ActionKind::{Crash, Disk, Pause, Restart, Resume, Wipe};
+    event.has_crash_inside
+        || matches!(
+            event.input,
+            Input::Fault(None | Some(Crash | Disk | Pause | Restart | Resume | Wipe))
+        )
+}
+
+/// Whether an episode, whose moves last until the event `end`, needs a line for this event.
+fn is_move(event: &Event, end: u64) -> bool {
+    match event.input {
+        Input::Start | Input::Fault(_) | Input::Implied => false,
+        Input::Message { .. } => event.is_handled,
+        Input::Request { attempt: 1, .. } | Input::GiveUp(_) => true,
+        Input::Request { .. } | Input::Timer | Input::Sync | Input::Connection => {
+            event.is_milestone()
+                || is_late_request(event)
+                || !event.writes.is_empty()
+                || event.arrivals().any(|arrival| arrival < end)
+        }
+    }
+}
+
+/// Whether a line for this event would say anything.
+const fn may_be_cause(event: &Event) -> bool {
+    match event.input {
+        Input::Fault(_) | Input::Implied => false,
+        Input::Start => !event.sent.is_empty() || !event.writes.is_empty(),
+        Input::Sync | Input::Connection => event.has_effect() || !event.sent.is_empty(),
+        Input::Message { .. } | Input::Timer => event.is_handled,
+        Input::Request { .. } | Input::GiveUp(_) => true,
+    }
+}

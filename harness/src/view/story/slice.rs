@@ -1,0 +1,181 @@
+//! Follows the data from a failure to the events behind it (Korel and Laski 1988, *dynamic slicing*).
+//!
+//! A trace shows what a handler wrote, but not what it read. So each link is a guess, and a weaker guess is a longer link. The distance
+//! of an event is its shortest path from the failure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::{NodeId, OperationId};
+
+use super::changes::{Change, Scalars, words};
+use super::event::{Event, Input};
+use super::trace::Trace;
+use crate::run::report::Failure;
+
+/// The event sent the message, made the request, or wrote what a crash lost.
+const DIRECT: u32 = 1;
+/// It last changed a field that is involved, or stored a value that is.
+const SAME_DATA: u32 = 2;
+/// It last changed another field of the node, or received a message of this event.
+const OTHER_DATA: u32 = 4;
+/// It is the node's last input of its kind. It may have changed hidden state, or failed to change anything.
+const LAST_INPUT: u32 = 5;
+
+/// A value identifies data if a node stored it in at most so many events.
+const RARE: usize = 5;
+/// The links of so many events are followed.
+const FOLLOWED: usize = 300;
+/// So many waiting operations are followed, each over at most `HOPS` messages.
+const WAITING: usize = 2;
+const HOPS: u32 = 8;
+
+/// Events, each with the length of the link to it.
+type Links = Vec<(u64, u32)>;
+
+/// The distance of each event that is reached. `evidence` are the events that show the failure.
+pub(super) fn distances(
+    trace: &Trace,
+    failure: Option<&Failure>,
+    evidence: &BTreeSet<u64>,
+) -> BTreeMap<u64, u32> {
+    let mut starts: Links = evidence.iter().map(|event| (*event, 0)).collect();
+    starts.extend(final_states(trace, failure));
+    if failure.is_some_and(Failure::is_goal) {
+        for operation in waiting(trace) {
+            starts.extend(forwards(trace, operation));
+        }
+    }
+    // Shrinking has kept only the faults and operations that the failure needs.
+    for event in &trace.events {
+        if event.is_fault() {
+            starts.push((event.number, SAME_DATA));
+        } else if matches!(event.input, Input::Request { attempt: 1, .. }) {
+            starts.push((event.number, OTHER_DATA));
+        }
+    }
+
+    let mut queue: BTreeSet<_> =
+        starts.into_iter().map(|(event, length)| (length, event)).collect();
+    let mut distances = BTreeMap::new();
+    while let Some((distance, number)) = queue.pop_first() {
+        if distances.contains_key(&number) {
+            continue;
+        }
+        distances.insert(number, distance);
+        if distances.len() <= FOLLOWED {
+            let links = links(trace, trace.event(number));
+            queue.extend(links.into_iter().map(|(event, length)| (distance + length, event)));
+        }
+    }
+    distances
+}
+
+/// The events behind the last states of the nodes. The nodes, fields and values that the failure names are nearest.
+fn final_states(trace: &Trace, failure: Option<&Failure>) -> Links {
+    let facts = failure.iter().flat_map(|failure| failure.facts.iter().chain([&failure.rule]));
+    let named: Scalars = facts.flat_map(|fact| words(fact)).map(String::from).collect();
+    let is_named = |change: &Change| change.field.split('.').any(|name| named.contains(name));
+    let names_no_node = !trace.nodes().any(|id| named.contains(&id.to_string()));
+    let mut links = vec![];
+    for id in trace.nodes() {
+        let extra = if names_no_node || named.contains(&id.to_string()) { 0 } else { SAME_DATA };
+        let writers = writers(trace, id, trace.last() + 1, &named, &is_named);
+        links.extend(writers.into_iter().map(|(event, length)| (event, length + extra)));
+    }
+    links
+}
+
+fn links(trace: &Trace, event: &Event) -> Links {
+    let lost = event.losses.iter().map(|(writer, _)| *writer);
+    let direct = [event.sender, event.duplicate_of, event.checkpoint].into_iter().flatten();
+    let mut links: Links = direct.chain(lost).map(|event| (event, DIRECT)).collect();
+    if matches!(event.input, Input::Timer | Input::Sync) {
+        links.extend(event.cause.map(|cause| (cause, SAME_DATA)));
+    }
+    links.extend(event.arrivals().map(|arrival| (arrival, OTHER_DATA)));
+
+    let Some(id) = event.node else { return links };
+    for operation in &event.answers {
+        let mut earlier = trace.handled_before(id, event.number);
+        let request = earlier.find(|earlier| earlier.request() == Some(*operation));
+        links.extend(request.map(|request| (request.number, DIRECT)));
+    }
+    // The handler of the last event may have panicked.
+    if event.is_handled || event.number == trace.last() {
+        let is_changed = |change: &Change| event.changes.iter().any(|own| own.overlaps(change));
+        links.extend(writers(trace, id, event.number, &event.scalars, &is_changed));
+    }
+    links
+}
+
+/// The events that made the state of a node before the event `end`.
+fn writers(
+    trace: &Trace,
+    id: NodeId,
+    end: u64,
+    scalars: &Scalars,
+    is_involved: &dyn Fn(&Change) -> bool,
+) -> Links {
+    let mut links = vec![];
+    let mut paths = BTreeSet::new();
+    let mut inputs = BTreeSet::new();
+    let mut stores: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
+    for earlier in trace.handled_before(id, end) {
+        for change in &earlier.changes {
+            if paths.insert(change.path.as_str()) {
+                let length = if is_involved(change) { SAME_DATA } else { OTHER_DATA };
+                links.push((earlier.number, length));
+            }
+            for scalar in change.scalars.intersection(scalars) {
+                stores.entry(scalar).or_default().insert(earlier.number);
+            }
+        }
+        // The role, the epoch and the journal are state too, even if the node shows no field for them.
+        let others = [
+            ("(role)", earlier.has_new_role),
+            ("(epoch)", earlier.epochs.is_some()),
+            ("(journal)", !earlier.writes.is_empty()),
+        ];
+        for (path, is_changed) in others {
+            if is_changed && paths.insert(path) {
+                links.push((earlier.number, OTHER_DATA));
+            }
+        }
+        if inputs.insert((earlier.kind, earlier.peer())) {
+            links.push((earlier.number, LAST_INPUT));
+        }
+    }
+    let rare = stores.into_values().filter(|events| events.len() <= RARE);
+    links.extend(rare.flatten().map(|event| (event, SAME_DATA)));
+    links
+}
+
+/// The first operations that got no result.
+fn waiting(trace: &Trace) -> Vec<OperationId> {
+    let mut done: BTreeSet<_> = trace.events.iter().flat_map(|it| &it.answers).copied().collect();
+    let asked = trace.events.iter().filter_map(Event::request);
+    asked.filter(|operation| done.insert(*operation)).take(WAITING).collect()
+}
+
+/// The first and last arrival of a request at each node, and the messages that follow from them, up to where they end.
+fn forwards(trace: &Trace, operation: OperationId) -> Links {
+    let mut links = vec![];
+    let mut attempts: BTreeMap<_, Vec<u64>> = BTreeMap::new();
+    for event in &trace.events {
+        if event.input == Input::GiveUp(operation) {
+            links.push((event.number, SAME_DATA));
+        } else if event.request() == Some(operation) {
+            let is_kept = event.is_handled && !event.has_redirected;
+            attempts.entry((event.node, is_kept)).or_default().push(event.number);
+        }
+    }
+    for ((_, is_kept), attempts) in attempts {
+        let start = if is_kept { 0 } else { DIRECT };
+        let mut front = BTreeSet::from([attempts[0], attempts[attempts.len() - 1]]);
+        for hop in 0..HOPS {
+            links.extend(front.iter().map(|event| (*event, start + hop.min(SAME_DATA))));
+            front = front.iter().flat_map(|event| trace.event(*event).arrivals()).collect();
+        }
+    }
+    links
+}
