@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::model::Model;
+use crate::model::{Model, Sources};
 use crate::shown::precedes;
 
 use super::consistency::Consistency;
@@ -28,15 +28,21 @@ pub(super) fn wrong_write<'a, M: Model>(
 ) -> Option<(Flaw, &'a OperationOf<M>)> {
     let all: Vec<_> = part.operations.iter().chain(&part.failed).copied().collect();
     let inputs: Vec<_> = all.iter().map(|operation| &operation.input).collect();
-    let sources = model.sources(&read.input, read.output()?, &inputs)?;
+    let Sources { writes: sources, only_grows } =
+        model.sources(&read.input, read.output()?, &inputs)?;
     let has_real_time = consistency == Consistency::Linearizable;
 
     let mut seen = BTreeSet::new();
     for write in sources.iter().map(|&index| all[index]) {
-        if write.is_failed() {
+        if model.is_pure(&write.input, write.output()) {
+            return None;
+        }
+        // The explanation of a value of one write is found without a split.
+        let is_part = sources.len() > 1;
+        if is_part && write.is_failed() {
             return Some((Flaw::Failed, write));
         }
-        if has_real_time && precedes(read, write) {
+        if is_part && has_real_time && read.completed()?.time < write.invoked.time {
             return Some((Flaw::Later, write));
         }
         if !seen.insert(write.id) {
@@ -49,14 +55,11 @@ pub(super) fn wrong_write<'a, M: Model>(
 
     // A write may be absent because another one has overwritten it, but not if the value began before it.
     let first = all[*sources.first()?];
-    let only_grows = part.operations.iter().all(|other| {
-        model.builds_on_state(&other.input) || model.is_pure(&other.input, other.output())
-    });
     let missing = part.operations.iter().find(|write| {
-        model.builds_on_state(&write.input)
+        !model.is_pure(&write.input, write.output())
             && !seen.contains(&write.id)
             && precedes(write, read)
-            && (only_grows || precedes(first, write))
+            && (only_grows || model.builds_on_state(&write.input) && precedes(first, write))
     });
     missing.map(|write| (Flaw::Missing, *write))
 }

@@ -73,6 +73,16 @@ pub enum Rest<O> {
 /// effects of the calls for which the given predicate returns true.
 pub type Remainder<O> = Box<dyn Fn(usize, &dyn Fn(usize) -> bool) -> Rest<O>>;
 
+/// The writes that a value consists of.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct Sources {
+    /// Their indexes, in the order of the value.
+    pub(crate) writes: Vec<usize>,
+    /// Whether no operation can undo a write.
+    pub(crate) only_grows: bool,
+}
+
 /// A deterministic sequential object. Only `initial` and `step` are required. The other methods
 /// make the search faster and explanations better.
 ///
@@ -287,7 +297,7 @@ pub trait Model {
         None
     }
 
-    /// Splits the value that a read returned into the writes that it consists of, in their order, as indexes of `writes`. These are
+    /// Splits the value that a read returned into the writes that it consists of. `writes` are
     /// the inputs of all operations, failed ones included. Returns `None` unless there is exactly one way.
     #[doc(hidden)]
     fn sources(
@@ -295,7 +305,7 @@ pub trait Model {
         _input: &Self::Input,
         _output: &Self::Output,
         _writes: &[&Self::Input],
-    ) -> Option<Vec<usize>> {
+    ) -> Option<Sources> {
         None
     }
 

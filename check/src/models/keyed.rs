@@ -119,6 +119,16 @@ impl<M: model::Model> model::Model for Keyed<M> {
         self.0.remainder(&inner(calls))
     }
 
+    fn sources(
+        &self,
+        input: &Self::Input,
+        output: &M::Output,
+        writes: &[&Self::Input],
+    ) -> Option<model::Sources> {
+        let writes: Vec<_> = writes.iter().map(|write| &write.input).collect();
+        self.0.sources(&input.input, output, &writes)
+    }
+
     fn describe(&self, input: &Self::Input, output: Option<&M::Output>) -> String {
         self.0.describe(&input.input, output)
     }

@@ -384,7 +384,7 @@ impl model::Model for From {
         }))
     }
 
-    fn sources(&self, input: &Input, output: &Output, writes: &[&Input]) -> Option<Vec<usize>> {
+    fn sources(&self, input: &Input, output: &Output, writes: &[&Input]) -> Option<model::Sources> {
         let Output::Value(Some(value)) = output else { return None };
         let mut written = Vec::new();
         for (index, write) in writes.iter().enumerate() {
@@ -396,7 +396,10 @@ impl model::Model for From {
                 written.push((&**value, Writer { index, appends: self.builds_on_state(write) }));
             }
         }
-        pieces::writers(self.initial.as_deref(), written, value)
+        let only_grows =
+            writes.iter().all(|write| matches!(write, Input::Get { .. } | Input::Append { .. }));
+        let writes = pieces::writers(self.initial.as_deref(), written, value)?;
+        Some(model::Sources { writes, only_grows })
     }
 
     fn describe(&self, input: &Input, output: Option<&Output>) -> String {
@@ -509,7 +512,7 @@ impl model::Model for Model {
         ABSENT.remainder(calls)
     }
 
-    fn sources(&self, input: &Input, output: &Output, writes: &[&Input]) -> Option<Vec<usize>> {
+    fn sources(&self, input: &Input, output: &Output, writes: &[&Input]) -> Option<model::Sources> {
         ABSENT.sources(input, output, writes)
     }
 

@@ -212,6 +212,30 @@ impl<V: Clone + Ord + Hash + Debug + 'static> model::Model for Model<V> {
         }))
     }
 
+    fn sources(
+        &self,
+        _: &Input<V>,
+        output: &Output<V>,
+        writes: &[&Input<V>],
+    ) -> Option<model::Sources> {
+        let Output::All(elements) = output else { return None };
+        let mut adders: BTreeMap<&V, Vec<usize>> = BTreeMap::new();
+        for (index, write) in writes.iter().enumerate() {
+            match write {
+                Input::Add(element) => adders.entry(element).or_default().push(index),
+                // It could explain any element that is missing.
+                Input::Remove(_) => return None,
+                Input::Contains(_) | Input::Read => {}
+            }
+        }
+        let adder = |element| match adders.get(element)?[..] {
+            [index] => Some(index),
+            _ => None,
+        };
+        let writes = elements.iter().map(adder).collect::<Option<_>>()?;
+        Some(model::Sources { writes, only_grows: true })
+    }
+
     fn describe(&self, input: &Input<V>, output: Option<&Output<V>>) -> String {
         let question = match input {
             Input::Add(element) => format!("add({element:?})"),

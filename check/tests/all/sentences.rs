@@ -4,13 +4,14 @@ use orrery_check::file::{self, Asked, Judged};
 use std::fmt::Write as _;
 
 /// Judges operations that follow each other, such as `write 1` or `read null 2`: function,
-/// argument and result, in JSON. A line that ends in `info` has no result.
+/// argument and result, in JSON. A line that ends in `info` or `fail` has no result.
 fn judge(model: &str, lines: &[&str]) -> Judged {
     let mut text = String::new();
     for (process, line) in lines.iter().enumerate() {
         let (function, values) = line.split_once(' ').unwrap();
         let (asked, answer) = values.split_once(' ').unwrap_or((values, values));
-        let (kind, answer) = if answer == "info" { ("info", "null") } else { ("ok", answer) };
+        let (kind, answer) =
+            if ["info", "fail"].contains(&answer) { (answer, "null") } else { ("ok", answer) };
         for (kind, value) in [("invoke", asked), (kind, answer)] {
             writeln!(
                 text,
@@ -210,4 +211,31 @@ fn appends_that_were_replaced_are_not_told_as_unwritten() {
         let (sentence, window) = explained_long("kv", &lines);
         assert!(window.len() == 2 && sentence.contains("was invoked after p30 "), "{sentence}");
     }
+}
+
+#[test]
+fn an_impossible_value_names_its_wrong_write() {
+    let writes = [r#"append "a""#, r#"append "b" fail"#, r#"append "c""#, r#"append "d""#];
+    for (value, words) in [
+        ("abcd", "p1 append(k, b) -> ? (#3 to #4, failed), which failed"),
+        ("accd", "p2 append(k, c) -> ok (#5 to #6) more than once"),
+        ("ad", "lacks append(k, c)"),
+        ("cd", "lacks append(k, a)"),
+        ("acde", "p5 append(k, e) -> ok (#11 to #12), which was invoked later"),
+    ] {
+        let read = format!("get null \"{value}\"");
+        let (sentence, _) = explained("kv", &[&writes[..], &[&read, r#"append "e""#]].concat());
+        assert!(sentence.contains(words), "{sentence}");
+    }
+    for (add, words) in [("add 2 fail", "which failed"), ("add 2", "lacks add(3)")] {
+        let (sentence, _) = explained("set", &["add 1", "add 3", add, "read null [1,2]"]);
+        assert!(sentence.contains(words), "{sentence}");
+    }
+}
+
+#[test]
+fn an_overwritten_append_is_not_missing() {
+    let lines = [r#"append "a""#, r#"put "b""#, r#"put "c""#, r#"get null "b""#];
+    let (sentence, _) = explained("kv", &lines);
+    assert!(!sentence.contains("lacks"), "{sentence}");
 }

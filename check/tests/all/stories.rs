@@ -407,15 +407,15 @@ fn the_picture_links_operations_to_the_run() {
     let explanation = violation(&story.finish());
     let text = explanation.to_string();
     let picture = "
-     1ms       2.5ms     3ms       4ms       5ms       6ms       7ms
+     0.001000s 0.002500s 0.003000s 0.004000s 0.005000s 0.006000s 0.007000s
 p1   [1========]
 p3                                 [3========]         [4!=======]
 p12                      [2~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~~>
 
-1  p1   put(x, 1) -> ok  1ms to 2.5ms, n1, events 3 and 7
-2  p12  put(x, 2) -> ?   from 3ms, never returned, n2, event 9
-3  p3   get(x) -> 2      4ms to 5ms, n2, events 11 and 13
-4  p3   get(x) -> 1      6ms to 7ms, n3, events 15 and 17
+1  p1   put(x, 1) -> ok  0.001000s to 0.002500s, n1, events 3 and 7
+2  p12  put(x, 2) -> ?   from 0.003000s, never returned, n2, event 9
+3  p3   get(x) -> 2      0.004000s to 0.005000s, n2, events 11 and 13
+4  p3   get(x) -> 1      0.006000s to 0.007000s, n3, events 15 and 17
 ";
     assert!(text.ends_with(picture), "{text}");
 }

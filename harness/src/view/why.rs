@@ -76,8 +76,15 @@ pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
     let mut grounds = BTreeMap::new();
     for fact in failure.iter().flat_map(|failure| &failure.facts) {
         let cited = Citations::of(fact);
-        let by_time = cited.micros().filter_map(|micros| named_event(session, micros, &cited));
-        let earlier = cited.events().chain(by_time).filter(|number| (1..event).contains(number));
+        let mut named: Vec<u64> = cited.events().collect();
+        if named.is_empty() {
+            named.extend(Citations::numbers(fact));
+        }
+        // A time can fit several events, so it counts only if the fact has no numbers.
+        if named.is_empty() {
+            named.extend(cited.micros().filter_map(|micros| named_event(session, micros, &cited)));
+        }
+        let earlier = named.into_iter().filter(|number| (1..event).contains(number));
         grounds.extend(earlier.map(|number| (number, fact.as_str())));
     }
     grounds

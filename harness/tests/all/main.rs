@@ -21,6 +21,7 @@ mod shrinking;
 mod shrinking_faults;
 mod shrinking_orders;
 mod state_checks;
+mod stories;
 mod support;
 mod swarms;
 mod sweeps;

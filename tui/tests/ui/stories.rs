@@ -100,3 +100,32 @@ fn a_snapshot_is_shown_where_it_is_taken_and_where_it_arrives() {
     line(&story, &["AppendEntriesResponse", "checkpoint [", "Snapshot up to 2"]);
     line(&story, &["-> n3 InstallSnapshot", "up to 2"]);
 }
+
+#[test]
+fn a_restart_shows_what_its_node_has_forgotten() {
+    for story in both(&[PUT, r#"{ at = "500ms", wipe = "n1" }"#, RESTART]) {
+        line(&story, &["restart n1: ", "voted_for n1 -> none"]);
+    }
+}
+
+#[test]
+fn a_cut_names_its_sides() {
+    line(&story(3, &[r#"{ at = "1ms", cut = { isolate = "n3" } }"#]), &["cut n1 n2 | n3"]);
+    let bridge = story(3, &[r#"{ at = "1ms", cut = { bridge = "n3" } }"#]);
+    line(&bridge, &["cut n1 | n2, with n3 as a bridge"]);
+}
+
+#[test]
+fn a_duplicate_is_not_called_late() {
+    let fire = r#"{ at = "1ms", fire = { node = "n1", timer = "Election" } }"#;
+    let copy = r#"{ at = "5ms", duplicate = "n1>n2#1" }"#;
+    let story = story(2, &[EPISODE, fire, copy, r#"{ at = "9ms", deliver = "n1>n2#1" }"#]);
+    assert!(!line(&story, &["0.005000s", "RequestVote"]).contains("[duplicate"), "{story}");
+    assert!(!line(&story, &["0.009000s", "[duplicate of #"]).contains("[late"), "{story}");
+}
+
+#[test]
+fn a_value_does_not_look_like_an_operation() {
+    let story = story(1, &[&PUT.replace(r#""1""#, r#""c1.1""#)]);
+    line(&story, &[r#"c1 -> n1 c1.1 Put x="c1.1""#, r#"Put x="c1.1" of c1.1"#]);
+}

@@ -160,21 +160,29 @@ fn compare_maps(
 
 fn compare_lists(place: &Place, old: &[Value], new: &[Value], changes: &mut Vec<Change>) {
     let (gone, added) = without_common_ends(old, new);
-    if let ([before], [after]) = (gone, added) {
-        let index = old.iter().zip(new).take_while(|(old, new)| old == new).count();
-        let place = Place { path: format!("{}[{index}]", place.path), ..place.clone() };
-        return compare(&place, before, after, changes);
+    // A list that keeps its length is mostly an array, unless its items have moved as in a queue.
+    let has_moved = gone.len() > 1 && added.starts_with(&gone[1..]);
+    if old.len() == new.len() && !has_moved {
+        for (index, (before, after)) in old.iter().zip(new).enumerate() {
+            if before != after {
+                let place = Place { path: format!("{}[{index}]", place.path), ..place.clone() };
+                compare(&place, before, after, changes);
+            }
+        }
+        return;
     }
-    let [gone_list, added_list] = [gone, added].map(|items| Value::List(items.to_vec()));
-    if !gone.is_empty() && gone.len() == added.len() && new.len() <= SHORT_LIST {
-        let [before, after] = [old, new].map(|items| Value::List(items.to_vec()));
-        return changes.push(place.replacement(&before, &after));
+    let only_in = |items: &[Value], others: &[Value]| {
+        Value::List(items.iter().filter(|item| !others.contains(item)).cloned().collect())
+    };
+    let [gone, added] = [only_in(gone, added), only_in(added, gone)];
+    if gone.is_empty() && added.is_empty() {
+        changes.push(place.replacement(&Value::List(old.to_vec()), &Value::List(new.to_vec())));
     }
     if !gone.is_empty() {
-        changes.push(place.removal(format!("-= {}", brief(&gone_list)), &gone_list));
+        changes.push(place.removal(format!("-= {}", brief(&gone)), &gone));
     }
     if !added.is_empty() {
-        changes.push(place.change(format!("+= {}", brief(&added_list)), &added_list));
+        changes.push(place.change(format!("+= {}", brief(&added)), &added));
     }
 }
 
@@ -186,7 +194,7 @@ fn without_common_ends<'a, T: PartialEq>(old: &'a [T], new: &'a [T]) -> (&'a [T]
 }
 
 /// A value in few characters. It has the names of its fields if they fit.
-fn brief(value: &Value) -> String {
+pub(super) fn brief(value: &Value) -> String {
     let value = readable(value.clone());
     let named = compact(&value, true);
     if named.len() <= VALUE_WIDTH {

@@ -194,6 +194,10 @@ impl Event {
         self.has_new_role || self.epochs.is_some() || !self.answers.is_empty()
     }
 
+    pub(super) fn has_checkpoint(&self) -> bool {
+        self.writes.iter().any(|write| matches!(write, Write::Checkpoint(_)))
+    }
+
     /// The events in which its messages were handled.
     pub(super) fn arrivals(&self) -> impl Iterator<Item = u64> {
         self.sent.iter().flat_map(|sent| sent.arrivals.iter().copied())

@@ -8,11 +8,12 @@ use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::{Labelled, NodeId};
 
-use super::changes::Change;
+use super::changes::{Change, brief};
 use super::event::{Durability, Event, Input, Sent};
 use super::select::Selection;
 use super::trace::Trace;
 use super::{WIDTH, answers, clipped, followed, input, new_role, stamped};
+use crate::run::readable::readable;
 use crate::run::words::Words;
 use crate::view::session::Row;
 
@@ -79,13 +80,18 @@ impl<'a> Writer<'a> {
             return format!("{text} from the checkpoint of #{checkpoint}");
         }
         match event.target.and_then(|address| self.trace.message(address)) {
-            Some(sent) => format!("{text} {}", clipped(self.label(sent), WIDTH)),
+            Some(sent) => format!("{text} {}", self.label(Labelled::Message(&sent.payload), WIDTH)),
             None => text,
         }
     }
 
-    fn label(&self, sent: &Sent) -> String {
-        self.words.of(Labelled::Message(&sent.payload))
+    /// Data without a label loses the names of its fields before it loses its end.
+    fn label(&self, data: Labelled<'_, AnyProtocol>, width: usize) -> String {
+        let text = self.words.of(data);
+        if text.len() > width && text == readable(data.value()).to_string() {
+            return brief(&data.value());
+        }
+        clipped(text, width)
     }
 
     /// The fields that change most rarely come first, because they say most. Further entries of one field come last.
@@ -115,7 +121,7 @@ impl<'a> Writer<'a> {
         let mut shown = self.selection.shown.iter().map(|number| self.trace.event(*number));
         let is_read = shown.any(|restart| restart.checkpoint == Some(event.number));
         let width = if is_read { WIDTH } else { EFFECTS_WIDTH };
-        let label = |record| clipped(self.words.of(Labelled::Record(record)), width);
+        let label = |record| self.label(Labelled::Record(record), width);
         let mut texts = vec![];
         for write in &event.writes {
             match write {
@@ -142,7 +148,10 @@ impl<'a> Writer<'a> {
         let arrivals = event.arrivals().filter(|arrival| self.selection.shown.contains(arrival));
         let told: BTreeSet<_> = arrivals.map(|arrival| self.trace.event(arrival).kind).collect();
         let untold = event.sent.iter().filter(|it| !told.contains(it.kind) && !self.is_lost(it));
-        let texts = by_text(untold.map(|sent| (clipped(self.label(sent), EFFECTS_WIDTH), sent.to)));
+        let texts =
+            by_text(untold.map(|sent| {
+                (self.label(Labelled::Message(&sent.payload), EFFECTS_WIDTH), sent.to)
+            }));
         if texts.is_empty() {
             return String::new();
         }

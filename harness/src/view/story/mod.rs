@@ -25,11 +25,13 @@ use crate::support::text::one_line;
 use crate::view::session::{EffectKind::Answer, Row, RowKind, Session};
 use crate::view::why;
 
+use event::Input;
 pub use highlights::Highlights;
 use line::Writer;
 pub(crate) use select::EVENTS;
 use select::Selection;
 pub(crate) use setting::{changed_parameters, setting};
+use slice::Slice;
 use trace::Trace;
 
 /// The most characters of one part of a line, such as the message or the notes.
@@ -57,12 +59,21 @@ pub(crate) fn of_failure(
     let mut evidence = evidence(&*session, failure, last);
     evidence.extend(suspected);
     evidence.retain(|event| (1..=trace.last()).contains(event));
-    let distances = slice::distances(&trace, failure, &evidence);
-    let selection = Selection::new(&trace, &evidence, &distances, case.is_episode());
+    evidence.retain(|event| *event == last || trace.event(*event).input != Input::Implied);
+    let slice = Slice::of(&trace, failure, evidence);
+    let selection = Selection::new(&trace, &slice, case.is_episode());
     let words = Words::new(runner.world(), true);
     let writer = Writer::new(&trace, &selection, words, case.is_episode());
 
     let mut lines = vec![];
+    let all = trace.events.len();
+    let left_out = all - selection.shown.len();
+    // The example of a suspect has no token, so the debugger cannot show it.
+    if left_out > 0 && !is_example {
+        lines.push(format!(
+            "  Left out: {left_out} of {all} events. The debugger (`tui`) shows them all."
+        ));
+    }
     for row in selection.shown.iter().filter_map(|event| session.row(*event)) {
         lines.push(writer.line(&row));
         if let Some(doubt) = &doubt
@@ -72,14 +83,6 @@ pub(crate) fn of_failure(
             let step = if is_example { "suspect step" } else { "first suspect step" };
             lines.push(format!("{indent}^ {step}: {}", one_line(doubt)));
         }
-    }
-    let all = trace.events.len();
-    let left_out = all - selection.shown.len();
-    // The example of a suspect has no token, so the debugger cannot show it.
-    if left_out > 0 && !is_example {
-        lines.push(format!(
-            "  Left out: {left_out} of {all} events. The debugger (`tui`) shows them all."
-        ));
     }
     lines
 }

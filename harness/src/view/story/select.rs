@@ -7,6 +7,7 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::{NodeId, OperationId};
 
 use super::event::{Event, Input};
+use super::slice::Slice;
 use super::trace::Trace;
 
 /// The events of a story, unless its faults or the moves of its episode need more.
@@ -18,7 +19,10 @@ const FAULTS: usize = 16;
 /// The moves of an episode are folded if more than so many are alike.
 const REPEATS: usize = 5;
 /// An event is left out if its distance and its repetitions cost more.
-const MAX_COST: u32 = 12;
+const MAX_COST: u32 = 10;
+/// A full story still takes up to `EXTRA` events that cost at most `NEAR`.
+const EXTRA: usize = 6;
+const NEAR: u32 = 4;
 
 /// The shape, the node and the sender of events that repeat each other.
 type Group = (usize, Option<NodeId>, Option<NodeId>);
@@ -37,19 +41,14 @@ pub(super) struct Selection<'a> {
 }
 
 impl<'a> Selection<'a> {
-    pub(super) fn new(
-        trace: &'a Trace,
-        evidence: &BTreeSet<u64>,
-        distances: &BTreeMap<u64, u32>,
-        is_episode: bool,
-    ) -> Self {
+    pub(super) fn new(trace: &'a Trace, slice: &Slice, is_episode: bool) -> Self {
         let mut selection = Self {
             trace,
-            shown: evidence.clone(),
+            shown: slice.evidence.clone(),
             end_of_moves: None,
             shapes: vec![],
             groups: BTreeMap::new(),
-            unrelated: on_other_keys(trace, evidence),
+            unrelated: on_other_keys(trace, &slice.evidence),
         };
         let mut numbers = BTreeMap::new();
         for event in &trace.events {
@@ -63,7 +62,7 @@ impl<'a> Selection<'a> {
             let faults = trace.events.iter().filter(|it| it.is_fault() || is_late_request(it));
             selection.shown.extend(faults.rev().take(FAULTS).map(|event| event.number));
         }
-        selection.add_nearest(distances, is_episode);
+        selection.add_nearest(slice, is_episode);
         selection.add_references();
         selection
     }
@@ -107,31 +106,50 @@ impl<'a> Selection<'a> {
         }
     }
 
-    fn add_nearest(&mut self, distances: &BTreeMap<u64, u32>, is_episode: bool) {
+    fn add_nearest(&mut self, slice: &Slice, is_episode: bool) {
         let mut costs = BTreeMap::new();
-        for (number, distance) in distances {
+        // What precedes the first fault or request happens in every run.
+        let first = self.trace.events.iter().find(|it| it.is_fault() || it.request().is_some());
+        let end_of_startup = first.map_or(0, |event| event.number);
+        for (number, distance) in &slice.distances {
             let event = self.trace.event(*number);
-            if !self.shown.contains(number) && may_be_cause(event) {
-                costs.insert(*number, distance + self.routine_cost(event));
+            let is_among_moves = is_episode && self.end_of_moves.is_none_or(|end| *number < end);
+            let is_idle = is_among_moves && !event.has_effect() && !event.has_notes;
+            if !self.shown.contains(number) && may_be_cause(event) && !is_idle {
+                let mut cost = *distance;
+                if !slice.stall.contains(number) {
+                    cost += self.routine_cost(event, *distance);
+                }
+                if *number < end_of_startup {
+                    cost += 1;
+                }
+                costs.insert(*number, cost);
             }
         }
         // If an episode fails within its moves, they have told nearly all.
         let least = if is_episode && self.end_of_moves.is_none() { CAUSES / 4 } else { CAUSES };
-        for _ in 0..EVENTS.saturating_sub(self.shown.len()).max(least) {
+        let room = EVENTS.saturating_sub(self.shown.len()).max(least);
+        for added in 0..room + EXTRA {
             let totals = costs.iter().map(|(number, cost)| {
                 (cost + self.repetition_cost(self.trace.event(*number)), Reverse(*number))
             });
-            let Some((..=MAX_COST, Reverse(number))) = totals.min() else { break };
+            let Some((total, Reverse(number))) = totals.min() else { break };
+            let limit = if added < room { MAX_COST } else { NEAR };
+            if total > limit {
+                break;
+            }
             costs.remove(&number);
             self.shown.insert(number);
         }
     }
 
     /// What is added to the distance of an event that is frequent, changes nothing, or concerns another key.
-    fn routine_cost(&self, event: &Event) -> u32 {
-        let mut cost = self.groups[&self.group(event)].len().ilog2().min(4);
+    fn routine_cost(&self, event: &Event, distance: u32) -> u32 {
+        let mut cost = self.groups[&self.group(event)].len().ilog2().min(distance).min(3);
         if !event.has_effect() && !event.has_notes {
-            cost += 1;
+            // The arrivals of a timer's messages say as much as the timer.
+            let is_told = event.input == Input::Timer && event.arrivals().next().is_some();
+            cost += if is_told { 3 } else { 1 };
         }
         if matches!(event.input, Input::Sync | Input::Start) && event.answers.is_empty() {
             cost += 3;

@@ -32,28 +32,43 @@ const HOPS: u32 = 8;
 /// Events, each with the length of the link to it.
 type Links = Vec<(u64, u32)>;
 
-/// The distance of each event that is reached. `evidence` are the events that show the failure.
-pub(super) fn distances(
-    trace: &Trace,
-    failure: Option<&Failure>,
-    evidence: &BTreeSet<u64>,
-) -> BTreeMap<u64, u32> {
-    let mut starts: Links = evidence.iter().map(|event| (*event, 0)).collect();
-    starts.extend(final_states(trace, failure));
-    if failure.is_some_and(Failure::is_goal) {
-        for operation in waiting(trace) {
-            starts.extend(forwards(trace, operation));
-        }
-    }
-    // Shrinking has kept only the faults and operations that the failure needs.
-    for event in &trace.events {
-        if event.is_fault() {
-            starts.push((event.number, SAME_DATA));
-        } else if matches!(event.input, Input::Request { attempt: 1, .. }) {
-            starts.push((event.number, OTHER_DATA));
-        }
-    }
+/// The events that are linked to a failure.
+pub(super) struct Slice {
+    /// The events that show the failure.
+    pub evidence: BTreeSet<u64>,
+    /// What happens in place of a missed goal. These events matter because they repeat and change nothing.
+    pub stall: BTreeSet<u64>,
+    pub distances: BTreeMap<u64, u32>,
+}
 
+impl Slice {
+    pub(super) fn of(trace: &Trace, failure: Option<&Failure>, evidence: BTreeSet<u64>) -> Self {
+        let mut starts = vec![];
+        if failure.is_some_and(Failure::is_goal) {
+            starts.extend(last_round(trace));
+            for operation in waiting(trace) {
+                starts.extend(forwards(trace, operation));
+            }
+        }
+        let stall = starts.iter().map(|(event, _)| *event).collect();
+        starts.extend(evidence.iter().map(|event| (*event, 0)));
+        starts.extend(final_states(trace, failure));
+
+        // Shrinking has kept only the faults and operations that the failure needs.
+        for event in &trace.events {
+            let is_invocation = matches!(event.input, Input::Request { attempt: 1, .. });
+            if event.is_fault() {
+                starts.push((event.number, SAME_DATA));
+            } else if is_invocation || event.is_overtaken || event.duplicate_of.is_some() {
+                starts.push((event.number, OTHER_DATA));
+            }
+        }
+        Self { evidence, stall, distances: distances(trace, starts) }
+    }
+}
+
+/// Dijkstra's algorithm.
+fn distances(trace: &Trace, starts: Links) -> BTreeMap<u64, u32> {
     let mut queue: BTreeSet<_> =
         starts.into_iter().map(|(event, length)| (length, event)).collect();
     let mut distances = BTreeMap::new();
@@ -72,8 +87,13 @@ pub(super) fn distances(
 
 /// The events behind the last states of the nodes. The nodes, fields and values that the failure names are nearest.
 fn final_states(trace: &Trace, failure: Option<&Failure>) -> Links {
-    let facts = failure.iter().flat_map(|failure| failure.facts.iter().chain([&failure.rule]));
-    let named: Scalars = facts.flat_map(|fact| words(fact)).map(String::from).collect();
+    let mut named = Scalars::new();
+    if let Some(failure) = failure {
+        // The further facts of a missed goal describe all nodes.
+        let count = if failure.is_goal() { 1 } else { failure.facts.len() };
+        let facts = failure.facts.iter().take(count).chain([&failure.rule]);
+        named.extend(facts.flat_map(|fact| words(fact)).map(String::from));
+    }
     let is_named = |change: &Change| change.field.split('.').any(|name| named.contains(name));
     let names_no_node = !trace.nodes().any(|id| named.contains(&id.to_string()));
     let mut links = vec![];
@@ -141,6 +161,10 @@ fn writers(
                 links.push((earlier.number, OTHER_DATA));
             }
         }
+        // A checkpoint, or the snapshot that brings one, replaces all fields at once.
+        if earlier.has_checkpoint() && paths.insert("(checkpoint)") {
+            links.push((earlier.number, SAME_DATA));
+        }
         if inputs.insert((earlier.kind, earlier.peer())) {
             links.push((earlier.number, LAST_INPUT));
         }
@@ -148,6 +172,15 @@ fn writers(
     let rare = stores.into_values().filter(|events| events.len() <= RARE);
     links.extend(rare.flatten().map(|event| (event, SAME_DATA)));
     links
+}
+
+/// The last input of each kind at each node, since the last fault.
+fn last_round(trace: &Trace) -> Links {
+    let calm = trace.events.iter().rev().take_while(|event| !event.is_fault());
+    let mut seen = BTreeSet::new();
+    let inputs = calm.filter(|event| event.is_handled && event.input != Input::Sync);
+    let last = inputs.filter(|event| seen.insert((event.node, event.kind)));
+    last.map(|event| (event.number, SAME_DATA + DIRECT)).collect()
 }
 
 /// The first operations that got no result.
@@ -170,7 +203,13 @@ fn forwards(trace: &Trace, operation: OperationId) -> Links {
         }
     }
     for ((_, is_kept), attempts) in attempts {
-        let start = if is_kept { 0 } else { DIRECT };
+        let start = if is_kept {
+            0
+        } else if trace.event(attempts[0]).is_handled {
+            DIRECT
+        } else {
+            OTHER_DATA
+        };
         let mut front = BTreeSet::from([attempts[0], attempts[attempts.len() - 1]]);
         for hop in 0..HOPS {
             links.extend(front.iter().map(|event| (*event, start + hop.min(SAME_DATA))));
