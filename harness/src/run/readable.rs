@@ -25,26 +25,30 @@ pub(crate) fn readable(mut value: Value) -> Value {
 
 /// The label of `data`, with quotes around those of its texts that look like operations.
 pub(super) fn with_quoted_values<P: Protocol>(mut label: String, data: Labelled<'_, P>) -> String {
-    if label.match_indices('c').any(|(start, _)| begins_like_operation(&label[start..])) {
-        visit(&mut data.value(), &mut |part| {
-            if let Value::Text(text) = part
-                && begins_like_operation(text)
-            {
-                label = quote(&label, text);
-            }
-        });
+    if !label.match_indices('c').any(|(start, _)| begins_like_operation(&label[start..])) {
+        return label;
+    }
+    let mut texts = vec![];
+    let mut operations = vec![];
+    visit(&mut data.value(), &mut |part| match part {
+        Value::Text(text) if begins_like_operation(text) => texts.push(text.clone()),
+        Value::Struct("OperationId", _) => operations.push(readable(part.clone()).into_text()),
+        _ => {}
+    });
+    for text in texts {
+        label = quote(&label, &text, operations.contains(&text));
     }
     label
 }
 
-fn quote(label: &str, text: &str) -> String {
+fn quote(label: &str, text: &str, is_ambiguous: bool) -> String {
     let continues = |letter: char| letter.is_alphanumeric() || letter == '"';
     let mut quoted = String::from(label);
     for (start, _) in label.rmatch_indices(text) {
         let end = start + text.len();
         let before = &label[..start];
         // An operation can write its own name: `Put x="c1.2" of c1.2`.
-        let is_operation = before.ends_with(" of ") || before.ends_with(" for ");
+        let is_operation = is_ambiguous && !before.ends_with('=');
         if !is_operation && !before.ends_with(continues) && !label[end..].starts_with(continues) {
             quoted.insert(end, '"');
             quoted.insert(start, '"');

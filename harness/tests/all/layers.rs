@@ -55,6 +55,7 @@ const CHECK: Layers = &[
     "formats",
     "diagram",
     "evidence",
+    "clients",
     "picture",
     "html",
     "finding",

@@ -63,7 +63,7 @@ pub fn story(
         let Moment { changes, printed, from, cause, .. } = &moments[&row.number];
         let mut line = format!("{:>12}  #{:<5} {}", row.time.to_string(), row.number, input(&row));
         let sent = from.and(*cause).and_then(|event| session.mark_of(event));
-        if matches!(row.kind, orrery_harness::session::RowKind::Arrive { is_copy: true, .. }) {
+        if matches!(row.kind, RowKind::Arrive { is_copy: true, .. }) {
             line.push_str(" [duplicate]");
         } else if let Some(sent) = sent.filter(|sent| LATE < row.time.since(sent.time)) {
             let _ = write!(line, " [late: sent at {}]", sent.time);

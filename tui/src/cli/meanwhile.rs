@@ -75,7 +75,7 @@ impl Meanwhile {
             return;
         }
         if closes {
-            let place = self.begin(Band::fault(row.title.clone(), now, None));
+            let place = self.begin(Band::fault(row.title_with_sides(), now, None));
             self.cuts.push((place, pairs.iter().copied().collect()));
             return;
         }

@@ -75,7 +75,9 @@ fn tell_chain(session: &dyn Session, chain: &[u64], output: &mut Output) -> Resu
     // Of repeated rounds, the first and the last are enough.
     let mut rounds: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (place, row) in rows.iter().enumerate() {
-        rounds.entry((row.node, &row.title, &row.new_role)).or_default().push(place);
+        // The title of a request has its id and its key.
+        let kind = if matches!(row.kind, RowKind::Ask { .. }) { "request" } else { &row.title };
+        rounds.entry((row.node, kind, &row.new_role)).or_default().push(place);
     }
     let mut places = vec![];
     for alike in rounds.into_values() {

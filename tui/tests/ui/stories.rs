@@ -129,3 +129,21 @@ fn a_value_does_not_look_like_an_operation() {
     let story = story(1, &[&PUT.replace(r#""1""#, r#""c1.1""#)]);
     line(&story, &[r#"c1 -> n1 c1.1 Put x="c1.1""#, r#"Put x="c1.1" of c1.1"#]);
 }
+
+#[test]
+fn why_folds_repeated_rounds() {
+    let arguments = ["why", "raft/leader-crash", "--set", "clients.count=0", "--event", "1s"];
+    let output = crate::support::program().args(arguments).output().unwrap();
+    let text = String::from_utf8(output.stdout).unwrap();
+    line(&text, &["Left out:"]);
+    assert_eq!(text.matches("timer Heartbeat").count(), 2, "{text}");
+}
+
+#[test]
+fn a_wrong_history_names_clients_and_times_as_the_events_do() {
+    let arguments = ["run", "raft/stale-read", "--bug", "R18"];
+    let output = crate::support::program().args(arguments).output().unwrap();
+    let text = String::from_utf8(output.stdout).unwrap();
+    line(&text, &["not linearizable", "c1 get(x) -> old (0.", "c2 put(x, new)"]);
+    assert!(!text.contains("p1 ") && !text.contains("ms to "), "{text}");
+}

@@ -25,6 +25,8 @@ pub(super) struct Change {
     /// Those of its keys, and of what came or went.
     pub scalars: Scalars,
     pub kind: ChangeKind,
+    /// Whether it adds to a list or set, which keeps what it had.
+    pub is_addition: bool,
 }
 
 /// A line has room for the earlier kinds first.
@@ -88,7 +90,7 @@ impl Place {
         let path = if path.is_empty() { String::from("state") } else { path };
         let is_position = matches!(value, Value::Id("Position", _));
         let kind = if is_position { ChangeKind::Position } else { ChangeKind::Value };
-        Change { path, field, text, scalars, kind }
+        Change { path, field, text, scalars, kind, is_addition: false }
     }
 
     fn removal(&self, text: String, value: &Value) -> Change {
@@ -182,7 +184,8 @@ fn compare_lists(place: &Place, old: &[Value], new: &[Value], changes: &mut Vec<
         changes.push(place.removal(format!("-= {}", brief(&gone)), &gone));
     }
     if !added.is_empty() {
-        changes.push(place.change(format!("+= {}", brief(&added)), &added));
+        let change = place.change(format!("+= {}", brief(&added)), &added);
+        changes.push(Change { is_addition: true, ..change });
     }
 }
 

@@ -225,7 +225,7 @@ fn input_of(action: &ActionOutcome) -> Input {
     match (action.kind(), EventKind::of_word(action.word)) {
         (Some(Deliver | Duplicate | Fire | Moment | Request | Reseed), _) => Input::Implied,
         (_, Some(EventKind::Connected | EventKind::Disconnected)) => Input::Connection,
-        (Some(ActionKind::Cut | ActionKind::Calm), _) => Input::Fault(action.kind()),
+        (Some(ActionKind::Resume), _) if !action.changed => Input::Implied,
         _ if !action.changed && action.detail.is_empty() => Input::Implied,
         (kind, _) => Input::Fault(kind),
     }

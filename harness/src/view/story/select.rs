@@ -84,7 +84,9 @@ impl<'a> Selection<'a> {
     fn add_moves(&mut self) {
         use ActionKind::{Calm, Cut};
         let events = &self.trace.events;
-        let end = events.iter().find(|event| matches!(event.input, Input::Fault(Some(Cut | Calm))));
+        let mut actions =
+            events.iter().filter(|it| matches!(it.input, Input::Fault(_) | Input::Implied));
+        let end = actions.find(|event| matches!(ActionKind::of_word(event.kind), Some(Cut | Calm)));
         self.end_of_moves = end.map(|event| event.number);
         self.shown.extend(self.end_of_moves);
         let end = self.end_of_moves.unwrap_or(u64::MAX);

@@ -23,6 +23,8 @@ const LAST_INPUT: u32 = 5;
 
 /// A value identifies data if a node stored it in at most so many events.
 const RARE: usize = 5;
+/// So many of the last additions to a collection are linked.
+const ADDITIONS: usize = 3;
 /// The links of so many events are followed.
 const FOLLOWED: usize = 300;
 /// So many waiting operations are followed, each over at most `HOPS` messages.
@@ -138,13 +140,22 @@ fn writers(
 ) -> Links {
     let mut links = vec![];
     let mut paths = BTreeSet::new();
+    let mut additions = BTreeMap::new();
     let mut inputs = BTreeSet::new();
     let mut stores: BTreeMap<&str, BTreeSet<u64>> = BTreeMap::new();
     for earlier in trace.handled_before(id, end) {
         for change in &earlier.changes {
-            if paths.insert(change.path.as_str()) {
-                let length = if is_involved(change) { SAME_DATA } else { OTHER_DATA };
-                links.push((earlier.number, length));
+            let path = change.path.as_str();
+            if !paths.contains(path) {
+                let is_involved = is_involved(change);
+                links.push((earlier.number, if is_involved { SAME_DATA } else { OTHER_DATA }));
+
+                // A collection consists of all that was added to it, so one addition does not hide those before it.
+                let count = additions.entry(path).or_insert(0);
+                *count += 1;
+                if !is_involved || !change.is_addition || *count == ADDITIONS {
+                    paths.insert(path);
+                }
             }
             for scalar in change.scalars.intersection(scalars) {
                 stores.entry(scalar).or_default().insert(earlier.number);
