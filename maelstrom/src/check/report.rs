@@ -20,7 +20,7 @@ pub(super) fn violated(
     Finding::Violated(Violation { rule: rule.to_owned(), facts, at: wrong.end(), picture: None })
 }
 
-/// Returns a line such as `n2 answered c2's read with value=3 at 1.5s (#17)`.
+/// Returns a line such as `n2 answered c2's read with value=3 at 1.500000s (#17)`.
 pub(crate) fn describe(operation: &Operation) -> String {
     let Operation { client, request, invoked, .. } = operation;
     // The reply to a transaction repeats its steps.
@@ -40,7 +40,13 @@ pub(crate) fn describe(operation: &Operation) -> String {
         Outcome::Fail => (format!("refused {asked}"), operation.end()),
         Outcome::Unknown => (format!("gave no definite answer to {asked}, sent"), *invoked),
     };
-    format!("{} {what} at {} (#{})", operation.server(), seconds(at.time), at.event)
+    format!("{} {what} at {} (#{})", operation.server(), time(at.time), at.event)
+}
+
+/// Returns a time as the events of a run have it: `1.500000s`.
+fn time(nanoseconds: u64) -> String {
+    let micros = nanoseconds / 1_000;
+    format!("{}.{:06}s", micros / 1_000_000, micros % 1_000_000)
 }
 
 /// Returns a request with its result, such as `send(key="a" msg=1) -> offset=0`.

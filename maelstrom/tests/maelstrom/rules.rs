@@ -104,8 +104,8 @@ fn only_a_final_read_can_lose_a_message() {
         lost.explanation(),
         [
             "the final read of n2 lacks 7",
-            "n2 answered c2's read with messages=[] at 10s (#3)",
-            "n1 acknowledged c1's broadcast message=7 at 0s (#1)",
+            "n2 answered c2's read with messages=[] at 10.000000s (#3)",
+            "n1 acknowledged c1's broadcast message=7 at 0.000000s (#1)",
         ]
     );
     assert_eq!(lost.verdict(Extent::Prefix), "holds");
@@ -187,8 +187,8 @@ fn positions_order_operations_of_one_instant() {
         stale.explanation()[..5],
         [
             "no order of the operations on key 0 explains the reply to o2",
-            "o2: n2 answered c2's read key=0 with value=1 at 0s (#5)",
-            "o1: n1 acknowledged c1's write key=0 value=2 at 0s (#3)",
+            "o2: n2 answered c2's read key=0 with value=1 at 0.000000s (#5)",
+            "o1: n1 acknowledged c1's write key=0 value=2 at 0.000000s (#3)",
             "c1  [1========]         [2========]",
             "c2                                          [3!=======]",
         ]

@@ -15,6 +15,9 @@ use super::resolve::{Resolved, is_recording, recorded, resolve};
 use super::{Cli, CliError, Exit, environment};
 use crate::ui::text::grouped;
 
+/// The most facts of a failure that are told before its story.
+const FACTS: usize = 3;
+
 /// The JSON report of a shrunk failure.
 #[derive(Serialize)]
 struct Json<'a> {
@@ -160,7 +163,7 @@ fn about(resolved: &Resolved, shrunk: &Shrunk) -> Result<Vec<String>, CliError> 
     if let Some(failure) = &shrunk.report.violation {
         lines.push(String::new());
         lines.push(format!("{}.", orrery_harness::report::statement(&failure.title())));
-        lines.extend(failure.facts.iter().take(3).map(|fact| format!("- {fact}")));
+        lines.extend(failure.facts.iter().take(FACTS).map(|fact| format!("- {fact}")));
     }
     lines.push(String::new());
     lines.push(String::from("The last events:"));
@@ -173,8 +176,12 @@ fn about(resolved: &Resolved, shrunk: &Shrunk) -> Result<Vec<String>, CliError> 
 fn tell_failure(resolved: &Resolved, shrunk: &Shrunk, output: &mut Output) -> Result<(), CliError> {
     let word = output.paint(Tone::Strong, "shrunk");
     output.line(format!("{word}  {}", shrunk.fingerprint.rule))?;
-    if let Some(fact) = shrunk.report.violation.as_ref().and_then(|failure| failure.facts.first()) {
-        output.line(format!("  {fact}"))?;
+    if let Some(failure) = &shrunk.report.violation {
+        // The further facts of a history only repeat operations, which the story has too.
+        let count = if failure.is_of_history() { 1 } else { FACTS };
+        for fact in failure.facts.iter().take(count) {
+            output.line(format!("  {fact}"))?;
+        }
     }
     output.line("")?;
     let story = shrink::story(&*resolved.subject, &shrunk.case, &shrunk.report)?;

@@ -133,7 +133,8 @@ fn tell(session: &dyn Session, event: u64, output: &mut Output) -> Result<(), Cl
     };
     let is_named = matches!(row.kind, RowKind::Fault { .. });
     let node = node.filter(|_| !is_named).map(|node| format!("{node} ")).unwrap_or_default();
-    let title = words::with_node(&(node + &title), row.node);
+    let has_sides = matches!(&row.kind, RowKind::Fault { pairs, .. } if !pairs.is_empty());
+    let title = if has_sides { title } else { words::with_node(&(node + &title), row.node) };
     output.line(format!("  {number:>6} {time} {title}"))?;
     for note in notes {
         output.line(format!("           {note}"))?;

@@ -98,7 +98,14 @@ impl Place {
     }
 
     fn replacement(&self, before: &Value, after: &Value) -> Change {
-        self.change(format!("{} -> {}", brief(before), brief(after)), after)
+        let [old, new] = [before, after].map(brief);
+        // The beginnings of two long values rarely show their difference.
+        let text = if old.len() > VALUE_WIDTH && new.len() > VALUE_WIDTH {
+            format!("= {new}")
+        } else {
+            format!("{old} -> {new}")
+        };
+        self.change(text, after)
     }
 }
 

@@ -116,8 +116,12 @@ impl<'a> Selection<'a> {
         for (number, distance) in &slice.distances {
             let event = self.trace.event(*number);
             let is_among_moves = is_episode && self.end_of_moves.is_none_or(|end| *number < end);
-            let is_idle = is_among_moves && !event.has_effect() && !event.has_notes;
-            if !self.shown.contains(number) && may_be_cause(event) && !is_idle {
+            // The moves lack only silent changes by timers and retries.
+            let is_idle = event.input == Input::Sync || !event.has_effect() && !event.has_notes;
+            if is_among_moves && is_idle {
+                continue;
+            }
+            if !self.shown.contains(number) && may_be_cause(event) {
                 let mut cost = *distance;
                 if !slice.stall.contains(number) {
                     cost += self.routine_cost(event, *distance);
