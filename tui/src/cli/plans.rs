@@ -64,9 +64,8 @@ fn arguments_of(catalogue: &Catalogue, model: &Model) -> Result<String, String> 
     fs::create_dir_all(&folder)
         .map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
     // The name depends on the run, so a later session does not replace the file of an earlier one.
-    let hash = fingerprint(&(&case.token, &case.interventions));
-    let name =
-        format!("{}-{:08x}{ENDING}", stem(&case.scenario, case.seed), hash as u32);
+    let hash = fingerprint(&format!("{} {:?}", case.token, case.interventions));
+    let name = format!("{}-{:08x}{ENDING}", stem(&case.scenario, case.seed), hash as u32);
     Ok(shell_path(save(catalogue, &case, Some(&folder.join(name)))?.path))
 }
 

@@ -1,6 +1,6 @@
 //! A search for races. One message or sync is held in an otherwise healthy run, while operations, restarts, timeouts and elections
 //! overtake it. After each of them, a copy of the run releases it. Most concurrency bugs of real systems need just one such untimely
-//! event (Leesatapornwongsa et al., "TaxDC", ASPLOS 2016, §3).
+//! event (Leesatapornwongsa et al., ASPLOS 2016, §3).
 //!
 //! | file | what it has |
 //! |---|---|
@@ -130,7 +130,7 @@ impl Race<'_, '_> {
                 self.keep(self.position);
             }
             if !self.walk.holds.is_empty() {
-                self.on_copy(|race| race.test_release());
+                self.test_release_on_copy();
             }
             if stops {
                 break;
@@ -164,11 +164,10 @@ impl Race<'_, '_> {
             && self.learned.tree.offer(self.walk, &self.group, position)
     }
 
-    /// Lets `test` continue a copy of the race.
-    fn on_copy(&mut self, test: impl FnOnce(&mut Race<'_, '_>)) {
+    fn test_release_on_copy(&mut self) {
         let Self { walk, learned, group, position } = self;
         walk.on_copy(walk.game.episode.clone(), |walk| {
-            test(&mut Race { walk, learned, group: group.clone(), position: *position });
+            Race { walk, learned, group: group.clone(), position: *position }.test_release();
         });
     }
 }

@@ -188,7 +188,7 @@ impl Race<'_, '_> {
             self.learned.groups.insert(class, (tries + 1, successes + u64::from(has_succeeded)));
             // The group may be stuck for good.
             if !has_succeeded && self.can_afford_end(true) {
-                self.on_copy(|race| race.end_fairly());
+                self.end_copy_fairly();
             }
         }
         if self.dice().percent(40) {

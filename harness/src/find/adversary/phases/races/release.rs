@@ -7,6 +7,7 @@ use super::tree::Position;
 use crate::find::adversary::novelty::{hash, mix};
 use crate::find::adversary::phases::holds::Hold;
 use crate::find::adversary::phases::phase::{Phase, Task, Timers};
+use crate::find::adversary::phases::walk::Walk;
 use crate::run::panics;
 
 /// An effect is always examined so many times, and then more and more seldom.
@@ -158,7 +159,13 @@ impl Race<'_, '_> {
             && (self.learned.end_events + reserve) * END_SHARE < self.learned.events
     }
 
-    pub(super) fn end_fairly(&mut self) {
+    pub(super) fn end_copy_fairly(&mut self) {
+        let before = self.walk.events();
+        self.walk.on_copy(self.walk.game.episode.clone(), Walk::end_fairly);
+        self.learned.end_events += self.walk.events() - before;
+    }
+
+    fn end_fairly(&mut self) {
         let before = self.walk.events();
         self.walk.end_fairly();
         self.learned.end_events += self.walk.events() - before;
