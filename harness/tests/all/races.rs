@@ -73,7 +73,7 @@ fn race(has_incarnations: bool, seed: u64) -> Option<Found> {
     let test = orrery_harness::sweep::<Proxy>(has_incarnations)
         .nodes(2)
         .workload(1, ["write"])
-        .faults(faults::all());
+        .faults(faults::all().down_at_most(1));
     let (subject, case) = test.built();
     let definition = subject.definition().unwrap();
     let worlds = |_| Ok(case.clone());

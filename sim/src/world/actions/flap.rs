@@ -3,8 +3,8 @@
 use crate::faults::ledger::Family;
 use crate::faults::plan::Flapping;
 use crate::nodes::node::Node;
-use crate::time::Duration;
 use crate::time::queue::QueueError;
+use crate::time::{Duration, SimTime};
 use crate::world::links::Barrier;
 use crate::world::step::ActionOutcome;
 
@@ -63,7 +63,7 @@ impl<N: Node> World<N> {
     /// Whether nothing can happen before `end` but the partitions of flappings that last as long. None of them is cutting now.
     #[doc(hidden)]
     #[inline]
-    pub fn only_flaps_until(&self, end: crate::SimTime) -> bool {
+    pub fn only_flaps_until(&self, end: SimTime) -> bool {
         // Each flapping has one entry in the queue.
         !self.flaps.is_empty()
             && self.queue.len() == self.flaps.len()
