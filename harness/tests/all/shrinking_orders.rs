@@ -13,6 +13,8 @@ use serde::Serialize;
 use serde_json::Value as Json;
 use std::sync::Arc;
 
+use crate::support::peers::{Flaw, Peer};
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Counting;
 
@@ -111,4 +113,27 @@ fn a_story_names_the_lost_message() {
     let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
     let lines = story(&*subject, &shrunk.case, &shrunk.report).unwrap();
     assert!(lines.iter().any(|line| line.ends_with("[lost: Count to n2]")), "{lines:#?}");
+}
+
+#[test]
+fn two_faults_of_one_instant_keep_their_order() {
+    let test = orrery_harness::sweep::<Peer>(Flaw::None).faults(faults::none());
+    let (subject, mut case) =
+        test.always("no restart", |w| w.up().all(|node| node.restarts == 0)).built();
+    let node = Target::Node(NodeId(1));
+    let at = |millis| Trigger::At(SimTime::ZERO.saturating_add(ms(millis)));
+    // The restart stands before the crash, and happens after it.
+    let items = [
+        (Some("first".into()), at(10), Action::Moment),
+        (
+            None,
+            Trigger::After { item: "first".into(), delay: ms(10) },
+            Action::Restart(node.clone()),
+        ),
+        (None, at(20), Action::Crash { node, after_effects: None }),
+    ];
+    case.plan.items =
+        items.map(|(name, trigger, action)| Item { name, trigger, within: None, action }).into();
+    let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
+    assert!(shrunk.is_explicit, "{:#?}", shrunk.case.plan);
 }

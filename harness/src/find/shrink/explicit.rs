@@ -1,6 +1,8 @@
 //! Makes a case explicit: every item of its plan has a time and a node, and every operation of its clients is a
 //! request.
 
+use std::collections::BTreeSet;
+
 use orrery_sim::plan::{
     Action, Cut, DiskFault, Item, LinkFault, MessageFilter, Part, PartMut, Plan, Target, Trigger,
 };
@@ -33,13 +35,20 @@ pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -
     case.token = String::new();
     let drawn = std::mem::take(&mut case.plan);
     let mut items = Vec::new();
+    let mut followers = BTreeSet::new();
     for (place, item) in drawn.items.iter().enumerate() {
         let written = if extent.moments {
             let stays = heal.is_some_and(|heal| heal.has(drawn.address(place)));
             timed(witness, &drawn, place, extent.effective, stays)
+        } else if extent.effective && is_spared(witness, place, item) {
+            // A file cannot express the crash limit. Other items may count their time from this one.
+            Some(Item { action: Action::Moment, ..item.clone() })
         } else {
             Some(item.clone())
         };
+        if matches!(item.trigger, Trigger::After { .. }) {
+            followers.insert(drawn.address(place));
+        }
         items.extend(written.map(|item| (drawn.address(place), item)));
     }
     if extent.operations {
@@ -48,9 +57,10 @@ pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -
         case.clients = Clients { workload: None, think: Clients::default().think, ..case.clients };
     }
     if extent.moments {
-        // Items without a time wait from the start, so they come first.
-        items.sort_by_key(|(_, item)| time_of(item));
-    } else {
+        // Items without a time wait from the start, so they come first. An item that followed another one was queued during the
+        // run, so it came after those that had its time from the start.
+        items.sort_by_key(|(address, item)| (time_of(item), followers.contains(address)));
+    } else if !extent.effective {
         case.plan.crash_limit.clone_from(&drawn.crash_limit);
     }
     let (places, items) = items.into_iter().unzip();
@@ -65,6 +75,11 @@ pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -
         return without(&case, is_emptied);
     }
     case
+}
+
+/// Whether the item at `place` was to take a node away, and has not.
+fn is_spared(witness: &Witness, place: usize, item: &Item<Json>) -> bool {
+    takes_node_away(item) && witness.happened.get(&place).is_some_and(|happened| !happened.changed)
 }
 
 pub(super) const NANOSECOND: Duration = Duration::from_nanos(1);

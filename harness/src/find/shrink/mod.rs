@@ -251,10 +251,12 @@ fn control(
 
 /// Finds the most explicit form of the run that still fails. Returns whether it is completely explicit.
 fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> {
-    const EXTENTS: [Extent; 5] = [
+    const EXTENTS: [Extent; 7] = [
         Extent { operations: true, moments: true, effective: true },
         Extent { operations: true, moments: true, effective: false },
         Extent { operations: false, moments: true, effective: false },
+        Extent { operations: true, moments: false, effective: true },
+        Extent { operations: false, moments: false, effective: true },
         Extent { operations: true, moments: false, effective: false },
         Extent { operations: false, moments: false, effective: false },
     ];
