@@ -17,12 +17,9 @@ pub(super) struct Table {
 }
 
 impl Table {
-    /// An empty table, which allocates nothing unless it `exceeds_crash_limit`.
-    pub(super) fn new(exceeds_crash_limit: bool) -> Self {
-        Self {
-            cells: if exceeds_crash_limit { vec![(FREE, 0); CELLS_MIN] } else { vec![] },
-            used: 0,
-        }
+    /// An empty table, which allocates nothing unless it `is_needed`.
+    pub(super) fn new(is_needed: bool) -> Self {
+        Self { cells: if is_needed { vec![(FREE, 0); CELLS_MIN] } else { vec![] }, used: 0 }
     }
 
     /// The position of the link, if it is in the table.
