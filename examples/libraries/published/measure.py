@@ -62,7 +62,8 @@ LEADER_LOG = Repair(
 AGREE, SAME = "replicas agree", "the same text"
 
 BUGS = [
-    Bug("noraft", "vote-by-index", "under_faults", AGREE, "0.4.0", "0.5.0"),
+    Bug("noraft", "vote-by-index", "under_faults", AGREE, "0.4.0", "0.6.0"),
+    Bug("noraft", "common-prefix", "under_faults", "never panics", "0.5.0", "0.6.0"),
     Bug("noraft", "ignored-leader", "without_faults", "the leader stays", "0.5.0", "0.6.0"),
     Bug("omnipaxos", "sync-beyond-log", "under_faults", AGREE, "0.2.0", "0.2.1", "for_safety", LEADER_LOG),
     Bug("omnipaxos", "stale-leader-log", "under_faults", AGREE, "0.2.1"),
