@@ -17,6 +17,9 @@ SETTLE_TIME = 3
 
 def has_settled(run: Run, start: float, end: float) -> bool:
     """Tells whether the interval contains `SETTLE_TIME` without a fault."""
+    if run.config.get("has_random_faults"):
+        # These overlap and end one by one, so only the time after the last one is known to be calm.
+        return run.calm_since is not None and max(start, run.calm_since) + SETTLE_TIME <= end and run.up == run.nodes
     broken: set[str] = set()
     for fault in run.select("fault"):
         if fault.time > end:

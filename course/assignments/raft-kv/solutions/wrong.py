@@ -120,6 +120,24 @@ class KeepsEveryReply(Store):
         return reply
 
 
+class CountsDuplicateVotes(Store):
+    def count_vote(self, voter: str) -> None:
+        super().count_vote(f"vote {len(self.votes)}")
+
+
+class VotesBeforeSync(Store):
+    def grant_vote(self, candidate: str) -> None:
+        self.tell(candidate, "vote")
+        self.write_vote(self.epoch, candidate)
+        self.reset_election_timer()
+
+
+class LeaderSkipsSync(Store):
+    def sync(self) -> None:
+        if self.role != "leader":
+            super().sync()
+
+
 MISTAKES: dict[str, type[Node]] = {
     "append-overwrites": AppendOverwrites,
     "never-forwards": NeverForwards,
@@ -136,6 +154,9 @@ MISTAKES: dict[str, type[Node]] = {
     "replay-skips-sessions": ReplaySkipsSessions,
     "snapshot-omits-sessions": SnapshotOmitsSessions,
     "keeps-every-reply": KeepsEveryReply,
+    "counts-duplicate-votes": CountsDuplicateVotes,
+    "votes-before-sync": VotesBeforeSync,
+    "leader-skips-sync": LeaderSkipsSync,
 }
 
 if __name__ == "__main__":

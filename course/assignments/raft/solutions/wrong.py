@@ -39,6 +39,13 @@ class VotesTwice(Adder):
         super().on_request_vote(message)
 
 
+class RefusalResetsTimer(Adder):
+    def on_request_vote(self, message: Message) -> None:
+        super().on_request_vote(message)
+        if self.role == "follower":
+            self.reset_election_timer()
+
+
 class CountsDuplicateVotes(Adder):
     def count_vote(self, voter: str) -> None:
         super().count_vote(f"vote {len(self.votes)}")
@@ -302,6 +309,7 @@ MISTAKES: dict[str, type[Node]] = {
     "waits-for-all-votes": WaitsForAllVotes,
     "never-steps-down": NeverStepsDown,
     "votes-twice": VotesTwice,
+    "refusal-resets-timer": RefusalResetsTimer,
     "counts-duplicate-votes": CountsDuplicateVotes,
     "counts-old-votes": CountsOldVotes,
     "only-leader-applies": OnlyLeaderApplies,

@@ -3,30 +3,23 @@
 from __future__ import annotations
 
 import json
-from typing import Any, FrozenSet, Optional, Tuple
+from typing import Any
 
-from orrery_checker import Fact, Operation, Run, Unknown, Violation, rule, serve
+from orders import Orders
+from store import JOURNAL_BYTES, check_replies
+
+from orrery_checker import Fact, Run, Unknown, Violation, rule, serve
 
 CONTROLLER = "n1"
 CHANGES = ("join", "leave", "move")
 STORE_REQUESTS = ("get", "put", "append", "cas")
 SETTLE_TIME = 2.0
 REPLY_TIME = 4.0
-JOURNAL_BYTES = 4000
-MOST_STATES = 100_000
-
-# A value that a key can have, and the open operations that have then taken effect.
-State = Tuple[Optional[str], FrozenSet[Operation]]
 
 
 @rule("Replies", "the handout")
 def replies(run: Run) -> None:
-    for error in run.select("note", "error"):
-        raise Violation("a node replies with an error: it must give the result or stay silent", error)
-    for operation in run.operations():
-        expected = f"{operation.request.type}_ok"
-        if operation.reply and operation.reply.type != expected:
-            raise Violation(f"the reply must have the type `{expected}`", operation.request, operation.reply)
+    check_replies(run)
     if not run.select("ok"):
         raise Unknown("no request has a reply")
 
@@ -107,53 +100,20 @@ def check_freshness(run: Run, request: Fact, reply: Fact, made: list[Fact | None
         raise Violation(f"configuration {number_of(reply)} has the owners {json.dumps(expected)}", request, reply)
 
 
-def take_effect(operation: Operation, value: str | None) -> list[str | None]:
-    """Returns the value after the operation, or nothing if its reply does not fit the value before."""
-    request, reply = operation.request, operation.reply
-    if request.type == "get":
-        return [value] if reply and reply["value"] == value else []
-    if request.type == "cas":
-        swaps = value == request["expected"]
-        return [request["new"] if swaps else value] if not reply or reply["swapped"] is swaps else []
-    return [request["value"] if request.type == "put" else (value or "") + request["value"]]
-
-
-def complete(states: set[State], completed: Operation, pending: list[Operation]) -> set[State]:
-    """Returns the states after `completed` has taken effect, following any of the other pending operations."""
-    seen, stack, after = set(states), list(states), set()
-    while stack:
-        value, done = stack.pop()
-        if completed in done:
-            after.add((value, done - {completed}))
-            continue
-        steps = {(new, done | {own}) for own in pending if own not in done for new in take_effect(own, value)}
-        stack += steps - seen
-        seen |= steps
-        if len(seen) > MOST_STATES:
-            raise Unknown("too many requests overlap")
-    return after
-
-
 @rule("Linearizability", "Herlihy and Wing 1990")
 def linearizability(run: Run) -> None:
-    """Keys are independent, so each one has its own states."""
-    operations = {own.request.operation: own for own in run.operations(*STORE_REQUESTS)}
-    facts = [fact for fact in run.facts if fact.kind in ("invoke", "ok") and fact.operation in operations]
-    states: dict[str, set[State]] = {}
-    pending: dict[str, list[Operation]] = {}
-    for place, fact in enumerate(facts):
-        operation = operations[fact.operation]
-        key = operation.request["key"]
-        if fact.kind == "invoke":
-            pending.setdefault(key, []).append(operation)
-            continue
-        states[key] = complete(states.get(key, {(None, frozenset())}), operation, pending[key])
-        pending[key].remove(operation)
-        if not states[key]:
-            story = [own for own in facts[: place + 1] if operations[own.operation].request["key"] == key]
-            raise Violation(
-                f"no order of the requests for the key {json.dumps(key)} explains the last reply", *story[-8:]
-            )
+    """Keys are independent, so each one is checked alone."""
+    operations = run.operations(*STORE_REQUESTS)
+    for key in sorted({own.request["key"] for own in operations}):
+        of_key = {own.request.operation: own for own in operations if own.request["key"] == key}
+        facts = [fact for fact in run.facts if fact.kind in ("invoke", "ok") and fact.operation in of_key]
+        orders = Orders(of_key.values())
+        for place, fact in enumerate(facts):
+            if fact.kind == "invoke":
+                orders.invoke(of_key[fact.operation])
+            elif not orders.complete(of_key[fact.operation]):
+                sentence = f"no order of the requests for the key {json.dumps(key)} explains the last reply"
+                raise Violation(sentence, *facts[: place + 1][-8:])
 
 
 def runs(run: Run, group: str) -> bool:

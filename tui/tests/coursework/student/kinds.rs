@@ -204,3 +204,16 @@ fn a_checker_earns_points_for_each_wrong_node_unless_it_accuses_the_correct_one(
     assert_eq!(outcome["points"], 0);
     desk.replays(&outcome["failure"]["token"], "returned twice");
 }
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_checker_of_shards_agrees_with_a_trial_of_all_orders() {
+    let desk = Desk::new().start("sharded-kv");
+    let output = std::process::Command::new("python3")
+        .args(["-B", "-c", include_str!("orders.py"), "tests/orders.py"])
+        .env("PYTHONPATH", concat!(env!("CARGO_MANIFEST_DIR"), "/../process/libraries/python"))
+        .current_dir(&desk.current)
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}

@@ -1,0 +1,1 @@
+../../raft-kv/tests/store.py
