@@ -97,7 +97,7 @@ function summary(root, pages) {
   const lines = [...entry("README.md"), ...entry(CONTENTS)];
   for (const line of readFileSync(join(root, CONTENTS), "utf8").split("\n")) {
     if (line.startsWith("##")) lines.push("", line.replace(/^#+/, "#"), "");
-    if (!line.startsWith("|")) continue;
+    if (!/^(\||\d\.)/.test(line)) continue;
     for (const [, , path] of line.matchAll(LINK)) lines.push(...(path ? entry(posix.join("docs", path)) : []));
   }
   return ["# Summary", "", ...lines, "", "# More", "", ...[...unlisted].flatMap(entry)].join("\n");

@@ -1,5 +1,7 @@
 //! Small exhaustive searches from states that a run without faults reaches. The explorer ignores time, so a violation counts only if an episode with the
 //! same steps fails too. No timer fires early there, and the rules of the arena hold.
+//!
+//! A step counts as one event and a call of a handler as four more, up to 16 000 for a search.
 
 use orrery_sim::erased::{AnyData, AnyMessage, AnyProtocol};
 use orrery_sim::ledger::Family;

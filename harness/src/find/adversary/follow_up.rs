@@ -1,4 +1,7 @@
 //! Short continuations that turn a wrong step into harm. Little time passes in them, because leases end and heartbeats repair.
+//!
+//! Follow-ups get at most a third of the events, shared evenly among the kinds. The shortest operation of a workload is
+//! taken for its read.
 
 use orrery_sim::{Node, NodeId};
 

@@ -32,6 +32,9 @@
 //! A delivery is two events, the action and the arrival, so monitors see the same run in an episode and in its file.
 //! One event would save an estimated 5 %. No timer fires early: a protocol may take a timer as proof that time has
 //! passed, as the master of `chain` does.
+//!
+//! **Before you add a move**, switch it off and on, and count the finds for the same events and many seeds. The moves
+//! overlap: without any single one, the real bugs are found nearly as often. So a move needs a bug that only it reaches.
 
 mod archive;
 mod arena;

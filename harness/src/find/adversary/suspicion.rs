@@ -1,4 +1,7 @@
 //! What the oracles have said in one campaign, and how its effort is shared among their alarms.
+//!
+//! A comparison of states costs as much as several events, so the oracles make one in 40 events, shared evenly among the
+//! combinations of oracle, role and kind of message. A rare combination is therefore always compared.
 
 use std::collections::BTreeMap;
 

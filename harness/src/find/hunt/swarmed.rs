@@ -1,5 +1,17 @@
 //! Whole runs of a scenario with other seeds, as in a sweep. They have what episodes lack: drifting clocks, failing
-//! disks, and long histories. Most of them get more faults and clients.
+//! disks, and long histories.
+//!
+//! One in six is a run of a sweep. The others get more faults:
+//!
+//! - Three are *harsh*: their faults last all the time. Each draws some of these, if the adversary may use them: delays
+//!   with a tail of up to twice the swarm's `outage`, a tenth of the messages lost or duplicated, and partitions or pauses
+//!   that follow each other. Without a swarm, such a run is judged only up to half its time.
+//! - Two get aimed faults if the scenario has a swarm: twelve for each `outage` that fits into the time of the faults, and
+//!   at most 600. Some also lose or duplicate a quarter of all messages, or delay those to one node. They replace harsh
+//!   runs where the adversary cannot play. A program gets them only if its scenario has crashes.
+//!
+//! With `workload = true`, both kinds have up to eight times as many clients at the same rate, because an idle client still
+//! sends requests to a deposed leader.
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;

@@ -1,5 +1,9 @@
 //! The end of the faults, after which a missed goal had to be reached. A run in which a fault outlives it misses the
 //! goal too, but for a reason that is no bug.
+//!
+//! If the run needs its faults to miss the goal, a simpler environment must need them too. The heal keeps its time and its
+//! items while the run shrinks, and every fault that ended by then still does. Repairs that find nothing to repair are
+//! removed last. Nodes outside of a healed core stay out, unless the goal is also missed when all nodes are healed.
 
 use std::collections::BTreeSet;
 

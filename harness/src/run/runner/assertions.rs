@@ -23,7 +23,7 @@ impl Runner {
 
     fn why_assertions_do_not_apply(&self) -> Option<String> {
         if self.world.events() == 0 && !self.case.bugs.is_empty() {
-            return Some("a planted bug runs on to its harm".into());
+            return Some("they would stop a planted bug early".into());
         }
         let ledger = self.world.ledger();
         let is_outside = |family: &Family| {

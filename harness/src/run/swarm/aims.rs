@@ -4,6 +4,21 @@
 //! *tactics*, such as "crash a node briefly just after it has voted", and repeats each of them. The time of the faults
 //! is divided into windows, and a tactic strikes at most once in each. All of it becomes ordinary items of the plan.
 //! So the engine draws no faults, and shrinking, recordings and the debugger need no new concept.
+//!
+//! A run draws two to four *tactics*, and new ones after about 60 faults. The fault begins at the moment or shortly after
+//! it, mostly at the node of the moment:
+//!
+//! | fault | what happens |
+//! |---|---|
+//! | crash | the node crashes, and often restarts within milliseconds. At `deliver`, `timer`, `invoke` and `sync`, half of the crashes fall between two effects of the handler |
+//! | partition | all or some of the node's links are cut, in one direction or both. Messages that it has just sent are lost |
+//! | clog | the same links keep their messages, including those just sent |
+//! | hold | messages of one kind from or to the node are held; not on links that keep the order of messages |
+//! | delay, duplication | such messages are late, or arrive twice |
+//! | pause, disk-stall | the node is paused, or its disk stalls; the latter only in a swarm with `stalls` |
+//!
+//! Half of the clogs and holds last until a second moment. No fault lasts longer than `outage` allows. Only families of the
+//! protocol's fault model are used, whether or not the swarm has their keys.
 
 use serde_json::Value as Json;
 

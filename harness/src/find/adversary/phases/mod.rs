@@ -13,6 +13,15 @@
 //! | `fields` | the comparison of the nodes' fields, which tells rare states from common ones |
 //! | `states` | the rare states, from which walks continue |
 //! | `races`, `holds` | another method, whose phases overtake a held message |
+//!
+//! - A request is tried on a copy of the run, and made only where a node accepts it. Reads and writes mostly have one key.
+//! - Before a write, a copy often reads, so that the write cannot hide a lost one.
+//! - After a success, a copy often restarts those who took part, and reads with another majority. Another copy reads at the
+//!   nodes that were left out.
+//! - The nodes' own fields are compared: a number is less, equal or greater, and a list is a prefix, equal, an extension or
+//!   in conflict. Half of the events continue from rare combinations, such as a later epoch with a shorter log. A node that
+//!   shows no fields is compared by its journal.
+//! - Programs and nodes without `Clone` are costly to copy, so only three events in ten continue from such states there.
 
 mod acknowledgements;
 mod fields;

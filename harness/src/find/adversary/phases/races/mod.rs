@@ -7,6 +7,11 @@
 //! | `moves` | what overtakes a hold |
 //! | `release` | the end of a hold, and the reads that show its harm |
 //! | `tree` | the kept states, so that races share their beginnings |
+//!
+//! - Each kind of message is held about equally often, however rare it is. A move can begin another hold, up to three.
+//! - The receiver sometimes restarts, or gets a request, right before the release.
+//! - A release with an unusual effect on its receiver is followed by reads, or by a fair end. A group that completes no
+//!   operation gets a fair end too.
 
 mod moves;
 mod release;
