@@ -16,11 +16,11 @@ use orrery_sim::{Bug, Monitor, Monitors, NodeId, Panel, WorldRef};
 use serde_json::Value as Json;
 
 use crate::body::Body;
-use crate::clients;
 use crate::host::Shared;
 use crate::member::{Config, Lines, Member, Run};
 use crate::monitors::{ElectionSafety, NodeProtocol};
 use crate::parameters::Parameters;
+use crate::{clients, from_replies};
 
 /// The most processes in a run. Each takes several of the 1,024 files that a program may usually open.
 const NODES: u32 = 100;
@@ -154,7 +154,10 @@ impl Definition<Member> for Processes {
     }
 
     fn completion(&self) -> Option<Completion<Lines>> {
-        self.test().cloned().map(clients::completion)
+        match self.test() {
+            Some(test) => Some(clients::completion(test.clone())),
+            None => self.parameters.from_replies.clone().map(from_replies::completion),
+        }
     }
 
     fn entries(&self, nodes: u32) -> Vec<NodeId> {

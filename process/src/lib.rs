@@ -31,6 +31,7 @@ mod definition;
 mod effects;
 mod figure;
 mod fingerprint;
+mod from_replies;
 mod host;
 #[doc(hidden)]
 pub mod lab;

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
 use crate::clients::RequestValues;
+use crate::from_replies::FromReplies;
 use crate::phases::{Distribution, Nemesis};
 use crate::program::Command;
 
@@ -87,6 +88,9 @@ pub(crate) struct Parameters {
     /// For types in the clients' `mix`: the keys of such a request, each with the values that it is drawn from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_values: Option<RequestValues>,
+    /// For types of requests: the keys whose values a client takes from its earlier replies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_replies: Option<FromReplies>,
     /// Whether each client always asks the same node first; true if there is a workload.
     pub bound_clients: Option<bool>,
     /// The event after which `crash_node` crashes, for one second.
@@ -199,6 +203,11 @@ impl Parameters {
         let topology = self.topology.as_deref().map(str::parse::<Topology>).transpose()?;
         let availability_ppb = self.availability.as_ref().map(availability).transpose()?;
         let Some(workload) = &self.workload else { return Ok(None) };
+        if self.from_replies.is_some() {
+            return Err(String::from(
+                "a workload makes its own requests: leave `from_replies` out",
+            ));
+        }
         let test = Test {
             workload: workload.parse::<Workload>()?,
             nodes,

@@ -24,8 +24,8 @@ impl Pool {
         pool
     }
 
-    /// Describes the usual slips that a run shows: a timer that is longer than the whole run, and a missing role or
-    /// epoch if the run `needs_roles`.
+    /// Describes the usual slips that a run shows: a timer that is longer than the whole run, a reply that reaches no
+    /// handler, and a missing role or epoch if the run `needs_roles`.
     ///
     /// # Errors
     /// If the case cannot be run.

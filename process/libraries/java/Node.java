@@ -60,8 +60,7 @@ public abstract class Node {
         Json.write(body, lines.append(",\"body\":"), new ArrayList<>()).append("}\n");
     }
     public final void reply(Message request, Map<String, ?> body) {
-        Object msgId = request.get("msg_id");
-        send(request.src, msgId == null ? body : with(body, "in_reply_to", msgId));
+        send(request.src, request.get("msg_id") == null ? body : with(body, "in_reply_to", request.get("msg_id")));
     }
     public final void replyError(Message request, int code, String text) {
         reply(request, body("error", "code", code, "text", text));
@@ -157,6 +156,7 @@ public abstract class Node {
         else if (message.src.startsWith("c")) onRequest(message);
         else if (inReplyTo == null) onMessage(message);
         else if (calls.containsKey("rpc:" + inReplyTo)) calls.remove("rpc:" + inReplyTo).accept(message);
+        else System.err.println("no call waits for this reply, so it is dropped");
         end("orrery", done);
     }
 

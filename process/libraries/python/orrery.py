@@ -13,7 +13,6 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from enum import Enum
 from functools import partial
-from itertools import chain
 from typing import Any, Callable, Dict
 
 __all__ = ["Body", "Message", "Node", "run"]
@@ -30,6 +29,9 @@ class Message:
 
     def __getitem__(self, key: str) -> Any:
         return self.body[key]
+
+    def get(self, key: str, default: Any = None) -> Any:
+        return self.body.get(key, default)
 
 
 class Node:
@@ -121,18 +123,18 @@ def run(node_class: type[Node]) -> None:
     """Runs the node until its input ends."""
     inputs = (_decode(line.decode())[0] for line in os.fdopen(0, "rb", closefd=False))
     runtime = None
-    early: list[Body] = []
+    inbox: queue.SimpleQueue[Body | BaseException] = queue.SimpleQueue()
     for line in inputs:
         if line["body"]["type"] == "init" and line["src"].startswith("c"):
             if runtime is None and line["body"].get("turns"):
                 _replace_clock_and_random()
             runtime = _Runtime(node_class, line)
             if not runtime.turns:
-                return runtime.run_in_real_time(early, inputs)
+                return runtime.run_in_real_time(inbox, inputs)
         elif runtime:
             runtime.turn(line)
         else:
-            early.append(line)  # In real time, a peer's message can overtake `init`.
+            inbox.put(line)  # In real time, a peer's message can overtake `init`.
 
 
 class _Runtime:
@@ -166,12 +168,11 @@ class _Runtime:
         self.node.now = time.monotonic()
 
     def end(self, dest: str, done: Body) -> None:
-        node = self.node
         if self.turns:
-            if (node.role, node.epoch) != self.reported:
-                done["role"], done["epoch"] = self.reported = (node.role, node.epoch)
+            if (self.node.role, self.node.epoch) != self.reported:
+                done["role"], done["epoch"] = self.reported = (self.node.role, self.node.epoch)
             body = _encode(done) if len(done) > 1 else '{"type":"turn_ok"}'
-            self.lines.append(f'{{"src":"{node.id}","dest":"{dest}","body":{body}}}\n')
+            self.lines.append(f'{{"src":"{self.node.id}","dest":"{dest}","body":{body}}}\n')
         sys.stderr.flush()
         data, self.lines = "".join(self.lines).encode(), []
         while data:
@@ -181,7 +182,7 @@ class _Runtime:
         self.begin(line)
         message, done = Message(line["src"], line["body"]), {"type": "turn_ok"}
         if message.src == "orrery":
-            self.on_event(message, done)
+            self.on_event(self.node, message, done)
         elif message.src.startswith("c"):
             self.node.on_request(message)
         elif "in_reply_to" not in message.body:
@@ -191,10 +192,11 @@ class _Runtime:
             if timeout:
                 self.node.cancel_timer(f"rpc:{message['in_reply_to']}")
             callback(message)
+        else:
+            print("no call waits for this reply, so it is dropped")
         self.end("orrery", done)
 
-    def on_event(self, event: Message, done: Body) -> None:
-        node = self.node
+    def on_event(self, node: Node, event: Message, done: Body) -> None:
         if event.type == "timer":
             self.deadlines.pop(name := event["name"], None)
             if name.startswith("rpc:"):
@@ -216,12 +218,10 @@ class _Runtime:
             self.calls.clear()
             node.load(saved)
 
-    def run_in_real_time(self, early: list[Body], inputs: Iterable[Body]) -> None:
-        inbox: queue.SimpleQueue[Body | BaseException] = queue.SimpleQueue()
-
+    def run_in_real_time(self, inbox: queue.SimpleQueue[Body | BaseException], inputs: Iterable[Body]) -> None:
         def read() -> None:
             try:
-                for line in chain(early, inputs):
+                for line in inputs:
                     inbox.put(line)
                 inbox.put(SystemExit())
             except ValueError as error:

@@ -72,9 +72,7 @@ func (n *Node) Send(dest string, body Body) {
 		n.lines = fmt.Appendf(n.lines, `{"src":%q,"dest":%q,"body":%s}`+"\n", n.ID, dest, must(json.Marshal(body)))
 	}
 }
-func (n *Node) Reply(to Message, body Body) {
-	n.Send(to.Src, with(body, "in_reply_to", to.Body["msg_id"]))
-}
+func (n *Node) Reply(to Message, b Body) { n.Send(to.Src, with(b, "in_reply_to", to.Body["msg_id"])) }
 func (n *Node) ReplyError(to Message, code int, text string) {
 	n.Reply(to, Body{"type": "error", "code": code, "text": text})
 }
@@ -191,6 +189,8 @@ func (n *Node) turn(h Handlers, m Message) {
 		h.OnMessage(m)
 	} else if call := n.calls[fmt.Sprintf("rpc:%.0f", m.Body["in_reply_to"])]; call != nil {
 		call(m)
+	} else {
+		fmt.Fprintln(os.Stderr, "no call waits for this reply, so it is dropped")
 	}
 	if n.Role != n.reportedRole || n.Epoch != n.reportedEpoch {
 		done["role"], done["epoch"], n.reportedRole, n.reportedEpoch = n.Role, n.Epoch, n.Role, n.Epoch

@@ -251,6 +251,8 @@ impl<N: Node> Context<N> {
                 self.cancel_timer(&format!("rpc:{id}"));
             }
             (call.callback)(node, self, message);
+        } else {
+            eprintln!("no call waits for this reply, so it is dropped");
         }
     }
 
