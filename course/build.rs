@@ -9,6 +9,13 @@ fn main() -> io::Result<()> {
     let mut paths = Vec::new();
     collect("assignments", &mut paths)?;
     paths.sort();
+    // Students get the packaged program and the lab for browsers, so these contain no solutions.
+    println!("cargo::rerun-if-env-changed=ORRERY_SHIPPED_FROM");
+    let is_packaged = env::var_os("ORRERY_SHIPPED_FROM").is_some();
+    let is_for_browsers = env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|arch| arch == "wasm32");
+    if is_packaged || is_for_browsers {
+        paths.retain(|path| path.split('/').nth(2) != Some("solutions"));
+    }
     let entry = |path: &String| {
         format!(r#"({path:?}, include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), "/", {path:?})))"#)
     };

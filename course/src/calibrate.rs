@@ -4,7 +4,7 @@ use orrery_harness::Registry;
 use orrery_process::libraries::PYTHON_FILES;
 use serde::{Deserialize, Serialize};
 
-use crate::assignment::Answer;
+use crate::assignment::{Answer, SOLUTIONS};
 use crate::files::{self, Files};
 use crate::submission::ANSWERS;
 use crate::{
@@ -88,7 +88,12 @@ pub fn calibrate(
     assignment: &Assignment,
     options: &Options<'_>,
 ) -> Result<Calibration, Error> {
-    let reference = evaluate(registry, assignment, &assignment.reference()?, options)?;
+    let whole = assignment.with_hidden_scenarios()?;
+    let mut reference = evaluate(registry, assignment, &assignment.reference()?, options)?;
+    // A budget can hold for the mean of some scenarios and not for that of others, so both are tried.
+    if assignment.has_hidden_scenarios() && reference.first_failing().is_none() {
+        reference = evaluate(registry, &whole, &assignment.reference()?, options)?;
+    }
     let public = Options {
         seeds: &Requirement::public_seeds,
         verify_below: None,
@@ -109,6 +114,9 @@ pub fn calibrate(
         for solution in &assignment.requirement(name)?.rejects {
             let mut results =
                 evaluate(registry, assignment, &assignment.wrong(solution)?, &options)?;
+            if assignment.has_hidden_scenarios() && results.first_failing().is_none() {
+                results = evaluate(registry, &whole, &assignment.wrong(solution)?, &options)?;
+            }
             wrong.push(Rejection {
                 solution: solution.clone(),
                 outcome: results.requirements.remove(0),
@@ -124,6 +132,9 @@ impl Assignment {
     /// # Errors
     /// Returns an error if its file is missing.
     pub fn reference(&self) -> Result<Built, Error> {
+        if let Some(why) = self.why_no_solutions() {
+            return Err(Error::Other(why));
+        }
         match self.answer {
             Answer::Run => Built::temporary(String::new(), self.solutions()),
             Answer::Node | Answer::Checker => self.program("reference.py", ""),
@@ -150,20 +161,22 @@ impl Assignment {
     }
 
     pub(crate) fn solutions(&self) -> Files {
-        files::below(&self.files, "solutions/")
+        files::below(&self.files, SOLUTIONS)
     }
 
-    /// A solution in Python, together with the library and its examples.
+    /// A solution in Python, together with the library, its examples and the starter files.
     fn program(&self, file: &str, arguments: &str) -> Result<Built, Error> {
         let (mut files, solutions) = (files::of_texts(PYTHON_FILES), self.solutions());
         if !solutions.contains_key(file) {
             return Err(self.lacks(file));
         }
+        files.extend(self.starter_files(Language::Python));
         files.extend(solutions);
         Built::temporary(format!("python3 {file}{arguments}"), files)
     }
 
     fn lacks(&self, file: &str) -> Error {
-        Error::Other(format!("`{}` lacks a solution: write solutions/{file}", self.name))
+        let advice = || format!("`{}` lacks a solution: write solutions/{file}", self.name);
+        Error::Other(self.why_no_solutions().unwrap_or_else(advice))
     }
 }

@@ -29,6 +29,12 @@ pub(crate) fn text(files: &Files, path: &str) -> Option<String> {
     Some(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
 }
 
+/// The content without the line ends of Windows, if it is text. Git and editors change these.
+pub(crate) fn with_line_feeds(content: &[u8]) -> Vec<u8> {
+    str::from_utf8(content)
+        .map_or_else(|_| content.into(), |text| text.replace("\r\n", "\n").into())
+}
+
 /// The files whose paths begin with `prefix`, with the prefix removed.
 pub(crate) fn below(files: &Files, prefix: &str) -> Files {
     let files = files.iter();
@@ -71,7 +77,11 @@ pub(crate) enum Links {
 }
 
 /// Reads the regular files below `root` whose paths are wanted, without virtual environments.
-pub(crate) fn read(root: &Path, links: Links, is_wanted: fn(&str) -> bool) -> io::Result<Files> {
+pub(crate) fn read(
+    root: &Path,
+    links: Links,
+    is_wanted: impl Fn(&str) -> bool,
+) -> io::Result<Files> {
     let (mut files, mut room, mut folders) = (Files::new(), MOST_BYTES, vec![String::new()]);
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(root.join(&folder))? {
@@ -102,6 +112,43 @@ pub(crate) fn read(root: &Path, links: Links, is_wanted: fn(&str) -> bool) -> io
         }
     }
     Ok(files)
+}
+
+/// The paths below `root`, except those that an operating system, an editor or Python has left. A folder that [`read`] skips is
+/// one path.
+pub(crate) fn paths(root: &Path) -> Vec<String> {
+    let mut paths = Vec::new();
+    let mut folders = vec![String::new()];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(root.join(&folder)).into_iter().flatten().flatten() {
+            let name = entry.file_name().to_string_lossy().into_owned();
+            let is_inner_dot_file =
+                !folder.is_empty() && name.starts_with('.') && name != ".DS_Store";
+            if name == "__pycache__"
+                || (is_of_system(&name) && !is_inner_dot_file)
+                || is_installed(&folder, &name, &|path| root.join(path).symlink_metadata().is_ok())
+            {
+                continue;
+            }
+            if entry.file_type().is_ok_and(|kind| kind.is_dir()) && !is_litter(&name) {
+                folders.push(format!("{folder}{name}/"));
+            } else {
+                paths.push(format!("{folder}{name}"));
+            }
+        }
+    }
+    paths.sort();
+    paths
+}
+
+/// Whether a file can be written at `path` beside these files. No file can also be a folder.
+pub(crate) fn has_room(files: &Files, path: &str) -> bool {
+    let path = Path::new(path);
+    !files.keys().any(|other| path.starts_with(other) || Path::new(other).starts_with(path))
+}
+
+pub(crate) fn has_extension(path: &str, extensions: &[&str]) -> bool {
+    path.rsplit_once('.').is_some_and(|(_, end)| extensions.contains(&&*end.to_lowercase()))
 }
 
 /// Writes the files below `root`, and creates their folders.

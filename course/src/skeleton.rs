@@ -5,7 +5,7 @@ use serde_json::{Map, Value as Json};
 
 use crate::assignment::{Answer, Note, Request};
 use crate::files::{self, Files};
-use crate::submission::{ANSWERS, BUILD, CHECKER_FILE, FAILURES};
+use crate::submission::{ANSWERS, BUILD, CHECKER_FILE, FAILURES, REPLACED};
 use crate::{Assignment, Error, Language, Marker, Requirement};
 
 /// The width of the text in comments.
@@ -102,7 +102,7 @@ impl Assignment {
         ])
     }
 
-    /// The files of a new working folder: the public files, a skeleton and the marker.
+    /// The files of a new working folder: the public files, a skeleton, the starter files and the marker.
     ///
     /// # Errors
     /// Returns an error if the assignment cannot be answered in this language.
@@ -118,14 +118,19 @@ impl Assignment {
                 )));
             }
         });
+        files.extend(self.starter_files(language));
         let marker = Marker {
             assignment: self.name.clone(),
             builtin: self.is_builtin,
             language: (self.answer != Answer::Run).then_some(language),
             hints: [].into(),
         };
-        let ignored = format!("/{BUILD}\n/{FAILURES}\n/target/\n/*.zip\n__pycache__/\n");
-        files.extend(files::of_texts(&[(Marker::FILE, &marker.text()), (".gitignore", &ignored)]));
+        let ignored =
+            format!("/{BUILD}\n/{FAILURES}\n/{REPLACED}\n/target/\n/*.zip\n__pycache__/\n");
+        files.extend(files::of_texts(&[
+            (Marker::FILE, &marker.text(self)),
+            (".gitignore", &ignored),
+        ]));
         Ok(files)
     }
 

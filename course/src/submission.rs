@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::path::Path;
 
+use orrery_scenarios::read_text;
 use serde::{Deserialize, Serialize};
 
-use crate::assignment::{Hints, is_public};
+use crate::assignment::{HIDDEN, Hints, STARTER, is_public};
 use crate::files::{self, Files, Links, MOST_BYTES};
-use crate::{Error, Language, zip};
+use crate::{Assignment, Error, Language, zip};
 
 /// The file of a student's checker.
 pub(crate) const CHECKER_FILE: &str = "check.py";
@@ -16,12 +17,17 @@ pub(crate) const CHECKER_FILE: &str = "check.py";
 pub(crate) const ANSWERS: &str = "answers/";
 /// The folder of the failing runs that a test saves.
 pub(crate) const FAILURES: &str = "failures/";
+/// The folder of the files that a refresh has replaced or removed.
+pub(crate) const REPLACED: &str = ".replaced/";
 /// The folder for compiler output.
 pub(crate) const BUILD: &str = "build/";
 /// The most bytes of a zip file. It may also hold files that are not unpacked.
 pub(crate) const MOST_ARCHIVE: usize = 8 * MOST_BYTES;
 /// The extensions of the files that belong to a submission.
 const SOURCES: [&str; 9] = ["py", "java", "go", "mod", "rs", "toml", "token", "md", "txt"];
+
+/// The key of the marker's file with the version of the tests.
+const TESTS_VERSION: &str = "tests_version";
 
 /// The file that marks a working folder. The student can edit it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +48,16 @@ impl Marker {
     /// The name of the file.
     pub const FILE: &str = "submission.toml";
 
-    pub(crate) fn parse(text: &str) -> Result<Self, Error> {
+    /// Reads the marker of a working folder.
+    ///
+    /// # Errors
+    /// Returns an error if the file is missing or invalid.
+    pub fn read(folder: &Path) -> Result<Self, Error> {
+        let file = folder.join(Self::FILE);
+        Self::parse(&read_text(&file).map_err(|error| Error::io("read", &file, &error))?)
+    }
+
+    fn parse(text: &str) -> Result<Self, Error> {
         let mut marker: Self =
             toml::from_str(text).map_err(|error| Error::toml(Self::FILE, text, &error))?;
         for used in marker.hints.values_mut() {
@@ -51,9 +66,13 @@ impl Marker {
         Ok(marker)
     }
 
-    pub(crate) fn text(&self) -> String {
+    /// The text of the file. It also records the version of the assignment's tests.
+    pub fn text(&self, assignment: &Assignment) -> String {
+        let version = assignment.tests_version();
         let keys = toml::to_string(self).expect("TOML can express a marker");
-        format!("# Orrery writes this file. Hand it in with your work.\n{keys}")
+        format!(
+            "# Orrery writes this file. Hand it in with your work.\n{TESTS_VERSION} = \"{version}\"\n{keys}"
+        )
     }
 }
 
@@ -114,6 +133,34 @@ impl Submission {
             all.retain(|(_, submission)| is_for(submission) != Some(false));
         }
         all
+    }
+
+    /// The version of the tests that the student had. Hand-ins up to release 0.1.3 have none.
+    pub(crate) fn tests_version(&self) -> Option<String> {
+        let marker: toml::Table = files::text(&self.files, Marker::FILE)?.parse().ok()?;
+        Some(marker.get(TESTS_VERSION)?.as_str()?.chars().take(8).collect())
+    }
+
+    /// The submission as grading builds it: with the library and the starter files that it lacks, and without the marker's file.
+    #[must_use]
+    pub fn with_given_files(mut self, assignment: &Assignment) -> Self {
+        self.remove_given(assignment);
+        self.files.remove(Marker::FILE);
+        if self.command(assignment).is_ok() {
+            let mut given = assignment.library(self.language);
+            given.extend(assignment.starter_files(self.language.unwrap_or(Language::Python)));
+            given.retain(|path, _| files::has_room(&self.files, path));
+            self.files.extend(given);
+        }
+        self
+    }
+
+    /// Removes the copies of the assignment's `starter/` and `hidden/`, which a working folder can have.
+    pub(crate) fn remove_given(&mut self, assignment: &Assignment) {
+        self.files.retain(|path, _| {
+            let is_copy = path.starts_with(STARTER) || path.starts_with(HIDDEN);
+            !(is_copy && assignment.files.contains_key(path))
+        });
     }
 
     /// Whether both have the same code.
@@ -181,6 +228,37 @@ pub(crate) fn unreadable(why: impl Display) -> Error {
 pub(crate) fn is_source(path: &str) -> bool {
     let is_given = is_public(path) || path.starts_with(BUILD) || path.starts_with(FAILURES);
     !is_given && path.rsplit_once('.').is_some_and(|(_, extension)| SOURCES.contains(&extension))
+}
+
+/// Whether a tool writes this file of a working folder, so that nobody misses it in a hand-in.
+pub(crate) fn is_generated(path: &str) -> bool {
+    [BUILD, FAILURES, REPLACED].iter().any(|folder| path.starts_with(folder))
+        || ["target", "venv", "Cargo.lock", "go.sum"].contains(&path)
+        || files::has_extension(path, &["zip", "class", "pyc"])
+}
+
+/// The files of an uploaded folder or zip file that are the student's, but that no test or requirement uses.
+pub(crate) fn ignored_files(upload: &Path, assignment: &Assignment) -> Vec<String> {
+    let paths = if upload.is_dir() {
+        files::paths(upload)
+    } else {
+        let archive = files::read_limited(upload, MOST_ARCHIVE).unwrap_or_default();
+        zip::entries(&archive).into_iter().flatten().map(|entry| entry.path).collect()
+    };
+    let roots = paths.iter().filter_map(|path| root_of(path));
+    let Some(root) = roots.min_by_key(|root| root.matches('/').count()) else { return Vec::new() };
+    let starters = Language::ALL.map(|language| assignment.starter_files(language));
+    let is_expected = |path: &str| {
+        let mut asked_for = assignment.manual_requirements.iter().flat_map(|manual| &manual.files);
+        is_public(path)
+            || is_generated(path)
+            || files::is_of_system(path)
+            || assignment.files.contains_key(path)
+            || starters.iter().any(|files| files.contains_key(path))
+            || asked_for.any(|file| file == path)
+    };
+    let inside = paths.iter().filter_map(|path| path.strip_prefix(root));
+    inside.filter(|path| !is_source(path) && !is_expected(path)).map(String::from).collect()
 }
 
 /// The folder of the submission, if this file has a fixed place in one.

@@ -6,10 +6,25 @@ use std::path::{Path, PathBuf};
 use orrery_harness::sim::Digest;
 use orrery_scenarios::read_text;
 
-use crate::assignment::Hints;
 use crate::build::compile;
-use crate::submission::BUILD;
-use crate::{Assignment, Built, Error, Marker, Requirement, Results, Submission, files};
+use crate::files::{Files, Links};
+use crate::submission::{BUILD, FAILURES, is_generated};
+use crate::{Assignment, Built, Error, Language, Marker, Requirement, Results, Submission, files};
+
+/// The file in `failures/` with the name of the requirement that failed last.
+const LAST_FAILING: &str = "last.txt";
+
+/// The work of a student, ready to be packed.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct HandIn {
+    /// The sources, the marker, and the files of the requirements that are marked by hand.
+    pub files: Files,
+    /// The student's other files.
+    pub left_out: Vec<String>,
+    /// The files that a requirement asks for, and that do not exist.
+    pub missing: Vec<String>,
+}
 
 /// A folder with a [`Marker`].
 #[derive(Clone, Debug)]
@@ -36,9 +51,7 @@ impl WorkingFolder {
                 Marker::FILE
             )));
         };
-        let file = path.join(Marker::FILE);
-        let marker =
-            Marker::parse(&read_text(&file).map_err(|error| Error::io("read", &file, &error))?)?;
+        let marker = Marker::read(path)?;
         let mut assignment = if marker.builtin {
             Assignment::load(&marker.assignment)
         } else {
@@ -98,6 +111,57 @@ impl WorkingFolder {
             .try_for_each(|run| self.write(&run.path, &run.text))
     }
 
+    /// The requirement that [`remember_failing`](Self::remember_failing) has recorded.
+    pub fn last_failing(&self) -> Option<&Requirement> {
+        let name = read_text(&self.path.join(FAILURES).join(LAST_FAILING)).ok()?;
+        self.assignment.requirement(name.trim()).ok()
+    }
+
+    /// Records the first requirement that has lost points, or that none has.
+    ///
+    /// # Errors
+    /// Returns an error if the file cannot be written.
+    pub fn remember_failing(&self, results: &Results) -> Result<(), Error> {
+        let path = format!("{FAILURES}{LAST_FAILING}");
+        match results.first_failing() {
+            Some(outcome) => self.write(&path, &outcome.name),
+            None if self.last_failing().is_some() => self.write(&path, ""),
+            None => Ok(()),
+        }
+    }
+
+    /// Collects the files to hand in.
+    ///
+    /// # Errors
+    /// Returns an error if the folder is unreadable or too large.
+    pub fn hand_in(&self) -> Result<HandIn, Error> {
+        let assignment = &self.assignment;
+        let mut submission = Submission::open(&self.path)?;
+        submission.remove_given(assignment);
+        let mut files = submission.files;
+        files.insert(Marker::FILE.into(), self.marker.text(assignment).into());
+
+        let manual = assignment.manual_requirements.iter();
+        let mut missing: Vec<_> = manual.flat_map(|manual| manual.files.clone()).collect();
+        let asked_for =
+            files::read(&self.path, Links::Follow, |path| missing.iter().any(|file| file == path));
+        files.extend(asked_for.map_err(|error| Error::io("read", &self.path, &error))?);
+        missing.retain(|path| !files.contains_key(path));
+
+        // Grading adds the starter files that a hand-in lacks.
+        let mut given = assignment.starter_files(submission.language.unwrap_or(Language::Python));
+        given.retain(|path, content| {
+            fs::read(self.path.join(path)).is_ok_and(|own| own == *content)
+        });
+        given.extend(assignment.public_files());
+        given.extend(assignment.hidden_files());
+        let mut left_out = files::paths(&self.path);
+        left_out.retain(|path| {
+            !files.contains_key(path) && !given.contains_key(path) && !is_generated(path)
+        });
+        Ok(HandIn { files, left_out, missing })
+    }
+
     /// The number of hints that were used for a requirement.
     pub fn hints_used(&self, requirement: &Requirement) -> u32 {
         self.marker.hints.get(&requirement.name).copied().unwrap_or(0)
@@ -108,9 +172,12 @@ impl WorkingFolder {
     /// # Errors
     /// Returns an error if the marker cannot be written.
     pub fn use_hint(&mut self, requirement: &Requirement) -> Result<(), Error> {
-        let used = Hints::LEVELS.min(self.hints_used(requirement) + 1);
+        let used = self.hints_used(requirement) + 1;
+        if used as usize > requirement.hints.written().len() {
+            return Ok(());
+        }
         self.marker.hints.insert(requirement.name.clone(), used);
-        self.write(Marker::FILE, &self.marker.text())
+        self.write(Marker::FILE, &self.marker.text(&self.assignment))
     }
 
     fn write(&self, path: &str, text: &str) -> Result<(), Error> {

@@ -1,6 +1,25 @@
 //! The assignments that come with Orrery.
 
-use crate::files::Files;
+use std::sync::LazyLock;
+use std::{env, fs};
+
+use crate::files::{self, Files};
+use crate::zip;
+
+/// Where `.ci/package` puts the solutions: below an archive's folder, or below the prefix into which a wheel is installed.
+pub(super) const SOLUTIONS_FILE: &str = "share/orrery/solutions.zip";
+
+/// The solutions of a packaged program. The wheel for students has none.
+static SOLUTIONS: LazyLock<Files> = LazyLock::new(|| {
+    if FILES.iter().any(|(path, _)| path.contains("/solutions/")) {
+        return Files::new();
+    }
+    let program = env::current_exe().and_then(fs::canonicalize).unwrap_or_default();
+    // On Windows, `pip install --user` puts programs one folder deeper.
+    let mut prefixes = program.ancestors().skip(1).take(if cfg!(windows) { 3 } else { 2 });
+    let archive = prefixes.find_map(|prefix| fs::read(prefix.join(SOLUTIONS_FILE)).ok());
+    archive.and_then(|bytes| zip::unpack(&bytes, |_| true).ok()).unwrap_or_default()
+});
 
 /// All files below `assignments`, sorted by path. The build script lists them.
 static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assignments.rs"));
@@ -38,5 +57,6 @@ pub(super) fn files(name: &str) -> Files {
     let files = FILES.iter();
     files
         .filter_map(|(path, content)| Some((path.strip_prefix(&prefix)?.into(), content.to_vec())))
+        .chain(files::below(&SOLUTIONS, &prefix))
         .collect()
 }

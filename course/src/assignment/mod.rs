@@ -1,12 +1,15 @@
 //! An assignment: `assignment.toml` and the files beside it. `docs/teach/assignments.md` describes the format.
 
 mod builtin;
+mod handed_out;
+mod hidden;
 mod requirement;
 mod validate;
+mod version;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
-use orrery_process::libraries;
 use orrery_scenarios::{Catalogue, Scenario, did_you_mean, read_text};
 use serde::Deserialize;
 use serde_json::{Map, Value as Json};
@@ -15,11 +18,15 @@ use crate::Error;
 use crate::compat::Hunts;
 use crate::files::{self, Files, Links};
 
-pub use requirement::{Band, Bounds, Hints, Kind, Requirement, Task};
+pub use requirement::{Band, Bounds, Hints, Kind, ManualRequirement, Requirement, Task};
 pub(crate) use requirement::{Hunt, Spec};
 
 pub(crate) const MANIFEST: &str = "assignment.toml";
 pub(crate) const HANDOUT: &str = "handout.md";
+pub(crate) const TESTS: &str = "tests/";
+pub(crate) const STARTER: &str = "starter/";
+pub(crate) const HIDDEN: &str = "hidden/";
+pub(crate) const SOLUTIONS: &str = "solutions/";
 
 /// An assignment with all its files.
 #[derive(Clone, Debug, Deserialize)]
@@ -52,10 +59,18 @@ pub struct Assignment {
     pub notes: Vec<Note>,
     /// The requirements, in the order in which students work on them.
     pub requirements: Vec<Requirement>,
+    /// The requirements that no test decides.
+    #[serde(default)]
+    pub manual_requirements: Vec<ManualRequirement>,
     /// Whether nodes must report a role and an epoch.
     pub(crate) roles: Option<bool>,
     #[serde(skip)]
     pub(crate) hunts: Hunts,
+    /// The hidden scenarios, by requirement. They are not among its `scenarios`.
+    #[serde(skip)]
+    hidden: BTreeMap<String, Vec<String>>,
+    #[serde(skip)]
+    unused_files: Vec<String>,
 }
 
 /// The kind of answer that students submit.
@@ -127,8 +142,9 @@ impl Assignment {
         let failed = |error| Error::io("read", folder, &error);
         let manifest = folder.join(MANIFEST);
         manifest.metadata().map_err(|error| Error::io("read", &manifest, &error))?;
+        let handout = read_text(&folder.join(HANDOUT)).unwrap_or_default();
         let files = files::read(folder, Links::Follow, |path| {
-            is_public(path) || path.starts_with("solutions/")
+            handed_out::includes(path, &handout) || is_private(path)
         });
         let mut files = files.map_err(failed)?;
         for (path, content) in &mut files {
@@ -140,7 +156,9 @@ impl Assignment {
         }
         let absolute = folder.canonicalize().map_err(failed)?;
         let name = absolute.file_name().unwrap_or_default().to_string_lossy();
-        Self::parse(&name, folder, files)
+        let mut unused_files = files::paths(folder);
+        unused_files.retain(|path| files::has_room(&files, path));
+        Ok(Self { unused_files, ..Self::parse(&name, folder, files)? })
     }
 
     fn parse(name: &str, folder: &Path, files: Files) -> Result<Self, Error> {
@@ -148,13 +166,36 @@ impl Assignment {
         let text = files::text(&files, MANIFEST).unwrap_or_default();
         let parsed =
             Self::from_manifest(&text).map_err(|error| Error::toml(&path, &text, &error))?;
-        let assignment = Self { name: name.into(), files, ..parsed };
+        let mut assignment = Self { name: name.into(), files, ..parsed };
         validate::assignment(&assignment).map_err(|mistake| mistake.located(&path, &text))?;
+        assignment.separate_hidden_scenarios();
         Ok(assignment)
     }
 
-    /// The points of all requirements.
+    /// The paths in the assignment's folder that are no part of it. Neither students nor tests get them.
+    pub fn unused_files(&self) -> &[String] {
+        &self.unused_files
+    }
+
+    /// Why a built-in assignment has no solutions, if it has none.
+    pub fn why_no_solutions(&self) -> Option<String> {
+        (self.is_builtin && self.solutions().is_empty()).then(|| {
+            format!(
+                "this installation has no solutions of `{}`: the full wheel and the archives have them, in {}",
+                self.name,
+                builtin::SOLUTIONS_FILE
+            )
+        })
+    }
+
+    /// The points of all requirements, including those that are marked by hand.
     pub fn points(&self) -> u32 {
+        let manual = self.manual_requirements.iter().map(|requirement| requirement.points);
+        self.tested_points() + manual.sum::<u32>()
+    }
+
+    /// The points that tests award.
+    pub fn tested_points(&self) -> u32 {
         self.requirements.iter().map(|requirement| requirement.points).sum()
     }
 
@@ -169,6 +210,11 @@ impl Assignment {
     /// Returns an error if there is no such requirement.
     pub fn requirement(&self, name: &str) -> Result<&Requirement, Error> {
         self.requirements.iter().find(|requirement| requirement.name == name).ok_or_else(|| {
+            if self.manual_requirements.iter().any(|manual| manual.name == name) {
+                return Error::Other(format!(
+                    "`{name}` is marked by hand: it has no test and no hints"
+                ));
+            }
             let names: Vec<&str> =
                 self.requirements.iter().map(|requirement| &*requirement.name).collect();
             let hint = did_you_mean(name, &names, "requirements");
@@ -176,28 +222,26 @@ impl Assignment {
         })
     }
 
-    /// The files that students get.
-    pub fn public_files(&self) -> Files {
-        let mut files = self.files.clone();
-        files.retain(|path, _| is_public(path));
-        if self.answer == Answer::Checker {
-            files.insert("tests/orrery.py".into(), libraries::PYTHON.into());
-        }
-        files
-    }
-
     /// Loads one of the assignment's scenario files, or a built-in scenario.
     pub(crate) fn scenario(&self, name: &str) -> Result<Scenario, Error> {
-        if let Some(text) = files::text(&self.files, name).filter(|_| is_public(name)) {
+        if (is_public(name) || name.starts_with(HIDDEN))
+            && let Some(text) = files::text(&self.files, name)
+        {
             return Ok(Scenario::from_text(name, &text)?);
         }
         Catalogue::builtin().get(name).ok_or_else(|| {
-            Error::Other(format!("`{name}` is neither a file in tests/ nor a built-in scenario"))
+            Error::Other(format!(
+                "`{name}` is neither a file in tests/ or hidden/ nor a built-in scenario"
+            ))
         })
     }
 }
 
-/// Whether students get the file with this path.
+fn is_private(path: &str) -> bool {
+    path.starts_with(HIDDEN) || path.starts_with(SOLUTIONS)
+}
+
+/// Whether this is the manifest, the handout or a public test.
 pub(crate) fn is_public(path: &str) -> bool {
-    path == MANIFEST || path == HANDOUT || path.starts_with("tests/")
+    path == MANIFEST || path == HANDOUT || path.starts_with(TESTS)
 }

@@ -15,6 +15,22 @@ pub(crate) struct Spec {
     pub hunt: Option<Hunt>,
 }
 
+/// A requirement that the lecturer marks by hand, such as a report.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ManualRequirement {
+    /// The name of the requirement in the lecturer's file of marks.
+    pub name: String,
+    /// A short description of the requirement.
+    pub title: String,
+    /// The maximum number of points.
+    pub points: u32,
+    /// The files that students hand in for it.
+    #[serde(default)]
+    pub files: Vec<String>,
+}
+
 /// A graded requirement of an assignment.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -58,6 +74,7 @@ pub struct Requirement {
     #[serde(default)]
     pub detects: Vec<String>,
     /// The hints for the requirement.
+    #[serde(default)]
     pub hints: Hints,
 }
 
@@ -128,7 +145,7 @@ pub(crate) struct Hunt {
     /// Whether the verdict of an oracle costs the points, without any harm.
     #[serde(default)]
     pub oracles: bool,
-    /// Whether stale replies and late duplicates are remarks too.
+    /// Whether the suspects that right designs often have are remarks too.
     #[serde(default)]
     pub all_suspects: bool,
     /// The budget for the public seeds.
@@ -166,9 +183,9 @@ pub struct Task {
     pub(crate) actions: Vec<String>,
 }
 
-/// Four hints, each more revealing than the previous one.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+/// Up to four hints, each more revealing than the previous one.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Hints {
     symptom: String,
     rule: String,
@@ -177,10 +194,15 @@ pub struct Hints {
 }
 
 impl Hints {
-    /// The number of hints.
+    /// The largest number of hints.
     pub const LEVELS: u32 = 4;
 
-    /// The name and text of each hint, in the order in which they are given.
+    /// The name and text of each hint that the author has written, in the order in which they are given.
+    pub fn written(&self) -> Vec<(&'static str, &str)> {
+        self.levels().into_iter().filter(|(_, text)| !text.is_empty()).collect()
+    }
+
+    /// The name and text of each level. The text is empty if the level has no hint.
     pub fn levels(&self) -> [(&'static str, &str); Self::LEVELS as usize] {
         [
             ("symptom", &self.symptom),

@@ -4,8 +4,10 @@ use orrery_scenarios::{ScenarioErrors, did_you_mean};
 use serde_json::Value as Json;
 use toml::de::{DeTable, DeValue};
 
-use super::{Answer, Assignment, HANDOUT, Hunt, Kind, Requirement, Spec};
-use crate::Error;
+use super::{
+    Answer, Assignment, HANDOUT, HIDDEN, Hunt, Kind, Requirement, Spec, is_private, is_public,
+};
+use crate::{Error, Language, Marker, files};
 
 const MOST_POINTS: u32 = 10_000;
 const NAME: &str = "a name consists of letters, digits, `-` and `_`";
@@ -76,6 +78,42 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
                 ..mistake
             })?;
     }
+    manual_requirements(assignment)?;
+    starter_files(assignment)
+}
+
+fn manual_requirements(assignment: &Assignment) -> Result<(), Mistake> {
+    let mut names: Vec<_> = assignment.requirements.iter().map(|tested| &tested.name).collect();
+    for (at, manual) in assignment.manual_requirements.iter().enumerate() {
+        let path = |key| format!("manual_requirements.{at}.{key}");
+        ensure(is_name(&manual.name), &path("name"), NAME)?;
+        let message = "another requirement has this name: choose another";
+        ensure(!names.contains(&&manual.name), &path("name"), message)?;
+        names.push(&manual.name);
+        let message = format!("write a number from 1 to {MOST_POINTS}");
+        ensure((1..=MOST_POINTS).contains(&manual.points), &path("points"), &message)?;
+        let is_plain = |name: &str| {
+            !name.is_empty() && !files::is_litter(name) && !name.contains(['\\', ':', '*'])
+        };
+        let are_plain = manual.files.iter().flat_map(|file| file.split('/')).all(is_plain);
+        ensure(
+            are_plain,
+            &path("files"),
+            "write paths inside the working folder, such as `report.pdf`",
+        )?;
+    }
+    Ok(())
+}
+
+fn starter_files(assignment: &Assignment) -> Result<(), Mistake> {
+    for language in Language::ALL {
+        for path in assignment.starter_files(language).keys() {
+            let message = format!(
+                "a starter file cannot have the path {path} in a working folder: rename it"
+            );
+            ensure(!is_public(path) && path != Marker::FILE, "title", &message)?;
+        }
+    }
     Ok(())
 }
 
@@ -106,7 +144,16 @@ fn runs(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistak
         &format!("write a number from 1 to {most}"),
     )?;
     ensure(!requirement.scenarios.is_empty(), "scenarios", "name at least one scenario")?;
+    ensure(
+        requirement.scenarios.iter().any(|name| !name.starts_with(HIDDEN)),
+        "scenarios",
+        "students could not test this: name at least one scenario that is not hidden",
+    )?;
+    let is_for_students = !assignment.files.keys().any(|path| is_private(path));
     for (at, name) in requirement.scenarios.iter().enumerate() {
+        if is_for_students && name.starts_with(HIDDEN) {
+            continue;
+        }
         let mistake =
             |error: Error| Mistake { path: format!("scenarios.{at}"), message: error.to_string() };
         assignment.scenario(name).map_err(mistake)?;
@@ -145,6 +192,8 @@ fn hunt(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
     ensure(requirement.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
     let message = format!("write a number from 1 to {}", Hunt::MOST_EVENTS);
     ensure((1..=Hunt::MOST_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
+    let is_hidden = hunt.scenario.as_ref().is_some_and(|name| name.starts_with(HIDDEN));
+    ensure(!is_hidden, "hunt.scenario", "students run the hunt too: name a scenario in tests/")?;
     let Some(Err(error)) = hunt.scenario.as_ref().map(|name| assignment.scenario(name)) else {
         return Ok(());
     };

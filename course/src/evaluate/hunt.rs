@@ -55,7 +55,13 @@ pub(super) fn search(
                 ..explained(bench, requirement, found)
             }));
         }
-        for suspect in coverage.suspects().filter(|it| hunt.all_suspects || !it.is_common()) {
+        for suspect in coverage.suspects() {
+            // Right designs also lose a value in a restart, and learn it again.
+            let is_common =
+                suspect.is_common() || Oracle::of_kind(suspect.kind()) == Some(Oracle::Restart);
+            if is_common && !hunt.all_suspects {
+                continue;
+            }
             if remarks.iter().all(|known| known.kind != suspect.kind()) {
                 let (kind, fact) = (suspect.kind().into(), suspect.fact().into());
                 remarks.push(Remark { requirement: requirement.name.clone(), kind, fact });

@@ -82,7 +82,7 @@ pub fn evaluate(
     built: &Built,
     options: &Options<'_>,
 ) -> Result<Results, Error> {
-    evaluate_until(registry, assignment, built, options, None).map(Results::from)
+    evaluate_until(registry, assignment, built, options, None, &[]).map(Results::from)
 }
 
 /// Like [`evaluate()`], and also returns a remark for each kind of suspect step that its hunts have seen.
@@ -95,23 +95,25 @@ pub fn evaluate_with_remarks(
     built: &Built,
     options: &Options<'_>,
 ) -> Result<(Results, Vec<Remark>), Error> {
-    let mut evaluation = evaluate_until(registry, assignment, built, options, None)?;
+    let mut evaluation = evaluate_until(registry, assignment, built, options, None, &[])?;
     let remarks = std::mem::take(&mut evaluation.remarks);
     Ok((evaluation.into(), remarks))
 }
 
-/// Like [`evaluate()`]. The requirements that are not decided before the `end` earn nothing.
+/// Like [`evaluate()`]. The requirements that are not decided before the `end` earn nothing. Those with a `known`
+/// outcome are not tested again.
 pub(crate) fn evaluate_until(
     registry: &Registry,
     assignment: &Assignment,
     built: &Built,
     options: &Options<'_>,
     end: Option<Instant>,
+    known: &[Outcome],
 ) -> Result<Evaluation, Error> {
     for name in options.only {
         assignment.requirement(name)?;
     }
-    let tests = Scratch::for_processes(&assignment.public_files())?;
+    let tests = Scratch::for_processes(&assignment.test_files())?;
     let bench = Bench {
         registry: registry.clone(),
         pool: Pool::default(),
@@ -134,6 +136,10 @@ pub(crate) fn evaluate_until(
         {
             let next = format!("It is tried when `{}` has all its points.", obstacle.name);
             requirements.push(Outcome::skipped(requirement, Some(next)).into());
+            continue;
+        }
+        if let Some(outcome) = known.iter().find(|outcome| outcome.name == requirement.name) {
+            requirements.push(outcome.clone().into());
             continue;
         }
         (options.progress)(requirement);

@@ -28,9 +28,13 @@ const KEYWORDS: &str = "and as break case catch class continue def del elif else
 /// A resemblance to another text.
 #[derive(Debug)]
 pub(super) struct Resemblance {
+    /// The student or the reference.
+    other: String,
+    /// Whether all of each is in the other.
+    is_complete: bool,
     pub sentence: String,
     /// The passages that match, with their lines.
-    pub passages: String,
+    passages: String,
 }
 
 /// The code of a submission or a reference.
@@ -213,23 +217,32 @@ fn references(assignment: &Assignment) -> Vec<(String, Files)> {
     all.map(|(path, text)| (format!("the reference {path}"), [(path, text)].into())).collect()
 }
 
-/// Compares the submissions to one assignment, and takes their sources.
+/// Whether nine tenths of a file are in the skeleton, as with the library of another release.
+fn is_mostly_given(path: &str, content: &[u8], skeleton: &BTreeSet<u64>) -> bool {
+    let code = Code::of(&[(path.into(), content.into())].into(), skeleton);
+    10 * code.runs.len() < code.places.len()
+}
+
+/// Compares the submissions to one assignment.
 pub(super) fn compare(assignment: &Assignment, graded: &mut [&mut Graded<'_>]) {
     let mut given = Files::new();
+    let mut libraries = Files::new();
     for language in Language::ALL {
+        libraries.extend(assignment.library(Some(language)));
         given.extend(assignment.working_files(language).unwrap_or_default());
     }
     given.retain(|path, _| !path.starts_with("tests/"));
     let skeleton = Code::of(&given, &BTreeSet::new()).runs.iter().map(|(_, hash)| *hash).collect();
     let mut texts: Vec<_> = graded
-        .iter_mut()
-        .map(|submission| {
-            (submission.entry.student.clone(), std::mem::take(&mut submission.sources))
-        })
+        .iter()
+        .map(|submission| (submission.entry.student.clone(), submission.sources.clone()))
         .collect();
     texts.extend(references(assignment));
     let code = |(_, files): &mut (String, Files)| {
         files.retain(|path, content| given.get(path) != Some(content));
+        files.retain(|path, content| {
+            !(libraries.contains_key(path) && is_mostly_given(path, content, &skeleton))
+        });
         Code::of(&std::mem::take(files), &skeleton)
     };
     let codes: Vec<Code> = texts.iter_mut().map(code).collect();
@@ -255,6 +268,8 @@ pub(super) fn compare(assignment: &Assignment, graded: &mut [&mut Graded<'_>]) {
         };
         let others = closest(graded.len()..codes.len()).chain(closest(0..graded.len()));
         let resemblance = |other: usize| Resemblance {
+            other: texts[other].0.clone(),
+            is_complete: percent(one, other) == 100 && percent(other, one) == 100,
             sentence: format!(
                 "resembles {}: {} % of this code is in that, and {} % of that in this",
                 texts[other].0,
@@ -265,4 +280,30 @@ pub(super) fn compare(assignment: &Assignment, graded: &mut [&mut Graded<'_>]) {
         };
         graded[one].resemblances = others.map(resemblance).collect();
     }
+}
+
+/// Lists each group of similar submissions to an assignment once. A resemblance is listed if it adds a member to its group.
+pub(super) fn report(assignment: &str, graded: &[&Graded<'_>]) -> String {
+    let mut pairs: Vec<(&str, &Resemblance)> = Vec::new();
+    for Graded { entry, resemblances, .. } in graded {
+        pairs.extend(resemblances.iter().map(|resemblance| (&*entry.student, resemblance)));
+    }
+    let mut text = String::new();
+    while let Some((first, _)) = pairs.first() {
+        let mut members = vec![*first];
+        let mut evidence = String::new();
+        while let Some((student, resemblance)) = pairs.iter().find(|(student, resemblance)| {
+            members.contains(student) != members.contains(&&*resemblance.other)
+        }) {
+            let _ = writeln!(evidence, "{assignment}/{student} {}\n", resemblance.sentence);
+            // A further complete copy has no lines of its own to show.
+            if members.len() == 1 || !resemblance.is_complete {
+                evidence += &resemblance.passages;
+            }
+            members.push(if members.contains(student) { &resemblance.other } else { student });
+        }
+        pairs.retain(|(student, _)| !members.contains(student));
+        let _ = write!(text, "== {assignment}: {}\n\n{evidence}", members.join("; "));
+    }
+    text
 }

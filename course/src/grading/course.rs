@@ -208,7 +208,10 @@ impl Course {
         }
         let folder = file.with_file_name(name);
         self.paths.push(folder.clone());
-        Assignment::load(&folder.to_string_lossy())
+        let assignment = Assignment::load(&folder.to_string_lossy())?;
+        // A copy for students loads without its hidden scenarios, but must not grade.
+        assignment.with_hidden_scenarios()?;
+        Ok(assignment)
     }
 
     /// The assignment with this name.
@@ -254,13 +257,17 @@ impl Course {
         )
     }
 
-    /// Whether submissions to this assignment get a second test, with hidden seeds.
+    /// Whether submissions to this assignment get a second test, with hidden seeds or scenarios.
     pub fn has_hidden_test(&self, assignment: &Assignment) -> bool {
-        0 < self.hidden_factor && assignment.answer != Answer::Run
+        (self.hidden_factor > 0 && assignment.answer != Answer::Run)
+            || assignment.has_hidden_scenarios()
     }
 
-    /// The seeds of the hidden test.
+    /// The seeds of the hidden test. Without hidden seeds, hidden scenarios run with the public ones.
     pub fn hidden_seeds(&self, assignment: &Assignment, requirement: &Requirement) -> Vec<u64> {
+        if self.hidden_factor == 0 && assignment.has_hidden_scenarios() {
+            return requirement.public_seeds();
+        }
         let seed = |index| secret::seed(&self.secret, &assignment.name, &requirement.name, index);
         let mut seeds: Vec<_> = (0..requirement.seeds * self.hidden_factor).map(seed).collect();
         // Only the public seeds are known to expose the mistake of a wrong node to a checker.

@@ -4,7 +4,9 @@ use orrery_harness::sim::Millionths;
 use orrery_harness::text::one_line;
 
 use super::Unit;
+use super::by_hand::is_signed;
 use super::sheet::{Row, Sheet, key};
+use super::standings::TIMES;
 use super::student::{POINTS_POSSIBLE, is_canvas};
 use crate::Error;
 
@@ -24,7 +26,7 @@ pub(super) struct Decision {
 }
 
 impl Decision {
-    /// Reads a cell. Its points are scaled if the platform has another maximum than the assignment.
+    /// Reads a cell, unless it is an adjustment. Its points are scaled if the platform has another maximum than the assignment.
     pub(super) fn read(
         sheet: &Sheet,
         row: &Row,
@@ -35,6 +37,12 @@ impl Decision {
         let (cell, place) = (row.cell(column), sheet.place(row));
         if is_blank(cell) {
             return Ok(None);
+        }
+        if is_signed(cell) {
+            // The next import would overwrite an adjustment in a platform's file.
+            let why =
+                format!("`{}` is no mark here: write an adjustment into {TIMES}", one_line(cell));
+            return if is_from_platform { Err(sheet.invalid(row, &why)) } else { Ok(None) };
         }
         // Canvas writes `N/A` if the assignment was not given to the student.
         let is_unassigned = cell == "N/A" && is_canvas(sheet);

@@ -1,71 +1,42 @@
-//! Tests submissions, and saves each result under a fingerprint of all its inputs.
+//! Tests submissions, and saves their results.
 #![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery_harness::Registry;
 use orrery_sandbox::Instant;
-use orrery_scenarios::Token;
-use serde::{Deserialize, Serialize};
 
 use super::copies::{self, Resemblance};
-use super::isolation::{Isolation, ToolFailure, gaps};
-use super::{Course, Entry, secret};
+use super::isolation::{Isolation, ToolFailure};
+use super::record::{self, Inputs, Known, Record};
+use super::{Course, Entry};
 use crate::assignment::{Answer, Spec};
 use crate::evaluate::evaluate_until;
 use crate::files::Files;
+use crate::submission::ignored_files;
 use crate::{
     Assignment, Counts, Error, Failure, Language, Marker, Mishap, Options, Outcome, Requirement,
-    Results, Submission, compat,
+    Results, Submission,
 };
 
 /// The folder of saved results, inside the folder of the marks.
 pub(super) const SAVED: &str = "saved-results";
-/// The earliest release whose saved results are reused. Raise it if a release must test all submissions again.
-const RESULTS_VERSION: &str = "0.1.0";
-
-/// The test results of a submission.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Record {
-    /// The reason why no test could run, worded for the student.
-    pub refusal: Option<String>,
-    pub public: Results,
-    /// The outcomes on hidden seeds, of the requirements that earned points on the public ones.
-    pub hidden: Vec<Outcome>,
-    /// The isolation gaps of the machine that ran the tests.
-    pub gaps: Vec<String>,
-    /// Whether that machine kept the submission from reading the secret.
-    pub restricts_reads: bool,
-    /// The time limit in milliseconds, if the submission reached it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reached_limit: Option<u64>,
-}
-
-impl Record {
-    fn new(public: Results, hidden: Vec<Outcome>) -> Self {
-        let (gaps, restricts_reads) = (gaps(), orrery_sandbox::restricts_reads());
-        Self { refusal: None, public, hidden, gaps, restricts_reads, reached_limit: None }
-    }
-
-    fn refused(assignment: &Assignment, why: String) -> Self {
-        let requirements = assignment
-            .requirements
-            .iter()
-            .map(|requirement| Outcome::skipped(requirement, None))
-            .collect();
-        let public = Results { assignment: assignment.name.clone(), requirements };
-        Self { refusal: Some(why), ..Self::new(public, Vec::new()) }
-    }
-}
 
 /// A submission with its results.
 #[derive(Debug)]
 pub struct Graded<'c> {
-    /// Whether the results were saved earlier.
+    /// Whether all results were saved earlier.
     pub is_resumed: bool,
+    /// The number of requirements that were tested, because no saved result held for them.
+    pub tested_requirements: usize,
+    /// The version of the student's tests, if it is not that of the assignment.
+    pub(super) other_tests: Option<String>,
+    /// The uploaded files that are no sources.
+    pub(super) ignored_files: Vec<String>,
+    pub(super) language: Option<Language>,
     pub(super) entry: Entry<'c>,
     pub(super) marker: Option<Marker>,
     pub(super) is_skeleton: bool,
@@ -73,7 +44,7 @@ pub struct Graded<'c> {
     pub(super) fingerprint: String,
     /// An error gives no mark. Only [`Error::Submission`] is worded for the student.
     pub(super) record: Result<Record, Error>,
-    /// The files, until they are compared.
+    /// The files that were tested.
     pub(super) sources: Files,
     pub(super) resemblances: Vec<Resemblance>,
 }
@@ -130,10 +101,12 @@ impl<'c> Grader<'c> {
     /// Tries to open the course file with the rights of a submission.
     ///
     /// # Errors
-    /// Returns an error if that succeeds, and the course has a secret.
+    /// Returns an error if that succeeds, and the course has a secret or hidden scenarios.
     pub fn check_secrecy(&self) -> Result<(), Error> {
         let file = &self.course.paths[0];
-        if self.course.secret.is_empty() || self.isolation.hides(file)? {
+        let has_secret = !self.course.secret.is_empty()
+            || self.course.units.iter().any(|unit| unit.assignment.has_hidden_scenarios());
+        if !has_secret || self.isolation.hides(file)? {
             return Ok(());
         }
         Err(Error::Other(format!(
@@ -181,6 +154,10 @@ impl<'c> Grader<'c> {
         let assignment = &entry.unit.assignment;
         let untested = |record| Graded {
             is_resumed: false,
+            tested_requirements: 0,
+            other_tests: None,
+            ignored_files: Vec::new(),
+            language: None,
             entry: entry.clone(),
             marker: None,
             is_skeleton: false,
@@ -199,52 +176,74 @@ impl<'c> Grader<'c> {
                 format!("there are several solutions; only one may stay: {}", places.join(", "));
             return untested(Err(Error::Submission(why)));
         }
-        let mut submission = match solutions.remove(0).1 {
+        let submission = match solutions.remove(0).1 {
             Ok(submission) => submission,
             Err(error) => return untested(Ok(Record::refused(assignment, error.to_string()))),
         };
-        if submission.command(assignment).is_ok() {
-            for (path, content) in assignment.library(submission.language) {
-                submission.files.entry(path).or_insert(content);
-            }
+        let tests_version = submission.tests_version();
+        let submission = submission.with_given_files(assignment);
+        let fingerprint = record::name(assignment, &submission);
+        let (record, tested) = match self.updated_record(assignment, &submission, &fingerprint) {
+            Ok((record, tested)) => (Ok(record.with_titles(assignment)), tested),
+            Err(error) => (Err(error), Some(0)),
+        };
+        let uploads = entry.uploads.iter().filter(|upload| !upload.path.is_symlink());
+        Graded {
+            is_resumed: tested.is_none(),
+            tested_requirements: tested.unwrap_or(0),
+            is_skeleton: is_skeleton(assignment, &submission),
+            other_tests: tests_version.filter(|version| *version != assignment.tests_version()),
+            ignored_files: uploads
+                .flat_map(|upload| ignored_files(&upload.path, assignment))
+                .collect(),
+            marker: submission.marker,
+            language: submission.language,
+            sources: submission.files,
+            fingerprint,
+            ..untested(record)
         }
-        // The number of hints used does not affect any test.
-        submission.files.remove(Marker::FILE);
-        let fingerprint = self.fingerprint(assignment, &submission);
-        let path = self.saved.join(format!("{fingerprint}.json"));
+    }
+
+    /// Tests what the saved record lacks. Also returns the number of those requirements, unless the whole record holds.
+    fn updated_record(
+        &self,
+        assignment: &Assignment,
+        submission: &Submission,
+        name: &str,
+    ) -> Result<(Record, Option<usize>), Error> {
+        let path = self.saved.join(format!("{name}.json"));
+        let inputs = Inputs::of(self.course, assignment);
         let limit = self.course.time_limit().as_millis() as u64;
-        let saved = load(&path)
+        let saved = record::load(&path)
+            .or_else(|| record::load_released(&self.saved, self.course, assignment, submission))
             .filter(|record| record.reached_limit.is_none_or(|reached| reached == limit));
-        let is_resumed = saved.is_some();
-        let record = saved.map_or_else(|| save(self.record(assignment, &submission)?, &path), Ok);
-        let is_skeleton = is_skeleton(assignment, &submission);
-        let Submission { marker, files: sources, .. } = submission;
-        Graded { is_resumed, marker, is_skeleton, fingerprint, sources, ..untested(record) }
+        let saved = match saved {
+            Some(saved) if saved.inputs == inputs => {
+                return Ok((record::save(saved, &path)?, None));
+            }
+            other => other,
+        };
+        let known = saved.as_ref().map(|saved| saved.known(&inputs)).unwrap_or_default();
+        let mut record = Record { inputs, ..self.record(assignment, submission, &known)? };
+        // The known outcomes may come from a machine with less isolation.
+        if let Some(mut saved) = saved
+            && !known.public.is_empty()
+        {
+            record.restricts_reads &= saved.restricts_reads;
+            saved.gaps.retain(|gap| !record.gaps.contains(gap));
+            record.gaps.extend(saved.gaps);
+        }
+        let tested = record.count_tested(&known);
+        Ok((record::save(record, &path)?, Some(tested)))
     }
 
-    fn fingerprint(&self, assignment: &Assignment, submission: &Submission) -> String {
-        let mut settings =
-            vec![format!("{RESULTS_VERSION} {} {:?}", assignment.name, submission.language)];
-        for Spec { requirement, hunt } in assignment.specs() {
-            settings.push(format!("{:?}", self.course.hidden_seeds(assignment, &requirement)));
-            // Built-in scenarios are not among the files.
-            let hunted = hunt.as_ref().and_then(|hunt| hunt.scenario.as_ref());
-            let names = requirement.scenarios.iter().chain(hunted);
-            let scenarios = names.flat_map(|name| assignment.scenario(name));
-            settings
-                .extend(scenarios.map(|scenario| Token::of(&scenario, 0, &[], &[]).to_string()));
-        }
-        let tests = assignment.public_files();
-        let mut parts: Vec<&[u8]> = settings.iter().map(String::as_bytes).collect();
-        for files in [&tests, &submission.files] {
-            parts.push(b"");
-            parts.extend(files.iter().flat_map(|(path, content)| [path.as_bytes(), content]));
-        }
-        secret::fingerprint(&parts)
-    }
-
-    fn record(&self, assignment: &Assignment, submission: &Submission) -> Result<Record, Error> {
-        let record = match self.test(assignment, submission) {
+    fn record(
+        &self,
+        assignment: &Assignment,
+        submission: &Submission,
+        known: &Known,
+    ) -> Result<Record, Error> {
+        let record = match self.test(assignment, submission, known) {
             Err(Error::Submission(why)) => Record::refused(assignment, why),
             other => other?,
         };
@@ -261,7 +260,12 @@ impl<'c> Grader<'c> {
     }
 
     /// The two tests share no process, so a node cannot carry a hidden run into the public results.
-    fn test(&self, assignment: &Assignment, submission: &Submission) -> Result<Record, Error> {
+    fn test(
+        &self,
+        assignment: &Assignment,
+        submission: &Submission,
+        known: &Known,
+    ) -> Result<Record, Error> {
         let end = Instant::now() + self.course.time_limit();
         let limit = self.course.time_limit().as_millis() as u64;
         let built = match self.isolation.build(submission, assignment, end)? {
@@ -274,31 +278,59 @@ impl<'c> Grader<'c> {
         };
         // The public test leaves time for the hidden one. Without that, its points would not count.
         let has_hidden_test = self.course.has_hidden_test(assignment);
-        let parts = if has_hidden_test { 1 + self.course.hidden_factor as u32 } else { 1 };
+        let parts = if has_hidden_test { 1 + self.course.hidden_factor.max(1) as u32 } else { 1 };
         let public_end = Instant::now() + end.saturating_duration_since(Instant::now()) / parts;
         let overrides = self.isolation.overrides(assignment, &built);
         // With one job, even a node with global variables always sees its runs in the same order.
         let options = Options { overrides: &overrides, jobs: 1, ..Options::default() };
-        let public = evaluate_until(self.registry, assignment, &built, &options, Some(public_end))?;
+        let public = evaluate_until(
+            self.registry,
+            assignment,
+            &built,
+            &options,
+            Some(public_end),
+            &known.public,
+        )?;
         let (mut is_out_of_time, mut public) = (public.is_out_of_time(), Results::from(public));
         let earning = public.requirements.iter().filter(|outcome| 0 < outcome.points);
-        let only: Vec<_> = earning.map(|outcome| outcome.name.clone()).collect();
+        let assignment = self.hidden_test(assignment)?;
+        let mut only: Vec<_> = earning.map(|outcome| outcome.name.clone()).collect();
+        only.retain(|name| assignment.requirement(name).is_ok());
         let mut hidden = Vec::new();
         if has_hidden_test && !only.is_empty() {
-            let mut assignment = assignment.clone();
-            for requirement in &mut assignment.requirements {
-                requirement.explore = None;
-            }
             let seeds =
                 |requirement: &Requirement| self.course.hidden_seeds(&assignment, requirement);
             let options = Options { seeds: &seeds, only: &only, ..options };
-            let evaluation =
-                evaluate_until(self.registry, &assignment, &built, &options, Some(end))?;
+            let evaluation = evaluate_until(
+                self.registry,
+                &assignment,
+                &built,
+                &options,
+                Some(end),
+                &known.hidden,
+            )?;
             is_out_of_time |= evaluation.is_out_of_time();
             hidden = Results::from(evaluation).requirements;
         }
         public.requirements.iter_mut().chain(&mut hidden).for_each(make_repeatable);
         Ok(Record { reached_limit: is_out_of_time.then_some(limit), ..Record::new(public, hidden) })
+    }
+
+    /// The assignment with its hidden scenarios, and without what would only repeat the public test.
+    fn hidden_test(&self, assignment: &Assignment) -> Result<Assignment, Error> {
+        let whole = assignment.with_hidden_scenarios()?;
+        let mut specs: Vec<Spec> = Vec::new();
+        for mut spec in whole.specs() {
+            // A hidden failure costs only its own requirement: the student could not see it.
+            spec.requirement.needs.clear();
+            spec.requirement.explore = None;
+            if self.course.hidden_factor > 0 {
+                specs.push(spec);
+            } else if !assignment.hidden_scenarios(&spec.requirement).is_empty() {
+                specs.push(Spec { hunt: None, ..spec });
+            }
+        }
+        Ok(whole.with_specs(specs.into_iter()))
     }
 }
 
@@ -319,20 +351,4 @@ fn is_skeleton(assignment: &Assignment, submission: &Submission) -> bool {
         .unwrap_or_default();
     !submission.files.is_empty()
         && submission.files.iter().all(|(path, content)| given.get(path) == Some(content))
-}
-
-/// A saved record, unless it is missing or damaged.
-fn load(path: &Path) -> Option<Record> {
-    serde_json::from_value(compat::saved_result(&fs::read(path).ok()?)?).ok()
-}
-
-/// Writes the record atomically, because shards may share the folder.
-fn save(record: Record, path: &Path) -> Result<Record, Error> {
-    static NEXT: AtomicU64 = AtomicU64::new(0);
-    let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let draft = path.with_extension(format!("{}-{number}.part", std::process::id()));
-    fs::write(&draft, serde_json::to_vec(&record).expect("JSON can express a record"))
-        .and_then(|()| fs::rename(&draft, path))
-        .map_err(|error| Error::io("write", path, &error))?;
-    Ok(record)
 }

@@ -4,6 +4,7 @@ use orrery_harness::sim::Duration;
 use orrery_harness::text::shell_word;
 
 use super::Course;
+use crate::assignment::{HIDDEN, MANIFEST};
 use crate::files::Files;
 use crate::{Assignment, Error, Language, zip};
 
@@ -19,6 +20,16 @@ impl Installation {
     /// The service installs this wheel. `None` unless it is one of `orrery-lab` for Linux on x86-64.
     pub fn wheel(bytes: Vec<u8>) -> Option<Self> {
         wheel_name(&bytes).map(|_| Self::Program(bytes))
+    }
+
+    /// Whether this is a wheel without the file of solutions.
+    pub fn is_for_students(&self) -> bool {
+        let Self::Program(bytes) = self else { return false };
+        wheel_name(bytes).is_some()
+            && !zip::entries(bytes)
+                .iter()
+                .flatten()
+                .any(|entry| entry.path.ends_with("/solutions.zip"))
     }
 }
 
@@ -47,7 +58,7 @@ pub struct Kit<'a> {
 }
 
 impl Kit<'_> {
-    /// The archive for Gradescope. It contains the secret.
+    /// The archive for Gradescope. It contains the secret and the hidden scenarios.
     pub fn gradescope(&self) -> Vec<u8> {
         let Course { secret, hidden_factor, hint_costs, .. } = self.course;
         let secret = toml::Value::from(secret.as_str());
@@ -55,6 +66,18 @@ impl Kit<'_> {
         let mut files = self.common(&format!(
             "secret = {secret}\nhidden_factor = {hidden_factor}\nhint_costs = {hint_costs:?}\ntime_limit = \"{limit}\""
         ));
+        if !self.assignment.is_builtin {
+            // The public manifest does not name the hidden scenarios.
+            let all = self.assignment.files.iter();
+            for (path, content) in
+                all.filter(|(path, _)| *path == MANIFEST || path.starts_with(HIDDEN))
+            {
+                files.insert(
+                    format!("assignments/{}/{path}", self.assignment.name),
+                    content.clone(),
+                );
+            }
+        }
         files.insert("setup.sh".into(), include_str!("templates/setup.sh").into());
         files.insert(
             "run_autograder".into(),

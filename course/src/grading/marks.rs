@@ -4,14 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::sim::Millionths;
 
+use super::by_hand::Amount;
 use super::decisions::Decision;
-use super::grader::Record;
 use super::lateness::Lateness;
+use super::record::Record;
 use super::roster::Roster;
 use super::standings::{Standing, Standings};
 use super::student::Student;
 use super::{Course, Graded, Unit};
 use crate::Outcome;
+use crate::assignment::ManualRequirement;
+
+/// What tables show in place of a verdict.
+pub(super) const BY_HAND: &str = "by hand";
 
 /// The marks of a class.
 pub struct Marks<'a> {
@@ -31,6 +36,12 @@ impl<'a> Cell<'a> {
     pub(super) fn decision(&self) -> Option<&'a Decision> {
         self.standing?.decision.as_ref()
     }
+
+    /// Whether the lecturer has entered an adjustment or a requirement's mark that has no effect.
+    pub(super) fn has_unused_marks(&self) -> bool {
+        let is_entered = self.standing.is_some_and(|standing| !standing.by_hand.is_empty());
+        is_entered && (self.graded.is_none() || self.decision().is_some())
+    }
 }
 
 /// What counts in a cell or in a total.
@@ -48,19 +59,50 @@ pub(super) struct Mark<'a> {
     pub unit: &'a Unit,
     pub record: &'a Record,
     pub items: Vec<Item<'a>>,
+    /// The requirements without a test, each with its points if the lecturer has entered them.
+    pub manual: Vec<(&'a ManualRequirement, Option<Millionths>)>,
     /// Sentences about the whole submission. They reveal nothing about hidden seeds.
     pub remarks: Vec<String>,
-    /// The points after deductions.
+    /// The points after deductions and the adjustment.
     pub points: Millionths,
+}
+
+impl Mark<'_> {
+    /// The requirements that wait for the lecturer.
+    pub(super) fn unmarked(&self) -> impl Iterator<Item = &str> {
+        let open = self.manual.iter().filter(|(_, points)| points.is_none());
+        open.map(|(requirement, _)| requirement.name.as_str())
+    }
+
+    fn is_complete(&self) -> bool {
+        self.unmarked().next().is_none()
+    }
+
+    /// What the hidden test consists of, in words.
+    pub(super) fn hidden_tests(&self) -> &'static str {
+        if self.unit.assignment.has_hidden_scenarios() { "hidden tests" } else { "hidden seeds" }
+    }
 }
 
 /// The outcomes of one requirement.
 pub(super) struct Item<'a> {
     pub public: &'a Outcome,
     pub hidden: Option<&'a Outcome>,
+    pub by_hand: Option<Amount>,
 }
 
 impl<'a> Item<'a> {
+    /// The points before deductions.
+    pub(super) fn points(&self) -> Millionths {
+        let tested = whole(self.counted().points);
+        self.by_hand.map_or(tested, |amount| amount.apply(tested).min(whole(self.public.possible)))
+    }
+
+    /// The verdict of the tests, unless the lecturer has decided.
+    pub(super) fn verdict(&self) -> String {
+        if self.by_hand.is_some() { BY_HAND.into() } else { self.counted().verdict.to_string() }
+    }
+
     /// The hidden outcome, if it costs points.
     pub(super) fn hidden_loss(&self) -> Option<&'a Outcome> {
         self.hidden.filter(|hidden| hidden.points < self.public.points)
@@ -85,7 +127,9 @@ impl<'a> Marks<'a> {
     /// Whether every submission has a mark, and every run a verdict.
     pub fn are_certain(&self) -> bool {
         let is_certain = |mark: Mark<'_>| {
-            mark.items.iter().flat_map(Item::outcomes).all(|outcome| outcome.counts.unknown == 0)
+            let tested = mark.items.iter().filter(|item| item.by_hand.is_none());
+            mark.is_complete()
+                && tested.flat_map(Item::outcomes).all(|outcome| outcome.counts.unknown == 0)
         };
         self.graded.iter().all(|graded| {
             !graded.entry.standings.is_in_doubt
@@ -143,9 +187,10 @@ impl<'a> Marks<'a> {
     pub(super) fn score(&self, cell: &Cell<'a>) -> Score {
         match (cell.decision(), cell.graded) {
             (Some(decision), _) => decision.points.map_or(Score::Excused, Score::Points),
-            (None, Some(graded)) => {
-                self.mark(graded).map_or(Score::NotGraded, |mark| Score::Points(mark.points))
-            }
+            (None, Some(graded)) => self
+                .mark(graded)
+                .filter(Mark::is_complete)
+                .map_or(Score::NotGraded, |mark| Score::Points(mark.points)),
             _ if cell.standing.is_some_and(|standing| standing.pending.is_some()) => {
                 Score::NotGraded
             }
@@ -176,12 +221,25 @@ impl<'a> Marks<'a> {
 
     pub(super) fn mark(&self, graded: &'a Graded<'a>) -> Option<Mark<'a>> {
         let (unit, record) = (graded.entry.unit, graded.record.as_ref().ok()?);
-        let (mut items, mut remarks, mut hundredths) = (Vec::new(), remarks(graded, record), 0);
+        let by_hand = graded.entry.standing().map(|standing| &standing.by_hand);
+        let entered = |name: &str| by_hand?.requirements.get(name).copied();
+        let mut remarks = remarks(graded, record);
+        let mut items = Vec::new();
+        let mut millionths = 0;
         for public in &record.public.requirements {
             let item = Item {
                 public,
                 hidden: record.hidden.iter().find(|outcome| outcome.name == public.name),
+                by_hand: entered(&public.name),
             };
+            if item.by_hand.is_some() {
+                remarks.push(format!(
+                    "`{}` is marked by hand with {} points; its tests give {}",
+                    public.name,
+                    item.points(),
+                    item.counted().points
+                ));
+            }
             let used = graded.marker.as_ref().and_then(|marker| marker.hints.get(&public.name));
             let costs = self.course.hint_costs.iter().take(used.map_or(0, |used| *used as usize));
             let cost = costs.sum::<u64>().min(100);
@@ -189,9 +247,27 @@ impl<'a> Marks<'a> {
                 remarks
                     .push(format!("hints cost {cost} % of the points earned in `{}`", public.name));
             }
-            hundredths += u64::from(item.counted().points) * (100 - cost);
+            millionths += item.points().0 * (100 - cost) / 100;
             items.push(item);
         }
+        let mut manual = Vec::new();
+        for requirement in &unit.assignment.manual_requirements {
+            let points = entered(&requirement.name).map(|amount| amount.apply(whole(0)));
+            millionths += points.map_or(0, |points| points.0);
+            manual.push((requirement, points));
+        }
+        let mut points = rounded(millionths * (100 - self.late_cost(graded, &mut remarks)) / 100);
+        if let Some(adjustment) = by_hand.and_then(|by_hand| by_hand.adjustment)
+            && graded.entry.decision().is_none()
+        {
+            remarks.push(format!("the lecturer has adjusted {points} points by {adjustment}"));
+            points = adjustment.apply(points);
+        }
+        Some(Mark { unit, record, items, manual, remarks, points })
+    }
+
+    /// The deduction for lateness in percent. Its reasons join the `remarks`.
+    fn late_cost(&self, graded: &Graded<'_>, remarks: &mut Vec<String>) -> u64 {
         let Lateness { has_time, days, free, left } = graded.entry.lateness;
         let cost = ((days - free) * self.course.late_cost).min(100);
         if graded.entry.standing().is_some_and(|standing| standing.extension.is_some()) {
@@ -204,13 +280,7 @@ impl<'a> Marks<'a> {
         if 0 < free {
             remarks.push(format!("late days: {free} used here, {left} left"));
         }
-        Some(Mark {
-            unit,
-            record,
-            items,
-            remarks,
-            points: rounded(hundredths * (100 - cost) * 100),
-        })
+        cost
     }
 }
 
@@ -224,6 +294,14 @@ fn remarks(graded: &Graded<'_>, record: &Record) -> Vec<String> {
     }
     if graded.marker.as_ref().is_some_and(|marker| marker.assignment != record.public.assignment) {
         remarks.push("the submission was started for another assignment".into());
+    } else if let Some(version) = &graded.other_tests {
+        remarks.push(format!("the working folder had other tests (version {version}), so `orrery test` may have shown other points"));
+    }
+    if !graded.ignored_files.is_empty() {
+        let (named, others) = graded.ignored_files.split_at(graded.ignored_files.len().min(8));
+        let more =
+            if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+        remarks.push(format!("only source files are tested, and not {}{more}", named.join(", ")));
     }
     let failures = record.public.requirements.iter().filter_map(|outcome| outcome.failure.as_ref());
     let lines = failures
@@ -233,6 +311,10 @@ fn remarks(graded: &Graded<'_>, record: &Record) -> Vec<String> {
         remarks.push("the program was denied access: in grading it has no network, and reads only its own files".into());
     }
     remarks
+}
+
+pub(super) fn whole(points: u32) -> Millionths {
+    Millionths(u64::from(points) * Millionths::ONE.0)
 }
 
 /// Rounds millionths to two decimals.

@@ -3,6 +3,8 @@
 //! [`find`] lists the submissions to a [`Course`]. A [`Grader`] tests them in isolation and saves each result. [`Marks`]
 //! applies weights and deductions, so a change to those needs no new tests.
 
+mod by_hand;
+mod changes;
 mod copies;
 mod course;
 mod decisions;
@@ -14,6 +16,7 @@ mod isolation;
 mod kit;
 mod lateness;
 mod marks;
+mod record;
 mod roster;
 mod secret;
 mod senders;
@@ -23,9 +26,11 @@ mod student;
 mod time;
 mod uploads;
 
+pub use changes::MarkChange;
 pub use course::{Course, Unit};
 pub use entries::{Entry, find};
 pub use grader::{Graded, Grader};
 pub use isolation::gaps;
 pub use kit::{Installation, Kit};
 pub use marks::Marks;
+pub(crate) use secret::fingerprint;

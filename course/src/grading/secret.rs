@@ -28,7 +28,7 @@ pub(super) fn seed(secret: &str, assignment: &str, requirement: &str, index: u64
 }
 
 /// The first half of SHA-256. Nobody can write a submission with the fingerprint of another.
-pub(super) fn fingerprint(parts: &[&[u8]]) -> String {
+pub(crate) fn fingerprint(parts: &[&[u8]]) -> String {
     let mut hash = Hash::new();
     for part in parts {
         hash.update((part.len() as u64).to_be_bytes());

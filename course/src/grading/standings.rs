@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::text::one_line;
 
+use super::by_hand::{self, ByHand};
 use super::decisions::{self, Decision, is_blank};
 use super::exported::Exported;
 use super::roster::Roster;
@@ -27,7 +28,7 @@ const TIME: &[&str] = &[
     "date",
 ];
 const DUE: &[&str] = &["due", "duedate", "extension"];
-const MARK: &[&str] = &["mark", "grade"];
+pub(super) const MARK: &[&str] = &["mark", "grade"];
 
 /// The status of a submission in Moodle's worksheet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +48,7 @@ pub(super) struct Standing {
     /// Whether Moodle says that the student's due date has passed.
     is_overdue: bool,
     pub decision: Option<Decision>,
+    pub by_hand: ByHand,
     /// A mark of the platform that the tests replace.
     pub replaced: Option<Decision>,
     /// Why the lack of an upload does not mean 0 points.
@@ -74,7 +76,8 @@ pub(super) fn sheets(course: &Course, listing: &Listing) -> Result<Vec<Sheet>, E
         if course.is_roster(path) && !is_worksheet(&sheet) {
             continue;
         }
-        let is_useful = sheet.column(&[TIME, DUE, MARK, GROUP].concat()).is_some()
+        let is_useful = sheet.column(&[TIME, DUE, GROUP].concat()).is_some()
+            || by_hand::columns(&sheet).next().is_some()
             || (sheet.is_named(TIMES) && sheet.header.is_empty());
         if !is_useful {
             return Err(Error::Other(format!(
@@ -83,7 +86,10 @@ pub(super) fn sheets(course: &Course, listing: &Listing) -> Result<Vec<Sheet>, E
             )));
         }
         // A submission can imitate a download.
-        let marked = sheet.rows.iter().find(|row| !is_blank(sheet.cell(row, MARK)));
+        let marked = sheet
+            .rows
+            .iter()
+            .find(|row| by_hand::columns(&sheet).any(|column| !is_blank(row.cell(column))));
         if let Some(row) = marked.filter(|_| *is_in_download) {
             let why = "a file inside a download cannot set marks: if it is yours, move it beside the download";
             return Err(sheet.invalid(row, why));
@@ -169,7 +175,8 @@ impl Standings {
                 None => (Student::of_row(sheet, row), sheet.cell(row, TIME)),
             };
             let new = Standing::read(sheet, row, time, unit)?;
-            let is_decided = new.extension.is_some() || new.decision.is_some();
+            let is_decided =
+                new.extension.is_some() || new.decision.is_some() || !new.by_hand.is_empty();
             if new.time.is_none() && !is_decided && new.status.is_none() {
                 continue;
             }
@@ -284,6 +291,7 @@ impl Standing {
             status,
             is_overdue,
             decision,
+            by_hand: ByHand::read(sheet, row, &unit.assignment)?,
             replaced: None,
             pending: None,
         })
@@ -293,6 +301,7 @@ impl Standing {
         self.time = new.time.or(self.time);
         self.extension = new.extension.or(self.extension);
         self.decision = new.decision.clone().or(self.decision.take());
+        self.by_hand.update(&new.by_hand);
         self.status = self.status.or(new.status);
         self.is_overdue |= new.is_overdue;
     }

@@ -136,6 +136,7 @@ pub fn measure(
             "`{name}` is answered by runs: only programs have mutants"
         )));
     }
+    let assignment = &assignment.with_hidden_scenarios()?;
     let (reference, reasons) = (assignment.reference()?, reasons::of(assignment)?);
     let changes = changes::of(&reference)?;
     let stale = reasons.keys().filter(|name| changes.iter().all(|change| change.name != **name));
@@ -243,7 +244,7 @@ impl<'a> Trial<'a> {
         let is_brief = reason.is_some() && end.is_some();
         let mut fate = Fate::Survived;
         for stage in &self.stages[..if is_brief { 1 } else { self.stages.len() }] {
-            let evaluation = evaluate_until(self.registry, stage, &built, &options(), end)?;
+            let evaluation = evaluate_until(self.registry, stage, &built, &options(), end, &[])?;
             let (is_out_of_time, results) =
                 (evaluation.is_out_of_time(), Results::from(evaluation));
             let Some(outcome) = results.first_failing() else { continue };

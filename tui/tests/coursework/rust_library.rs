@@ -60,6 +60,7 @@ fn a_rust_node_calls_shows_saves_and_loads() {
     let output =
         Command::new("sh").args(["-c", script]).current_dir(folder.path()).output().unwrap();
     assert!(output.status.success(), "{output:?}");
+    assert_eq!(output.stderr, b"no call waits for this reply, so it is dropped\n");
     let printed = String::from_utf8(output.stdout).unwrap();
     let last: Vec<Json> = printed.lines().rev().map(|line| line.parse().unwrap()).collect();
     let replies = json!(["old", value, "timeout"]);

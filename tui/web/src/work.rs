@@ -133,8 +133,8 @@ impl Work {
         let assignment = load(&self.assignment)?;
         let mut folder = new_folder(&assignment)?;
         let marker = Submission::from_files(&folder).marker.ok_or("the folder has no marker")?;
-        let marker = toml::to_string(&Marker { hints: self.hints.clone(), ..marker });
-        folder.insert(Marker::FILE.into(), marker.map_err(|error| error.to_string())?.into());
+        let marker = Marker { hints: self.hints.clone(), ..marker };
+        folder.insert(Marker::FILE.into(), marker.text(&assignment).into());
         folder.extend(self.files.iter().map(|(path, text)| (path.clone(), text.clone().into())));
         Ok((assignment, folder))
     }

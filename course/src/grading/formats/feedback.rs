@@ -13,16 +13,17 @@ const STORY: usize = 30;
 /// it saw.
 pub(super) fn of_item(mark: &Mark<'_>, item: &Item<'_>, is_revealed: bool) -> String {
     let public = || of_public(mark, item);
+    let hidden_tests = mark.hidden_tests();
     match (item.hidden_loss(), item.hidden) {
         (Some(hidden), _) if is_revealed => {
-            let text = of_outcome(mark, hidden, &mark.record.hidden);
+            let text = of_outcome(mark, hidden, true);
             format!(
-                "The public seeds earn {} points. With hidden seeds:\n{text}",
+                "The public seeds earn {} points. With {hidden_tests}:\n{text}",
                 item.public.points
             )
         }
         (Some(_), _) => format!(
-            "Points were lost with hidden seeds, which your lecturer reveals later. With public seeds:\n{}",
+            "Points were lost with {hidden_tests}, which your lecturer reveals later. With public seeds:\n{}",
             public()
         ),
         (None, Some(hidden)) if is_revealed => format!("{}\nhidden: {}", public(), hidden.counts),
@@ -39,10 +40,11 @@ pub(super) fn of_no_mark(graded: &Graded<'_>) -> String {
 }
 
 pub(super) fn of_public(mark: &Mark<'_>, item: &Item<'_>) -> String {
-    of_outcome(mark, item.public, &mark.record.public.requirements)
+    of_outcome(mark, item.public, false)
 }
 
-fn of_outcome(mark: &Mark<'_>, outcome: &Outcome, all: &[Outcome]) -> String {
+fn of_outcome(mark: &Mark<'_>, outcome: &Outcome, is_hidden: bool) -> String {
+    let all = &mark.record.public.requirements;
     if let Some(refusal) = &mark.record.refusal {
         return shown(refusal).into();
     }
@@ -63,7 +65,12 @@ fn of_outcome(mark: &Mark<'_>, outcome: &Outcome, all: &[Outcome]) -> String {
         let at = if failure.rule.is_some() { " --at violation" } else { "" };
         lines.push(match &failure.token {
             Some(token) => format!("reproduce it: orrery tui {}{at}", shell_word(token)),
-            None => String::from("reproduce it: orrery test --all"),
+            None => match &failure.saved {
+                Some(run) if is_hidden => {
+                    format!("reproduce it: orrery tui {}{at}", shell_word(&run.token))
+                }
+                _ => String::from("reproduce it: orrery test --all"),
+            },
         });
     }
     if 0 < outcome.counts.runs {

@@ -1,5 +1,6 @@
 //! Gradescope's `results.json`. Gradescope hides the total score as long as it hides a test.
 
+use orrery_harness::sim::Millionths;
 use serde_json::{Number, Value as Json, json};
 
 use super::feedback;
@@ -32,12 +33,12 @@ pub(super) fn results(mark: &Mark<'_>, has_hidden_test: bool) -> String {
         let outcome = item.counted();
         let mut test =
             test(&outcome.title, outcome, &feedback::of_item(mark, item, true), visibility);
-        test["score"] = outcome.points.into();
+        test["score"] = number(item.points()).into();
         test["max_score"] = outcome.possible.into();
         tests.push(test);
     }
     let results = json!({
-        "score": mark.points.to_string().parse::<Number>().expect("points are a decimal number"),
+        "score": number(mark.points),
         "output": quoted(mark.remarks.join("\n")),
         "output_format": "text",
         "test_output_format": "text",
@@ -52,6 +53,10 @@ pub(super) fn without_mark(graded: &Graded<'_>) -> String {
     let output = format!("This is no mark yet: {}", feedback::of_no_mark(graded));
     let results = json!({ "score": 0, "output": output, "output_format": "text", "stdout_visibility": "hidden" });
     format!("{results:#}\n")
+}
+
+fn number(points: Millionths) -> Number {
+    points.to_string().parse().expect("points are a decimal number")
 }
 
 fn test(name: &str, outcome: &Outcome, output: &str, visibility: &str) -> Json {

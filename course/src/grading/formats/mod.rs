@@ -8,6 +8,7 @@ mod json;
 mod junit;
 mod notes;
 mod page;
+mod reproduction;
 mod table;
 
 use std::fs;
@@ -32,7 +33,17 @@ impl Marks<'_> {
         }
         // It is written only for some classes.
         let _ = fs::remove_file(out.join("moodle.csv"));
-        files::write(out, &self.files())
+        self.save_for_comparison(out)?;
+        files::write(out, &self.files())?;
+        for graded in self.graded.iter().filter(|graded| !graded.entry.is_stray) {
+            let Some(mark) = self.mark(graded) else { continue };
+            let folder = out.join("students").join(file_name(&graded.entry.student));
+            files::write(
+                &folder.join(&mark.unit.assignment.name),
+                &reproduction::files(graded, &mark),
+            )?;
+        }
+        Ok(())
     }
 
     fn files(&self) -> Files {
@@ -67,12 +78,6 @@ impl Marks<'_> {
                     format!("classroom/{name}/{stem}.txt"),
                     classroom::outputs(&mark).into(),
                 );
-                for run in mark.items.iter().filter_map(|item| page::saved_run(&mark, item)) {
-                    files.insert(
-                        format!("students/{stem}/{name}/{}", run.path),
-                        run.text.clone().into(),
-                    );
-                }
             }
         }
         files

@@ -9,7 +9,7 @@ use crate::grading::grader::SAVED;
 use crate::grading::marks::{Item, Mark};
 use crate::grading::roster::Roster;
 use crate::grading::standings::{Status, TIMES};
-use crate::grading::{Entry, Graded, Marks};
+use crate::grading::{Entry, Graded, Marks, Unit, copies};
 use crate::{Marker, Mishap, Outcome};
 
 /// The maximum number of characters that a note quotes.
@@ -38,6 +38,11 @@ impl Marks<'_> {
             }
             if let Some(mark) = self.mark(graded) {
                 notes.extend(mark.remarks.iter().map(|remark| brief(remark)));
+                if entry.decision().is_none() {
+                    notes.extend(mark.unmarked().map(|name| {
+                        format!("not graded: write the points of `{name}` into a column `mark:{name}` of {TIMES}")
+                    }));
+                }
                 notes.extend(self.irregularities(graded, &mark));
                 notes.extend(losses(&mark, is_private));
             }
@@ -64,6 +69,9 @@ impl Marks<'_> {
                 continue;
             };
             notes.extend(standings.notes.iter().map(|note| format!("{name}: {note}")));
+            notes.extend(unit.assignment.why_no_solutions().map(|why| {
+                format!("{name}: copies of the reference are not found, because {why}")
+            }));
             let mut entries = self.graded.iter().map(|graded| &graded.entry);
             if entries.any(|entry| std::ptr::eq(entry.unit, unit) && 0 < entry.lateness.days) {
                 notes.push(format!("{name}: some work is late; to grant an extension, write `student` and `due` into {TIMES}"));
@@ -76,6 +84,12 @@ impl Marks<'_> {
             }));
         }
         for (student, row) in self.students() {
+            for cell in row.iter().filter(|cell| cell.has_unused_marks()) {
+                notes.push(format!(
+                    "{}/{student}: an adjustment or a requirement's mark counts only for a submission without a mark for the whole assignment",
+                    cell.unit.assignment.name
+                ));
+            }
             notes.extend(row.iter().filter_map(|cell| {
                 let (Decision { points, place, is_from_platform, .. }, name) = (cell.decision()?, &cell.unit.assignment.name);
                 let tested = cell.graded.and_then(|graded| self.mark(graded)).map(|mark| mark.points);
@@ -94,24 +108,13 @@ impl Marks<'_> {
         notes
     }
 
-    /// Each resemblance with its lines: `<` marks those of the submission, and `>` the others.
+    /// The groups of similar submissions: `<` marks the lines of a submission, and `>` those that it resembles.
     pub(super) fn copies(&self) -> String {
-        let mut text = String::new();
-        for Graded { entry, resemblances, .. } in self.graded {
-            for resemblance in resemblances {
-                let name = &entry.unit.assignment.name;
-                text.extend([
-                    name,
-                    "/",
-                    &entry.student,
-                    " ",
-                    &resemblance.sentence,
-                    "\n\n",
-                    &resemblance.passages,
-                ]);
-            }
-        }
-        text
+        let of_unit = |unit: &Unit| {
+            let graded = self.graded.iter().filter(|graded| std::ptr::eq(graded.entry.unit, unit));
+            copies::report(&unit.assignment.name, &graded.collect::<Vec<_>>())
+        };
+        self.units().into_iter().map(of_unit).collect()
     }
 
     fn irregularities(&self, graded: &Graded<'_>, mark: &Mark<'_>) -> Vec<String> {
@@ -170,26 +173,26 @@ fn losses(mark: &Mark<'_>, is_private: bool) -> Vec<String> {
     let (first, mut notes) = (mark.record.public.first_failing(), Vec::new());
     for item in &mark.items {
         if first == Some(item.public) || 0 < item.public.counts.unknown {
-            notes.extend(loss(item.public, false, is_private));
+            notes.extend(loss(item.public, None, is_private));
         }
         if let Some(hidden) =
             item.hidden_loss().or(item.hidden.filter(|outcome| 0 < outcome.counts.unknown))
         {
-            notes.extend(loss(hidden, true, is_private));
+            notes.extend(loss(hidden, Some(mark.hidden_tests()), is_private));
         }
     }
     notes
 }
 
-fn loss(outcome: &Outcome, is_hidden: bool, is_private: bool) -> Option<String> {
+fn loss(outcome: &Outcome, hidden: Option<&str>, is_private: bool) -> Option<String> {
     let Outcome { name, counts, .. } = outcome;
-    let (failure, seeds) =
-        (outcome.failure.as_ref()?, if is_hidden { " with hidden seeds" } else { "" });
+    let failure = outcome.failure.as_ref()?;
+    let seeds = hidden.map(|words| format!(" with {words}")).unwrap_or_default();
     let mut parts = vec![match counts.unknown {
         0 => format!("`{name}` loses points{seeds}"),
         unknown => format!("`{name}` is unknown in {unknown} of {} runs{seeds}", counts.runs),
     }];
-    parts.extend((is_private || !is_hidden).then(|| brief(&failure.sentence)));
+    parts.extend((is_private || hidden.is_none()).then(|| brief(&failure.sentence)));
     parts.extend(failure.token.as_deref().filter(|_| is_private).map(shell_word));
     Some(parts.join(": "))
 }

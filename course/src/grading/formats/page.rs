@@ -5,10 +5,9 @@ use orrery_harness::text::{shell_word, shown};
 use super::feedback;
 use crate::SavedRun;
 use crate::grading::Marks;
-use crate::grading::marks::{Cell, Item, Mark, Score};
+use crate::grading::marks::{BY_HAND, Cell, Item, Mark, Score};
 
-const ADVICE: &str =
-    "To reproduce a run, use its command in your working folder, with the code that you handed in.";
+const ADVICE: &str = "To reproduce a run, use its command in the assignment's folder beside this page. That folder has the code and the tests that were graded.";
 
 pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Cell<'a>]) -> String {
     let mut blocks = vec![format!("# Marks of {}", escaped(student))];
@@ -29,15 +28,17 @@ pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Cell<'a>]) -> St
             None => {}
             Some(Err(graded)) => blocks.push(verbatim(&feedback::of_no_mark(graded))),
             Some(Ok(mark)) => {
-                if score != Score::Points(mark.points) {
+                if cell.decision().is_some() && score != Score::Points(mark.points) {
                     blocks.push(format!(
                         "Your lecturer has decided this. The tests give {} points.",
                         mark.points
                     ));
                 }
                 blocks.extend(mark.remarks.iter().map(|remark| verbatim(remark)));
-                if mark.record.refusal.is_none() {
+                if mark.record.refusal.is_none() || !mark.manual.is_empty() {
                     blocks.push(overview(&mark));
+                }
+                if mark.record.refusal.is_none() {
                     blocks.extend(losses(&mark));
                 }
             }
@@ -61,7 +62,18 @@ fn overview(mark: &Mark<'_>) -> String {
             (item.counted(), item.hidden.map_or(0, |outcome| outcome.counts.seeds));
         rows.push(format!(
             "| {} | {} of {} | {} | {} | {hidden} |",
-            counted.name, counted.points, counted.possible, counted.verdict, item.public.counts
+            counted.name,
+            item.points(),
+            counted.possible,
+            item.verdict(),
+            item.public.counts
+        ));
+    }
+    for (requirement, points) in &mark.manual {
+        let points = points.map_or_else(|| "?".into(), |points| points.to_string());
+        rows.push(format!(
+            "| {} | {points} of {} | {BY_HAND} | | |",
+            requirement.name, requirement.points
         ));
     }
     rows.join("\n")
@@ -73,10 +85,7 @@ fn losses(mark: &Mark<'_>) -> Vec<String> {
         blocks.push(format!("### {}: {}", item.public.name, item.public.title));
         blocks.push(verbatim(&feedback::of_item(mark, item, mark.unit.is_revealed)));
         if let Some(run) = saved_run(mark, item) {
-            blocks.push(format!(
-                "The story is that of the smallest failing run. To open it, copy `{}/{1}` from here to `{1}` in your working folder.",
-                mark.unit.assignment.name, run.path
-            ));
+            blocks.push("The story is that of the smallest failing run:".into());
             blocks.push(verbatim(&format!("orrery tui {} --at violation", shell_word(&run.token))));
         }
     }

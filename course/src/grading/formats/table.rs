@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::grading::Marks;
-use crate::grading::marks::Score;
+use crate::grading::marks::{BY_HAND, Score};
 
 fn shown(score: Score) -> String {
     match score {
@@ -50,16 +50,28 @@ pub(super) fn requirements_csv(marks: &Marks<'_>) -> String {
         "\u{feff}student,assignment,requirement,verdict,points,public points,possible\r\n",
     );
     for graded in marks.graded {
-        for item in marks.mark(graded).into_iter().flat_map(|mark| mark.items) {
+        let Some(mark) = marks.mark(graded) else { continue };
+        for item in &mark.items {
             let counted = item.counted();
             text += &line(&[
                 graded.entry.student.clone(),
                 graded.entry.unit.assignment.name.clone(),
                 counted.name.clone(),
-                counted.verdict.to_string(),
-                counted.points.to_string(),
+                item.verdict(),
+                item.points().to_string(),
                 item.public.points.to_string(),
                 counted.possible.to_string(),
+            ]);
+        }
+        for (requirement, points) in &mark.manual {
+            text += &line(&[
+                graded.entry.student.clone(),
+                graded.entry.unit.assignment.name.clone(),
+                requirement.name.clone(),
+                BY_HAND.into(),
+                points.map(|points| points.to_string()).unwrap_or_default(),
+                String::new(),
+                requirement.points.to_string(),
             ]);
         }
     }

@@ -8,6 +8,7 @@ use serde_json::{Value as Json, json};
 
 use super::args::Calibrate;
 use crate::cli::output::{Output, Tone, bar};
+use crate::cli::student::author::note_unused_files;
 use crate::cli::{Cli, CliError, Exit};
 
 /// The check of determinism takes two fifths of a run. A reference that fails it does so on nearly every seed.
@@ -48,6 +49,7 @@ fn all(
     let course = (is_needed || path.exists()).then(|| Course::load(path)).transpose()?;
     let (mut exit, mut results) = (Exit::AsExpected, Vec::new());
     for assignment in chosen(course.as_ref(), &arguments.assignments)? {
+        note_unused_files(&assignment);
         let bar = bar(0, "testing {msg}", arguments.json);
         let options = Options {
             seeds: &|requirement: &Requirement| {
@@ -97,7 +99,8 @@ fn hidden_problem(
 ) -> Result<Option<String>, Error> {
     let seeds = &|requirement: &Requirement| course.hidden_seeds(assignment, requirement);
     let options = Options { seeds, verify_below: None, ..options };
-    let results = evaluate(&cli.registry, assignment, &assignment.reference()?, &options)?;
+    let whole = assignment.with_hidden_scenarios()?;
+    let results = evaluate(&cli.registry, &whole, &assignment.reference()?, &options)?;
     Ok(results.requirements.iter().find_map(|outcome| {
         let why = &outcome.failure.as_ref()?.sentence;
         Some(format!(

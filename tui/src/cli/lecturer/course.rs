@@ -11,6 +11,7 @@ use super::args::{ExportCourse, NewCourse};
 use crate::cli::environment::THEN;
 use crate::cli::new::exists;
 use crate::cli::output::Output;
+use crate::cli::student::author::note_unused_files;
 use crate::cli::{CliError, Exit, environment};
 
 pub(super) fn new(arguments: &NewCourse, output: &mut Output) -> Result<Exit, CliError> {
@@ -47,12 +48,18 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         (None, Some(path)) => Installation::Program(linux_program(path)?),
         (None, None) => Installation::Git(git_address(arguments.git.as_deref())),
     };
+    note_unused_files(assignment);
+    if !installation.is_for_students() {
+        Output::aside(
+            "note: students can get the built-in solutions from what the template repositories install. For these, name the students' wheel with `--wheel`",
+        );
+    }
     let kit = Kit { course: &course, assignment, installation };
     let [github, classroom] = ["github", "classroom"].map(|name| out.join(name));
     files::write(&github, &kit.github(arguments.language)?)?;
     files::write(&classroom, &kit.classroom(arguments.language)?)?;
     files::write(&out, &[(ARCHIVE.into(), kit.gradescope())].into())?;
-    let (archive, points) = (out.join(ARCHIVE), assignment.points());
+    let (archive, points) = (out.join(ARCHIVE), assignment.tested_points());
     output.line(format!(
         "wrote {}: the autograder for {points} points; it contains the secret",
         archive.display()

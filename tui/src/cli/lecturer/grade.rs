@@ -1,6 +1,8 @@
 //! `orrery grade`: tests the submissions of a class, and writes the marks.
 
-use orrery_course::grading::{self, Course, Graded, Grader, Marks};
+use std::path::Path;
+
+use orrery_course::grading::{self, Course, Graded, Grader, MarkChange, Marks};
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
@@ -37,9 +39,14 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     let graded = grader.grade(&entries, super::jobs(arguments.jobs), &|| bar.inc(1));
     bar.finish_and_clear();
     let resumed = graded.iter().filter(|submission| submission.is_resumed).count();
-    Output::aside(&format!("submissions: {}, with saved results: {resumed}", graded.len()));
+    let tested: usize = graded.iter().map(|submission| submission.tested_requirements).sum();
+    Output::aside(&format!(
+        "submissions: {}, with saved results: {resumed}, requirements tested: {tested}",
+        graded.len()
+    ));
 
     let marks = Marks::new(&course, &graded);
+    let changes = if shard.is_whole() { marks.changes(out) } else { Vec::new() };
     if shard.is_whole() {
         marks.write(out)?;
         if let Err(error) = marks.remember() {
@@ -57,20 +64,13 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         output.json(&json!({
             "as_expected": marks.are_certain(), "out": out.display().to_string(),
             "shard": (!shard.is_whole()).then(|| shard.to_string()),
-            "submissions": graded.len(), "resumed": resumed,
+            "submissions": graded.len(), "resumed": resumed, "tested_requirements": tested,
+            "changes": changes,
             "students": shard.is_whole().then(|| marks.json()),
             "notes": notes.lines().collect::<Vec<_>>(),
         }))?;
     } else if shard.is_whole() {
-        table(&marks.rows(), output)?;
-        output.line(format!("\n{}", marks.notes(false)))?;
-        let books = ["marks.csv", "marks.xlsx", "canvas.csv", "moodle.csv"];
-        let books: Vec<_> = books.into_iter().filter(|name| out.join(name).exists()).collect();
-        output.line(format!(
-            "wrote into {}: {}, notes.txt, copies.txt, and the pages in students",
-            out.display(),
-            books.join(", ")
-        ))?;
+        tell(&marks, &changes, out, output)?;
     } else {
         output.line(format!(
             "shard {shard} is saved in {}: after all shards, run the command without `--shard`",
@@ -78,6 +78,30 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         ))?;
     }
     Ok(if marks.are_certain() { Exit::AsExpected } else { Exit::Unknown })
+}
+
+fn tell(
+    marks: &Marks<'_>,
+    changes: &[MarkChange],
+    out: &Path,
+    output: &mut Output,
+) -> std::io::Result<()> {
+    table(&marks.rows(), output)?;
+    output.line(format!("\n{}", marks.notes(false)))?;
+    if !changes.is_empty() {
+        output.line("changed since the last grading:")?;
+        for change in changes {
+            output.line(format!("  {change}"))?;
+        }
+        output.line("")?;
+    }
+    let books = ["marks.csv", "marks.xlsx", "canvas.csv", "moodle.csv"];
+    let books: Vec<_> = books.into_iter().filter(|name| out.join(name).exists()).collect();
+    output.line(format!(
+        "wrote into {}: {}, notes.txt, copies.txt, and the pages in students",
+        out.display(),
+        books.join(", ")
+    ))
 }
 
 fn check_isolation(is_waived: bool) -> Result<(), CliError> {

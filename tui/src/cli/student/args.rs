@@ -11,7 +11,7 @@ pub(in crate::cli) enum Command {
     Assignment(Assignments),
     /// Test your work on an assignment or on MIT's Raft lab, up to the first requirement that fails
     Test(Test),
-    /// Give the next of four hints for a requirement
+    /// Give the next hint for a requirement
     Hint(Hint),
     /// Pack your work on an assignment into one file to upload
     HandIn(HandIn),
@@ -28,7 +28,7 @@ pub(in crate::cli) struct Assignments {
 
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum Action {
-    /// Write a folder with the task, its tests and a skeleton
+    /// Write a folder with the task, its tests and a skeleton, or refresh the task and the tests in one
     Start(Start),
 }
 
@@ -36,10 +36,10 @@ pub(in crate::cli) enum Action {
 pub(in crate::cli) struct Start {
     /// A built-in assignment, or the folder of one
     pub name: String,
-    /// The language: python, java, go or rust
-    #[arg(long = "in", default_value = "python")]
-    pub language: Language,
-    /// The new folder [default: the name of the assignment]
+    /// The language: python, java, go or rust [default: python]
+    #[arg(long = "in")]
+    pub language: Option<Language>,
+    /// The new folder, or the one to refresh [default: the name of the assignment]
     #[arg(long, value_name = "FOLDER")]
     pub out: Option<PathBuf>,
 }

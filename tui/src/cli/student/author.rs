@@ -27,6 +27,12 @@ pub(in crate::cli) fn new_assignment(
         });
     }
     let original = arguments.from.as_deref().map(Assignment::load).transpose()?;
+    if let Some(original) = &original {
+        note_unused_files(original);
+        if let Some(why) = original.why_no_solutions() {
+            Output::aside(&format!("note: {why}"));
+        }
+    }
     let (folder, files) = (
         Path::new(&arguments.name),
         original.map_or_else(Assignment::template, |assignment| assignment.files),
@@ -42,6 +48,24 @@ pub(in crate::cli) fn new_assignment(
     output.line(format!("check it:  {command} new assignment {folder} --check"))?;
     output.line(format!("try it:    {command} assignment start {folder} --out attempt"))?;
     Ok(Exit::AsExpected)
+}
+
+/// Names the files in an author's folder that have no effect.
+pub(in crate::cli) fn note_unused_files(assignment: &Assignment) {
+    if assignment.is_builtin {
+        return;
+    }
+    if !assignment.unused_files().is_empty() {
+        Output::aside(&format!(
+            "note: these files are left out: {}\n  Students get what is in starter/, and the pictures that the handout links to.",
+            assignment.unused_files().join(", ")
+        ));
+    }
+    for path in assignment.unused_scenarios() {
+        Output::aside(&format!(
+            "note: {path} never runs: name it in the `scenarios` of a requirement"
+        ));
+    }
 }
 
 /// An author who has a folder with a built-in name means the folder.
@@ -60,6 +84,7 @@ fn check(
     output: &mut Output,
 ) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
     let assignment = load(&arguments.name)?;
+    note_unused_files(&assignment);
     let calibration = with_progress(arguments.seeds, |usual| {
         calibrate(&cli.registry, &assignment, &Options { only: &arguments.only, ..usual })
     })?;

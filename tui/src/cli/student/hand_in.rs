@@ -19,16 +19,31 @@ pub(super) fn hand_in(
             "{shown} is not the name of a zip file: end it with `.zip`"
         )));
     }
-    let submission = Submission::open(&folder.path)?;
-    std::fs::write(&path, zip::pack(&submission.files))
+    let work = folder.hand_in()?;
+    std::fs::write(&path, zip::pack(&work.files))
         .map_err(|error| CliError::Input(format!("cannot write {shown}: {error}")))?;
     output.line(format!("wrote {shown} with"))?;
-    for name in submission.files.keys() {
+    for name in work.files.keys() {
         output.line(format!("  {name}"))?;
     }
+    if !work.left_out.is_empty() {
+        Output::aside(&format!(
+            "note: these files are left out, so your program cannot use them: {}",
+            work.left_out.join(", ")
+        ));
+    }
+    if !work.missing.is_empty() {
+        output.line(format!("The assignment also asks for {}.", work.missing.join(", ")))?;
+    }
     // The file is written in any case, because a deadline may be near.
-    if let Err(error) = submission.build(&folder.assignment) {
+    if let Err(error) = Submission::open(&folder.path)?
+        .with_given_files(&folder.assignment)
+        .build(&folder.assignment)
+    {
         output.line(format!("These files cannot be tested: {error}"))?;
+        return Ok(Exit::NotAsExpected);
+    }
+    if !work.missing.is_empty() {
         return Ok(Exit::NotAsExpected);
     }
     output.line(format!(

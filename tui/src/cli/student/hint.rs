@@ -1,10 +1,9 @@
 //! `orrery hint`: gives the hints of a requirement one by one, and records their use.
 
-use orrery_course::assignment::Hints;
-use orrery_course::{Options, Outcome, WorkingFolder, evaluate};
+use orrery_course::{Options, Outcome, WorkingFolder};
 
 use super::args::Hint;
-use super::{report, with_progress};
+use super::{order, report, with_progress};
 use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, environment};
 
@@ -32,20 +31,25 @@ pub(super) fn hint(
         outcome.name
     };
     let requirement = folder.assignment.requirement(&name)?.clone();
+    let hints = requirement.hints.written();
+    if hints.is_empty() {
+        output.line(format!("`{name}` has no hints."))?;
+        return Ok(Exit::AsExpected);
+    }
     if !arguments.again {
         folder.use_hint(&requirement)?;
     }
-    let used = folder.hints_used(&requirement);
+    let used = hints.len().min(folder.hints_used(&requirement) as usize);
     output.line(output.paint(Tone::Strong, &format!("{name}: {}", requirement.title)))?;
     output.line("The hints describe the most common mistake here, which may not be yours.")?;
-    for (number, (level, text)) in (1..=used).zip(requirement.hints.levels()) {
+    for (number, (level, text)) in (1..=used).zip(&hints) {
         output.line(format!("  {number}. {level:<8} {}", text.trim()))?;
     }
     output.line(format!(
         "\nYou have used {used} of {} hints. Your hand-in records this.",
-        Hints::LEVELS
+        hints.len()
     ))?;
-    if used < Hints::LEVELS {
+    if used < hints.len() {
         output.line(format!("the next one:  {} hint {name}", environment::command()))?;
     }
     Ok(Exit::AsExpected)
@@ -56,12 +60,10 @@ fn first_failing(
     folder: &WorkingFolder,
     only: &[String],
 ) -> Result<Option<Outcome>, CliError> {
-    let built = folder.build()?;
-    let results = with_progress(None, |usual| {
-        evaluate(
-            &cli.registry,
-            &folder.assignment,
-            &built,
+    let (results, _) = with_progress(None, |usual| {
+        order::last_failing_first(
+            cli,
+            folder,
             &Options { only, stop_at_first: true, stories: 0, ..usual },
         )
     })?;

@@ -7,6 +7,7 @@ mod hand_in;
 mod hint;
 mod lab;
 mod mutants;
+mod order;
 mod report;
 mod test;
 

@@ -40,7 +40,7 @@ pub(super) fn remarks(remarks: &[Remark], output: &mut Output) -> io::Result<()>
     for Remark { requirement, fact, .. } in remarks {
         output.line(format!("{word}  {requirement}: {}", one_line(fact)))?;
     }
-    output.line("  Such a step is often a mistake. No harm followed, so it costs no point.\n")
+    output.line("  Check that your design intends this. No harm followed, so it costs no point.\n")
 }
 
 /// The commands that help with a failure.
@@ -65,11 +65,13 @@ pub(super) fn table(outcomes: &[Outcome], output: &mut Output) -> io::Result<()>
             heading = Some(part);
         }
         let word = output.paint(tone(*verdict), &format!("{verdict:<7}"));
-        let tried = next
-            .clone()
-            .filter(|_| *verdict == Verdict::Skipped)
-            .unwrap_or_else(|| counts.to_string());
-        output.line(format!("  {word}  {name:width$}  {points:>3}/{possible:<3}  {tried}"))?;
+        let detail = match verdict {
+            Verdict::Pass => String::new(),
+            Verdict::Skipped => next.clone().unwrap_or_default(),
+            _ => counts.to_string(),
+        };
+        let line = format!("  {word}  {name:width$}  {points:>3}/{possible:<3}  {detail}");
+        output.line(line.trim_end())?;
         if let Some(failure) = failure.as_ref().filter(|_| has_failed) {
             output.line(format!("{:13}{}", "", failure.sentence))?;
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use crossterm::cursor::MoveTo;
 use crossterm::terminal::{Clear, ClearType};
 use orrery_course::{
-    Marker, Options, Remark, Results, Submission, Verdict, WorkingFolder, evaluate_with_remarks,
+    Assignment, Marker, Options, Remark, Results, Submission, Verdict, WorkingFolder,
 };
 use orrery_harness::Registry;
 use orrery_harness::text::shell_path;
@@ -13,7 +13,7 @@ use orrery_process::lab::Layout;
 use serde::Serialize;
 
 use super::args::Test;
-use super::{report, with_progress};
+use super::{order, report, with_progress};
 use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, environment};
 use crate::terminal;
@@ -107,15 +107,19 @@ fn once(
     if std::fs::canonicalize(".").ok() != folder.path.canonicalize().ok() {
         Output::aside(&format!("note: tokens work after `cd {}`", shell_path(&folder.path)));
     }
-    let (built, only) = (folder.build()?, arguments.requirement.as_slice());
+    let only = arguments.requirement.as_slice();
     let (results, remarks) = with_progress(arguments.seeds, |usual| {
-        evaluate_with_remarks(
-            &cli.registry,
-            &folder.assignment,
-            &built,
-            &Options { only, stop_at_first: !arguments.all, ..usual },
-        )
+        let options = Options { only, stop_at_first: !arguments.all, ..usual };
+        // What a script reads must not depend on an earlier test.
+        if arguments.all || arguments.json {
+            order::as_listed(cli, folder, &options)
+        } else {
+            order::last_failing_first(cli, folder, &options)
+        }
     })?;
+    if only.is_empty() {
+        folder.remember_failing(&results)?;
+    }
     folder.save_runs(&results)?;
     if arguments.json {
         output.json(&Json {
@@ -126,7 +130,7 @@ fn once(
         })?;
     } else {
         report::remarks(&remarks, output)?;
-        tell(&results, arguments, output)?;
+        tell(&folder.assignment, &results, arguments, output)?;
     }
     Ok(match results.first_failing().map(|outcome| outcome.verdict) {
         None => Exit::AsExpected,
@@ -135,7 +139,12 @@ fn once(
     })
 }
 
-fn tell(results: &Results, arguments: &Test, output: &mut Output) -> Result<(), CliError> {
+fn tell(
+    assignment: &Assignment,
+    results: &Results,
+    arguments: &Test,
+    output: &mut Output,
+) -> Result<(), CliError> {
     let (command, all) = (environment::command(), &results.requirements);
     if let Some(outcome) = results.first_failing() {
         report::failure(outcome, output)?;
@@ -156,7 +165,22 @@ fn tell(results: &Results, arguments: &Test, output: &mut Output) -> Result<(), 
         None => format!("`{command} hand-in` packs your work."),
     };
     output.line(format!("\n{points} {next}"))?;
-    if shown < all.len() {
+    if arguments.requirement.is_some() {
+        return Ok(());
+    }
+    if all.len() < assignment.requirements.len() {
+        output.line(format!(
+            "This requirement failed last time, so it came first. `{command} test --all` tries all {}.",
+            assignment.requirements.len()
+        ))?;
+    } else if shown == all.len() {
+        for manual in &assignment.manual_requirements {
+            output.line(format!(
+                "{} more points are marked by hand: {}",
+                manual.points, manual.title
+            ))?;
+        }
+    } else {
         output.line(format!(
             "`{command} test --all` goes on after a failure, and lists all {} requirements.",
             all.len()

@@ -100,11 +100,24 @@ fn a_saved_result_of_an_earlier_release_is_resumed_with_its_gaps() {
     let saved = include_str!("../../released/saved-result.json");
     let gap = r#""gaps":["reads of tests, solutions, the secret and other submissions"]"#;
     for (text, is_withheld) in [(saved.into(), false), (saved.replace(r#""gaps":[]"#, gap), true)] {
+        class.shell("rm -rf marks");
         class.write("marks/saved-results/afe659e566f6a9321231e8ba177487d1.json", text);
         assert_has(&class.grade(), "with saved results: 1");
         let shown = class.read("marks/gradescope/mini/ada/results.json");
         assert_eq!(shown.contains("for the details"), is_withheld, "{shown}");
     }
+}
+
+#[test]
+fn a_hidden_test_that_an_earlier_release_skipped_is_not_reused() {
+    let class = Class::new("hidden_factor = 1");
+    class.submit("ada", "pass");
+    class.write("in/mini/ada/orrery.py", "");
+    let mut saved: Json = include_str!("../../released/saved-result.json").parse().unwrap();
+    saved["hidden"] = saved["public"]["requirements"].clone();
+    saved["hidden"][0]["verdict"] = "skipped".into();
+    class.write("marks/saved-results/afe659e566f6a9321231e8ba177487d1.json", saved.to_string());
+    assert_has(&class.grade(), "with saved results: 0, requirements tested: 1");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod bad_input;
 mod class;
+mod corrections;
 mod decisions;
 mod groups;
 mod marks;
@@ -24,13 +25,12 @@ fn the_page_leads_from_an_empty_folder_to_marks() {
     let printed = class.shell(&blocks("sh\n"));
     assert!(printed.contains(&blocks("text\n")), "{printed}");
 
-    class.shell("cd ds-2027; cp -R marks/students/ben/echo/failures submissions/echo/ben");
     let page = class.read("ds-2027/marks/students/ben/marks.md");
     assert_eq!(page.matches("reproduce it: ").count(), 3, "{page}");
     for (_, token) in page.lines().filter_map(|line| line.split_once("orrery tui ")).take(2) {
         let token = token.strip_suffix(" --at violation").unwrap();
         class.shell(&format!(
-            "cd ds-2027/submissions/echo/ben; orrery replay {token} | grep 'returned twice'"
+            "cd ds-2027/marks/students/ben/echo; orrery replay {token} | grep 'returned twice'"
         ));
     }
 }

@@ -231,18 +231,19 @@ fn a_disguised_copy_is_reported_with_its_lines() {
     class.write("in/mini/cleo/node.py", disguised(solution("register")));
     class.write("in/mini/dan/node.py", solution("commit"));
     class.shell("for own in eve fay; do orrery assignment start ./mini --out in/mini/$own; done");
+    // The library of another release is not their work.
+    class.shell(
+        "for own in eve fay; do tail -12 in/mini/dan/node.py >>in/mini/$own/orrery.py; done",
+    );
     class.shell("orrery grade in || [ $? = 3 ]");
     let copies = class.read("marks/copies.txt");
     let found =
         copies.lines().filter_map(|line| Some(line.strip_prefix("mini/")?.split_once(':')?.0));
     assert_eq!(
         found.collect::<Vec<_>>(),
-        [
-            "ada resembles the reference solutions/reference.py",
-            "ben resembles cleo",
-            "cleo resembles ben"
-        ]
+        ["ada resembles the reference solutions/reference.py", "ben resembles cleo",]
     );
+    assert_has(&copies, "== mini: ben; cleo\n");
     assert_has(&copies, "  < node.py:");
     assert_has(&copies, "  > solutions/reference.py:");
 }

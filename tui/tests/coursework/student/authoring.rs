@@ -21,6 +21,9 @@ fn mistakes_in_the_manifest_have_their_line() {
         ("seeds = 3", "hunt = { events = 0 }", "from 1"),
         ("seeds = 3", "hunt = { events = 9, scenario = 'none.toml' }", "neither a file"),
         ("kind = \"safety\"", "hunt = { events = 9 }\nkind = 'liveness'", "a hunt needs"),
+        ("tests/calm.toml", "hidden/calm.toml", "not hidden"),
+        ("\"tests/calm.toml\"", "'tests/calm.toml', 'hidden/none.toml'", "neither a file"),
+        ("seeds = 3", "hunt = { events = 9, scenario = 'hidden/a.toml' }", "run the hunt too"),
         ("calm.toml", "clam.toml", "neither a file"),
         ("\"safety\"", "'task'", "answer = \"run\""),
         (

@@ -126,6 +126,8 @@ fn a_hunt_searches_each_world_with_its_own_requests() {
 fn a_suspect_is_a_remark_and_costs_no_point() {
     let forgets = "self.flag = bool(journal) and self.restarts < 3; self.last = ";
     let desk = tickets(HUNT, "self.last = ", forgets);
+    assert!(!desk.run("test increasing", 0).contains("remark"));
+    desk.edit("assignment.toml", "events =", "all_suspects = true, events =");
     desk.says("test increasing", 0, "remark  increasing: n1 loses");
 }
 
@@ -216,4 +218,18 @@ fn the_checker_of_shards_agrees_with_a_trial_of_all_orders() {
         .output()
         .unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_test_begins_with_the_requirement_that_failed_last() {
+    let desk = tickets("kind = 'safety'", "max(journal,", "max([],");
+    desk.edit("assignment.toml", "seeds = 10", "seeds = 1");
+    desk.edit("assignment.toml", "source = \"docs/test/journal.md\"", "");
+    desk.says("test", 1, "pass     increasing");
+    let printed = desk.run("test", 1);
+    assert!(printed.contains("came first") && !printed.contains("increasing"), "{printed}");
+    desk.says("hint", 0, "1 of 3 hints");
+    desk.edit("node.py", "max([],", "max(journal,");
+    desk.says("test", 0, "increasing    4/4\n  pass     restarts      6/6\n");
 }

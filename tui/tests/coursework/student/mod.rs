@@ -1,8 +1,10 @@
 //! The commands for students and authors, each test in an empty folder.
 
 mod authoring;
+mod files;
 mod kinds;
 mod pages;
+mod replies;
 mod working;
 
 use std::fs;
@@ -77,7 +79,7 @@ impl Desk {
     }
 
     fn write(&self, path: &str, text: &str) {
-        fs::write(self.current.join(path), text).unwrap();
+        orrery_course::files::write(&self.current, &[(path.into(), text.into())].into()).unwrap();
     }
 
     /// Replaces the first occurrence of `old`.

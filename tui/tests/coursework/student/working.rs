@@ -204,7 +204,9 @@ fn wrong_commands_say_what_is_right() {
     desk.says("assignment start ehco", 2, "did you mean `echo`");
     desk.says("assignment start invariants --in go", 2, "written in Python");
     let desk = desk.start("echo");
-    desk.says("assignment start echo --out .", 2, "exists");
+    desk.says("assignment start raft --out .", 2, "exists");
+    desk.says("assignment start echo --in go --out .", 2, "exists");
+    desk.says("assignment start echo --out tests", 2, "exists");
     desk.says("test uniqe --watch", 2, "did you mean `unique`");
     desk.says("hand-in --out node.py", 2, "`.zip`");
     std::fs::rename(desk.current.join("node.py"), desk.current.join("mine.py")).unwrap();

@@ -1,0 +1,220 @@
+//! The saved results of a submission, and which of them still hold after a change of the assignment.
+
+use std::fs;
+use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use orrery_scenarios::Token;
+use serde::{Deserialize, Serialize};
+
+use super::isolation::gaps;
+use super::{Course, fingerprint};
+use crate::assignment::is_public;
+use crate::files::Files;
+use crate::{
+    Assignment, Error, Mishap, Outcome, Requirement, Results, Submission, Verdict, compat,
+};
+
+/// Results of another version are not reused. Raise the last number if a search or a checker changes between releases.
+const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+1");
+
+/// All that decides the outcomes of a requirement, except the submission.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Inputs {
+    requirement: String,
+    needs: Vec<String>,
+    /// The fingerprint of the public test.
+    public: String,
+    /// The fingerprint of the hidden test.
+    hidden: String,
+}
+
+impl Inputs {
+    pub(super) fn of(course: &Course, assignment: &Assignment) -> Vec<Self> {
+        let tests = assignment.public_fingerprints();
+        let of_requirement = |requirement: &Requirement| {
+            let public =
+                fingerprint(&[RESULTS_VERSION.as_bytes(), tests[&requirement.name].as_bytes()]);
+            let seeds = format!("{:?}", course.hidden_seeds(assignment, requirement));
+            let scenarios = assignment.hidden_fingerprint(requirement);
+            let hidden = fingerprint(&[&public, &seeds, &scenarios].map(String::as_bytes));
+            Self {
+                requirement: requirement.name.clone(),
+                needs: requirement.needs.clone(),
+                public,
+                hidden,
+            }
+        };
+        assignment.requirements.iter().map(of_requirement).collect()
+    }
+}
+
+/// The outcomes that need no new test.
+#[derive(Default)]
+pub(super) struct Known {
+    pub public: Vec<Outcome>,
+    pub hidden: Vec<Outcome>,
+}
+
+/// The test results of a submission.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Record {
+    /// The reason why no test could run, worded for the student.
+    pub refusal: Option<String>,
+    pub public: Results,
+    /// The outcomes on hidden seeds, of the requirements that earned points on the public ones.
+    pub hidden: Vec<Outcome>,
+    /// The isolation gaps of the machine that ran the tests.
+    pub gaps: Vec<String>,
+    /// Whether that machine kept the submission from reading the secret.
+    pub restricts_reads: bool,
+    /// The time limit in milliseconds, if the submission reached it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reached_limit: Option<u64>,
+    /// What the outcomes depend on. Releases up to 0.1.3 had that in the name of the file.
+    #[serde(default)]
+    pub inputs: Vec<Inputs>,
+}
+
+impl Record {
+    pub(super) fn new(public: Results, hidden: Vec<Outcome>) -> Self {
+        let (gaps, restricts_reads) = (gaps(), orrery_sandbox::restricts_reads());
+        Self {
+            refusal: None,
+            public,
+            hidden,
+            gaps,
+            restricts_reads,
+            reached_limit: None,
+            inputs: Vec::new(),
+        }
+    }
+
+    pub(super) fn refused(assignment: &Assignment, why: String) -> Self {
+        let requirements = assignment
+            .requirements
+            .iter()
+            .map(|requirement| Outcome::skipped(requirement, None))
+            .collect();
+        let public = Results { assignment: assignment.name.clone(), requirements };
+        Self { refusal: Some(why), ..Self::new(public, Vec::new()) }
+    }
+
+    /// The outcomes that hold for these `inputs` too.
+    pub(super) fn known(&self, inputs: &[Inputs]) -> Known {
+        // The requirements share the time limit, so a change to one affects the others.
+        if self.reached_limit.is_some() {
+            return Known::default();
+        }
+        let unchanged = |outcomes: &[Outcome], test: fn(&Inputs) -> &str| {
+            let holds = |outcome: &&Outcome| {
+                let [old, new] = [&self.inputs[..], inputs]
+                    .map(|all| all.iter().find(|it| it.requirement == outcome.name).map(test));
+                outcome.verdict != Verdict::Skipped && old.is_some() && old == new
+            };
+            outcomes.iter().filter(holds).cloned().collect()
+        };
+        Known {
+            public: unchanged(&self.public.requirements, |inputs| &inputs.public),
+            hidden: unchanged(&self.hidden, |inputs| &inputs.hidden),
+        }
+    }
+
+    /// The number of requirements with an outcome that was not `known`.
+    pub(super) fn count_tested(&self, known: &Known) -> usize {
+        let is_new = |outcome: &Outcome, known: &[Outcome]| {
+            outcome.verdict != Verdict::Skipped && !known.contains(outcome)
+        };
+        let was_tested = |public: &&Outcome| {
+            let hidden = self.hidden.iter().find(|hidden| hidden.name == public.name);
+            is_new(public, &known.public)
+                || hidden.is_some_and(|hidden| is_new(hidden, &known.hidden))
+        };
+        self.public.requirements.iter().filter(was_tested).count()
+    }
+
+    /// Gives the outcomes the present titles of their requirements.
+    pub(super) fn with_titles(mut self, assignment: &Assignment) -> Self {
+        for outcome in self.public.requirements.iter_mut().chain(&mut self.hidden) {
+            if let Ok(requirement) = assignment.requirement(&outcome.name) {
+                outcome.title.clone_from(&requirement.title);
+                outcome.part.clone_from(&requirement.part);
+            }
+        }
+        self
+    }
+}
+
+/// The name of a submission's record, without the extension.
+pub(super) fn name(assignment: &Assignment, submission: &Submission) -> String {
+    fingerprint_of(
+        &[format!("{} {:?}", assignment.name, submission.language)],
+        &[&submission.files],
+    )
+}
+
+fn fingerprint_of(settings: &[String], folders: &[&Files]) -> String {
+    let mut parts: Vec<&[u8]> = settings.iter().map(String::as_bytes).collect();
+    for files in folders {
+        parts.push(b"");
+        parts.extend(files.iter().flat_map(|(path, content)| [path.as_bytes(), content]));
+    }
+    fingerprint(&parts)
+}
+
+/// The record that a release up to 0.1.3 has saved in `folder` for the same tests and seeds.
+///
+/// It gets the inputs of only those requirements that its runs have decided. These releases searched in another way, left
+/// more verdicts unknown, and skipped hidden tests.
+pub(super) fn load_released(
+    folder: &Path,
+    course: &Course,
+    assignment: &Assignment,
+    submission: &Submission,
+) -> Option<Record> {
+    if assignment.has_hidden_scenarios() {
+        return None;
+    }
+    let mut settings = vec![format!("0.1.0 {} {:?}", assignment.name, submission.language)];
+    for spec in assignment.specs() {
+        settings.push(format!("{:?}", course.hidden_seeds(assignment, &spec.requirement)));
+        let scenarios = spec.scenarios().flat_map(|name| assignment.scenario(name));
+        settings.extend(scenarios.map(|scenario| Token::of(&scenario, 0, &[], &[]).to_string()));
+    }
+    let mut tests = assignment.public_files();
+    tests.retain(|path, _| is_public(path));
+    let name = fingerprint_of(&settings, &[&tests, &submission.files]);
+    let mut record = load(&folder.join(format!("{name}.json")))?;
+    for (spec, inputs) in assignment.specs().zip(Inputs::of(course, assignment)) {
+        let is_own = |outcome: &&Outcome| outcome.name == inputs.requirement;
+        let public = record.public.requirements.iter().find(is_own);
+        let hidden = record.hidden.iter().find(is_own);
+        let has_search = spec.hunt.is_some() || spec.requirement.explore.is_some();
+        let was_skipped = hidden.is_some_and(|outcome| outcome.verdict == Verdict::Skipped);
+        if !has_search && !was_skipped && public.into_iter().chain(hidden).all(is_certain) {
+            record.inputs.push(inputs);
+        }
+    }
+    Some(record)
+}
+
+fn is_certain(outcome: &Outcome) -> bool {
+    let mishap = outcome.failure.as_ref().and_then(|failure| failure.mishap);
+    outcome.counts.unknown == 0 && !matches!(mishap, Some(Mishap::Limit | Mishap::NotDeterministic))
+}
+
+/// A saved record, unless it is missing or damaged.
+pub(super) fn load(path: &Path) -> Option<Record> {
+    serde_json::from_value(compat::saved_result(&fs::read(path).ok()?)?).ok()
+}
+
+/// Writes the record atomically, because shards may share the folder.
+pub(super) fn save(record: Record, path: &Path) -> Result<Record, Error> {
+    static NEXT: AtomicU64 = AtomicU64::new(0);
+    let number = NEXT.fetch_add(1, Ordering::Relaxed);
+    let draft = path.with_extension(format!("{}-{number}.part", std::process::id()));
+    fs::write(&draft, serde_json::to_vec(&record).expect("JSON can express a record"))
+        .and_then(|()| fs::rename(&draft, path))
+        .map_err(|error| Error::io("write", path, &error))?;
+    Ok(record)
+}

@@ -1,0 +1,86 @@
+//! The files that reach students, their corrections, and the files that students hand in.
+
+use super::Desk;
+
+#[test]
+fn each_file_is_passed_on_or_named() {
+    let mut desk = Desk::with_template();
+    desk.write("mine/handout.md", "![A run](./pictures/run.svg), unlike answer.svg");
+    for path in
+        "pictures/run.svg answer.svg starter/data.json starter/python/node.py starter/go/aid.go"
+            .split(' ')
+    {
+        desk.write(&format!("mine/{path}"), "# given");
+    }
+    desk.write("mine/hidden/forgotten.toml", &desk.read("mine/tests/calm.toml"));
+    let report =
+        "manual_requirements = [{ name = 'a', title = 'A', points = 1, files = ['a.pdf'] }]\nhours";
+    desk.edit("mine/assignment.toml", "hours", report);
+    let printed = desk.run("assignment start ./mine --out work", 0);
+    for part in ["left out: answer.svg\n", "hidden/forgotten.toml never runs"] {
+        assert!(printed.contains(part), "{printed}");
+    }
+    desk.current.push("work");
+    for path in ["pictures/run.svg", "data.json", "node.py"] {
+        assert_eq!(desk.read(path), "# given");
+    }
+    for path in ["answer.svg", "aid.go", "hidden", "solutions"] {
+        assert!(!desk.current.join(path).exists(), "{path}");
+    }
+    desk.says("hand-in", 1, "also asks for a.pdf");
+    desk.write("a.pdf", "");
+    desk.write("table.csv", "");
+    desk.says("hand-in", 0, "with\n  a.pdf\n  node.py\n  orrery.py\n  submission.toml\nUpload");
+    desk.says("hand-in", 0, "them: table.csv\n");
+}
+
+#[test]
+fn a_refresh_replaces_the_tests_and_keeps_the_work() {
+    let desk = Desk::with_template();
+    let write_starters = |text| {
+        desk.write("mine/starter/edited.py", text);
+        desk.write("mine/starter/untouched.py", text);
+    };
+    write_starters("old");
+    desk.run("assignment start ./mine --out work", 0);
+    let own = ["node.py", "orrery.py", "edited.py", "tests/own.toml", "failures/restarts.toml"];
+    for path in own.iter().chain(&["failures/increasing.toml"]) {
+        desk.write(&format!("work/{path}"), "own");
+    }
+    desk.write("work/tests/own.toml", &desk.read("mine/tests/calm.toml"));
+    desk.write("work/submission.toml", "assignment = 'mine'\nhints = { restarts = 2 }");
+    let work = || own.map(|path| desk.read(&format!("work/{path}")));
+    let before = work();
+
+    write_starters("new");
+    std::fs::rename(
+        desk.current.join("mine/tests/calm.toml"),
+        desk.current.join("mine/tests/quiet.toml"),
+    )
+    .unwrap();
+    desk.edit("mine/assignment.toml", "calm", "quiet");
+    desk.run("assignment start ./mine --out second-version", 0);
+    desk.says("assignment start ./second-version --out work", 0, "kept     edited.py");
+
+    assert_eq!(work(), before);
+    assert_eq!(desk.read("work/untouched.py"), "new");
+    assert_eq!(desk.read("work/assignment.toml"), desk.read("mine/assignment.toml"));
+    assert_eq!(desk.read("work/tests/quiet.toml"), desk.read("work/.replaced/tests/calm.toml"));
+    assert_eq!(desk.read("work/.replaced/failures/increasing.toml"), "own");
+    assert!(desk.read("work/submission.toml").contains("restarts = 2"));
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_hidden_scenario_uses_the_public_checker() {
+    let desk = Desk::with_template();
+    desk.write("mine/hidden/crashes.toml", &desk.read("mine/tests/crashes.toml"));
+    desk.edit(
+        "mine/assignment.toml",
+        "\"tests/crashes.toml\"",
+        "'tests/calm.toml', 'hidden/crashes.toml'",
+    );
+    desk.edit("mine/assignment.toml", "seeds = 10", "seeds = 2");
+    desk.edit("mine/solutions/wrong.py", "sync(self)", "append(self, record)");
+    desk.says("new assignment mine --check --only restarts", 0, "never-syncs  fails `restarts`");
+}
