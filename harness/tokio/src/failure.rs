@@ -38,7 +38,7 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
     if message.contains("IO is disabled") || message.contains("no signal driver") {
         return format!("tokio's I/O is not simulated{place}. {NO_DRIVER}");
     }
-    if message.contains("`block_in_place`") {
+    if message.contains("`block_in_place`") || message.contains("can call blocking only") {
         return format!("`block_in_place` is not simulated{place}. {IN_PLACE}");
     }
     format!("{message}{place}")

@@ -12,7 +12,6 @@ mod node;
 #[cfg(sealed)]
 mod posix;
 mod print;
-mod remote;
 mod runtime;
 mod upgrade;
 mod wire;

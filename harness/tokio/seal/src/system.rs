@@ -66,8 +66,8 @@ pub trait System {
     fn write(&self, fd: i32, bytes: &[u8], at: Option<u64>) -> Result<usize>;
     /// `epoll_ctl` of the runtime. Without a token, it removes the descriptor.
     fn watch(&self, fd: i32, token: Option<u64>) -> Result<()>;
-    /// The token and the flags of the next event for `epoll_wait`.
-    fn next_event(&self) -> Option<(u64, u32)>;
+    /// `epoll_wait` of the runtime: the token and the flags of each event.
+    fn events(&self, most: usize, timeout: Option<Duration>) -> Vec<(u64, u32)>;
 
     /// `socket`.
     fn socket(&self, domain: i32, kind: i32) -> Result<i32>;

@@ -15,6 +15,7 @@ use std::net::{IpAddr, Ipv4Addr, Shutdown, SocketAddr};
 use std::os::fd::AsRawFd;
 use std::path::Path;
 use std::task::Waker;
+use std::time::Duration;
 
 use orrery_seal::system::{Place, RUNTIME, Refused, Status, System};
 
@@ -128,8 +129,11 @@ impl System for Posix {
         on(fd, |kernel| kernel.sockets.get(fd).map(|_| epoll::watch(fd, token)))
     }
 
-    fn next_event(&self) -> Option<(u64, u32)> {
-        epoll::next_event()
+    #[cfg_attr(event_loop, expect(unused_variables, reason = "`EventLoop` tells its own deadline"))]
+    fn events(&self, most: usize, timeout: Option<Duration>) -> Vec<(u64, u32)> {
+        #[cfg(not(event_loop))]
+        crate::runtime::park(timeout);
+        std::iter::from_fn(epoll::next_event).take(most).collect()
     }
 
     fn socket(&self, domain: i32, flags: i32) -> Result<Fd> {

@@ -5,6 +5,7 @@ use std::io::{Error, Result};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
+use std::time::Duration;
 
 use libc::*;
 
@@ -160,4 +161,22 @@ pub(super) unsafe fn put_address(address: SocketAddr, to: *mut u8, size: *mut so
     // SAFETY: The caller promises this.
     unsafe { put(&bytes[..length], to, size.replace(length as socklen_t) as usize) };
     0
+}
+
+/// A timeout in milliseconds. A negative one never ends.
+pub(super) fn millis(timeout: c_int) -> Option<Duration> {
+    timeout.try_into().ok().map(Duration::from_millis)
+}
+
+/// Writes as many tokens and flags as fit, and returns their number.
+///
+/// # Safety
+/// `to` has room for `room` events.
+pub(super) unsafe fn put_events(events: &[(u64, u32)], to: *mut epoll_event, room: c_int) -> c_int {
+    let count = events.len().min(room.max(0) as usize);
+    for (place, &(token, flags)) in events[..count].iter().enumerate() {
+        // SAFETY: The place is below `room`.
+        unsafe { to.add(place).write(epoll_event { events: flags, u64: token }) };
+    }
+    count as c_int
 }

@@ -32,14 +32,7 @@ replace! {
         |system| epoll == RUNTIME => done(system.watch(fd, (what != EPOLL_CTL_DEL).then(|| (*event).u64))),
     }
     fn epoll_wait(epoll: c_int, to: *mut epoll_event, most: c_int, timeout: c_int) -> c_int {
-        |system| epoll == RUNTIME => {
-            let mut count = 0;
-            while count < most && let Some((token, events)) = system.next_event() {
-                to.add(count as usize).write(epoll_event { events, u64: token });
-                count += 1;
-            }
-            Ok(count)
-        },
+        |system| epoll == RUNTIME => Ok(put_events(&system.events(most.max(0) as usize, millis(timeout)), to, most)),
     }
     fn poll(all: *const pollfd, count: usize, timeout: c_int) -> c_int {
         |system| (0..count).any(|place| is_simulated((*all.add(place)).fd)) => Err(system.refuse("poll", Refused::Wait)),

@@ -1,4 +1,4 @@
-//! A tokio runtime on a thread of its own, which works only during a turn. Only this file uses tokio's unstable interface.
+//! A tokio runtime on a thread of its own, which works only during a turn. Only this module uses tokio's unstable interface.
 //!
 //! The thread is the one of the runtime's own blocking pool, and the loop that drives the runtime is a blocking job. That has
 //! two effects. Tokio does not advance a paused clock while such a job runs, so only the engine moves it. And the program's
@@ -7,6 +7,12 @@
 //! Each start of a node has its own thread. Hash keys, `rand::rng()` and hyper's cached date belong to a thread, so on
 //! a shared one a node could not be replayed alone. The switch to that thread and back takes several times as long as a
 //! small event.
+
+#[cfg(not(event_loop))]
+mod block_on;
+#[cfg(event_loop)]
+mod event_loop;
+mod remote;
 
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
@@ -17,13 +23,19 @@ use std::time::Duration;
 
 use orrery::sim::NodeId;
 use orrery_seal::Clocks;
-use tokio::runtime::event_loop::EventLoop;
 use tokio::runtime::{Builder, RngSeed, UnhandledPanic};
 use tokio::task::LocalSet;
 
 use crate::kernel::{self, Effect, Input, Kernel, View};
-use crate::remote::{self, Caller, Server};
 use crate::{App, failure, print};
+#[cfg(not(event_loop))]
+use block_on::Driver;
+#[cfg(event_loop)]
+use event_loop::Driver;
+use remote::{Caller, Server};
+
+#[cfg(not(event_loop))]
+pub(crate) use block_on::park;
 
 /// How many tasks are polled between two looks at the timers, as in tokio's own loop.
 const BATCH: usize = 61;
@@ -37,6 +49,8 @@ thread_local! {
     static MAIN: RefCell<Option<Pin<Box<dyn Future<Output = ()>>>>> = const { RefCell::new(None) };
     /// Where the task was spawned that was polled last.
     static POLLED: Cell<Option<&'static Location<'static>>> = const { Cell::new(None) };
+    /// How many polls this turn has had.
+    static POLLS: Cell<usize> = const { Cell::new(0) };
 }
 
 /// What a node did in one event.
@@ -69,10 +83,10 @@ impl Runtime {
         print::prepare();
         // Tokio's clock begins at the present `Instant`, which must be the node's.
         orrery_seal::enter(seed, clocks);
-        let event_loop = orrery_seal::system::build_runtime(|| build(id, seed));
+        let driver = orrery_seal::system::build_runtime(|| build(id, seed));
         orrery_seal::leave();
         let (caller, server) = remote::pair();
-        event_loop.handle().clone().spawn_blocking(move || {
+        driver.handle().clone().spawn_blocking(move || {
             orrery_seal::enter(seed, clocks);
             // It would seed itself from the id of the thread. tempfile names files with it.
             fastrand::seed(seed);
@@ -85,8 +99,7 @@ impl Runtime {
                 spawn_main(main);
             }
             let (now, polls) = (clocks.monotonic, A::POLLS);
-            Box::new(Worker { event_loop, server, now, polls, polled: 0, jobs_due: None })
-                .serve(false);
+            Box::new(Worker { driver, server, now, polls, jobs_due: None }).serve(false);
         });
         Self { caller: Some(caller), reset: A::RESET }
     }
@@ -114,7 +127,7 @@ impl Drop for Runtime {
     }
 }
 
-fn build(id: NodeId, seed: u64) -> EventLoop {
+fn build(id: NodeId, seed: u64) -> Driver {
     let mut builder = Builder::new_current_thread();
     if cfg!(sealed) {
         builder.enable_io().max_io_events_per_tick(BATCH);
@@ -127,9 +140,11 @@ fn build(id: NodeId, seed: u64) -> EventLoop {
         .thread_name(id.to_string())
         .thread_stack_size(STACK)
         .unhandled_panic(UnhandledPanic::ShutdownRuntime)
-        .on_before_task_poll(|task| POLLED.set(Some(task.spawned_at())))
-        .build_event_loop()
-        .expect("a simulated runtime needs nothing from the system")
+        .on_before_task_poll(|task| {
+            POLLED.set(Some(task.spawned_at()));
+            POLLS.set(POLLS.get() + 1);
+        });
+    Driver::new(&mut builder).expect("a simulated runtime needs nothing from the system")
 }
 
 fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
@@ -149,13 +164,12 @@ fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
 
 /// The node's side.
 struct Worker {
-    event_loop: EventLoop,
+    driver: Driver,
     server: Server<Request, Reply>,
     /// The monotonic clock in this turn.
     now: Duration,
-    /// How many polls a turn may have, and how many this one had.
+    /// How many polls a turn may have.
     polls: usize,
-    polled: usize,
     /// When the program's blocking jobs run, if any wait.
     jobs_due: Option<Duration>,
 }
@@ -169,9 +183,11 @@ impl Worker {
                 self.begin_turn(clocks, inputs);
             }
             while self.has_work() && may_go_on() {
-                self.tick(|| {});
+                self.tick(Driver::tick);
             }
             if self.are_jobs_due() {
+                #[cfg(not(event_loop))]
+                self.driver.forget_sleep();
                 return drop(tokio::task::spawn_blocking(|| self.serve(true)));
             }
             self.server.answer(self.end_turn());
@@ -183,11 +199,11 @@ impl Worker {
         if crate::posix::has_events() {
             return true;
         }
-        self.event_loop.next_sleep() == Some(Duration::ZERO)
+        self.driver.next_sleep() == Some(Duration::ZERO)
     }
 
     fn are_jobs_due(&mut self) -> bool {
-        if self.event_loop.handle().metrics().blocking_queue_depth() == 0 || !may_go_on() {
+        if self.driver.handle().metrics().blocking_queue_depth() == 0 || !may_go_on() {
             return false;
         }
         self.jobs_due.get_or_insert_with(|| self.now + kernel::draw_delay());
@@ -197,9 +213,10 @@ impl Worker {
     fn begin_turn(&mut self, clocks: Clocks, inputs: Vec<Input>) {
         orrery_seal::set_clocks(clocks);
         let passed = clocks.monotonic.saturating_sub(self.now);
-        (self.now, self.polled) = (self.now + passed, 0);
+        self.now += passed;
+        POLLS.set(0);
         let now = self.now;
-        self.tick(|| {
+        let deliver = move || {
             // The first poll moves the clock. The second one would only yield.
             let _ =
                 pin!(tokio::time::advance(passed)).poll(&mut Context::from_waker(Waker::noop()));
@@ -207,16 +224,16 @@ impl Worker {
             for input in inputs {
                 kernel::with(|kernel| kernel.deliver(now, input));
             }
-        });
+        };
+        self.tick(|driver| driver.tick_with(deliver));
     }
 
-    /// Calls `first`, and polls a batch of tasks.
-    fn tick(&mut self, first: impl FnOnce()) {
-        match catch_unwind(AssertUnwindSafe(|| self.event_loop.tick_with(BATCH, first))) {
-            Ok((polled, ())) => self.polled += polled,
-            Err(_) => failure::report(String::from("a task panicked")),
+    /// Polls a batch of tasks with `tick`, and reports a task that panics or never waits.
+    fn tick(&mut self, tick: impl FnOnce(&mut Driver)) {
+        if catch_unwind(AssertUnwindSafe(|| tick(&mut self.driver))).is_err() {
+            failure::report(String::from("a task panicked"));
         }
-        if self.polls < self.polled {
+        if POLLS.get() > self.polls {
             let place = POLLED.get().filter(|place| place.file() != file!());
             failure::never_waits(place, self.polls);
         }
@@ -229,7 +246,7 @@ impl Worker {
         let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
         failure::check().map(|()| Turn {
             effects: kernel::with(|kernel| std::mem::take(&mut kernel.outbox)),
-            sleep: sleeps.chain(self.event_loop.next_sleep()).min(),
+            sleep: sleeps.chain(self.driver.next_sleep()).min(),
             view,
             printed: print::take(),
         })
@@ -237,12 +254,12 @@ impl Worker {
 
     /// The thread stays sealed, because jobs that wait and destructors of thread-locals still run on it.
     fn shut_down(self) {
-        let Self { event_loop, server, .. } = self;
+        let Self { driver, server, .. } = self;
         // A real crash runs no destructors, so their panics are no failures.
         let _ = catch_unwind(AssertUnwindSafe(|| {
             drop(MAIN.take());
             drop(kernel::with(|kernel| kernel.view.take()));
-            event_loop.shutdown_background();
+            driver.shut_down();
         }));
         ENDING.set(Some(server));
     }
