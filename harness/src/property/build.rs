@@ -29,9 +29,9 @@ const LASTING: u64 = 3;
 const DISCONNECTS: u32 = 4;
 
 /// Makes every link a connection.
-fn connect(links: &mut Links) {
+pub(super) fn connect(links: &mut Links, timeout: Duration) {
     for link in links.overrides.values_mut().chain([&mut links.default]) {
-        link.order = Order::Connection(Order::USUAL_TIMEOUT);
+        link.order = Order::Connection(timeout);
     }
 }
 
@@ -101,7 +101,9 @@ impl<N: Testable> PropertyTest<N> {
                 *most = DISCONNECTS;
             }
             // This comes after the test's own draws, which may have set other links.
-            claims.drawn.push(Arc::new(|case, _| connect(&mut case.links)));
+            claims.drawn.push(self.connect.unwrap_or_else(|| {
+                Arc::new(|case, _| connect(&mut case.links, Order::USUAL_TIMEOUT))
+            }));
         }
         if aimed > 0 {
             // This comes after the test's own draws, which may have set another swarm.

@@ -96,6 +96,8 @@ pub struct PropertyTest<N: Testable> {
     adapter: Option<Adapter>,
     store: Option<saved::Store>,
     has_connections: bool,
+    /// Makes the links connections, if their timeout is not the usual one.
+    connect: Option<claims::Drawn>,
     aimed: u32,
 }
 
@@ -146,6 +148,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         adapter: None,
         store: None,
         has_connections: false,
+        connect: None,
         aimed: 0,
     }
 }

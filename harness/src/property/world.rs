@@ -201,6 +201,18 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
+    /// Like [`connections`](Self::connections), and generates for each run how long they last without contact. The default is a
+    /// second.
+    pub fn connection_timeouts<S>(mut self, timeouts: S) -> Self
+    where
+        S: Strategy<Value = Duration> + Send + Sync + 'static,
+    {
+        self.connect = Some(Arc::new(move |case, draw| {
+            super::build::connect(&mut case.links, drawn(&timeouts, draw));
+        }));
+        self.connections()
+    }
+
     /// Sets the properties of all disks. See [`strategies::disks`].
     pub fn disks<S>(self, disks: S) -> Self
     where

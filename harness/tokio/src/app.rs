@@ -37,6 +37,13 @@ pub trait App: Sized + 'static {
     /// its disk. This applies to [`fs`](crate::fs) and the journal. A failed sync of `std::fs` or `tokio::fs` always stops the node.
     const HANDLES_DISK_ERRORS: bool = false;
 
+    /// Whether disks and connections fail as on Linux. It is off by default, because it gives each seed another run.
+    ///
+    /// - A crash keeps or loses each 512-byte sector of an unsynced write, in place of a prefix of its bytes.
+    /// - In most runs, connections outlast every partition. Keepalive and `TCP_USER_TIMEOUT` end them.
+    /// - Rare calls that are not simulated fail the run with their name, in place of returning an error.
+    const LIKE_LINUX: bool = false;
+
     /// How often tasks may be polled in one event. A node that needs more has a task that never waits, and fails the run.
     const POLLS: usize = 100_000;
 

@@ -18,6 +18,7 @@ pub(crate) fn packet(packet: &Packet, decode: fn(u16, &[u8]) -> Option<String>) 
     match packet {
         Packet::Connect { flow } => format!("Connect :{}", flow.port),
         Packet::Accept { flow } => format!("Accept :{}", flow.port),
+        Packet::Data { flow, bytes, .. } if bytes.0.is_empty() => format!("Probe :{}", flow.port),
         Packet::Data { flow, bytes, .. } => payload(flow.port, &bytes.0),
         Packet::Window { flow, offset } => format!("Window :{}, {offset} bytes read", flow.port),
         Packet::Close { flow, .. } => format!("Close :{}", flow.port),

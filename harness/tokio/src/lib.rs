@@ -16,7 +16,9 @@ mod runtime;
 mod upgrade;
 mod wire;
 
+use orrery::harness::Testable;
 use orrery::harness::property::{Adapter, PropertyTest, secs};
+use orrery::prelude::{Just, prop_oneof};
 
 pub use app::App;
 pub use host::{Host, Refusal};
@@ -60,6 +62,20 @@ const LEAK: &str = "The program depends on something that is not simulated. The 
 #[track_caller]
 pub fn sweep<A: App>(config: A::Config) -> PropertyTest<Hosted<A>> {
     let test = orrery::sweep(config).adapter(Adapter::new(HANG, LEAK));
+    with_defaults::<A, _>(test, A::LIKE_LINUX)
+}
+
+fn with_defaults<A: App, N: Testable>(
+    test: PropertyTest<N>,
+    is_like_linux: bool,
+) -> PropertyTest<N> {
     let test = test.patience(secs(1)).hangs_after(secs(5));
-    if A::USES_TCP { test.connections() } else { test }
+    if !A::USES_TCP {
+        test
+    } else if is_like_linux {
+        // Linux retransmits for about 15 minutes. A firewall or a proxy may give up much earlier.
+        test.connection_timeouts(prop_oneof![2 => Just(secs(15 * 60)), 1 => Just(secs(1))])
+    } else {
+        test.connections()
+    }
 }

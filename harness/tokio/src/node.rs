@@ -152,7 +152,7 @@ impl<A: App> Node for Process<A> {
         check_seal();
         let Start { id, config, incarnation, journal } = start;
         let (node_count, seed) = (ctx.node_count(), ctx.below(u64::MAX));
-        let recovered = kernel::recover(journal, &mut |bound| ctx.below(bound));
+        let recovered = kernel::recover(journal, A::LIKE_LINUX, &mut |bound| ctx.below(bound));
         let hosts = Hosts { own: id, count: node_count, names: A::HOSTS };
         let disk = Disk::new(recovered.entries, journal.written());
         let host = Host::<A> { id, node_count, incarnation, config: config.clone() };

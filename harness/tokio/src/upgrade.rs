@@ -26,6 +26,7 @@ where
     };
     const USES_TCP: bool = A::USES_TCP || B::USES_TCP;
     const HANDLES_DISK_ERRORS: bool = A::HANDLES_DISK_ERRORS && B::HANDLES_DISK_ERRORS;
+    const LIKE_LINUX: bool = A::LIKE_LINUX || B::LIKE_LINUX;
     const POLLS: usize = if A::POLLS < B::POLLS { B::POLLS } else { A::POLLS };
 
     async fn main(host: Host<Self>) -> Result {

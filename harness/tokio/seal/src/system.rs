@@ -53,6 +53,8 @@ pub enum Refused {
 pub trait System {
     /// Notes that the thread has called a function that cannot be simulated, and returns the error for it.
     fn refuse(&self, function: &str, what: Refused) -> std::io::Error;
+    /// Whether it also refuses the rare calls that would otherwise go to the C library, and mostly fail there.
+    fn is_strict(&self) -> bool;
     /// The `errno` for an error of another method.
     fn errno(&self, error: &std::io::Error) -> i32;
 

@@ -3,6 +3,7 @@
 use std::io::{self, SeekFrom};
 use std::path::Path;
 
+use super::sectors::SECTOR;
 use super::tree::{Entry, FILE_MODE, Found};
 use super::{Effect, Errno, Fd, Kernel};
 use crate::wire::{Bytes, Inode, Item, Record};
@@ -11,8 +12,6 @@ use crate::wire::{Bytes, Inode, Item, Record};
 const LONGEST: u64 = 1 << 30;
 /// The permissions that the usual umask leaves to a new file or folder.
 pub(super) const PERMITTED: u32 = 0o7755;
-/// The unit of direct I/O.
-const SECTOR: u64 = 512;
 
 /// A path, and the folder in which it begins.
 pub(crate) type At<'a> = (usize, &'a Path);

@@ -16,6 +16,7 @@ mod hosts;
 mod names;
 mod pipe;
 mod recovery;
+mod sectors;
 mod sockets;
 mod streams;
 mod time;
@@ -47,7 +48,7 @@ pub(crate) use hosts::Hosts;
 pub use hosts::ip;
 pub(crate) use recovery::recover;
 pub(crate) use sockets::{Setting, State};
-pub(crate) use time::{Delay, draw_delay, one_in};
+pub(crate) use time::{Delay, draw_delay, earlier, one_in};
 pub(crate) use tree::{Entry, ROOT, Tree};
 
 /// The descriptors up to this one are those of the runtime and of devices.
@@ -86,6 +87,8 @@ pub(crate) type View = Box<dyn Any + Send>;
 pub(crate) struct Kernel {
     pub(crate) hosts: Hosts,
     uses_tcp: bool,
+    /// See [`App::LIKE_LINUX`].
+    pub(crate) is_like_linux: bool,
     pub(crate) real_files: &'static [&'static str],
     /// The monotonic clock.
     now: Duration,
@@ -112,6 +115,7 @@ impl Kernel {
         Self {
             hosts,
             uses_tcp: A::USES_TCP,
+            is_like_linux: A::LIKE_LINUX,
             real_files: A::REAL_FILES,
             now: Duration::ZERO,
             wall: Duration::ZERO,
@@ -133,7 +137,8 @@ impl Kernel {
 
     /// When something is due next, by the monotonic clock.
     pub(crate) fn deadline(&self) -> Option<Duration> {
-        self.alarms.keys().next().copied().into_iter().chain(self.streams.deadline()).min()
+        let alarm = self.alarms.keys().next().copied();
+        earlier(earlier(alarm, self.streams.deadline()), self.streams.next_check())
     }
 
     /// Takes the time and an input, and wakes the tasks that wait for them.
@@ -161,6 +166,7 @@ impl Kernel {
                 }
             }
         }
+        self.streams.check_peers(&mut self.outbox);
     }
 
     fn arrive(&mut self, peer: NodeId, packet: Packet) {

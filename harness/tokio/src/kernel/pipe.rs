@@ -15,7 +15,7 @@ pub(super) struct Pipe {
     early: BTreeMap<u64, Vec<u8>>,
     /// The offsets up to which bytes have arrived, and up to which the writer knows that they were read.
     arrived: u64,
-    reported: u64,
+    pub(super) reported: u64,
     end: Option<u64>,
 }
 

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery::sim::JournalRef;
 use orrery::sim::journal::Damage;
 
+use super::sectors;
 use super::tree::{Move, Tree};
 use crate::wire::{Bytes, Item, Record};
 
@@ -21,9 +22,10 @@ pub(crate) struct Recovered {
     pub(crate) image: Option<Vec<Record>>,
 }
 
-/// `below` draws a random number below its argument.
+/// Writes are torn `by_sectors`, or else after any byte. `below` draws a random number below its argument.
 pub(crate) fn recover(
     journal: JournalRef<'_, Record>,
+    by_sectors: bool,
     below: &mut dyn FnMut(u64) -> u64,
 ) -> Recovered {
     let damage = journal.entries().map(Result::err);
@@ -35,10 +37,23 @@ pub(crate) fn recover(
     let unsynced = unsynced(records.iter().map(|(record, _)| *record).filter(|_| !is_cached));
     let lost: BTreeSet<usize> =
         unsynced.values().flat_map(|places| lost_end(places, below)).copied().collect();
+    let mut remains = BTreeMap::new();
+    if by_sectors && journal.is_damaged() {
+        let unsynced = unsynced.values().flatten().copied().collect();
+        remains = sectors::remains(&records, &unsynced, &lost, below);
+    }
     let (mut entries, mut tree) = (vec![], Tree::default());
     // All changes of names, and the places of those among them that no sync has covered.
     let (mut moves, mut loose) = (Vec::<Move>::new(), Vec::<usize>::new());
-    for (_, record) in records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place)) {
+    for (place, record) in
+        records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place))
+    {
+        if let Some(parts) = remains.get(&place) {
+            for part in parts {
+                tree.apply(part);
+            }
+            continue;
+        }
         match record {
             (Record::Entry(bytes), _) => entries.push(bytes.0.clone()),
             (Record::Flush { file }, _) if file.number.is_none() => {

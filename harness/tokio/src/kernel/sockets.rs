@@ -40,6 +40,7 @@ pub(crate) enum Setting {
     ReuseAddress,
     ReusePort,
     Ttl,
+    UserTimeout,
 }
 
 pub(crate) enum State {
@@ -221,7 +222,9 @@ impl Kernel {
         let (fd, [local, peer]) = (self.socket(false, is_v6), self.streams.get(key).ends);
         let socket = self.sockets.get(fd)?;
         (socket.state, socket.local, socket.settings) = (State::Stream(key), local, settings);
-        Ok((fd, socket.shown(peer)))
+        let peer = socket.shown(peer);
+        self.apply_timeouts(fd);
+        Ok((fd, peer))
     }
 
     /// Begins to connect. The socket becomes writable when that has succeeded or [failed](Self::take_error).
@@ -239,6 +242,7 @@ impl Kernel {
                     self.offer(node, key.1, [to, from]);
                 } else if self.uses_tcp {
                     self.streams.connect(key, &mut self.outbox);
+                    self.apply_timeouts(fd);
                 } else {
                     failure::report(
                         "the program uses TCP: remove `USES_TCP = false` from its `App`".into(),

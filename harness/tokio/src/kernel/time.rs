@@ -18,6 +18,14 @@ pub(crate) fn one_in(count: u64) -> bool {
     orrery_seal::random().is_multiple_of(count)
 }
 
+/// The earlier of two deadlines. `None` is never.
+pub(crate) fn earlier(one: Option<Duration>, other: Option<Duration>) -> Option<Duration> {
+    match (one, other) {
+        (Some(one), Some(other)) => Some(one.min(other)),
+        (only, None) | (None, only) => only,
+    }
+}
+
 /// The time that passes before a call. It can be used again when it has ended.
 #[derive(Debug, Default)]
 pub(crate) struct Delay(Option<Duration>);

@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use orrery_seal::system::{Place, Status};
 
 use super::real::before_change;
-use super::{call, on};
+use super::refusal::{self, refuse};
+use super::{call, is_strict, on};
 use crate::failure;
 use crate::kernel::{At, Entry, Errno, Fd, Flags, Kernel, RESERVED, ROOT};
 
@@ -28,6 +29,9 @@ pub(super) fn at<'a, T>(
     (fd, path): Place<'a>,
     with: impl FnOnce(&mut Kernel, At<'a>) -> Result<T>,
 ) -> Result<T> {
+    if path.to_str().is_none() && is_strict() {
+        return Err(refuse(&format!("used the path `{}`", path.display()), refusal::NAME));
+    }
     let result = if fd == libc::AT_FDCWD || path.is_absolute() {
         call(|kernel| with(kernel, (ROOT, path)))
     } else {
@@ -81,6 +85,10 @@ pub(super) fn write(fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
         return Ok(bytes.len());
     }
     on(fd, |kernel| kernel.write(fd, bytes, at))
+}
+
+pub(super) fn exists(path: &str) -> bool {
+    call(|kernel| kernel.look_up((ROOT, path.as_ref()), true)).is_ok()
 }
 
 fn has_path((fd, path): Place<'_>) -> bool {

@@ -65,6 +65,10 @@ fn at_once<T>(fd: Fd, flags: i32, with: impl FnOnce(&mut Kernel) -> Result<T>) -
     })
 }
 
+fn is_strict() -> bool {
+    kernel::try_with(|kernel| kernel.is_like_linux).unwrap_or(false)
+}
+
 fn is_socket(fd: Fd) -> bool {
     call(|kernel| kernel.sockets.get(fd).map(drop)).is_ok()
 }
@@ -77,6 +81,10 @@ fn set_flags(kernel: &mut Kernel, socket: Fd, flags: i32) -> Result<Fd> {
 impl System for Posix {
     fn refuse(&self, function: &str, what: Refused) -> Error {
         refusal::of_function(function, what)
+    }
+
+    fn is_strict(&self) -> bool {
+        is_strict()
     }
 
     fn errno(&self, error: &Error) -> i32 {
@@ -113,6 +121,9 @@ impl System for Posix {
             | libc::F_SETLKW
             | libc::F_OFD_SETLK
             | libc::F_OFD_SETLKW => Ok(0),
+            _ if kernel.is_like_linux => {
+                Err(self.refuse(&format!("fcntl({command})"), Refused::Call))
+            }
             _ => Errno::Invalid.fail(),
         })
     }
@@ -341,7 +352,9 @@ impl System for Posix {
     fn map(&self, fd: Fd) -> Result<()> {
         let path = on(fd, |kernel| Ok(kernel.files.get(fd)?.path.clone()))?;
         // SQLite uses this file only as memory that processes share, and the first process empties it.
-        if path.ends_with("-shm") {
+        if let Some(database) = path.strip_suffix("-shm")
+            && (!is_strict() || files::exists(&format!("{database}-wal")))
+        {
             return Ok(());
         }
         Err(refuse(&format!("mapped the file {path} into memory"), refusal::MAP))

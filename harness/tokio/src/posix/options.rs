@@ -17,6 +17,7 @@ const fn setting(option: (i32, i32)) -> Option<Setting> {
         (IPPROTO_TCP, libc::TCP_KEEPINTVL) => Setting::KeepaliveInterval,
         (IPPROTO_TCP, libc::TCP_KEEPCNT) => Setting::KeepaliveProbes,
         (IPPROTO_TCP, libc::TCP_NODELAY) => Setting::NoDelay,
+        (IPPROTO_TCP, libc::TCP_USER_TIMEOUT) => Setting::UserTimeout,
         (IPPROTO_IP, libc::IP_MULTICAST_LOOP) => Setting::MulticastLoopV4,
         (IPPROTO_IP, libc::IP_TTL) => Setting::Ttl,
         (IPPROTO_IPV6, libc::IPV6_MULTICAST_LOOP) => Setting::MulticastLoopV6,
@@ -54,10 +55,12 @@ pub(super) fn set(kernel: &mut Kernel, fd: Fd, option: (i32, i32), value: &[u8])
     let socket = kernel.sockets.get(fd)?;
     let number = value.first_chunk().map(|bytes| u32::from_ne_bytes(*bytes));
     if let Some(setting) = setting(option) {
-        socket.set(
-            setting,
-            number.or(value.first().map(|byte| (*byte).into())).ok_or(Errno::Invalid)?,
-        );
+        let number = number.or(value.first().map(|byte| (*byte).into())).ok_or(Errno::Invalid)?;
+        if number == 0 && setting == Setting::KeepaliveIdle && kernel.is_like_linux {
+            return Errno::Invalid.fail();
+        }
+        socket.set(setting, number);
+        kernel.apply_timeouts(fd);
         return Ok(());
     }
     match option {

@@ -5,6 +5,8 @@ mod bad_input;
 mod escapes;
 mod files;
 mod leaks;
+#[cfg(sealed)]
+mod like_linux;
 mod manual;
 #[cfg(sealed)]
 mod mistakes;

@@ -64,6 +64,7 @@ replace! {
         |system| is_simulated(fd) => match command {
             FIONBIO => system.control(fd, F_SETFL, if *argument == 0 { 0 } else { O_NONBLOCK }),
             FIOCLEX => Ok(0),
+            FIONREAD | TIOCOUTQ if system.is_strict() => Err(system.refuse(&format!("ioctl({command:#x})"), Refused::Call)),
             _ => error(ENOTTY),
         },
     }

@@ -7,7 +7,7 @@ use libc::*;
 use super::convert::*;
 use crate::system::{Place, SYSTEM, Status};
 
-const BLOCK: u16 = 4096;
+pub(super) const BLOCK: u16 = 4096;
 
 fn is_node() -> bool {
     SYSTEM.get().is_some()
@@ -99,6 +99,13 @@ replace! {
     }
     fn fsync | fdatasync(fd: c_int) -> c_int {
         |system| true => done(system.sync(fd)),
+    }
+    // It only starts write-back, and makes nothing durable.
+    fn sync_file_range(fd: c_int, at: i64, count: i64, flags: c_uint) -> c_int {
+        |system| is_simulated(fd) => done(system.status(place(fd, null()), 0)),
+    }
+    fn readahead(fd: c_int, at: i64, count: usize) -> isize {
+        when is_simulated(fd) => 0,
     }
     fn flock(fd: c_int, how: c_int) -> c_int {
         |system| true => done(system.lock(fd, how)),

@@ -80,3 +80,4 @@ mod folders;
 mod process;
 mod refused;
 mod sockets;
+mod space;

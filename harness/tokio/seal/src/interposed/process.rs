@@ -2,7 +2,7 @@
 
 use libc::*;
 
-use super::convert::Text;
+use super::convert::{Text, is_simulated};
 use super::{descriptors, files};
 use crate::system::{Refused, SYSTEM};
 use crate::{CLOCKS, random};
@@ -33,6 +33,22 @@ const REFUSED: [c_long; 8] = [
     SYS_clone,
     SYS_clone3,
     SYS_io_uring_setup,
+];
+
+/// Those that begin with a descriptor, and would fail for a simulated one.
+const ON_DESCRIPTORS: [c_long; 12] = [
+    SYS_read,
+    SYS_write,
+    SYS_pread64,
+    SYS_pwrite64,
+    SYS_preadv2,
+    SYS_pwritev2,
+    SYS_fsync,
+    SYS_fdatasync,
+    SYS_syncfs,
+    SYS_ftruncate,
+    SYS_fallocate,
+    SYS_getdents64,
 ];
 
 replace! {
@@ -91,6 +107,9 @@ replace! {
                 _ => files::utimensat(fd, path, third as _, fourth as _) as isize,
             }
         },
-        |system| REFUSED.contains(&number) => Err(system.refuse(&format!("syscall({number})"), Refused::Call)),
+        |system| REFUSED.contains(&number)
+            || ON_DESCRIPTORS.contains(&number) && is_simulated(first as c_int) && system.is_strict() => {
+            Err(system.refuse(&format!("syscall({number})"), Refused::Call))
+        },
     }
 }

@@ -9,12 +9,15 @@ use crate::system::Refused;
 /// An argument that is only passed on: a pointer or an integer, in its register.
 type Word = *mut c_void;
 
-/// Refuses functions with up to six such arguments.
+/// Refuses functions with up to six such arguments: always, or under a condition on the system and the first argument.
 macro_rules! refuse {
     ($what:ident -> $result:ty: $($name:ident)+) => {
+        refuse!(if |os, first| true, $what -> $result: $($name)+);
+    };
+    (if |$os:ident, $first:ident| $applies:expr, $what:ident -> $result:ty: $($name:ident)+) => {
         replace! {$(
-            fn $name(first: Word, second: Word, third: Word, fourth: Word, fifth: Word, sixth: Word) -> $result {
-                |os| true => Err(os.refuse(stringify!($name), Refused::$what)),
+            fn $name($first: Word, second: Word, third: Word, fourth: Word, fifth: Word, sixth: Word) -> $result {
+                |$os| $applies => Err($os.refuse(stringify!($name), Refused::$what)),
             }
         )+}
     };
@@ -26,6 +29,17 @@ refuse!(Call -> c_int: truncate truncate64 chdir fchdir chroot mkfifo mkfifoat g
 refuse!(Call -> c_int: mkstemp mkstemp64 mkostemp mkostemp64 shm_open setxattr lsetxattr fsetxattr removexattr);
 refuse!(Call -> c_int: gethostbyname_r inotify_add_watch);
 refuse!(Call -> Word: mkdtemp tmpfile tmpfile64 freopen freopen64 gethostbyname);
+
+refuse!(if |os, first| os.is_strict(), Call -> c_int: sync syncfs mknod mknodat dup2 dup3 select pselect signalfd);
+refuse!(if |os, first| os.is_strict(), Call -> c_int: scandirat lremovexattr fremovexattr aio_read aio_write aio_fsync);
+refuse!(if |os, fd| os.is_strict() && is_simulated(fd as c_int), Call -> c_int: lockf lockf64 sockatmark);
+refuse!(if |os, fd| os.is_strict() && is_simulated(fd as c_int), Call -> Word: fdopen);
+refuse!(if |os, fd| os.is_strict() && is_simulated(fd as c_int),
+    Call -> isize: preadv2 preadv64v2 pwritev2 pwritev64v2 getdents64 fgetxattr flistxattr fpathconf tee vmsplice);
+refuse!(if |os, path| os.is_strict() && !os.is_real(place(AT_FDCWD, path.cast())),
+    Call -> isize: getxattr lgetxattr listxattr llistxattr pathconf);
+refuse!(if |os, path| os.is_strict() && !os.is_real(place(AT_FDCWD, path.cast())),
+    Call -> c_int: scandir scandir64 ftw ftw64 eaccess euidaccess);
 
 replace! {
     // These return their error.

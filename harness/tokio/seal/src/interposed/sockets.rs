@@ -162,6 +162,15 @@ replace! {
             Ok(if (*found).is_null() { EAI_MEMORY } else { 0 })
         },
     }
+    fn uname(to: *mut utsname) -> c_int {
+        |system| true => {
+            if uname(to) != 0 {
+                return error(EFAULT);
+            }
+            let name = &mut (*to).nodename;
+            done(put_text(&system.host_name(), name.as_mut_ptr().cast(), name.len()))
+        },
+    }
     fn gethostname(to: *mut u8, room: usize) -> c_int {
         |system| true => done(put_text(&system.host_name(), to, room)),
     }

@@ -3,6 +3,8 @@
 //! The engine tells both nodes when their connection breaks, but real TCP tells a program nothing. So its streams are then only
 //! [lost](Phase::Lost). A program learns that when it writes, from keepalive, or from a peer that has survived.
 
+mod timeouts;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::{Shutdown, SocketAddr};
@@ -34,6 +36,8 @@ pub(super) struct Streams {
     open: BTreeMap<Key, Stream>,
     /// When streams will fail, and how.
     doomed: BTreeMap<Key, (Duration, Errno)>,
+    /// The streams that give up on a silent peer.
+    watched: BTreeMap<Key, timeouts::Watch>,
     /// Every stream that was ever offered to a listener, so that a copy of its first packet opens no second one.
     offered: BTreeSet<Key>,
     peers: BTreeMap<NodeId, Peer>,
@@ -245,7 +249,15 @@ impl Streams {
             }
             return;
         };
+        if let Some(watch) = self.watched.get_mut(&key) {
+            watch.note_answer();
+        }
         match packet {
+            // A probe of keepalive.
+            Packet::Data { bytes, .. } if bytes.0.is_empty() => {
+                let offset = stream.incoming.reported;
+                outbox.push(Effect::Send(key.0, Packet::Window { flow: key.1, offset }));
+            }
             Packet::Reset { .. } => return stream.fail(Errno::Reset),
             Packet::Data { offset, bytes, .. } => stream.incoming.arrive(offset, bytes.0),
             Packet::Close { offset, .. } => stream.incoming.end_at(offset),
@@ -358,6 +370,9 @@ impl Streams {
                 outbox.push(Effect::Send(peer, Packet::Data { flow, offset, bytes }));
             }
         }
+        if let Some(watch) = self.watched.get_mut(&key) {
+            watch.note_write(self.now);
+        }
         Ok(more.len())
     }
 
@@ -397,6 +412,7 @@ impl Streams {
             self.shut_down(key, Shutdown::Both, outbox);
         }
         self.open.remove(&key);
+        self.watched.remove(&key);
         self.doomed.remove(&key);
     }
 }
