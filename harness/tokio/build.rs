@@ -43,11 +43,11 @@ fn main() {
             Allow 1.55 in your `Cargo.toml`, and run `cargo update tokio`."
         );
     }
-    if has_flag {
+    if has_flag || is_sealed {
         return;
     }
     for line in [
-        "orrery-tokio needs `--cfg tokio_unstable`. Put these lines into `.cargo/config.toml` of your workspace:",
+        "orrery-tokio needs `--cfg tokio_unstable` on this system. Put these lines into `.cargo/config.toml` of your workspace:",
         "    [build]",
         "    rustflags = [\"--cfg\", \"tokio_unstable\"]",
         "If the variable RUSTFLAGS is set, cargo ignores them: add `--cfg tokio_unstable` to it.",

@@ -1,6 +1,7 @@
 //! What a test does differently if its nodes are adapters for programs, such as those of `orrery-tokio`.
 
 use std::ops::Range;
+use std::thread::ThreadId;
 
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;
@@ -23,12 +24,20 @@ pub struct Adapter {
     pub(super) hang: &'static str,
     /// For runs that differ.
     pub(super) leak: &'static str,
+    /// Frees what the nodes of a thread hold, when a test that hangs leaves that thread behind.
+    pub(super) abandon: fn(ThreadId),
 }
 
 impl Adapter {
     /// With the advice for a call that does not return, and for runs that differ.
     pub const fn new(hang: &'static str, leak: &'static str) -> Self {
-        Self { hang, leak }
+        Self { hang, leak, abandon: |_| {} }
+    }
+
+    /// Sets what is called for each thread that a test leaves behind because a call does not return.
+    #[must_use]
+    pub const fn on_abandon(self, abandon: fn(ThreadId)) -> Self {
+        Self { abandon, ..self }
     }
 }
 

@@ -250,6 +250,9 @@ impl<N: Testable> PropertyTest<N> {
         let watched = case.clone();
         let outcome =
             watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &watched));
+        if let (Err(_), Some(adapter)) = (&outcome, adapter) {
+            watchdog.threads().into_iter().for_each(adapter.abandon);
+        }
         outcome.map_err(|call| run::hung(&case, &call, limit, place, adapter))
     }
 }

@@ -8,6 +8,7 @@ use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::thread::ThreadId;
 
 use orrery_sim::Duration;
 use orrery_sim::world::{CallWatcher, Handling};
@@ -39,6 +40,7 @@ pub(super) struct Watchdog {
 
 #[derive(Debug)]
 struct Watched {
+    id: ThreadId,
     notes: Weak<Notes>,
     /// The turn at the last look, and for how long it has lasted.
     turn: u64,
@@ -164,9 +166,16 @@ impl Watchdog {
 
     fn new_notes(&self, call: Call) -> Arc<Notes> {
         let notes = Arc::new(Notes { turn: AtomicU64::new(0), call: Mutex::new(call) });
-        let watched = Watched { notes: Arc::downgrade(&notes), turn: 0, lasted: Duration::ZERO };
+        let id = std::thread::current().id();
+        let watched =
+            Watched { id, notes: Arc::downgrade(&notes), turn: 0, lasted: Duration::ZERO };
         locked(&self.threads).push(watched);
         notes
+    }
+
+    /// The threads that make runs.
+    pub(super) fn threads(&self) -> Vec<ThreadId> {
+        locked(&self.threads).iter().map(|thread| thread.id).collect()
     }
 
     /// Does `work` on another thread, for the test with this name. If a call takes longer than `limit`, returns that

@@ -26,7 +26,7 @@ pub trait App: Sized + 'static {
     const REAL_FILES: &'static [&'static str] = &["/"];
 
     /// Resets what a library keeps for the whole process, such as [SQLite's random generator](crate::reset_sqlite). It is called
-    /// before each event. Nodes that have such a function take turns, so their tests use one core.
+    /// before each event. Nodes that have such a function take turns, so their tests use one core. Only [`sweep`](crate::sweep) needs it.
     const RESET: Option<fn()> = None;
 
     /// Whether the program uses TCP. If it uses only UDP, `false` makes its runs shorter, and lets the hunt lose and reorder
@@ -34,10 +34,11 @@ pub trait App: Sized + 'static {
     const USES_TCP: bool = true;
 
     /// Whether a failed sync returns its error. By default the node stops, as in a crash, because it cannot know what is on
-    /// its disk. This applies to [`fs`](crate::fs) and the journal. A failed sync of `std::fs` or `tokio::fs` always stops the node.
+    /// its disk. With [`sweep`](crate::sweep), a failed sync of `std::fs` or `tokio::fs` always stops the node.
     const HANDLES_DISK_ERRORS: bool = false;
 
-    /// Whether disks and connections fail as on Linux. It is off by default, because it gives each seed another run.
+    /// Whether disks and connections fail as on Linux. With `sweep_processes` they always do. For [`sweep`](crate::sweep) it is off by
+    /// default, because it gives each seed another run.
     ///
     /// - A crash keeps or loses each 512-byte sector of an unsynced write, in place of a prefix of its bytes.
     /// - In most runs, connections outlast every partition. Keepalive and `TCP_USER_TIMEOUT` end them.
@@ -45,6 +46,7 @@ pub trait App: Sized + 'static {
     const LIKE_LINUX: bool = false;
 
     /// How often tasks may be polled in one event. A node that needs more has a task that never waits, and fails the run.
+    /// Only [`sweep`](crate::sweep) has this limit.
     const POLLS: usize = 100_000;
 
     /// Runs at the start of the run, and again after each crash. Only files and the journal are left from before.

@@ -4,6 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::panic::{self, Location, PanicHookInfo};
 use std::sync::Once;
 
+use crate::local::{has_own_process, node_local};
+
 const IN_PLACE: &str = "A node's runtime has one thread: call `spawn_blocking`, \
     or call the closure directly if `Handle::current().runtime_flavor()` is `CurrentThread`";
 
@@ -14,8 +16,11 @@ thread_local! {
     static IS_NODE: Cell<bool> = const { Cell::new(false) };
     /// The first reason in this turn.
     static REASON: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+node_local! {
     /// What the last call that failed in this turn was about. An error number cannot say that.
-    static DETAIL: RefCell<Option<String>> = const { RefCell::new(None) };
+    static DETAIL: Option<String> = None;
 }
 
 /// From now on, each panic on this thread is a failure, even if something catches it. It is not printed, because shrinking
@@ -25,7 +30,7 @@ pub(crate) fn watch() {
     HOOK.call_once(|| {
         let usual = panic::take_hook();
         panic::set_hook(Box::new(move |panic| {
-            if IS_NODE.get() { report(describe(panic)) } else { usual(panic) }
+            if IS_NODE.get() || has_own_process() { report(describe(panic)) } else { usual(panic) }
         }));
     });
     IS_NODE.set(true);
@@ -35,6 +40,9 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
     let message = panic.payload_as_str().unwrap_or("a panic without a message");
     let place = panic.location().map(|place| format!(" ({}:{})", place.file(), place.line()));
     let place = place.unwrap_or_default();
+    if has_own_process() {
+        return format!("{message}{place}");
+    }
     if message.contains("IO is disabled") || message.contains("no signal driver") {
         return format!("tokio's I/O is not simulated{place}. {NO_DRIVER}");
     }
@@ -45,10 +53,20 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
 }
 
 pub(crate) fn report(reason: String) {
+    #[cfg(sealed)]
+    if has_own_process() {
+        crate::isolated::fail(reason);
+    }
     // A destructor of another thread-local may panic after this one is gone.
     let _ = REASON.try_with(|first| {
         first.borrow_mut().get_or_insert(reason);
     });
+}
+
+pub(crate) fn check_main(result: crate::Result) {
+    if let Err(error) = result {
+        report(format!("`main` returned an error: {}", explained(&*error)));
+    }
 }
 
 /// Reports the task that was spawned at `place`, or else one of `main` and its local tasks.
@@ -64,11 +82,16 @@ pub(crate) fn never_waits(place: Option<&Location<'_>>, polls: usize) {
 }
 
 pub(crate) fn has_happened() -> bool {
-    REASON.try_with(|reason| reason.borrow().is_some()).unwrap_or(true)
+    // A process ends at its first failure.
+    !has_own_process() && REASON.try_with(|reason| reason.borrow().is_some()).unwrap_or(true)
 }
 
 pub(crate) fn note(detail: String) {
-    let _ = DETAIL.try_with(|last| last.replace(Some(detail)));
+    DETAIL.try_with(|last| *last = Some(detail));
+}
+
+pub(crate) fn take_note() -> Option<String> {
+    DETAIL.try_with(Option::take)?
 }
 
 pub(crate) fn note_path(path: &std::path::Path, error: &std::io::Error) {
@@ -89,12 +112,12 @@ pub(crate) fn explained(error: &(dyn std::error::Error + 'static)) -> String {
             text = format!("{text}: {cause}");
         }
     }
-    text.extend(DETAIL.take().map(|detail| format!(" (the last call that failed: {detail})")));
+    text.extend(take_note().map(|detail| format!(" (the last call that failed: {detail})")));
     text
 }
 
 /// Ends a turn.
 pub(crate) fn check() -> Result<(), String> {
-    DETAIL.take();
+    take_note();
     REASON.take().map_or(Ok(()), Err)
 }

@@ -46,10 +46,15 @@ impl<A: App> Host<A> {
 
     /// Sets what claims and the debugger see. `view` is called after each event, while all tasks wait. A task may hold an
     /// async lock then, so let `view` read a `watch` channel or a `std::sync::Mutex`.
+    ///
+    /// In a process of its own, `view` runs as a local task of [`App::main`]. The last view stays while the thread of `main` is
+    /// blocked, or while another thread holds a lock that `view` needs.
     pub fn show(&self, view: impl Fn() -> A::View + 'static) {
-        let before = kernel::with(|kernel| kernel.view.replace(Rc::new(move || Box::new(view()))));
-        // It may own sockets, which need the kernel to close.
-        drop(before);
+        #[cfg(sealed)]
+        if crate::local::has_own_process() {
+            return crate::isolated::view::show(move || Box::new(view()));
+        }
+        crate::runtime::show(move || Box::new(view()));
     }
 
     /// Answers the operations of the test's clients, each in a task of its own, and never returns. A node that does not
@@ -65,7 +70,8 @@ impl<A: App> Host<A> {
         execute: impl AsyncFn(A::Operation) -> Result<A::Output> + 'static,
     ) -> Result {
         let (sender, mut operations) = mpsc::unbounded_channel();
-        kernel::with(|kernel| kernel.operations = Some(sender));
+        // Dropping an earlier sender wakes its task, which must happen outside of the kernel.
+        drop(kernel::with(|kernel| kernel.operations.replace(sender)));
         let execute = Rc::new(execute);
         while let Some((id, operation)) = operations.recv().await {
             let execute = Rc::clone(&execute);

@@ -7,7 +7,7 @@ use orrery::sim::Position;
 use orrery::sim::journal::DiskError;
 use tokio::sync::oneshot;
 
-use crate::kernel::{self, Effect};
+use crate::kernel::{self, Cause, Effect, wakeups};
 use crate::wire::{Bytes, Record};
 
 /// A list of records that survives crashes, from [`Host::journal`](crate::Host::journal).
@@ -36,7 +36,7 @@ impl Journal {
     /// # Errors
     /// If the disk fails or is full, and the app [handles that](crate::App::HANDLES_DISK_ERRORS).
     pub async fn sync(self) -> io::Result<()> {
-        let answer = kernel::with(|kernel| kernel.disk.sync(&mut kernel.outbox));
+        let answer = kernel::with(|kernel| kernel.disk.sync(Caller::Task, &mut kernel.outbox));
         match answer.await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(DiskError::Full)) => Err(ErrorKind::StorageFull.into()),
@@ -45,20 +45,28 @@ impl Journal {
     }
 }
 
-type Synced = Result<(), DiskError>;
+pub(crate) type Synced = Result<(), DiskError>;
+
+/// Who waits for a sync.
+pub(crate) enum Caller {
+    Task,
+    Thread,
+}
 
 /// The kernel's side of the engine's journal, which holds both the program's journal and its files.
 pub(crate) struct Disk {
     /// The records of the program's journal.
     entries: Vec<Vec<u8>>,
     pub(crate) written: Position,
+    /// Whether a sync has failed since the node has started.
+    pub(crate) has_failed: bool,
     /// The syncs that have no answer yet, each with what it covers.
-    syncs: VecDeque<(Position, oneshot::Sender<Synced>)>,
+    syncs: VecDeque<(Position, Caller, oneshot::Sender<Synced>)>,
 }
 
 impl Disk {
     pub(crate) const fn new(entries: Vec<Vec<u8>>, written: Position) -> Self {
-        Self { entries, written, syncs: VecDeque::new() }
+        Self { entries, written, has_failed: false, syncs: VecDeque::new() }
     }
 
     pub(crate) fn append(&mut self, record: Record, outbox: &mut Vec<Effect>) {
@@ -72,17 +80,33 @@ impl Disk {
         outbox.push(Effect::Checkpoint(records));
     }
 
-    fn sync(&mut self, outbox: &mut Vec<Effect>) -> oneshot::Receiver<Synced> {
+    pub(crate) fn sync(
+        &mut self,
+        caller: Caller,
+        outbox: &mut Vec<Effect>,
+    ) -> oneshot::Receiver<Synced> {
         let (sender, answer) = oneshot::channel();
-        self.syncs.push_back((self.written, sender));
+        self.syncs.push_back((self.written, caller, sender));
         outbox.push(Effect::Sync);
         answer
     }
 
     pub(crate) fn synced(&mut self, through: Position, result: Synced) {
-        while let Some((_, sender)) = self.syncs.pop_front_if(|(covers, _)| *covers <= through) {
-            // The task may have stopped waiting.
-            let _ = sender.send(result);
+        self.has_failed |= result.is_err();
+        while let Some((_, caller, sender)) =
+            self.syncs.pop_front_if(|(covers, ..)| *covers <= through)
+        {
+            let answer = move || {
+                // A task may have stopped waiting.
+                let _ = sender.send(result);
+            };
+            match caller {
+                Caller::Task => wakeups::notify(answer),
+                Caller::Thread => {
+                    answer();
+                    wakeups::signal(Cause::Disk);
+                }
+            }
         }
     }
 }

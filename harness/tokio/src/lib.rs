@@ -4,14 +4,18 @@ mod app;
 mod failure;
 pub mod fs;
 mod host;
+#[cfg(sealed)]
+mod isolated;
 mod journal;
 mod kernel;
 mod label;
+mod local;
 pub mod net;
 mod node;
 #[cfg(sealed)]
 mod posix;
 mod print;
+mod runner;
 mod runtime;
 mod upgrade;
 mod wire;
@@ -22,6 +26,8 @@ use orrery::prelude::{Just, prop_oneof};
 
 pub use app::App;
 pub use host::{Host, Refusal};
+#[cfg(sealed)]
+pub use isolated::{Isolated, sweep_processes};
 pub use journal::Journal;
 pub use node::Process;
 pub use orrery;
@@ -32,6 +38,8 @@ pub mod prelude {
     pub use orrery::prelude::*;
     pub use orrery::sim::NodeId;
 
+    #[cfg(sealed)]
+    pub use crate::Isolated;
     pub use crate::{App, Host, Hosted, Refusal, Result};
 }
 
@@ -59,6 +67,9 @@ const LEAK: &str = "The program depends on something that is not simulated. The 
 
 /// A property test in which each node runs `A` with this configuration. By default it has three nodes, no clients, and all
 /// faults that a program which recovers from crashes must tolerate. [`PropertyTest`] has the claims and settings.
+///
+/// All nodes share the test's process, and each has one thread. This needs `--cfg tokio_unstable`. On Linux with glibc, prefer
+/// `sweep_processes`, which runs more programs and finds more bugs.
 #[track_caller]
 pub fn sweep<A: App>(config: A::Config) -> PropertyTest<Hosted<A>> {
     let test = orrery::sweep(config).adapter(Adapter::new(HANG, LEAK));

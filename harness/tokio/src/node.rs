@@ -1,5 +1,6 @@
-//! A program as a [`Node`]: each handler is one turn of the node's thread.
+//! A program as a [`Node`]: each handler is one turn of the node's thread or process.
 
+use std::marker::PhantomData;
 use std::ops::Deref;
 use std::panic::AssertUnwindSafe;
 use std::sync::LazyLock;
@@ -12,11 +13,11 @@ use orrery::sim::{
 use orrery_seal::Clocks;
 use serde::{Serialize, Serializer};
 
-use crate::journal::Disk;
-use crate::kernel::{self, Effect, Hosts, Input, Kernel};
-use crate::runtime::{Runtime, Turn};
+use crate::kernel::{self, Effect, Input};
+use crate::runner::{Boot, Placement, Runner, Turn};
+use crate::runtime::OwnThread;
 use crate::wire::{Packet, Record, Scope, Wake, Wire};
-use crate::{App, Host, label};
+use crate::{App, label};
 
 /// What `Instant` reads at the start of a run, in seconds. Programs subtract from it.
 const UPTIME: u64 = 1_000_000_000;
@@ -27,8 +28,9 @@ type WireOf<A> = Wire<<A as App>::Config, <A as App>::Operation, <A as App>::Out
 type Ctx<'a, A> = Context<'a, WireOf<A>>;
 
 /// One start of an [`App`], up to its crash. It dereferences to the app's [`View`](App::View).
-pub struct Process<A: App> {
-    runtime: Runtime,
+pub struct Process<A: App, P = OwnThread> {
+    runner: Box<dyn Runner>,
+    placement: PhantomData<fn() -> P>,
     view: A::View,
     printed: String,
     /// When the node's timer is due.
@@ -50,7 +52,7 @@ struct Blocked<V> {
     stops: bool,
 }
 
-impl<A: App> Process<A> {
+impl<A: App, P> Process<A, P> {
     fn turn(&mut self, input: Input, ctx: &mut Ctx<'_, A>) {
         self.printed.clear();
         self.inputs.push(input);
@@ -66,11 +68,7 @@ impl<A: App> Process<A> {
 
     fn run(&mut self, ctx: &mut Ctx<'_, A>) {
         let inputs = std::mem::take(&mut *self.inputs);
-        let Turn { effects, sleep, view, printed } = match self.runtime.turn(clocks(ctx), inputs) {
-            Ok(turn) => turn,
-            // `panic!` would add this place to the message.
-            Err(failure) => std::panic::resume_unwind(Box::new(failure)),
-        };
+        let Turn { effects, sleep, view, printed } = or_fail(self.runner.turn(clocks(ctx), inputs));
         self.printed = printed;
         for effect in effects {
             let is_last = matches!(effect, Effect::Stop);
@@ -124,6 +122,11 @@ impl<A: App> Process<A> {
     }
 }
 
+/// Fails the run with the error. `panic!` would add this place to the message.
+fn or_fail<T>(result: Result<T, String>) -> T {
+    result.unwrap_or_else(|failure| std::panic::resume_unwind(Box::new(failure)))
+}
+
 const fn is_of_file(record: &Record) -> bool {
     !matches!(record, Record::Entry(_))
 }
@@ -145,31 +148,26 @@ fn check_seal() {
     );
 }
 
-impl<A: App> Node for Process<A> {
+impl<A: App, P: Placement<A>> Node for Process<A, P> {
     type Protocol = WireOf<A>;
 
     fn on_start(start: Start<'_, WireOf<A>>, ctx: &mut Ctx<'_, A>) -> Self {
         check_seal();
         let Start { id, config, incarnation, journal } = start;
-        let (node_count, seed) = (ctx.node_count(), ctx.below(u64::MAX));
-        let recovered = kernel::recover(journal, A::LIKE_LINUX, &mut |bound| ctx.below(bound));
-        let hosts = Hosts { own: id, count: node_count, names: A::HOSTS };
-        let disk = Disk::new(recovered.entries, journal.written());
-        let host = Host::<A> { id, node_count, incarnation, config: config.clone() };
-        let kernel = move || Kernel::new::<A>(hosts, incarnation, disk, recovered.tree);
-        let main = async move || {
-            if let Some(image) = recovered.image {
-                kernel::with(|kernel| kernel.disk.replace(image, &mut kernel.outbox));
-                if host.journal().sync().await.is_err() {
-                    host.stop();
-                    return Ok(());
-                }
-            }
-            A::main(host).await
+        let seed = ctx.below(u64::MAX);
+        let recovered = kernel::recover(journal, P::IS_LIKE_LINUX, &mut |bound| ctx.below(bound));
+        let boot = Boot {
+            id,
+            node_count: ctx.node_count(),
+            incarnation,
+            seed,
+            clocks: clocks(ctx),
+            recovered,
+            written: journal.written(),
         };
-        let runtime = Runtime::start::<A>(id, (seed, clocks(ctx)), kernel, main);
         let mut process = Self {
-            runtime,
+            runner: or_fail(P::start(boot, config)),
+            placement: PhantomData,
             view: A::View::default(),
             printed: String::new(),
             deadline: None,
@@ -269,7 +267,7 @@ impl<A: App> Node for Process<A> {
     }
 }
 
-impl<A: App> Deref for Process<A> {
+impl<A: App, P> Deref for Process<A, P> {
     type Target = A::View;
 
     fn deref(&self) -> &A::View {
@@ -277,7 +275,7 @@ impl<A: App> Deref for Process<A> {
     }
 }
 
-impl<A: App> Serialize for Process<A> {
+impl<A: App, P> Serialize for Process<A, P> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.view.serialize(serializer)
     }

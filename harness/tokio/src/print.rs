@@ -1,7 +1,6 @@
 //! Collects the `tracing` output of an event.
 
-use std::cell::RefCell;
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::io;
 use std::sync::LazyLock;
 
@@ -9,8 +8,10 @@ use tracing::{Dispatch, Level};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
 
-thread_local! {
-    static PRINTED: RefCell<String> = const { RefCell::new(String::new()) };
+use crate::local::node_local;
+
+node_local! {
+    static PRINTED: String = String::new();
 }
 
 /// All nodes share one subscriber, because each new one makes `tracing` visit all call sites again.
@@ -35,14 +36,16 @@ pub(crate) fn capture() {
 }
 
 pub(crate) fn line(text: fmt::Arguments<'_>) {
-    // Formatting may log, so it comes before the borrow.
-    let text = text.to_string();
-    let _ = PRINTED.with_borrow_mut(|printed| writeln!(printed, "{text}"));
+    append(&format!("{text}\n"));
+}
+
+pub(crate) fn append(text: &str) {
+    PRINTED.try_with(|printed| printed.push_str(text));
 }
 
 /// What was printed since the last call.
 pub(crate) fn take() -> String {
-    PRINTED.take()
+    PRINTED.try_with(std::mem::take).unwrap_or_default()
 }
 
 struct Printer;
@@ -51,7 +54,7 @@ impl io::Write for Printer {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         // Short names of levels are padded on the left.
         let text = String::from_utf8_lossy(bytes);
-        let _ = PRINTED.try_with(|printed| printed.borrow_mut().push_str(text.trim_start()));
+        append(text.trim_start());
         Ok(bytes.len())
     }
 

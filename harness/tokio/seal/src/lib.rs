@@ -29,7 +29,16 @@ use std::time::{Duration, SystemTime};
 ))]
 mod interposed;
 #[doc(hidden)]
+pub mod scheduler;
+#[doc(hidden)]
 pub mod system;
+#[cfg(all(
+    target_os = "linux",
+    target_env = "gnu",
+    any(target_arch = "x86_64", target_arch = "aarch64")
+))]
+#[doc(hidden)]
+pub mod template;
 
 /// What the clocks of a sealed thread read.
 #[derive(Clone, Copy, Debug, Default)]

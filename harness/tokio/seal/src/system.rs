@@ -6,6 +6,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
+use crate::scheduler::Scheduler;
+
 /// The descriptor of the runtime's epoll and of its waker. All higher ones are simulated too. No real descriptor is this high, so
 /// a call that is not replaced fails with `EBADF`.
 pub const RUNTIME: i32 = 1 << 30;
@@ -51,6 +53,8 @@ pub enum Refused {
 
 /// The operating system of a sealed thread. While a method runs, the thread's calls go to the C library.
 pub trait System {
+    /// What runs the thread, if its node has a process of its own.
+    fn scheduler(&self) -> Option<&'static dyn Scheduler>;
     /// Notes that the thread has called a function that cannot be simulated, and returns the error for it.
     fn refuse(&self, function: &str, what: Refused) -> std::io::Error;
     /// Whether it also refuses the rare calls that would otherwise go to the C library, and mostly fail there.
@@ -146,6 +150,14 @@ thread_local! {
 /// Lets `system` answer this thread's calls, until the thread ends.
 pub fn install(system: &'static dyn System) {
     SYSTEM.set(Some(system));
+}
+
+/// Runs `call` as if it were a method of the system: its calls go to the C library, and no other thread is scheduled.
+pub fn bypass<T>(call: impl FnOnce() -> T) -> T {
+    let system = SYSTEM.take();
+    let result = call();
+    SYSTEM.set(system);
+    result
 }
 
 /// Calls `build`. Each epoll, eventfd and copy of a descriptor that it creates is [`RUNTIME`].

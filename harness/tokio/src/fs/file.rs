@@ -116,7 +116,18 @@ impl File {
 
     /// Writes at an offset, and leaves the position as it is.
     pub async fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<usize> {
-        self.call(|kernel, fd| kernel.write(fd, bytes, Some(offset))).await
+        Delay::pass().await;
+        self.write_now(bytes, Some(offset))
+    }
+
+    fn write_now(&self, bytes: &[u8], at: Option<u64>) -> io::Result<usize> {
+        let write = || self.descriptor.call(|kernel, fd| kernel.write(fd, bytes, at));
+        #[cfg(sealed)]
+        if crate::local::has_own_process() {
+            crate::isolated::start_notifier();
+            return crate::posix::with_sync(write);
+        }
+        write()
     }
 }
 
@@ -141,9 +152,7 @@ impl AsyncWrite for File {
     ) -> Poll<io::Result<usize>> {
         ready!(self.as_mut().poll_flush(cx))?;
         let bytes = &bytes[..bytes.len().min(CHUNK)];
-        self.written = Some(AssertUnwindSafe(
-            self.descriptor.call(|kernel, fd| kernel.write(fd, bytes, None)),
-        ));
+        self.written = Some(AssertUnwindSafe(self.write_now(bytes, None)));
         Poll::Ready(Ok(bytes.len()))
     }
 

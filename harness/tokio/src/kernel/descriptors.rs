@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use super::{Errno, Kernel};
+use super::{Cause, Errno, Kernel, wakeups};
 
 pub(crate) type Fd = i32;
 
@@ -28,6 +28,10 @@ impl<T> Table<T> {
     pub(crate) fn get(&mut self, fd: Fd) -> io::Result<&mut T> {
         let item = self.first.get(&fd).and_then(|first| self.items.get_mut(first));
         Ok(&mut item.ok_or(Errno::BadDescriptor)?.0)
+    }
+
+    pub(crate) fn has(&self, fd: Fd) -> bool {
+        self.first.contains_key(&fd)
     }
 
     pub(crate) fn all(&mut self) -> impl Iterator<Item = &mut T> {
@@ -58,12 +62,19 @@ impl Kernel {
 
     pub(crate) fn duplicate(&mut self, fd: Fd) -> io::Result<Fd> {
         let copy = self.new_descriptor();
-        let copy = self.sockets.duplicate(fd, copy).or_else(|| self.files.duplicate(fd, copy));
+        let copy = self
+            .sockets
+            .duplicate(fd, copy)
+            .or_else(|| self.files.duplicate(fd, copy))
+            .or_else(|| self.pollables.duplicate(fd, copy));
         Ok(copy.ok_or(Errno::BadDescriptor)?)
     }
 
     pub(crate) fn close(&mut self, fd: Fd) {
-        self.files.remove(fd);
+        if self.files.remove(fd).is_some() {
+            wakeups::signal(Cause::FileLock);
+        }
+        self.pollables.remove(fd);
         if let Some(socket) = self.sockets.remove(fd) {
             self.close_socket(socket);
         }

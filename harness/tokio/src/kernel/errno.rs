@@ -28,6 +28,8 @@ errors! {
     BrokenPipe EPIPE BrokenPipe,
     Connected EISCONN InvalidInput,
     Denied EACCES PermissionDenied,
+    DiskFailed EIO Other,
+    DiskFull ENOSPC StorageFull,
     Exists EEXIST AlreadyExists,
     Family EAFNOSUPPORT InvalidInput,
     FileTooLarge EFBIG FileTooLarge,

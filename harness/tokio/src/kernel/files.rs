@@ -5,7 +5,9 @@ use std::path::Path;
 
 use super::sectors::SECTOR;
 use super::tree::{Entry, FILE_MODE, Found};
-use super::{Effect, Errno, Fd, Kernel};
+use super::{Cause, Effect, Errno, Fd, Kernel, wakeups};
+use crate::journal::Caller;
+use crate::local::has_own_process;
 use crate::wire::{Bytes, Inode, Item, Record};
 
 /// The length of the longest file. Files are kept in memory, holes included.
@@ -206,9 +208,13 @@ impl Kernel {
         Ok(())
     }
 
-    /// A sync that blocks the node.
+    /// A sync that blocks the calling thread. Without a process of its own, that is the whole node.
     pub(crate) fn sync(&mut self, fd: Fd) -> io::Result<()> {
         self.flush(fd)?;
+        if has_own_process() {
+            self.begun_sync = Some(self.disk.sync(Caller::Thread, &mut self.outbox));
+            return Ok(());
+        }
         self.outbox.push(Effect::BlockingSync(self.disk.written));
         self.is_blocked = true;
         Ok(())
@@ -217,7 +223,9 @@ impl Kernel {
     pub(crate) fn lock(&mut self, fd: Fd, lock: Option<Lock>) -> io::Result<()> {
         let file = self.files.get(fd)?;
         let entry = file.entry;
-        file.lock = None;
+        if file.lock.take().is_some() {
+            wakeups::signal(Cause::FileLock);
+        }
         let held = self.files.all().filter(|it| it.entry == entry).find_map(|it| it.lock);
         if held.zip(lock).is_some_and(|both| both != (Lock::Shared, Lock::Shared)) {
             return Errno::WouldBlock.fail();

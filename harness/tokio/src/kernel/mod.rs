@@ -1,4 +1,4 @@
-//! What an operating system would keep for a node. It lives on the node's thread, and sockets and files are keys into it.
+//! What an operating system would keep for a node. It lives on the node's thread or in its process, and sockets and files are keys into it.
 //!
 //! `net`, `fs` and `posix` are three ways to call it.
 //!
@@ -15,47 +15,49 @@ mod files;
 mod hosts;
 mod names;
 mod pipe;
+pub(crate) mod polling;
 mod recovery;
 mod sectors;
 mod sockets;
 mod streams;
 mod time;
 mod tree;
+pub(crate) mod wakeups;
 
-use std::any::Any;
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::rc::Rc;
-use std::task::Waker;
 use std::time::Duration;
 
 use orrery::sim::erased::AnyData;
 use orrery::sim::journal::DiskError;
 use orrery::sim::{Ending, NodeId, OperationId, Position};
 use tokio::sync::mpsc::UnboundedSender;
+use tokio::sync::oneshot;
 
 use crate::App;
-use crate::journal::Disk;
+use crate::journal::{Disk, Synced};
+use crate::local::{has_own_process, node_local};
 use crate::wire::{Packet, Record, Scope};
 use descriptors::Table;
 use streams::Streams;
+use wakeups::Waiters;
 
 pub(crate) use descriptors::{Fd, Owned};
 pub(crate) use errno::Errno;
 pub(crate) use files::{At, Flags, Lock};
 pub(crate) use hosts::Hosts;
 pub use hosts::ip;
-pub(crate) use recovery::recover;
+pub(crate) use recovery::{Recovered, recover};
 pub(crate) use sockets::{Setting, State};
 pub(crate) use time::{Delay, draw_delay, earlier, one_in};
 pub(crate) use tree::{Entry, ROOT, Tree};
+pub(crate) use wakeups::{Cause, Waiter};
 
 /// The descriptors up to this one are those of the runtime and of devices.
 pub(crate) const RESERVED: Fd = orrery_seal::system::RUNTIME + 8;
 
-thread_local! {
-    static KERNEL: RefCell<Option<Kernel>> = const { RefCell::new(None) };
+node_local! {
+    static KERNEL: Option<Kernel> = None;
 }
 
 /// An event, as the node's thread gets it.
@@ -81,9 +83,6 @@ pub(crate) enum Effect {
     Stop,
 }
 
-/// An [`App::View`](crate::App::View).
-pub(crate) type View = Box<dyn Any + Send>;
-
 pub(crate) struct Kernel {
     pub(crate) hosts: Hosts,
     uses_tcp: bool,
@@ -100,13 +99,15 @@ pub(crate) struct Kernel {
     pub(crate) sockets: Table<sockets::Socket>,
     streams: Streams,
     pub(crate) files: Table<files::OpenFile>,
+    pub(crate) pollables: Table<polling::Pollable>,
     pub(crate) disk: Disk,
+    /// The sync that the present call has begun. Its thread waits for it when it has left the kernel.
+    pub(crate) begun_sync: Option<oneshot::Receiver<Synced>>,
     /// Whether this turn has made a blocking sync.
     pub(crate) is_blocked: bool,
     pub(crate) tree: Tree,
     /// The effects of this event, in order.
     pub(crate) outbox: Vec<Effect>,
-    pub(crate) view: Option<Rc<dyn Fn() -> View>>,
     pub(crate) operations: Option<UnboundedSender<(OperationId, AnyData)>>,
 }
 
@@ -115,7 +116,7 @@ impl Kernel {
         Self {
             hosts,
             uses_tcp: A::USES_TCP,
-            is_like_linux: A::LIKE_LINUX,
+            is_like_linux: A::LIKE_LINUX || has_own_process(),
             real_files: A::REAL_FILES,
             now: Duration::ZERO,
             wall: Duration::ZERO,
@@ -126,11 +127,12 @@ impl Kernel {
             sockets: Table::new(),
             streams: Streams::new(incarnation),
             files: Table::new(),
+            pollables: Table::new(),
             disk,
+            begun_sync: None,
             is_blocked: false,
             tree,
             outbox: Vec::new(),
-            view: None,
             operations: None,
         }
     }
@@ -160,11 +162,12 @@ impl Kernel {
                 self.probe(peer);
             }
             Input::Synced(through, result) => self.disk.synced(through, result),
-            Input::Operation(id, operation) => {
-                if self.operations.as_ref().is_none_or(|to| to.send((id, operation)).is_err()) {
-                    self.outbox.push(Effect::Answer(id, Ending::Elsewhere(None)));
+            Input::Operation(id, operation) => match self.operations.clone() {
+                Some(to) if !to.is_closed() => {
+                    wakeups::notify(move || drop(to.send((id, operation))));
                 }
-            }
+                _ => self.outbox.push(Effect::Answer(id, Ending::Elsewhere(None))),
+            },
         }
         self.streams.check_peers(&mut self.outbox);
     }
@@ -214,22 +217,25 @@ impl Kernel {
 }
 
 pub(crate) fn install(kernel: Kernel) {
-    KERNEL.set(Some(kernel));
+    KERNEL.try_with(|slot| *slot = Some(kernel));
 }
 
-/// Makes a system call. `call` must not run code of the program, which could make another one.
+/// Makes a system call for a task. `call` must not run code of the program, which could make another one.
 #[track_caller]
 pub(crate) fn with<T>(call: impl FnOnce(&mut Kernel) -> T) -> T {
+    #[cfg(sealed)]
+    if has_own_process() {
+        crate::isolated::start_notifier();
+    }
     try_with(call).expect(
         "the sockets and files of orrery-tokio work only on a node: \
         use them in `App::main`, in its tasks or in `spawn_blocking`, and not on a thread of your own",
     )
 }
 
-/// [`with`] for destructors, which may run after the node has ended.
+/// [`with`] for the C library, and for destructors, which may run after the node has ended.
 pub(crate) fn try_with<T>(call: impl FnOnce(&mut Kernel) -> T) -> Option<T> {
     let called = KERNEL.try_with(|kernel| {
-        let mut kernel = kernel.try_borrow_mut().ok()?;
         let kernel = kernel.as_mut()?;
         let result = call(kernel);
         if matches!(kernel.outbox.last(), Some(Effect::Send(to, _)) if *to == kernel.hosts.own) {
@@ -237,21 +243,5 @@ pub(crate) fn try_with<T>(call: impl FnOnce(&mut Kernel) -> T) -> Option<T> {
         }
         Some(result)
     });
-    called.ok().flatten()
-}
-
-/// The tasks that wait for something.
-#[derive(Default)]
-pub(crate) struct Waiters(Vec<Waker>);
-
-impl Waiters {
-    pub(crate) fn add(&mut self, waker: &Waker) {
-        if !self.0.iter().any(|known| known.will_wake(waker)) {
-            self.0.push(waker.clone());
-        }
-    }
-
-    pub(crate) fn wake(&mut self) {
-        self.0.drain(..).for_each(Waker::wake);
-    }
+    called.flatten()
 }

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, Shutdown, SocketAddr};
 use std::ops::RangeInclusive;
-use std::task::Waker;
 use std::time::Duration;
 
 use orrery::sim::NodeId;
@@ -14,7 +13,7 @@ use tokio::io::Ready;
 
 use super::datagrams::{Mailbox, is_group};
 use super::streams::Key;
-use super::{Errno, Fd, Kernel, Waiters, ip};
+use super::{Errno, Fd, Kernel, Waiter, Waiters, ip};
 use crate::wire::Flow;
 use crate::{failure, print};
 
@@ -301,16 +300,16 @@ impl Kernel {
         Ok(error.map(Into::into))
     }
 
-    /// What can be done without waiting. `waker` is woken when that may have changed.
-    pub(crate) fn readiness(&mut self, fd: Fd, waker: &Waker) -> io::Result<Ready> {
+    /// What can be done without waiting. `waiter` is woken when that may have changed.
+    pub(crate) fn readiness(&mut self, fd: Fd, waiter: Waiter<'_>) -> io::Result<Ready> {
         let socket = self.sockets.get(fd)?;
         let ready = match &socket.state {
-            State::Stream(key) => return Ok(self.streams.get(*key).readiness(waker)),
+            State::Stream(key) => return Ok(self.streams.get(*key).readiness(waiter)),
             State::Listening(queue) if !queue.is_empty() => Ready::READABLE,
             State::Datagrams(mailbox) => mailbox.readiness(),
             _ => Ready::EMPTY,
         };
-        socket.waiters.add(waker);
+        socket.waiters.add(waiter);
         Ok(ready)
     }
 

@@ -41,7 +41,7 @@ impl Delay {
             if end == kernel.now {
                 cx.waker().wake_by_ref();
             } else {
-                kernel.alarms.entry(end).or_default().add(cx.waker());
+                kernel.alarms.entry(end).or_default().add(super::Waiter::Task(cx.waker()));
             }
             Poll::Pending
         })

@@ -76,6 +76,9 @@ pub(crate) struct Tree {
     times: BTreeMap<u64, [Duration; 2]>,
 }
 
+#[cfg(sealed)]
+crate::isolated::codec::for_struct!(Tree { names, folders, last_folder, contents, modes, times });
+
 impl Tree {
     /// Follows a path from the folder `start`, name by name. A symbolic link at its end is followed only if it `follows`.
     pub(crate) fn find(&self, start: usize, path: &Path, follows: bool) -> io::Result<Found> {

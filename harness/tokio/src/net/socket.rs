@@ -8,7 +8,7 @@ use std::task::{Context, Poll, ready};
 use tokio::io::{Interest, ReadBuf, Ready};
 
 use super::ToSocketAddrs;
-use crate::kernel::{self, Errno, Fd, Kernel, Owned};
+use crate::kernel::{self, Errno, Fd, Kernel, Owned, Waiter};
 
 impl Owned {
     pub(super) fn socket(is_udp: bool, address: SocketAddr) -> Self {
@@ -53,7 +53,7 @@ impl Owned {
         let budget = ready!(tokio::task::coop::poll_proceed(cx));
         self.call(|kernel, fd| match call(kernel, fd) {
             Err(error) if error.kind() == ErrorKind::WouldBlock => {
-                kernel.readiness(fd, cx.waker())?;
+                kernel.readiness(fd, Waiter::Task(cx.waker()))?;
                 Poll::Pending
             }
             result => {
@@ -73,7 +73,7 @@ impl Owned {
             | when(interest.is_writable(), Ready::WRITABLE | Ready::WRITE_CLOSED)
             | when(interest.is_error(), Ready::ERROR);
         let waker = cx.waker();
-        self.poll(cx, |kernel, fd| match kernel.readiness(fd, waker)? & wanted {
+        self.poll(cx, |kernel, fd| match kernel.readiness(fd, Waiter::Task(waker))? & wanted {
             ready if ready.is_empty() => Errno::WouldBlock.fail(),
             ready => Ok(ready),
         })

@@ -1,11 +1,13 @@
-//! The epoll of the node's runtime. It is edge-triggered, as tokio asks for: a socket has an event when the kernel wakes it.
+//! The epoll of a node that has one thread. It is edge-triggered, as tokio asks for: a socket has an event when the kernel wakes it.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::task::{Wake, Waker};
 
-use crate::kernel::Fd;
+use tokio::io::Ready;
+
+use crate::kernel::{Fd, Waiter};
 
 thread_local! {
     static WATCHED: RefCell<BTreeMap<Fd, (u64, Waker)>> = const { RefCell::new(BTreeMap::new()) };
@@ -39,12 +41,26 @@ pub(super) fn next_event() -> Option<(u64, u32)> {
 }
 
 fn event(fd: Fd, (token, waker): &(u64, Waker)) -> Option<(u64, u32)> {
-    let ready = super::call(|kernel| kernel.readiness(fd, waker)).ok()?;
-    let when = |condition, flag: i32| if condition { flag.cast_unsigned() } else { 0 };
-    let flags = when(ready.is_readable(), libc::EPOLLIN)
-        | when(ready.is_writable(), libc::EPOLLOUT)
-        | when(ready.is_read_closed(), libc::EPOLLRDHUP)
-        | when(ready.is_write_closed(), libc::EPOLLHUP)
-        | when(ready.is_error(), libc::EPOLLERR);
-    (flags != 0).then_some((*token, flags))
+    let ready = super::call(|kernel| kernel.readiness(fd, Waiter::Task(waker))).ok()?;
+    (!ready.is_empty()).then(|| (*token, to_flags(ready)))
+}
+
+/// The flags of epoll and `poll`.
+const FLAGS: [(Ready, i32); 5] = [
+    (Ready::READABLE, libc::EPOLLIN),
+    (Ready::WRITABLE, libc::EPOLLOUT),
+    (Ready::READ_CLOSED, libc::EPOLLRDHUP),
+    (Ready::WRITE_CLOSED, libc::EPOLLHUP),
+    (Ready::ERROR, libc::EPOLLERR),
+];
+
+pub(super) fn to_flags(ready: Ready) -> u32 {
+    let present = FLAGS.iter().filter(|(part, _)| ready & *part == *part);
+    present.fold(0, |flags, (_, flag)| flags | flag.cast_unsigned())
+}
+
+/// What a call with these flags waits for. Errors and hang-ups are always reported.
+pub(super) fn wanted(flags: u32) -> Ready {
+    let present = FLAGS.iter().filter(|(_, flag)| flags & flag.cast_unsigned() != 0);
+    present.fold(Ready::ERROR | Ready::WRITE_CLOSED, |ready, (part, _)| ready | *part)
 }

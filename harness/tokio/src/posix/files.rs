@@ -8,18 +8,22 @@ use orrery_seal::system::{Place, Status};
 
 use super::real::before_change;
 use super::refusal::{self, refuse};
-use super::{call, is_strict, on};
+use super::{call, is_strict, on, with_sync};
 use crate::failure;
 use crate::kernel::{At, Entry, Errno, Fd, Flags, Kernel, RESERVED, ROOT};
+use crate::local::has_own_process;
 
 /// The descriptors of devices, which have no state.
 const NULL: Fd = RESERVED;
 const RANDOM: Fd = RESERVED - 1;
 
+/// No real device has such a high number.
+const FIRST_DEVICE: u64 = 1 << 40;
+
 thread_local! {
     /// SQLite shares locks and memory among all files of the process that have the same device and inode.
     static DEVICE: u64 = {
-        static NEXT: AtomicU64 = AtomicU64::new(1 << 40);
+        static NEXT: AtomicU64 = AtomicU64::new(FIRST_DEVICE);
         NEXT.fetch_add(1, Relaxed)
     };
 }
@@ -84,7 +88,7 @@ pub(super) fn write(fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
     if matches!(fd, NULL | RANDOM) {
         return Ok(bytes.len());
     }
-    on(fd, |kernel| kernel.write(fd, bytes, at))
+    with_sync(|| on(fd, |kernel| kernel.write(fd, bytes, at)))
 }
 
 pub(super) fn exists(path: &str) -> bool {
@@ -111,6 +115,7 @@ pub(super) fn status(place @ (fd, _): Place<'_>, follows: bool) -> Result<Status
         (status.names, status.mode) = match kernel.files.get(fd).map(|file| file.entry) {
             Ok(entry) => return Ok(status_of(kernel, entry)),
             Err(_) if matches!(fd, NULL | RANDOM) => (1, libc::S_IFCHR | 0o666),
+            Err(_) if kernel.pollables.has(fd) => (1, 0o600),
             Err(_) => kernel.sockets.get(fd).map(|_| (1, libc::S_IFSOCK | 0o777))?,
         };
         Ok(status)
@@ -119,6 +124,6 @@ pub(super) fn status(place @ (fd, _): Place<'_>, follows: bool) -> Result<Status
 
 pub(super) fn status_of(kernel: &Kernel, entry: Entry) -> Status {
     let mut status = kernel.tree.status(entry);
-    status.device = DEVICE.with(|it| *it);
+    status.device = if has_own_process() { FIRST_DEVICE } else { DEVICE.with(|it| *it) };
     status
 }

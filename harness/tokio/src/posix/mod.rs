@@ -1,33 +1,44 @@
 //! Answers the C library's calls from the node's kernel, so that `std`, tokio and libraries in C run unchanged.
 //!
 //! The seal replaces these functions, because a patched mio or tokio would miss `std::fs`, socket2 and libraries in C.
-//! It converts their pointers. A blocking `fsync` returns at once, and the node's later effects and inputs wait for the
-//! disk.
+//! It converts their pointers.
 
+mod blocking;
+mod descriptors;
 mod epoll;
 mod files;
 mod options;
 mod real;
 mod refusal;
+mod scheduled;
 
 use std::io::{Error, ErrorKind, Result, SeekFrom};
 use std::net::{IpAddr, Ipv4Addr, Shutdown, SocketAddr};
 use std::os::fd::AsRawFd;
 use std::path::Path;
-use std::task::Waker;
 use std::time::Duration;
 
+use orrery_seal::scheduler::Scheduler;
 use orrery_seal::system::{Place, RUNTIME, Refused, Status, System};
 
 use crate::failure;
 use crate::kernel::{self, Errno, Fd, Kernel, Lock};
+use crate::local::has_own_process;
+use descriptors::set_flags;
 use real::before_change;
 use refusal::refuse;
 
+pub(crate) use blocking::with_sync;
 pub(crate) use epoll::has_events;
+pub(crate) use scheduled::begin_thread;
+
+/// Learns what a sealed thread could not ask the machine.
+pub(crate) fn prepare() {
+    std::sync::LazyLock::force(&real::PROGRAM);
+}
 
 pub(crate) fn install() {
-    std::sync::LazyLock::force(&real::PROGRAM);
+    prepare();
     orrery_seal::system::install(&Posix);
     if !std::fs::File::open("/dev/null").is_ok_and(|file| RUNTIME < file.as_raw_fd()) {
         failure::report(String::from(
@@ -51,34 +62,15 @@ fn on<T>(fd: Fd, with: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
     call(with)
 }
 
-/// A call [`on`] a socket, which must not block the thread.
-fn at_once<T>(fd: Fd, flags: i32, with: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
-    on(fd, |kernel| match with(kernel) {
-        Err(error)
-            if error.kind() == ErrorKind::WouldBlock
-                && flags & libc::MSG_DONTWAIT == 0
-                && kernel.sockets.get(fd)?.is_blocking =>
-        {
-            Err(refuse("would wait on a blocking socket", refusal::WAIT))
-        }
-        result => result,
-    })
-}
-
 fn is_strict() -> bool {
     kernel::try_with(|kernel| kernel.is_like_linux).unwrap_or(false)
 }
 
-fn is_socket(fd: Fd) -> bool {
-    call(|kernel| kernel.sockets.get(fd).map(drop)).is_ok()
-}
-
-fn set_flags(kernel: &mut Kernel, socket: Fd, flags: i32) -> Result<Fd> {
-    kernel.sockets.get(socket)?.is_blocking = flags & libc::O_NONBLOCK == 0;
-    Ok(socket)
-}
-
 impl System for Posix {
+    fn scheduler(&self) -> Option<&'static dyn Scheduler> {
+        if has_own_process() { Some(&Self) } else { None }
+    }
+
     fn refuse(&self, function: &str, what: Refused) -> Error {
         refusal::of_function(function, what)
     }
@@ -104,36 +96,15 @@ impl System for Posix {
     }
 
     fn control(&self, fd: Fd, command: i32, argument: i32) -> Result<i32> {
-        let is_socket = is_socket(fd);
-        call(|kernel| match command {
-            libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => kernel.duplicate(fd),
-            libc::F_GETFL if !is_socket => Ok(files::bits(kernel.files.get(fd)?.flags)),
-            libc::F_GETFL if kernel.sockets.get(fd)?.is_blocking => Ok(libc::O_RDWR),
-            libc::F_GETFL => Ok(libc::O_RDWR | libc::O_NONBLOCK),
-            libc::F_SETFL if is_socket => set_flags(kernel, fd, argument).map(|_| 0),
-            libc::F_SETFL => {
-                kernel.files.get(fd)?.flags.append = argument & libc::O_APPEND != 0;
-                Ok(0)
-            }
-            // Locks of ranges keep other processes out, and a node has none.
-            libc::F_SETFD
-            | libc::F_SETLK
-            | libc::F_SETLKW
-            | libc::F_OFD_SETLK
-            | libc::F_OFD_SETLKW => Ok(0),
-            _ if kernel.is_like_linux => {
-                Err(self.refuse(&format!("fcntl({command})"), Refused::Call))
-            }
-            _ => Errno::Invalid.fail(),
-        })
+        descriptors::control(fd, command, argument)
     }
 
     fn read(&self, fd: Fd, most: usize, at: Option<u64>) -> Result<Vec<u8>> {
-        if is_socket(fd) { Ok(self.receive(fd, most, 0)?.0) } else { files::read(fd, most, at) }
+        descriptors::read(fd, most, at)
     }
 
     fn write(&self, fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
-        if is_socket(fd) { self.send(fd, bytes, 0, None) } else { files::write(fd, bytes, at) }
+        descriptors::write(fd, bytes, at)
     }
 
     fn watch(&self, fd: Fd, token: Option<u64>) -> Result<()> {
@@ -183,27 +154,14 @@ impl System for Posix {
     }
 
     fn accept(&self, fd: Fd, flags: i32) -> Result<(Fd, SocketAddr)> {
-        at_once(fd, 0, |kernel| {
+        blocking::until_ready(fd, 0, libc::SO_RCVTIMEO, |kernel| {
             let (stream, peer) = kernel.accept(fd)?;
             Ok((set_flags(kernel, stream, flags)?, peer))
         })
     }
 
     fn connect(&self, fd: Fd, address: SocketAddr) -> Result<()> {
-        on(fd, |kernel| kernel.connect(fd, address))?;
-        call(|kernel| {
-            let socket = kernel.sockets.get(fd)?;
-            if !socket.is_blocking && !socket.is_udp() {
-                return Err(Error::from_raw_os_error(libc::EINPROGRESS));
-            }
-            if !kernel.readiness(fd, Waker::noop())?.is_writable() {
-                return Err(refuse(
-                    &format!("connected a blocking socket to {address}"),
-                    refusal::WAIT,
-                ));
-            }
-            kernel.take_error(fd)?.map_or(Ok(()), Err)
-        })
+        blocking::connect(fd, address)
     }
 
     fn address(&self, fd: Fd, of_peer: bool) -> Result<SocketAddr> {
@@ -231,11 +189,11 @@ impl System for Posix {
         if flags & (libc::MSG_ERRQUEUE | libc::MSG_OOB) != 0 {
             return Errno::WouldBlock.fail();
         }
-        at_once(fd, flags, |kernel| kernel.receive(fd, most, flags & libc::MSG_PEEK != 0))
+        blocking::receive(fd, most, flags)
     }
 
     fn send(&self, fd: Fd, bytes: &[u8], flags: i32, to: Option<SocketAddr>) -> Result<usize> {
-        at_once(fd, flags, |kernel| kernel.send(fd, bytes, to))
+        blocking::send(fd, bytes, flags, to)
     }
 
     fn resolve(&self, name: &str) -> Option<IpAddr> {
@@ -329,7 +287,9 @@ impl System for Posix {
     }
 
     fn sync(&self, fd: Fd) -> Result<()> {
-        call(|kernel| if fd < RUNTIME { real::sync(kernel, fd) } else { kernel.sync(fd) })
+        with_sync(|| {
+            call(|kernel| if fd < RUNTIME { real::sync(kernel, fd) } else { kernel.sync(fd) })
+        })
     }
 
     fn lock(&self, fd: Fd, how: i32) -> Result<()> {
@@ -338,14 +298,10 @@ impl System for Posix {
             libc::LOCK_EX => Some(Lock::Exclusive),
             _ => None,
         };
-        match on(fd, |kernel| kernel.lock(fd, lock)) {
-            Err(error) if error.kind() == ErrorKind::WouldBlock && how & libc::LOCK_NB == 0 => {
-                Err(refuse(
-                    "would wait for the lock of a file",
-                    "Call `try_lock`, and sleep between attempts",
-                ))
-            }
-            result => result,
+        if how & libc::LOCK_NB == 0 {
+            blocking::lock(fd, lock)
+        } else {
+            on(fd, |kernel| kernel.lock(fd, lock))
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::io::{Error, Result};
 use std::net::IpAddr;
+use std::time::Duration;
 
 use libc::{IPPROTO_IP, IPPROTO_IPV6, IPPROTO_TCP, IPPROTO_UDP, SOL_SOCKET};
 
@@ -88,4 +89,13 @@ pub(super) fn set(kernel: &mut Kernel, fd: Fd, option: (i32, i32), value: &[u8])
 
 fn unknown<T>() -> Result<T> {
     Err(Error::from_raw_os_error(libc::ENOPROTOOPT))
+}
+
+/// `SO_RCVTIMEO` or `SO_SNDTIMEO`.
+pub(super) fn timeout(kernel: &mut Kernel, fd: Fd, name: i32) -> Option<Duration> {
+    let value = kernel.sockets.get(fd).ok()?.other_options.get(&(SOL_SOCKET, name))?;
+    let seconds = Duration::from_secs(u64::from_ne_bytes(*value.first_chunk()?));
+    let timeout =
+        seconds.saturating_add(Duration::from_micros(u64::from_ne_bytes(*value.last_chunk()?)));
+    (!timeout.is_zero()).then_some(timeout)
 }

@@ -20,6 +20,10 @@ pub(super) fn is_real((fd, path): Place<'_>) -> bool {
     if fd != libc::AT_FDCWD && path.is_relative() {
         return fd < RUNTIME;
     }
+    // The limits of the test's container would change the size of thread pools.
+    if crate::local::has_own_process() && path == "/proc/self/cgroup" {
+        return false;
+    }
     // A backtrace reads the program.
     PROGRAM.as_deref() == Some(path) || visible(path).is_some()
 }

@@ -11,11 +11,11 @@ use crate::kernel::Errno;
 pub(super) const REAL: &str =
     "Open sockets and files in `App::main`, where they are simulated, and use a channel for a pipe";
 pub(super) const CHANGE: &str = "Nodes only read real files. Use another path, or hide the file: `const REAL_FILES: &[&str] = &[];` in the `App` lists those that nodes see";
-pub(super) const WAIT: &str = "No message arrives while a node's thread waits: use `tokio::net` or the library's async client, on the node's own runtime";
+pub(super) const WAIT: &str = "No message arrives while a node's thread waits: use `tokio::net` or the library's async client, on the node's own runtime. With `sweep_processes` in place of `sweep`, threads can wait";
 pub(super) const SOCKET: &str = "In place of a Unix socket, use TCP on `localhost`";
 pub(super) const MAP: &str = "Read and write the file instead. Many stores have a setting for that, such as SQLite's `mmap_size = 0`";
 pub(super) const NAME: &str = "The names on a node's disk must be UTF-8";
-const THREAD: &str = "A node has one thread: use `tokio::spawn` or `spawn_blocking`. If a library starts the thread, switch that off in its settings, or replace the library in the test";
+const THREAD: &str = "A node has one thread: use `tokio::spawn` or `spawn_blocking`. If a library starts the thread, switch that off in its settings, or replace the library in the test. With `sweep_processes` in place of `sweep`, a node can have threads";
 const PROCESS: &str = "A node has one process: run the other program's code as a task or as another node, or replace it in the test";
 const EXIT: &str = "That ends all tests: return an error from `main`, or call `Host::stop`";
 const OTHER: &str = "That is not simulated: leave the call out in the test, or make it before the test and pass its result in the `Config`";

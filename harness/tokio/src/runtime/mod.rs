@@ -17,17 +17,19 @@ mod remote;
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::pin::{Pin, pin};
+use std::rc::Rc;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use orrery::sim::NodeId;
 use orrery_seal::Clocks;
-use tokio::runtime::{Builder, RngSeed, UnhandledPanic};
+use tokio::runtime::Builder;
 use tokio::task::LocalSet;
 
-use crate::kernel::{self, Effect, Input, Kernel, View};
-use crate::{App, failure, print};
+use crate::kernel::{self, Input, Kernel};
+use crate::runner::{Boot, Placement, Reply, Runner, Turn, View};
+use crate::{App, Host, failure, print};
 #[cfg(not(event_loop))]
 use block_on::Driver;
 #[cfg(event_loop)]
@@ -47,34 +49,62 @@ thread_local! {
     static ENDING: Cell<Option<Server<Request, Reply>>> = const { Cell::new(None) };
     /// The program's `main` with its local tasks. It need not be `Send`, so the task that polls it cannot own it.
     static MAIN: RefCell<Option<Pin<Box<dyn Future<Output = ()>>>>> = const { RefCell::new(None) };
+    /// The closure of [`Host::show`].
+    static VIEW: RefCell<Option<Rc<dyn Fn() -> View>>> = const { RefCell::new(None) };
     /// Where the task was spawned that was polled last.
     static POLLED: Cell<Option<&'static Location<'static>>> = const { Cell::new(None) };
     /// How many polls this turn has had.
     static POLLS: Cell<usize> = const { Cell::new(0) };
 }
 
-/// What a node did in one event.
-pub(crate) struct Turn {
-    pub(crate) effects: Vec<Effect>,
-    /// The time until its next timer.
-    pub(crate) sleep: Option<Duration>,
-    pub(crate) view: Option<View>,
-    pub(crate) printed: String,
+/// Places each start of a node on a thread of the test's process.
+#[non_exhaustive]
+pub struct OwnThread;
+
+impl<A: App> Placement<A> for OwnThread {
+    const IS_LIKE_LINUX: bool = A::LIKE_LINUX;
+
+    fn start(mut boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String> {
+        const {
+            assert!(
+                cfg!(tokio_unstable),
+                "orrery-tokio needs `--cfg tokio_unstable` for `sweep`. Call `sweep_processes`, which needs no flag, or put \
+                `rustflags = [\"--cfg\", \"tokio_unstable\"]` below `[build]` in `.cargo/config.toml`"
+            );
+        }
+        let host: Host<A> = boot.host(config.clone());
+        let image = boot.recovered.image.take();
+        let main = async move || {
+            if let Some(image) = image {
+                kernel::with(|kernel| kernel.disk.replace(image, &mut kernel.outbox));
+                if host.journal().sync().await.is_err() {
+                    host.stop();
+                    return Ok(());
+                }
+            }
+            A::main(host).await
+        };
+        let Boot { id, seed, clocks, .. } = boot;
+        Ok(Box::new(Runtime::start::<A>(id, (seed, clocks), || boot.into_kernel::<A>(), main)))
+    }
+}
+
+/// Calls `view` after each turn.
+pub(crate) fn show(view: impl Fn() -> View + 'static) {
+    drop(VIEW.replace(Some(Rc::new(view))));
 }
 
 type Request = (Clocks, Vec<Input>);
-/// The error says why the run fails.
-type Reply = Result<Turn, String>;
 
 /// The engine's side. Dropping it is a crash: what destructors send or write is discarded.
-pub(crate) struct Runtime {
+struct Runtime {
     caller: Option<Caller<Request, Reply>>,
     reset: Option<fn()>,
 }
 
 impl Runtime {
     /// Starts the thread. `main` begins in the first turn.
-    pub(crate) fn start<A: App>(
+    fn start<A: App>(
         id: NodeId,
         (seed, clocks): (u64, Clocks),
         kernel: impl FnOnce() -> Kernel + Send + 'static,
@@ -104,12 +134,6 @@ impl Runtime {
         Self { caller: Some(caller), reset: A::RESET }
     }
 
-    /// Sets the clocks, delivers the inputs, and runs tasks until all wait.
-    pub(crate) fn turn(&self, clocks: Clocks, inputs: Vec<Input>) -> Reply {
-        let _alone = self.reset_globals();
-        self.caller.as_ref().expect("it is not dropped").call((clocks, inputs))
-    }
-
     /// Calls [`App::RESET`]. Other nodes that have one wait until the guard is dropped.
     fn reset_globals(&self) -> Option<MutexGuard<'static, ()>> {
         static GLOBALS: Mutex<()> = Mutex::new(());
@@ -120,6 +144,13 @@ impl Runtime {
     }
 }
 
+impl Runner for Runtime {
+    fn turn(&mut self, clocks: Clocks, inputs: Vec<Input>) -> Reply {
+        let _alone = self.reset_globals();
+        self.caller.as_ref().expect("it is not dropped").call((clocks, inputs))
+    }
+}
+
 impl Drop for Runtime {
     fn drop(&mut self) {
         let _alone = self.reset_globals();
@@ -127,6 +158,10 @@ impl Drop for Runtime {
     }
 }
 
+#[cfg_attr(
+    not(tokio_unstable),
+    expect(unused_variables, reason = "no node starts without the flag")
+)]
 fn build(id: NodeId, seed: u64) -> Driver {
     let mut builder = Builder::new_current_thread();
     if cfg!(sealed) {
@@ -135,11 +170,13 @@ fn build(id: NodeId, seed: u64) -> Driver {
     builder
         .enable_time()
         .start_paused(true)
-        .rng_seed(RngSeed::from_bytes(&seed.to_le_bytes()))
         .max_blocking_threads(1)
         .thread_name(id.to_string())
-        .thread_stack_size(STACK)
-        .unhandled_panic(UnhandledPanic::ShutdownRuntime)
+        .thread_stack_size(STACK);
+    #[cfg(tokio_unstable)]
+    builder
+        .rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_le_bytes()))
+        .unhandled_panic(tokio::runtime::UnhandledPanic::ShutdownRuntime)
         .on_before_task_poll(|task| {
             POLLED.set(Some(task.spawned_at()));
             POLLS.set(POLLS.get() + 1);
@@ -150,9 +187,7 @@ fn build(id: NodeId, seed: u64) -> Driver {
 fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
     MAIN.set(Some(Box::pin(async {
         let tasks = LocalSet::new();
-        if let Err(error) = tasks.run_until(main()).await {
-            failure::report(format!("`main` returned an error: {}", failure::explained(&*error)));
-        }
+        failure::check_main(tasks.run_until(main()).await);
         tasks.await;
     })));
     tokio::spawn(std::future::poll_fn(|cx| {
@@ -240,7 +275,7 @@ impl Worker {
     }
 
     fn end_turn(&self) -> Result<Turn, String> {
-        let show = kernel::with(|kernel| kernel.view.clone());
+        let show = VIEW.with_borrow(Clone::clone);
         let view = show.and_then(|show| catch_unwind(AssertUnwindSafe(&*show)).ok());
         let deadlines = kernel::with(|kernel| kernel.deadline()).into_iter().chain(self.jobs_due);
         let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
@@ -258,7 +293,7 @@ impl Worker {
         // A real crash runs no destructors, so their panics are no failures.
         let _ = catch_unwind(AssertUnwindSafe(|| {
             drop(MAIN.take());
-            drop(kernel::with(|kernel| kernel.view.take()));
+            drop(VIEW.take());
             driver.shut_down();
         }));
         ENDING.set(Some(server));

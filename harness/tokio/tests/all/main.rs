@@ -13,6 +13,8 @@ mod mistakes;
 #[cfg(sealed)]
 mod parity;
 #[cfg(sealed)]
+mod processes;
+#[cfg(sealed)]
 mod released;
 mod sockets;
 mod support;

@@ -180,3 +180,7 @@ pub(super) unsafe fn put_events(events: &[(u64, u32)], to: *mut epoll_event, roo
     }
     count as c_int
 }
+
+pub(super) fn to_timespec(time: Duration) -> timespec {
+    timespec { tv_sec: time.as_secs().cast_signed(), tv_nsec: time.subsec_nanos().into() }
+}

@@ -1,4 +1,4 @@
-//! What sockets and files have in common, and the runtime's epoll. Any thread may wake or drop a runtime.
+//! What sockets and files have in common. Any thread may wake or drop a runtime.
 
 use libc::*;
 
@@ -20,23 +20,6 @@ pub(super) fn is_guarded(fd: c_int) -> bool {
 }
 
 replace! {
-    fn epoll_create | epoll_create1(flags: c_int) -> c_int {
-        when IS_BUILDING.get() => RUNTIME,
-        |system| true => Err(system.refuse("epoll_create", Refused::Wait)),
-    }
-    fn eventfd(start: c_uint, flags: c_int) -> c_int {
-        when IS_BUILDING.get() => RUNTIME,
-    }
-    fn epoll_ctl(epoll: c_int, what: c_int, fd: c_int, event: *mut epoll_event) -> c_int {
-        when epoll == RUNTIME && fd == RUNTIME => 0,
-        |system| epoll == RUNTIME => done(system.watch(fd, (what != EPOLL_CTL_DEL).then(|| (*event).u64))),
-    }
-    fn epoll_wait(epoll: c_int, to: *mut epoll_event, most: c_int, timeout: c_int) -> c_int {
-        |system| epoll == RUNTIME => Ok(put_events(&system.events(most.max(0) as usize, millis(timeout)), to, most)),
-    }
-    fn poll(all: *const pollfd, count: usize, timeout: c_int) -> c_int {
-        |system| (0..count).any(|place| is_simulated((*all.add(place)).fd)) => Err(system.refuse("poll", Refused::Wait)),
-    }
     fn close(fd: c_int) -> c_int {
         when fd == RUNTIME || is_simulated(fd) && SYSTEM.get().is_none() => 0,
         |system| is_simulated(fd) => {
@@ -88,12 +71,21 @@ replace! {
     }
     fn write(fd: c_int, from: *const u8, count: usize) -> isize {
         when fd == RUNTIME => count as isize,
+        scheduled |scheduler| matches!(fd, STDOUT_FILENO | STDERR_FILENO) => {
+            scheduler.print(items(from, count));
+            Ok(count as isize)
+        },
         |system| is_guarded(fd) => Ok(system.write(fd, items(from, count), None)? as isize),
     }
     fn pwrite | pwrite64(fd: c_int, from: *const u8, count: usize, at: u64) -> isize {
         |system| true => Ok(system.write(fd, items(from, count), Some(at))? as isize),
     }
     fn writev(fd: c_int, parts: *const iovec, count: c_int) -> isize {
+        scheduled |scheduler| matches!(fd, STDOUT_FILENO | STDERR_FILENO) => {
+            let bytes = gather(items(parts, count.max(0) as usize));
+            scheduler.print(&bytes);
+            Ok(bytes.len() as isize)
+        },
         |system| is_guarded(fd) => Ok(system.write(fd, &gather(items(parts, count.max(0) as usize)), None)? as isize),
     }
     fn pwritev | pwritev64(fd: c_int, parts: *const iovec, count: c_int, at: u64) -> isize {

@@ -39,6 +39,7 @@ macro_rules! original {
 /// Defines replacements. Each has clauses, and calls its original if none applies.
 ///
 /// - `when CONDITION => RESULT,` applies on any thread.
+/// - `scheduled |scheduler| CONDITION => RESULT,` applies on a thread with a scheduler. An `Err` becomes `errno`.
 /// - `|system| CONDITION => RESULT,` applies on a thread with a system. An `Err` becomes `errno`.
 macro_rules! replace {
     ($(fn $($name:ident)|+ ($($arguments:tt)*) -> $result:ty { $($clauses:tt)* })*) => {
@@ -49,6 +50,7 @@ macro_rules! replace {
     };
     (@one $name:ident ($($argument:ident: $type:ty),*) $result:ty, {
         $(when $always:expr => $value:expr,)*
+        $(scheduled |$scheduler:ident| $is_meant:expr => $outcome:expr,)?
         $(|$system:ident| $applies:expr => $body:expr,)?
     }) => {
         #[unsafe(no_mangle)]
@@ -58,6 +60,9 @@ macro_rules! replace {
                 $(if $always {
                     return $value;
                 })*
+                $(if let Some($scheduler) = super::threads::scheduler() && $is_meant {
+                    return super::threads::answer::<$result>(|| $outcome);
+                })?
                 $(if let Some($system) = crate::system::SYSTEM.take() {
                     let applies: bool = $applies;
                     let result: Option<std::io::Result<$result>> = applies.then(|| $body);
@@ -77,7 +82,11 @@ mod convert;
 mod descriptors;
 mod files;
 mod folders;
+mod machine;
+mod polling;
 mod process;
 mod refused;
 mod sockets;
 mod space;
+pub(crate) mod threads;
+mod waits;

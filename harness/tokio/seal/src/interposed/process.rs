@@ -2,8 +2,9 @@
 
 use libc::*;
 
-use super::convert::{Text, is_simulated};
-use super::{descriptors, files};
+use super::convert::{Text, is_simulated, to_timespec};
+use super::threads::scheduler;
+use super::{descriptors, files, machine, polling, waits};
 use crate::system::{Refused, SYSTEM};
 use crate::{CLOCKS, random};
 
@@ -17,7 +18,7 @@ fn now(clock: clockid_t) -> timespec {
         CLOCK_REALTIME | CLOCK_REALTIME_COARSE | CLOCK_TAI => clocks.wall,
         _ => clocks.monotonic,
     };
-    timespec { tv_sec: time.as_secs().cast_signed(), tv_nsec: time.subsec_nanos().into() }
+    to_timespec(time)
 }
 
 /// The system calls that libraries make by number, and that are passed to the function of the same name.
@@ -96,7 +97,7 @@ replace! {
     }
     // Each system call has the contract of its function.
     fn syscall(number: c_long, first: usize, second: usize, third: usize, fourth: usize, fifth: usize, sixth: usize) -> isize {
-        when number == SYS_getrandom && is_sealed() || SYSTEM.get().is_some() && PASSED.contains(&number) => {
+        when number == SYS_getrandom && is_sealed() || number != SYS_futex && SYSTEM.get().is_some() && PASSED.contains(&number) => {
             let (fd, path) = (first as c_int, second as Text);
             match number {
                 libc::SYS_getrandom => getrandom(first as _, second, 0),
@@ -107,7 +108,16 @@ replace! {
                 _ => files::utimensat(fd, path, third as _, fourth as _) as isize,
             }
         },
+        when number == SYS_eventfd2 && scheduler().is_some() => polling::eventfd(first as _, second as _) as isize,
+        when number == SYS_gettid && scheduler().is_some() => machine::gettid() as isize,
+        when number == SYS_epoll_pwait2 && scheduler().is_some() => {
+            polling::epoll_pwait2(first as _, second as _, third as _, fourth as _, fifth as _) as isize
+        },
+        scheduled |scheduler| number == SYS_futex && waits::is_simulated_futex(second as _) => {
+            waits::futex(scheduler, first as _, second as _, third as _, fourth as _)
+        },
         |system| REFUSED.contains(&number)
+            || number == SYS_futex && system.scheduler().is_some()
             || ON_DESCRIPTORS.contains(&number) && is_simulated(first as c_int) && system.is_strict() => {
             Err(system.refuse(&format!("syscall({number})"), Refused::Call))
         },

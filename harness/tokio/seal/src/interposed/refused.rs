@@ -41,11 +41,12 @@ refuse!(if |os, path| os.is_strict() && !os.is_real(place(AT_FDCWD, path.cast())
 refuse!(if |os, path| os.is_strict() && !os.is_real(place(AT_FDCWD, path.cast())),
     Call -> c_int: scandir scandir64 ftw ftw64 eaccess euidaccess);
 
+// These would wait where the scheduler cannot see it.
+refuse!(if |os, first| os.scheduler().is_some(), Call -> c_int: pthread_cancel pthread_timedjoin_np pthread_clockjoin_np);
+refuse!(if |os, first| os.scheduler().is_some(), Call -> c_int: pthread_barrier_wait sigtimedwait timer_create timerfd_gettime);
+
 replace! {
     // These return their error.
-    fn pthread_create(thread: Word, settings: Word, start: Word, argument: Word) -> c_int {
-        |os| true => Ok(os.errno(&os.refuse("pthread_create", Refused::Thread))),
-    }
     fn posix_spawn | posix_spawnp(id: Word, path: Word, actions: Word, settings: Word, arguments: Word, variables: Word) -> c_int {
         |os| true => Ok(os.errno(&os.refuse("posix_spawn", Refused::Process))),
     }
@@ -59,8 +60,12 @@ replace! {
             Err(os.refuse("fopen", Refused::Call))
         },
     }
+    fn abort() -> () {
+        scheduled |scheduler| true => scheduler.abort(),
+    }
     // It cannot return, and its status must not look like that of tests which have passed.
     fn exit(status: c_int) -> () {
+        scheduled |scheduler| true => scheduler.exit(status),
         |os| true => {
             os.refuse("exit", Refused::Exit);
             _exit(101)

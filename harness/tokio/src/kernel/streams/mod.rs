@@ -8,14 +8,13 @@ mod timeouts;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::{Shutdown, SocketAddr};
-use std::task::Waker;
 use std::time::Duration;
 
 use orrery::sim::NodeId;
 use tokio::io::Ready;
 
 use super::pipe::{Pipe, WINDOW};
-use super::{Effect, Errno, Waiters, one_in};
+use super::{Effect, Errno, Waiter, Waiters, one_in};
 use crate::wire::{Bytes, Flow, Packet, Scope};
 
 /// How long Linux tries to reach a peer by default.
@@ -127,8 +126,8 @@ impl Stream {
         self.waiters.wake();
     }
 
-    pub(super) fn readiness(&mut self, waker: &Waker) -> Ready {
-        self.waiters.add(waker);
+    pub(super) fn readiness(&mut self, waiter: Waiter<'_>) -> Ready {
+        self.waiters.add(waiter);
         let when = |condition, ready| if condition { ready } else { Ready::EMPTY };
         when(!self.incoming.unread().is_empty(), Ready::READABLE)
             | when(self.has_ended(), Ready::READABLE | Ready::READ_CLOSED)

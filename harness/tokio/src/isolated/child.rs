@@ -1,0 +1,191 @@
+//! The life of a node's process: its start, its turns and its end.
+
+use std::io::{BufReader, PipeReader, PipeWriter};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use orrery_seal::Clocks;
+use orrery_seal::scheduler::Gate;
+use orrery_seal::system::bypass;
+use orrery_seal::template::exit;
+
+use super::messages::{self, Convert, Launch, Reply, Request};
+use super::value::{self, Value};
+use super::{Portable, codec, scheduler, view};
+use crate::journal::Caller;
+use crate::kernel::{self, Cause, Effect, Kernel, wakeups};
+use crate::local::{self, Shared};
+use crate::runner::{Turn, View};
+use crate::wire::Record;
+use crate::{App, Host, failure, posix, print};
+
+/// A longer sleep would overflow the engine's time. The node then wakes early, and sleeps again.
+const LONGEST_SLEEP: Duration = Duration::from_hours(24 * 365);
+
+/// The pipes to the test, and the conversions for the app's types.
+struct Link {
+    requests: Shared<BufReader<PipeReader>>,
+    replies: PipeWriter,
+    unpack_operation: Convert,
+    pack_output: Convert,
+    pack_view: fn(&View) -> Result<Value, String>,
+}
+
+static LINK: OnceLock<Link> = OnceLock::new();
+
+fn link() -> &'static Link {
+    LINK.get().expect("this is the process of a node")
+}
+
+/// Does in the template what each start would repeat.
+pub(super) fn prepare() {
+    print::prepare();
+    posix::prepare();
+    failure::watch();
+    local::claim_process();
+}
+
+pub(super) fn main<A: Portable>(
+    requests: PipeReader,
+    replies: PipeWriter,
+    gate: Arc<dyn Gate>,
+) -> ! {
+    LINK.get_or_init(|| Link {
+        requests: Shared::new(BufReader::new(requests)),
+        replies,
+        unpack_operation: value::unpack::<A::Operation>,
+        pack_output: value::pack::<A::Output>,
+        pack_view: |view| {
+            Value::of::<A::View>(view.downcast_ref().expect("a node has one type of view"))
+        },
+    });
+    let (mut boot, config): Launch = receive();
+    // Reading the configuration may draw hash keys.
+    orrery_seal::enter(boot.seed, boot.clocks);
+    let host: Host<A> = boot.host(or_fail(config.read()));
+    let image = boot.recovered.image.take();
+    kernel::install(boot.into_kernel::<A>());
+    scheduler::start(gate);
+    posix::begin_thread();
+    if let Some(image) = image {
+        write_image(image);
+    }
+    failure::check_main(run_async_main(host));
+    // The program's other threads go on.
+    wait_for_ever()
+}
+
+/// Makes the recovered disk durable, so that the next start finds the same.
+fn write_image(image: Vec<Record>) {
+    let synced = posix::with_sync(|| {
+        with_kernel(|kernel| {
+            kernel.disk.replace(image, &mut kernel.outbox);
+            kernel.begun_sync = Some(kernel.disk.sync(Caller::Thread, &mut kernel.outbox));
+        });
+        Ok(())
+    });
+    if synced.is_err() {
+        stop();
+    }
+}
+
+/// Runs [`App::main`], and then its tasks for ever.
+fn run_async_main<A: App>(host: Host<A>) -> crate::Result {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    tokio::task::LocalSet::new().block_on(&runtime, async {
+        view::allow_local_task();
+        failure::check_main(A::main(host).await);
+        std::future::pending().await
+    })
+}
+
+/// Waits for the next event, and delivers it. Returns its clocks.
+pub(super) fn begin_turn() -> Clocks {
+    let (clocks, mut inputs): Request = receive();
+    or_fail(messages::convert_operations(&mut inputs, link().unpack_operation));
+    for input in inputs {
+        with_kernel(|kernel| {
+            kernel.wall = clocks.wall;
+            kernel.deliver(clocks.monotonic, input);
+        });
+    }
+    clocks
+}
+
+/// Tells the test what the node has done. `deadline` is the earliest one of its threads.
+pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
+    let (mut effects, alarm) =
+        with_kernel(|kernel| (std::mem::take(&mut kernel.outbox), kernel.deadline()));
+    or_fail(messages::convert_outputs(&mut effects, link().pack_output));
+    let sleep =
+        kernel::earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
+    failure::take_note();
+    reply(&Ok(Turn { effects, sleep, view: view::take(), printed: print::take() }));
+}
+
+pub(super) fn pack_view(view: &View) -> Value {
+    or_fail((link().pack_view)(view))
+}
+
+fn receive<T: codec::Codec>() -> T {
+    link().requests.with(codec::receive).unwrap_or_else(|| exit())
+}
+
+fn reply(reply: &Reply) {
+    if codec::send(&link().replies, reply).is_err() {
+        exit();
+    }
+}
+
+pub(super) fn with_kernel<T>(call: impl FnOnce(&mut Kernel) -> T) -> T {
+    kernel::try_with(call).expect("no thread waits inside the kernel")
+}
+
+fn or_fail<T>(result: Result<T, String>) -> T {
+    result.unwrap_or_else(|reason| fail(reason))
+}
+
+/// Fails the run, and ends the process.
+pub(crate) fn fail(reason: String) -> ! {
+    bypass(|| {
+        reply(&Err(reason));
+        exit()
+    })
+}
+
+/// Stops the node. No thread runs any more.
+pub(crate) fn stop() -> ! {
+    bypass(|| {
+        with_kernel(|kernel| kernel.outbox.push(Effect::Stop));
+        end_turn(Duration::ZERO, None);
+        exit()
+    })
+}
+
+fn wait_for_ever() -> ! {
+    loop {
+        std::thread::park();
+    }
+}
+
+/// Starts the thread that [wakes tasks](wakeups::notify) for the kernel, unless it runs. A program that uses only the C library
+/// needs none.
+pub(crate) fn start_notifier() {
+    static IS_STARTED: AtomicBool = AtomicBool::new(false);
+    if IS_STARTED.swap(true, Relaxed) {
+        return;
+    }
+    let next = || loop {
+        if let Some(notification) = wakeups::next_notification() {
+            return notification;
+        }
+        scheduler::wait(&[Cause::Notification], None);
+    };
+    std::thread::spawn(move || {
+        loop {
+            let wake = bypass(next);
+            wake();
+        }
+    });
+}

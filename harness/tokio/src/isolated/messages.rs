@@ -1,0 +1,136 @@
+//! What a test and a node's process send each other: first a [`Launch`], and then a [`Request`] and a [`Reply`] for each event.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+
+use orrery::sim::erased::AnyData;
+use orrery::sim::journal::DiskError;
+use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
+use orrery_seal::Clocks;
+
+use super::codec::{Codec, by_conversion, for_enum, for_struct};
+use super::value::Value;
+use crate::kernel::{Effect, Entry, Input, Recovered};
+use crate::runner::{self, Boot, Turn};
+use crate::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
+
+/// The value is the configuration.
+pub(super) type Launch = (Boot, Value);
+pub(super) type Request = (Clocks, Vec<Input>);
+pub(super) type Reply = runner::Reply<Value>;
+
+/// Turns an operation or an output into a [`Value`] before it is sent, or back afterwards.
+pub(super) type Convert = fn(&AnyData) -> Result<AnyData, String>;
+
+pub(super) fn convert_operations(inputs: &mut [Input], convert: Convert) -> Result<(), String> {
+    for input in inputs {
+        if let Input::Operation(_, operation) = input {
+            *operation = convert(operation)?;
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn convert_outputs(effects: &mut [Effect], convert: Convert) -> Result<(), String> {
+    for effect in effects {
+        if let Effect::Answer(_, Ending::Ok(output)) = effect {
+            *output = convert(output)?;
+        }
+    }
+    Ok(())
+}
+
+by_conversion!(AnyData, |data| data.get::<Value>(), |value| Self::new::<Value>(value));
+by_conversion!(Clocks, |clocks| (clocks.monotonic, clocks.wall), |(monotonic, wall)| Self::new(
+    monotonic, wall
+));
+by_conversion!(Ipv4Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
+by_conversion!(Ipv6Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
+
+for_struct!(Boot { id, node_count, incarnation, seed, clocks, recovered, written });
+for_struct!(Bytes { 0 });
+for_struct!(ClientId { 0 });
+for_struct!(Flow { port, client_port, stream, to_server });
+for_struct!(Inode { number, path, time });
+for_struct!(NodeId { 0 });
+for_struct!(OperationId { client, number });
+for_struct!(Position { 0 });
+for_struct!(Recovered { entries, tree, image });
+for_struct!(Turn<Value> { effects, sleep, view, printed });
+
+for_enum!(DiskError {
+    0 => Full,
+    1 => Failed,
+});
+for_enum!(Effect {
+    0 => Send(peer, packet),
+    1 => Append(record),
+    2 => Checkpoint(records),
+    3 => Sync,
+    4 => BlockingSync(until),
+    5 => Answer(id, ending),
+    6 => Stop,
+});
+for_enum!(Ending<T> {
+    0 => Ok(output),
+    1 => Fail,
+    2 => Unknown,
+    3 => Elsewhere(node),
+    4 => HandedOver(node),
+});
+for_enum!(Entry {
+    0 => Folder(number),
+    1 => File(number),
+    2 => Link(number),
+});
+for_enum!(Input {
+    0 => Time,
+    1 => Packet(peer, packet),
+    2 => Connected(peer),
+    3 => Disconnected(peer),
+    4 => Synced(through, result),
+    5 => Operation(id, operation),
+});
+for_enum!(IpAddr {
+    0 => V4(ip),
+    1 => V6(ip),
+});
+for_enum!(Item {
+    0 => Link { file, target },
+    1 => Folder { path, mode },
+    2 => RealFolder { path },
+    3 => Mode { file, mode },
+    4 => File(file),
+});
+for_enum!(Packet {
+    0 => Connect { flow },
+    1 => Accept { flow },
+    2 => Data { flow, offset, bytes },
+    3 => Window { flow, offset },
+    4 => Close { flow, offset },
+    5 => Reset { flow },
+    6 => Datagram { from, to, bytes },
+});
+for_enum!(Payload {
+    0 => Unicast(bytes),
+    1 => Group { group, bytes },
+});
+for_enum!(Record {
+    0 => Entry(bytes),
+    1 => CreateDir { path },
+    2 => Create { file },
+    3 => Rename { from, to },
+    4 => Remove { path },
+    5 => Write { file, offset, bytes },
+    6 => Resize { file, length },
+    7 => Flush { file },
+});
+for_enum!(Scope {
+    0 => Process,
+    1 => Interrupted,
+    2 => Port { closed, sender },
+    3 => Stream(flow),
+});
+for_enum!(Value {
+    0 => Postcard(bytes),
+    1 => Json(bytes),
+});

@@ -1,0 +1,57 @@
+//! Nodes of which each start is a process. So their statics are fresh, and a crash ends all their threads at once.
+//!
+//! `parent` runs in the test, and `child` in the node's process, where the kernel is too. They exchange one request and one reply
+//! for each event, through pipes.
+
+mod child;
+pub(crate) mod codec;
+mod messages;
+mod parent;
+pub(crate) mod scheduler;
+mod value;
+pub(crate) mod view;
+
+use orrery::harness::property::{Adapter, PropertyTest};
+use orrery::sim::Replayed;
+use serde::de::DeserializeOwned;
+
+use crate::{App, Process};
+
+pub(crate) use child::{fail, start_notifier, stop};
+
+/// An [`App`] as a node of Orrery, with a process for each start. It dereferences to the app's [`View`](App::View).
+pub type Isolated<A> = Replayed<Process<A, parent::OwnProcess>>;
+
+/// An app whose values can cross the border of a process.
+trait Portable:
+    App<Config: DeserializeOwned, Output: DeserializeOwned, View: DeserializeOwned>
+{
+}
+
+impl<A> Portable for A where
+    A: App<Config: DeserializeOwned, Output: DeserializeOwned, View: DeserializeOwned>
+{
+}
+
+const HANG: &str = "A thread of the node spins or computes without a system call. Threads run one at a time, so no other one can end its loop.";
+
+const LEAK: &str = "The program depends on something that is not simulated. The usual causes:\n  \
+    - a `HashMap` or `HashSet` in the `Config`, `Operation`, `Output` or `View`: use a `BTreeMap` or `BTreeSet`\n  \
+    - real files that change, such as those in `/proc`\n  \
+    - the processor's own clock or random numbers, as in the crates `quanta` and `minstant`\n  \
+    - system calls without the C library, as in rustix before 1.0: add `--cfg rustix_use_libc` to `rustflags`";
+
+/// A property test in which each node runs `A` with this configuration, in a new process at each start. By default it has three
+/// nodes, no clients, and all faults that a program which recovers from crashes must tolerate. [`PropertyTest`] has the claims and
+/// settings.
+///
+/// The program may have threads, statics and runtimes of its own. It shares no memory with the test. Disks and connections fail
+/// [as on Linux](App::LIKE_LINUX). This function exists on Linux with glibc, and needs no compiler flag.
+#[track_caller]
+pub fn sweep_processes<A>(config: A::Config) -> PropertyTest<Isolated<A>>
+where
+    A: App<Config: DeserializeOwned, Output: DeserializeOwned, View: DeserializeOwned>,
+{
+    let adapter = Adapter::new(HANG, LEAK).on_abandon(parent::abandon);
+    crate::with_defaults::<A, _>(orrery::sweep(config).adapter(adapter), true)
+}

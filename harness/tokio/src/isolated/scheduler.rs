@@ -1,0 +1,212 @@
+//! Runs the threads of a node one at a time, in an order from the seed.
+//!
+//! There is no thread for this. One that must wait chooses the next, opens its gate, and waits at its own. If no thread can run, it
+//! ends the turn and waits for the next event. All functions here are called while the seal is bypassed.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use orrery_seal::scheduler::{Gate, Thread as Handle, Timeout};
+use orrery_seal::{Clocks, random};
+
+use super::{child, view};
+use crate::kernel::{Cause, earlier, wakeups};
+use crate::local::Shared;
+
+/// No real process or thread has such a high id.
+const FIRST_ID: i32 = 1 << 23;
+
+/// A time on the monotonic clock. `None` is never.
+type Deadline = Option<Duration>;
+
+struct Thread {
+    id: i32,
+    /// `None` for the first thread, which never ends.
+    handle: Option<Handle>,
+    gate: Arc<dyn Gate>,
+    /// The seed of its entropy.
+    seed: u64,
+    /// It can run when one of these has woken it, or at its deadline.
+    causes: Vec<Cause>,
+    is_woken: bool,
+    deadline: Deadline,
+}
+
+struct Scheduler {
+    threads: Vec<Thread>,
+    /// The place of the thread that runs.
+    running: usize,
+    last_id: i32,
+    clocks: Clocks,
+    /// Whether this turn has asked for the view, and ends when all threads wait again.
+    is_ending: bool,
+}
+
+static SCHEDULER: Shared<Scheduler> = Shared::new(Scheduler {
+    threads: vec![],
+    running: 0,
+    last_id: FIRST_ID,
+    clocks: Clocks::new(Duration::ZERO, Duration::ZERO),
+    is_ending: false,
+});
+
+impl Scheduler {
+    fn current(&mut self) -> &mut Thread {
+        &mut self.threads[self.running]
+    }
+
+    fn add(&mut self, handle: Option<Handle>, gate: Arc<dyn Gate>) {
+        self.last_id += 1;
+        self.threads.push(Thread {
+            id: self.last_id,
+            handle,
+            gate,
+            seed: random(),
+            causes: vec![],
+            is_woken: true,
+            deadline: None,
+        });
+    }
+
+    /// The place of a random thread among those that fit. It allocates nothing, because allocators unlock mutexes.
+    fn draw(&self, fits: impl Fn(&Thread) -> bool) -> Option<usize> {
+        let mut drawn = None;
+        let mut count = 0;
+        for (place, thread) in self.threads.iter().enumerate() {
+            if fits(thread) {
+                count += 1;
+                if count == 1 || random().is_multiple_of(count) {
+                    drawn = Some(place);
+                }
+            }
+        }
+        drawn
+    }
+
+    fn wake(&mut self, cause: Cause, most: usize) -> usize {
+        let mut count = 0;
+        while count < most
+            && let Some(place) =
+                self.draw(|thread| !thread.is_woken && thread.causes.contains(&cause))
+        {
+            self.threads[place].is_woken = true;
+            count += 1;
+        }
+        count
+    }
+
+    fn apply_signals(&mut self) {
+        while let Some(cause) = wakeups::next_signal() {
+            if let Cause::Descriptor(fd) = cause {
+                child::with_kernel(|kernel| kernel.mark_changed(fd));
+            }
+            self.wake(cause, usize::MAX);
+        }
+    }
+
+    /// Chooses the thread that runs next, after as many turns as it takes until one can. Returns its gate.
+    fn choose(&mut self) -> Arc<dyn Gate> {
+        loop {
+            self.apply_signals();
+            let now = self.clocks.monotonic;
+            let can_run =
+                |thread: &Thread| thread.is_woken || thread.deadline.is_some_and(|due| due <= now);
+            if let Some(place) = self.draw(can_run) {
+                self.running = place;
+                return Arc::clone(&self.current().gate);
+            }
+            if !self.is_ending && view::request() {
+                self.is_ending = true;
+            } else {
+                self.next_turn();
+            }
+        }
+    }
+
+    fn next_turn(&mut self) {
+        let deadline = self.threads.iter().map(|thread| thread.deadline).fold(None, earlier);
+        child::end_turn(self.clocks.monotonic, deadline);
+        self.clocks = child::begin_turn();
+        self.is_ending = false;
+    }
+}
+
+/// Makes the calling thread the first one, and begins the first turn.
+pub(super) fn start(gate: Arc<dyn Gate>) {
+    SCHEDULER.with(|scheduler| {
+        scheduler.last_id += i32::from(random() as u16);
+        scheduler.add(None, gate);
+        scheduler.clocks = child::begin_turn();
+    });
+}
+
+pub(crate) fn add_thread(handle: Handle, gate: Arc<dyn Gate>) {
+    SCHEDULER.with(|scheduler| scheduler.add(Some(handle), gate));
+}
+
+/// Gives a new thread its entropy and its clocks.
+pub(crate) fn begin_thread() {
+    SCHEDULER.with(|scheduler| orrery_seal::enter(scheduler.current().seed, scheduler.clocks));
+}
+
+pub(crate) fn end_thread() {
+    let next = SCHEDULER.with(|scheduler| {
+        if let Some(handle) = scheduler.threads.remove(scheduler.running).handle {
+            scheduler.wake(Cause::End(handle), usize::MAX);
+        }
+        scheduler.choose()
+    });
+    next.open();
+}
+
+pub(crate) fn join(handle: Handle) {
+    if SCHEDULER
+        .with(|scheduler| scheduler.threads.iter().any(|thread| thread.handle == Some(handle)))
+    {
+        wait(&[Cause::End(handle)], None);
+    }
+}
+
+pub(crate) fn deadline(timeout: Timeout) -> Deadline {
+    let timeout = timeout?;
+    SCHEDULER.with(|scheduler| scheduler.clocks.monotonic.checked_add(timeout))
+}
+
+/// Lets other threads run until one of `causes` wakes this one. Returns false if the deadline came first.
+pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
+    let (own, next) = SCHEDULER.with(|scheduler| {
+        let thread = scheduler.current();
+        thread.causes.extend_from_slice(causes);
+        thread.is_woken = false;
+        thread.deadline = deadline;
+        (Arc::clone(&thread.gate), scheduler.choose())
+    });
+    if !Arc::ptr_eq(&own, &next) {
+        next.open();
+        own.pass();
+    }
+    SCHEDULER.with(|scheduler| {
+        orrery_seal::set_clocks(scheduler.clocks);
+        let thread = scheduler.current();
+        thread.causes.clear();
+        thread.is_woken
+    })
+}
+
+/// Wakes random threads that wait for `cause`, and returns their number.
+pub(crate) fn wake(cause: Cause, most: usize) -> usize {
+    SCHEDULER.with(|scheduler| scheduler.wake(cause, most))
+}
+
+/// Acts on what the kernel has [signalled](wakeups::signal).
+pub(crate) fn apply_signals() {
+    SCHEDULER.with(Scheduler::apply_signals);
+}
+
+pub(crate) fn process_id() -> i32 {
+    SCHEDULER.with(|scheduler| scheduler.threads[0].id)
+}
+
+pub(crate) fn thread_id() -> i32 {
+    SCHEDULER.with(|scheduler| scheduler.current().id)
+}

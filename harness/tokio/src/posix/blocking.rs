@@ -1,0 +1,133 @@
+//! The calls that can block their thread.
+//!
+//! A thread can wait only in a process of its own. Otherwise such a call is refused, except for a sync: that returns at once, and
+//! the node's later effects and inputs wait for the disk.
+
+use std::io::{Error, ErrorKind, Result};
+use std::net::SocketAddr;
+
+use orrery::sim::journal::DiskError;
+
+use super::descriptors::is_blocking;
+use super::refusal::{self, refuse};
+use super::{call, on, options};
+use crate::isolated::scheduler;
+use crate::kernel::{Cause, Errno, Fd, Kernel, Lock};
+use crate::local::has_own_process;
+
+fn would_block<T>(result: &Result<T>) -> bool {
+    result.as_ref().is_err_and(|error| error.kind() == ErrorKind::WouldBlock)
+}
+
+fn may_wait(fd: Fd, flags: i32) -> Result<bool> {
+    Ok(flags & libc::MSG_DONTWAIT == 0 && call(|kernel| is_blocking(kernel, fd).copied())?)
+}
+
+/// Repeats `attempt` on a blocking descriptor until it need not wait, or until the time of this socket option is over.
+pub(super) fn until_ready<T>(
+    fd: Fd,
+    flags: i32,
+    timeout_option: i32,
+    attempt: impl Fn(&mut Kernel) -> Result<T>,
+) -> Result<T> {
+    let mut result = on(fd, &attempt);
+    if !would_block(&result) || !may_wait(fd, flags)? {
+        return result;
+    }
+    if !has_own_process() {
+        return Err(refuse("would wait on a blocking socket", refusal::WAIT));
+    }
+    let deadline =
+        scheduler::deadline(call(|kernel| Ok(options::timeout(kernel, fd, timeout_option)))?);
+    loop {
+        call(|kernel| kernel.poll(fd))?;
+        let is_in_time = scheduler::wait(&[Cause::Descriptor(fd)], deadline);
+        result = call(&attempt);
+        if !would_block(&result) || !is_in_time {
+            return result;
+        }
+    }
+}
+
+pub(super) fn connect(fd: Fd, address: SocketAddr) -> Result<()> {
+    on(fd, |kernel| kernel.connect(fd, address))?;
+    if !may_wait(fd, 0)? && !is_udp(fd)? {
+        return Err(Error::from_raw_os_error(libc::EINPROGRESS));
+    }
+    until_ready(fd, 0, libc::SO_SNDTIMEO, |kernel| {
+        if kernel.poll(fd)?.is_writable() {
+            kernel.take_error(fd)?.map_or(Ok(()), Err)
+        } else if has_own_process() {
+            Errno::WouldBlock.fail()
+        } else {
+            Err(refuse(&format!("connected a blocking socket to {address}"), refusal::WAIT))
+        }
+    })
+}
+
+fn is_udp(fd: Fd) -> Result<bool> {
+    call(|kernel| Ok(kernel.sockets.get(fd)?.is_udp()))
+}
+
+pub(super) fn receive(fd: Fd, most: usize, flags: i32) -> Result<(Vec<u8>, SocketAddr)> {
+    let peeks = flags & libc::MSG_PEEK != 0;
+    let part =
+        |most| until_ready(fd, flags, libc::SO_RCVTIMEO, |kernel| kernel.receive(fd, most, peeks));
+    let (mut bytes, from) = part(most)?;
+    if flags & libc::MSG_WAITALL != 0 && has_own_process() && !peeks && !is_udp(fd)? {
+        while bytes.len() < most
+            && let Ok((more, _)) = part(most - bytes.len())
+            && !more.is_empty()
+        {
+            bytes.extend(more);
+        }
+    }
+    Ok((bytes, from))
+}
+
+pub(super) fn send(fd: Fd, bytes: &[u8], flags: i32, to: Option<SocketAddr>) -> Result<usize> {
+    let part =
+        |bytes| until_ready(fd, flags, libc::SO_SNDTIMEO, |kernel| kernel.send(fd, bytes, to));
+    let mut sent = part(bytes)?;
+    // A blocking socket takes all bytes, unless it fails meanwhile.
+    while sent < bytes.len()
+        && has_own_process()
+        && may_wait(fd, flags)?
+        && let Ok(more) = part(&bytes[sent..])
+    {
+        sent += more;
+    }
+    Ok(sent)
+}
+
+pub(super) fn lock(fd: Fd, lock: Option<Lock>) -> Result<()> {
+    loop {
+        let result = on(fd, |kernel| kernel.lock(fd, lock));
+        if !would_block(&result) {
+            return result;
+        }
+        if !has_own_process() {
+            return Err(refuse(
+                "would wait for the lock of a file",
+                "Call `try_lock`, and sleep between attempts",
+            ));
+        }
+        scheduler::wait(&[Cause::FileLock], None);
+    }
+}
+
+/// Makes a call, and waits for the sync that it may have begun.
+pub(crate) fn with_sync<T>(begin: impl FnOnce() -> Result<T>) -> Result<T> {
+    orrery_seal::system::bypass(|| {
+        let result = begin();
+        let Some(mut answer) = call(|kernel| Ok(kernel.begun_sync.take()))? else { return result };
+        loop {
+            match answer.try_recv() {
+                Ok(Ok(())) => return result,
+                Ok(Err(DiskError::Full)) => return Errno::DiskFull.fail(),
+                Ok(Err(DiskError::Failed)) => return Errno::DiskFailed.fail(),
+                Err(_) => scheduler::wait(&[Cause::Disk], None),
+            };
+        }
+    })
+}
