@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 
 use crate::{Host, Result};
 
-/// An async program that runs on each node. Write `()` for a type that it does not need.
+/// A program that runs on each node. Write `()` for a type that it does not need.
 pub trait App: Sized + 'static {
     /// What the test passes to [`sweep`](crate::sweep), and `main` gets from [`Host::config`].
     type Config: Data;
@@ -52,7 +52,22 @@ pub trait App: Sized + 'static {
     /// Runs at the start of the run, and again after each crash. Only files and the journal are left from before.
     ///
     /// The future need not be `Send`. If it returns `Ok`, the tasks that it has spawned go on. An error fails the run.
-    fn main(host: Host<Self>) -> impl Future<Output = Result>;
+    /// With `sweep_processes`, it runs in a `LocalSet` on a multi-threaded runtime.
+    fn main(_host: Host<Self>) -> impl Future<Output = Result> {
+        async {
+            Err("the `App` has no `main`: write one, or write `blocking_main` and call `sweep_processes`".into())
+        }
+    }
+
+    /// Takes the place of [`main`](Self::main) for a program that needs no runtime, or builds its own with `#[tokio::main]`. Only
+    /// [`sweep_processes`](crate::sweep_processes) calls it. If it returns `Ok`, the threads that it has started go on.
+    ///
+    /// # Errors
+    /// An error fails the run.
+    #[cfg(sealed)]
+    fn blocking_main(host: Host<Self>) -> Result {
+        host.run_main()
+    }
 
     /// The node's role in one word, such as `leader`. Faults aim at roles and at their changes.
     fn role(_view: &Self::View) -> &'static str {

@@ -9,6 +9,8 @@ use crate::local::{has_own_process, node_local};
 const IN_PLACE: &str = "A node's runtime has one thread: call `spawn_blocking`, \
     or call the closure directly if `Handle::current().runtime_flavor()` is `CurrentThread`";
 
+const LOCAL_SET: &str = "`App::main` runs in a `LocalSet`: move this code into `tokio::spawn`, or into `App::blocking_main` with a runtime of its own";
+
 const NO_DRIVER: &str = "On this system, a node has no real sockets, signals or child processes: \
     import `orrery_tokio::net` in place of `tokio::net`, and leave the others out of `App::main`";
 
@@ -41,6 +43,9 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
     let place = panic.location().map(|place| format!(" ({}:{})", place.file(), place.line()));
     let place = place.unwrap_or_default();
     if has_own_process() {
+        if message.contains("can call blocking only") {
+            return format!("{message}{place}. {LOCAL_SET}");
+        }
         return format!("{message}{place}");
     }
     if message.contains("IO is disabled") || message.contains("no signal driver") {

@@ -4,11 +4,13 @@ use std::fmt;
 use std::rc::Rc;
 
 use orrery::sim::erased::AnyData;
-use orrery::sim::{Ending, NodeId};
+use orrery::sim::{Data, Ending, NodeId, OperationId};
 use tokio::sync::mpsc;
 
 use crate::kernel::{self, Effect};
 use crate::{App, Error, Journal, Result, failure, print};
+
+const TAKEN_OVER: &str = "`Host::answer` was called twice: let one closure answer all operations";
 
 /// The node on which an [`App`] runs.
 pub struct Host<A: App> {
@@ -57,7 +59,7 @@ impl<A: App> Host<A> {
         crate::runtime::show(move || Box::new(view()));
     }
 
-    /// Answers the operations of the test's clients, each in a task of its own, and never returns. A node that does not
+    /// Answers the operations of the test's clients, each in a local task of its own, and never returns. A node that does not
     /// call this sends clients to the next one.
     ///
     /// An error means that the operation may or may not take effect, unless it is a [`Refusal`]. A client asks only once,
@@ -69,30 +71,80 @@ impl<A: App> Host<A> {
         &self,
         execute: impl AsyncFn(A::Operation) -> Result<A::Output> + 'static,
     ) -> Result {
-        let (sender, mut operations) = mpsc::unbounded_channel();
-        // Dropping an earlier sender wakes its task, which must happen outside of the kernel.
-        drop(kernel::with(|kernel| kernel.operations.replace(sender)));
+        let mut operations = take_operations();
         let execute = Rc::new(execute);
         while let Some((id, operation)) = operations.recv().await {
             let execute = Rc::clone(&execute);
             tokio::task::spawn_local(async move {
-                let ending = match execute(operation.into()).await {
-                    Ok(output) => Ending::Ok(AnyData::new(output)),
-                    Err(error) => {
-                        print::line(format_args!("{id}: {}", failure::explained(&*error)));
-                        ending_of(&error)
-                    }
-                };
-                kernel::with(|kernel| kernel.outbox.push(Effect::Answer(id, ending)));
+                respond(id, execute(operation.into()).await);
             });
         }
-        Err("`Host::answer` was called twice: let one closure answer all operations".into())
+        Err(TAKEN_OVER.into())
     }
 
     /// Stops the node at once, as `std::process::exit` stops a process. It stays down until a fault restarts it.
     pub fn stop(&self) {
+        #[cfg(sealed)]
+        if crate::local::has_own_process() {
+            crate::isolated::stop();
+        }
         kernel::with(|kernel| kernel.outbox.push(Effect::Stop));
     }
+}
+
+/// For [`sweep_processes`](crate::sweep_processes).
+#[cfg(sealed)]
+impl<A: App> Host<A> {
+    /// Builds a multi-threaded runtime, and runs [`App::main`] on it for ever. A [`blocking_main`](App::blocking_main) calls this
+    /// on the nodes that are async.
+    ///
+    /// # Errors
+    /// If the runtime cannot be built.
+    pub fn run_main(self) -> Result {
+        crate::isolated::run_async_main(self)
+    }
+
+    /// Like [`show`](Self::show), but calls `view` on a thread of its own. So the calling thread may block.
+    pub fn show_blocking(&self, view: impl Fn() -> A::View + Send + 'static) {
+        assert!(crate::local::has_own_process(), "`Host::show_blocking` needs `sweep_processes`");
+        crate::isolated::view::show_on_thread(move || Box::new(view()));
+    }
+
+    /// Like [`answer`](Self::answer), but blocks, and executes each operation on a thread of its own.
+    ///
+    /// # Errors
+    /// If another call has taken over the operations.
+    pub fn answer_blocking(
+        &self,
+        execute: impl Fn(A::Operation) -> Result<A::Output> + Sync,
+    ) -> Result {
+        let mut operations = take_operations();
+        let execute = &execute;
+        std::thread::scope(|scope| {
+            while let Some((id, operation)) = operations.blocking_recv() {
+                scope.spawn(move || respond(id, execute(operation.into())));
+            }
+        });
+        Err(TAKEN_OVER.into())
+    }
+}
+
+fn take_operations() -> mpsc::UnboundedReceiver<(OperationId, AnyData)> {
+    let (sender, operations) = mpsc::unbounded_channel();
+    // Dropping an earlier sender wakes its task, which must happen outside of the kernel.
+    drop(kernel::with(|kernel| kernel.operations.replace(sender)));
+    operations
+}
+
+fn respond(id: OperationId, result: Result<impl Data>) {
+    let ending = match result {
+        Ok(output) => Ending::Ok(AnyData::new(output)),
+        Err(error) => {
+            print::line(format_args!("{id}: {}", failure::explained(&*error)));
+            ending_of(&error)
+        }
+    };
+    kernel::with(|kernel| kernel.outbox.push(Effect::Answer(id, ending)));
 }
 
 fn ending_of(error: &Error) -> Ending<AnyData> {

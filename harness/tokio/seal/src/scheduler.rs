@@ -3,6 +3,9 @@
 use std::io::Result;
 use std::time::Duration;
 
+/// How many processors a node sees. Pools start a thread for each, and two are enough for races.
+pub const PROCESSORS: u8 = 2;
+
 /// Lets a thread go on, or waits until it may.
 pub trait Gate: Send + Sync {
     /// Lets the thread pass once.
@@ -33,6 +36,12 @@ pub trait Scheduler: Sync {
     fn wake(&self, address: usize, most: usize) -> usize;
     /// Waits for the timeout. With zero, it only lets other threads run.
     fn sleep(&self, timeout: Timeout);
+    /// May let other threads run first.
+    fn preempt(&self);
+    /// Preempts a thread that waits for the clock in a loop.
+    fn let_time_pass(&self);
+    /// Like [`preempt`](Self::preempt), after counted blocks. Returns how many more the thread may run.
+    fn end_slice(&self) -> u32;
 
     /// `epoll_create`.
     fn new_epoll(&self) -> Result<i32>;

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use orrery_seal::Clocks;
-use orrery_seal::scheduler::Gate;
+use orrery_seal::scheduler::{Gate, PROCESSORS};
 use orrery_seal::system::bypass;
 use orrery_seal::template::exit;
 
@@ -71,7 +71,7 @@ pub(super) fn main<A: Portable>(
     if let Some(image) = image {
         write_image(image);
     }
-    failure::check_main(run_async_main(host));
+    failure::check_main(A::blocking_main(host));
     // The program's other threads go on.
     wait_for_ever()
 }
@@ -91,8 +91,11 @@ fn write_image(image: Vec<Record>) {
 }
 
 /// Runs [`App::main`], and then its tasks for ever.
-fn run_async_main<A: App>(host: Host<A>) -> crate::Result {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+pub(crate) fn run_async_main<A: App>(host: Host<A>) -> crate::Result {
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(PROCESSORS.into())
+        .enable_all()
+        .build()?;
     tokio::task::LocalSet::new().block_on(&runtime, async {
         view::allow_local_task();
         failure::check_main(A::main(host).await);

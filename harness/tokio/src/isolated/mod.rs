@@ -7,6 +7,7 @@ mod child;
 pub(crate) mod codec;
 mod messages;
 mod parent;
+pub(crate) mod preemption;
 pub(crate) mod scheduler;
 mod value;
 pub(crate) mod view;
@@ -17,7 +18,7 @@ use serde::de::DeserializeOwned;
 
 use crate::{App, Process};
 
-pub(crate) use child::{fail, start_notifier, stop};
+pub(crate) use child::{fail, run_async_main, start_notifier, stop};
 
 /// An [`App`] as a node of Orrery, with a process for each start. It dereferences to the app's [`View`](App::View).
 pub type Isolated<A> = Replayed<Process<A, parent::OwnProcess>>;
@@ -33,7 +34,10 @@ impl<A> Portable for A where
 {
 }
 
-const HANG: &str = "A thread of the node spins or computes without a system call. Threads run one at a time, so no other one can end its loop.";
+const HANG: &str = "A thread of the node spins or computes without a system call. Threads run one at a time, so no other one can end its loop.\n\
+    Let the loop call `std::thread::yield_now`. If it is in a library, build that crate with counted blocks, which preempt it: \
+    `COUNT_BLOCKS=the_crate RUSTC_WRAPPER=PATH/count-blocks cargo test --target-dir target/counted`. \
+    The script is in the folder of orrery-tokio.";
 
 const LEAK: &str = "The program depends on something that is not simulated. The usual causes:\n  \
     - a `HashMap` or `HashSet` in the `Config`, `Operation`, `Output` or `View`: use a `BTreeMap` or `BTreeSet`\n  \

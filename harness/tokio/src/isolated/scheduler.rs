@@ -9,9 +9,10 @@ use std::time::Duration;
 use orrery_seal::scheduler::{Gate, Thread as Handle, Timeout};
 use orrery_seal::{Clocks, random};
 
+use super::preemption::{Point, Preemption};
 use super::{child, view};
 use crate::kernel::{Cause, earlier, wakeups};
-use crate::local::Shared;
+use crate::local::{Shared, has_own_process};
 
 /// No real process or thread has such a high id.
 const FIRST_ID: i32 = 1 << 23;
@@ -40,6 +41,9 @@ struct Scheduler {
     clocks: Clocks,
     /// Whether this turn has asked for the view, and ends when all threads wait again.
     is_ending: bool,
+    preemption: Preemption,
+    /// How many threads are preempted.
+    preempted: usize,
 }
 
 static SCHEDULER: Shared<Scheduler> = Shared::new(Scheduler {
@@ -48,6 +52,8 @@ static SCHEDULER: Shared<Scheduler> = Shared::new(Scheduler {
     last_id: FIRST_ID,
     clocks: Clocks::new(Duration::ZERO, Duration::ZERO),
     is_ending: false,
+    preemption: Preemption::new(),
+    preempted: 0,
 });
 
 impl Scheduler {
@@ -128,6 +134,9 @@ impl Scheduler {
         child::end_turn(self.clocks.monotonic, deadline);
         self.clocks = child::begin_turn();
         self.is_ending = false;
+        if self.preempted == 0 {
+            self.preemption.note_rest();
+        }
     }
 }
 
@@ -191,6 +200,23 @@ pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
         thread.causes.clear();
         thread.is_woken
     })
+}
+
+/// May let other threads run, and time pass. It does nothing on a node without a process of its own.
+pub(crate) fn preempt(point: Point) {
+    if !has_own_process() {
+        return;
+    }
+    let pause = SCHEDULER.with(|scheduler| match scheduler.preemption.count(point) {
+        // A delay would leave this turn without its view.
+        None if !scheduler.is_ending => scheduler.preemption.draw(point),
+        pause => pause,
+    });
+    if pause.is_some() {
+        SCHEDULER.with(|scheduler| scheduler.preempted += 1);
+        wait(&[], deadline(pause));
+        SCHEDULER.with(|scheduler| scheduler.preempted -= 1);
+    }
 }
 
 /// Wakes random threads that wait for `cause`, and returns their number.

@@ -27,11 +27,20 @@ pub(super) fn allow_local_task() {
 
 pub(crate) fn show(view: impl Fn() -> View + 'static) {
     if !HAS_LOCAL_TASKS.get() {
-        child::fail("it called `Host::show` outside of `App::main` and its local tasks".into());
+        child::fail("it called `Host::show` outside of `App::main` and its local tasks. Call `Host::show_blocking` there".into());
     }
     let mut requests = subscribe();
     tokio::task::spawn_local(async move {
         while requests.recv().await.is_some() && !requests.is_closed() {
+            publish(&view());
+        }
+    });
+}
+
+pub(crate) fn show_on_thread(view: impl Fn() -> View + Send + 'static) {
+    let mut requests = subscribe();
+    std::thread::spawn(move || {
+        while requests.blocking_recv().is_some() && !requests.is_closed() {
             publish(&view());
         }
     });

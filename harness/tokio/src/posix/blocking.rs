@@ -11,6 +11,7 @@ use orrery::sim::journal::DiskError;
 use super::descriptors::is_blocking;
 use super::refusal::{self, refuse};
 use super::{call, on, options};
+use crate::isolated::preemption::Point;
 use crate::isolated::scheduler;
 use crate::kernel::{Cause, Errno, Fd, Kernel, Lock};
 use crate::local::has_own_process;
@@ -30,6 +31,7 @@ pub(super) fn until_ready<T>(
     timeout_option: i32,
     attempt: impl Fn(&mut Kernel) -> Result<T>,
 ) -> Result<T> {
+    scheduler::preempt(Point::OtherCall);
     let mut result = on(fd, &attempt);
     if !would_block(&result) || !may_wait(fd, flags)? {
         return result;

@@ -5,6 +5,8 @@ use std::io::Result;
 use orrery_seal::system::Refused;
 
 use super::{blocking, call, files, refusal};
+use crate::isolated::preemption::Point;
+use crate::isolated::scheduler;
 use crate::kernel::{self, Errno, Fd, Kernel};
 
 enum Kind {
@@ -82,6 +84,7 @@ pub(super) fn write(fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
         Kind::Pollable => {
             let count = u64::from_ne_bytes(*bytes.first_chunk().ok_or(Errno::Invalid)?);
             call(|kernel| kernel.add_count(fd, count))?;
+            scheduler::preempt(Point::OtherCall);
             Ok(size_of::<u64>())
         }
         Kind::File => files::write(fd, bytes, at),

@@ -10,6 +10,8 @@ use super::real::before_change;
 use super::refusal::{self, refuse};
 use super::{call, is_strict, on, with_sync};
 use crate::failure;
+use crate::isolated::preemption::Point;
+use crate::isolated::scheduler;
 use crate::kernel::{At, Entry, Errno, Fd, Flags, Kernel, RESERVED, ROOT};
 use crate::local::has_own_process;
 
@@ -36,6 +38,7 @@ pub(super) fn at<'a, T>(
     if path.to_str().is_none() && is_strict() {
         return Err(refuse(&format!("used the path `{}`", path.display()), refusal::NAME));
     }
+    scheduler::preempt(Point::FileCall);
     let result = if fd == libc::AT_FDCWD || path.is_absolute() {
         call(|kernel| with(kernel, (ROOT, path)))
     } else {
@@ -77,6 +80,7 @@ pub(super) const fn bits(flags: Flags) -> i32 {
 }
 
 pub(super) fn read(fd: Fd, most: usize, at: Option<u64>) -> Result<Vec<u8>> {
+    scheduler::preempt(Point::FileCall);
     match fd {
         NULL => Ok(vec![]),
         RANDOM => Ok((0..most).map(|_| orrery_seal::random() as u8).collect()),
@@ -88,6 +92,7 @@ pub(super) fn write(fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
     if matches!(fd, NULL | RANDOM) {
         return Ok(bytes.len());
     }
+    scheduler::preempt(Point::FileCall);
     with_sync(|| on(fd, |kernel| kernel.write(fd, bytes, at)))
 }
 
@@ -110,6 +115,7 @@ pub(super) fn status(place @ (fd, _): Place<'_>, follows: bool) -> Result<Status
     if has_path(place) {
         return at(place, |kernel, at| Ok(status_of(kernel, kernel.look_up(at, follows)?)));
     }
+    scheduler::preempt(Point::FileCall);
     on(fd, |kernel| {
         let mut status = Status::default();
         (status.names, status.mode) = match kernel.files.get(fd).map(|file| file.entry) {

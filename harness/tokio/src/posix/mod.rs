@@ -22,6 +22,8 @@ use orrery_seal::scheduler::Scheduler;
 use orrery_seal::system::{Place, RUNTIME, Refused, Status, System};
 
 use crate::failure;
+use crate::isolated::preemption::Point;
+use crate::isolated::scheduler;
 use crate::kernel::{self, Errno, Fd, Kernel, Lock};
 use crate::local::has_own_process;
 use descriptors::set_flags;
@@ -270,10 +272,12 @@ impl System for Posix {
             libc::SEEK_END => SeekFrom::End(by),
             _ => return Errno::Invalid.fail(),
         };
+        scheduler::preempt(Point::OtherCall);
         call(|kernel| kernel.seek(fd, to))
     }
 
     fn resize(&self, fd: Fd, length: u64) -> Result<()> {
+        scheduler::preempt(Point::FileCall);
         on(fd, |kernel| kernel.resize(fd, length))
     }
 
@@ -293,6 +297,7 @@ impl System for Posix {
     }
 
     fn lock(&self, fd: Fd, how: i32) -> Result<()> {
+        scheduler::preempt(Point::FileCall);
         let lock = match how & !libc::LOCK_NB {
             libc::LOCK_SH => Some(Lock::Shared),
             libc::LOCK_EX => Some(Lock::Exclusive),

@@ -10,6 +10,7 @@ use tokio::io::Ready;
 
 use super::epoll::{to_flags, wanted};
 use super::{Posix, call};
+use crate::isolated::preemption::{Point, draw_slice};
 use crate::isolated::{self, scheduler};
 use crate::kernel::polling::{Epoll, Interest, Kind, Trigger};
 use crate::kernel::{self, Cause, Fd, RESERVED};
@@ -51,6 +52,7 @@ fn poll_one(fd: Fd, flags: u32) -> u32 {
 impl Scheduler for Posix {
     fn add_thread(&self, thread: Thread, gate: Arc<dyn Gate>) {
         scheduler::add_thread(thread, gate);
+        self.preempt();
     }
 
     fn begin_thread(&self) {
@@ -66,7 +68,9 @@ impl Scheduler for Posix {
     }
 
     fn wait(&self, address: usize, timeout: Timeout) -> bool {
-        scheduler::wait(&[Cause::Address(address)], scheduler::deadline(timeout))
+        let is_woken = scheduler::wait(&[Cause::Address(address)], scheduler::deadline(timeout));
+        self.preempt();
+        is_woken
     }
 
     fn wake(&self, address: usize, most: usize) -> usize {
@@ -75,6 +79,20 @@ impl Scheduler for Posix {
 
     fn sleep(&self, timeout: Timeout) {
         scheduler::wait(&[], scheduler::deadline(timeout));
+        self.preempt();
+    }
+
+    fn preempt(&self) {
+        scheduler::preempt(Point::OtherCall);
+    }
+
+    fn let_time_pass(&self) {
+        scheduler::preempt(Point::BusyWait);
+    }
+
+    fn end_slice(&self) -> u32 {
+        scheduler::preempt(Point::EndOfSlice);
+        draw_slice()
     }
 
     fn new_epoll(&self) -> Result<Fd> {
@@ -99,6 +117,7 @@ impl Scheduler for Posix {
 
     fn wait_for_events(&self, epoll: Fd, most: usize, timeout: Timeout) -> Result<Vec<(u64, u32)>> {
         let deadline = scheduler::deadline(timeout);
+        self.preempt();
         scheduler::apply_signals();
         let mut is_in_time = true;
         loop {
@@ -115,6 +134,7 @@ impl Scheduler for Posix {
 
     fn poll(&self, wanted: &[(Fd, u32)], timeout: Timeout) -> Vec<u32> {
         let deadline = scheduler::deadline(timeout);
+        self.preempt();
         let causes: Vec<_> = wanted.iter().map(|&(fd, _)| Cause::Descriptor(fd)).collect();
         let mut is_in_time = true;
         loop {

@@ -4,9 +4,7 @@ use libc::*;
 
 use super::convert::failed;
 use super::threads::scheduler;
-
-/// Pools start a thread for each processor. Two are enough for races.
-const PROCESSORS: u8 = 2;
+use crate::scheduler::PROCESSORS;
 
 replace! {
     fn sched_getaffinity(thread: pid_t, size: usize, to: *mut u8) -> c_int {

@@ -10,6 +10,7 @@
 //! - `open`, `fcntl`, `ioctl` and `syscall` are variadic. On both supported processors, a variadic call passes integers and pointers as
 //!   any other call does. An argument that the caller left out is a register with any value, and is only passed on.
 //! - On both processors, a function and its variant with `64` have the same types.
+//! - An original may unwind, when its thread is cancelled or its callback throws. Nothing with a destructor is alive then.
 //! - On a thread without a system, a replacement neither allocates nor locks, because allocators and locks call some of them.
 #![allow(clippy::wildcard_imports, reason = "the signatures are those of the C headers")]
 #![expect(
@@ -23,11 +24,11 @@
 macro_rules! original {
     ($name:ident($($argument:ident: $type:ty),*) -> $result:ty) => {{
         use std::sync::atomic::{AtomicPtr, Ordering::Relaxed};
-        type Original = unsafe extern "C" fn($($type),*) -> $result;
+        type Original = unsafe extern "C-unwind" fn($($type),*) -> $result;
         static ADDRESS: AtomicPtr<libc::c_void> = AtomicPtr::new(std::ptr::null_mut());
         if ADDRESS.load(Relaxed).is_null() {
             let name = concat!(stringify!($name), "\0");
-            ADDRESS.store(libc::dlsym(libc::RTLD_NEXT, name.as_ptr().cast()), Relaxed);
+            ADDRESS.store(super::look_up(name), Relaxed);
         }
         match std::mem::transmute::<*mut libc::c_void, Option<Original>>(ADDRESS.load(Relaxed)) {
             Some(original) => original($($argument),*),
@@ -54,7 +55,7 @@ macro_rules! replace {
         $(|$system:ident| $applies:expr => $body:expr,)?
     }) => {
         #[unsafe(no_mangle)]
-        pub(super) unsafe extern "C" fn $name($($argument: $type),*) -> $result {
+        pub(super) unsafe extern "C-unwind" fn $name($($argument: $type),*) -> $result {
             // SAFETY: The arguments are the caller's, and have the original's types. See the module's documentation.
             unsafe {
                 $(if $always {
@@ -82,11 +83,32 @@ mod convert;
 mod descriptors;
 mod files;
 mod folders;
+mod locks;
 mod machine;
 mod polling;
 mod process;
 mod refused;
 mod sockets;
 mod space;
+mod spinning;
 pub(crate) mod threads;
 mod waits;
+
+/// The address of a function of the C library, or null.
+///
+/// # Safety
+/// `name` ends with a zero.
+unsafe fn look_up(name: &str) -> *mut libc::c_void {
+    // SAFETY: Both texts end with a zero.
+    unsafe {
+        // `dlsym` may find a version from before 2003, whose condition variables have another layout.
+        if cfg!(target_arch = "x86_64")
+            && name.starts_with("pthread_cond_")
+            && !name.contains("clockwait")
+        {
+            libc::dlvsym(libc::RTLD_NEXT, name.as_ptr().cast(), c"GLIBC_2.3.2".as_ptr())
+        } else {
+            libc::dlsym(libc::RTLD_NEXT, name.as_ptr().cast())
+        }
+    }
+}

@@ -13,6 +13,10 @@ fn is_sealed() -> bool {
 }
 
 fn now(clock: clockid_t) -> timespec {
+    // jemalloc reads this clock while it holds a lock, which the scheduler may need.
+    if clock != CLOCK_MONOTONIC_COARSE {
+        super::spinning::before_reading_the_clock();
+    }
     let clocks = CLOCKS.get().unwrap_or_default();
     let time = match clock {
         CLOCK_REALTIME | CLOCK_REALTIME_COARSE | CLOCK_TAI => clocks.wall,

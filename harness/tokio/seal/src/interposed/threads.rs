@@ -38,6 +38,7 @@ pub(super) fn scheduler() -> Option<&'static dyn Scheduler> {
 pub(super) fn answer<T: Failure>(call: impl FnOnce() -> Result<T>) -> T {
     // SAFETY: Each thread has an `errno` for all of its life.
     let before = unsafe { __errno_location().read() };
+    super::spinning::note_call();
     match bypass(call) {
         Ok(result) => {
             // SAFETY: As above.

@@ -50,6 +50,7 @@ pub(super) unsafe fn futex(
     let command = command & FUTEX_CMD_MASK;
     if matches!(command, FUTEX_WAKE | FUTEX_WAKE_BITSET) {
         let woken = scheduler.wake(word.addr(), value as usize);
+        scheduler.preempt();
         return Ok(woken as isize);
     }
     // SAFETY: The word of a wait is a live atomic.

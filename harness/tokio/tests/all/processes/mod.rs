@@ -2,6 +2,7 @@
 
 mod lifetime;
 mod starts;
+mod threads;
 mod waits;
 
 use std::collections::BTreeSet;
@@ -43,7 +44,8 @@ impl App for Named {
 
     async fn main(host: Host<Self>) -> Result {
         host.show(|| DIARY.lock().unwrap().join(" "));
-        let all = [lifetime::PROGRAMS, starts::PROGRAMS, waits::PROGRAMS].concat();
+        let all =
+            [lifetime::PROGRAMS, starts::PROGRAMS, threads::PROGRAMS, waits::PROGRAMS].concat();
         let (_, main) =
             all.iter().find(|(name, _)| name == host.config()).ok_or("no such program")?;
         main(host).await
