@@ -184,6 +184,16 @@ fn build(id: NodeId, seed: u64) -> Driver {
     Driver::new(&mut builder).expect("a simulated runtime needs nothing from the system")
 }
 
+#[cfg(tokio_unstable)]
+fn has_jobs(driver: &Driver) -> bool {
+    driver.handle().metrics().blocking_queue_depth() > 0
+}
+
+#[cfg(not(tokio_unstable))]
+fn has_jobs(_: &Driver) -> bool {
+    unreachable!("no node starts on a thread without the flag")
+}
+
 fn spawn_main(main: impl AsyncFnOnce() -> crate::Result + 'static) {
     MAIN.set(Some(Box::pin(async {
         let tasks = LocalSet::new();
@@ -238,7 +248,7 @@ impl Worker {
     }
 
     fn are_jobs_due(&mut self) -> bool {
-        if self.driver.handle().metrics().blocking_queue_depth() == 0 || !may_go_on() {
+        if !has_jobs(&self.driver) || !may_go_on() {
             return false;
         }
         self.jobs_due.get_or_insert_with(|| self.now + kernel::draw_delay());

@@ -232,7 +232,7 @@ same! { []
 
     fn options_pairs_and_signals(_) {
         let (near, mut far) = pair().await?;
-        see!(near.linger(), near.set_zero_linger(), near.linger());
+        see!(near.linger(), rustix::net::sockopt::set_socket_linger(&near, Some(Duration::ZERO)), near.linger());
         drop(near);
         see!(far.read(&mut [0]).await);
         let (mut near, mut far) = net::UnixStream::pair()?;
