@@ -13,6 +13,7 @@ fn each_excerpt_is_in_an_example() {
     let read = |path: &str| std::fs::read_to_string(here.join(path)).unwrap();
     let sources = [
         "examples/sqlite/tests/faults.rs",
+        "tests/all/processes/tools.rs",
         "examples/axum/tests/faults.rs",
         "examples/turmoil/tests/with_orrery.rs",
         "examples/turmoil/tests/with_turmoil.rs",

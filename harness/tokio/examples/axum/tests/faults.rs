@@ -1,4 +1,5 @@
 //! The counter under crashes, partitions, slow links and failing disks.
+#![cfg(all(target_os = "linux", target_env = "gnu"))]
 
 use counter::{Client, Keys};
 use orrery_tokio::prelude::*;
@@ -10,7 +11,7 @@ enum Operation {
     Read,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Config {
     uses_http2: bool,
     keeps_key: bool,
@@ -39,8 +40,8 @@ impl App for Counter {
     }
 }
 
-fn under_faults(config: Config) -> PropertyTest<Hosted<Counter>> {
-    orrery_tokio::sweep::<Counter>(config)
+fn under_faults(config: Config) -> PropertyTest<Isolated<Counter>> {
+    orrery_tokio::sweep_processes::<Counter>(config)
         .nodes(3)
         .clients(1, prop_oneof![Just(Operation::Add(1)), Just(Operation::Read)])
         .faults(faults::all())
@@ -58,7 +59,7 @@ fn each_request_counts_once_over_http2() {
     under_faults(Config { uses_http2: true, keeps_key: true }).run(0..10);
 }
 
-fn with_new_keys() -> PropertyTest<Hosted<Counter>> {
+fn with_new_keys() -> PropertyTest<Isolated<Counter>> {
     under_faults(Config { keeps_key: false, uses_http2: false })
 }
 

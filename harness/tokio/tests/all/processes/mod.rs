@@ -3,6 +3,7 @@
 mod lifetime;
 mod starts;
 mod threads;
+mod tools;
 mod waits;
 
 use std::collections::BTreeSet;
