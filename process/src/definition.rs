@@ -103,18 +103,20 @@ impl Definition<Member> for Processes {
         if NODES < nodes {
             return Err(format!("{nodes} processes are too many for a run: write at most {NODES}"));
         }
-        // Shrinking must not reach a size that no solution was written for.
-        if self.parameters.raft_lab.is_some() && (nodes < 3 || nodes.is_multiple_of(2)) {
-            return Err(format!("the Raft lab has no cluster of {nodes}: write 3, 5 or 7 nodes"));
+        if let Some(part) = self.parameters.lab_part() {
+            part.check_cluster(nodes, &self.parameters.config_of(NodeId(1)))?;
         }
         let Some(run) = &self.run else { return Ok(vec![]) };
+        if let Some(part) = self.parameters.lab_part() {
+            part.check_folder(&run.program.command.launch.command[0])?;
+        }
         let numbers = 1..=nodes + u32::from(run.names.has_services);
         Ok(numbers.map(|number| Config { number, run: Arc::clone(run) }).collect())
     }
 
     fn monitors(&self, _nodes: u32) -> Box<dyn Panel<Member>> {
-        if let Some(part) = self.parameters.raft_lab {
-            let mut monitors = part.monitors();
+        if let Some(part) = self.parameters.lab_part() {
+            let mut monitors = part.monitors(&self.parameters.config_of(NodeId(1)));
             monitors.push(Box::new(NodeProtocol::default()));
             return Box::new(monitors.into_iter().collect::<Monitors<_>>());
         }

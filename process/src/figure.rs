@@ -43,7 +43,7 @@ fn body(body: &Body) -> String {
     typed(body.kind, &body.without(&["type"]))
 }
 
-fn typed(kind: &str, rest: &Map<String, Json>) -> String {
+pub(crate) fn typed(kind: &str, rest: &Map<String, Json>) -> String {
     if rest.is_empty() {
         text(kind)
     } else {

@@ -123,7 +123,12 @@ impl Host for Processes {
             .filter(|_| program.embedded.is_none() || checker.is_some());
         let mut remarks: Vec<String> = gaps.map(|gap| format!("not isolated: {gap}")).collect();
         remarks.extend(program.embedded.as_ref().and_then(|it| it.remark()).map(String::from));
-        if program.command.is_lab {
+        if self.parameters.kv_lab.is_some() {
+            remarks.push(format!(
+                "server 0 is the last node of its group, and the clients run on n{}",
+                case.nodes
+            ));
+        } else if program.command.is_lab {
             remarks.push(format!("server 1 is shown as n1, and server 0 as n{}", case.nodes));
         } else if names.is_from_zero {
             remarks.push(format!("the node that the program calls n0 is shown as n{}", case.nodes));

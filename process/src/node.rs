@@ -66,7 +66,7 @@ pub(crate) struct ProcessNode {
     pub epoch: u64,
     /// The last `state` at the end of a turn.
     pub state: Option<Raw>,
-    /// What a server of the Raft lab has last reported.
+    /// What a server of a Go lab has last reported.
     pub server: Option<Arc<crate::lab::Server>>,
     /// The first record of the last checkpoint since the start, durable or not.
     pub checkpoint: Option<Raw>,

@@ -52,6 +52,9 @@ pub(crate) struct Parameters {
     /// The part of MIT's Raft lab whose rules apply. The command is then the folder of a solution.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub raft_lab: Option<crate::lab::Part>,
+    /// The same for a part of MIT's key/value labs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kv_lab: Option<crate::lab::Part>,
     /// Whether the program is not offered turns, and runs as under Maelstrom.
     pub real_time: Option<bool>,
     /// Whether one more node runs lin-kv, seq-kv, lww-kv and lin-tso; true if there is a workload.
@@ -155,6 +158,10 @@ impl Parameters {
     pub(crate) fn config_of(&self, node: NodeId) -> Json {
         let own = self.node_configs.iter().flatten().cycle().nth(node.index());
         self.config.iter().chain(own).flat_map(Map::clone).collect()
+    }
+
+    pub(crate) fn lab_part(&self) -> Option<crate::lab::Part> {
+        self.raft_lab.or(self.kv_lab)
     }
 
     /// Reads and checks the parameters. The command may still be missing.
@@ -279,7 +286,7 @@ impl Parameters {
             launch: Launch { command, environment, files: modules.to_vec(), limits, reads },
             turn_limit: self.turn_limit.unwrap_or(Duration::from_secs(5)),
             is_lenient: self.as_maelstrom == Some(true),
-            is_lab: self.raft_lab.is_some(),
+            is_lab: self.lab_part().is_some(),
             end: None,
         }
     }

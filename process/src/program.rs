@@ -26,7 +26,7 @@ pub(crate) struct Command {
     pub turn_limit: Duration,
     /// Whether replies that no client waits for are ignored.
     pub is_lenient: bool,
-    /// Whether it names the folder of a solution of the Raft lab.
+    /// Whether it names the folder of a solution of a Go lab.
     pub is_lab: bool,
     /// The moment after which no answer is awaited.
     pub end: Option<Instant>,

@@ -1,70 +1,93 @@
-//! The Raft lab of MIT 6.824 and 6.5840. See docs/learn/mit-raft-lab.md.
+//! The Go labs of MIT 6.824 and 6.5840. See docs/learn/mit-raft-lab.md.
 //!
 //! `wasm::lab` builds a solution with the package in `adapter/lab`, which is its network and its service. That package reports
 //! what `server` reads. `plans` draws the runs, `safety` and `progress` check the `rules`, and `story` tells a failure.
+//! `kv` has modules of the same names for the key/value labs.
 //!
 //! A server reports its state after every event, because asking only for the debugger would change the schedule of its
 //! goroutines. The rules are monitors, so students need no Python.
 
+mod kv;
 mod layout;
+mod moments;
+mod part;
+mod plan;
 mod plans;
 mod progress;
 mod rules;
 mod safety;
 mod server;
 mod stacks;
+mod storm;
 mod story;
+
+use std::path::Path;
 
 use orrery_harness::properties::{Checklist, PropertyKind, PropertyResult};
 use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Subject, Verdict};
+use orrery_sim::step::Event;
 use orrery_sim::{Monitor, WorldRef};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde_json::Value as Json;
 
 use crate::member::Member;
 pub use layout::Layout;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use layout::go_files;
+pub(crate) use part::Lab;
+pub use part::Part;
 use progress::Progress;
 pub use rules::Rule;
 pub(crate) use server::Server;
-pub use story::story;
-
-/// A part of the lab. Each builds on those before it.
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
-)]
-#[serde(rename_all = "lowercase")]
-#[schemars(inline)]
-#[non_exhaustive]
-pub enum Part {
-    /// Part A.
-    Elections,
-    /// Part B.
-    Log,
-    /// Part C.
-    Persistence,
-    /// Part D.
-    Snapshots,
-}
+pub use story::{Explanation, story};
 
 impl Part {
-    const ALL: [Self; 4] = [Self::Elections, Self::Log, Self::Persistence, Self::Snapshots];
-
-    /// Its name in commands and scenarios.
-    pub const fn name(self) -> &'static str {
-        ["elections", "log", "persistence", "snapshots"][self as usize]
-    }
-
-    /// The number of events after which its default test begins no further run.
-    pub const fn budget(self) -> u64 {
-        [10_000, 35_000, 40_000, 75_000][self as usize]
-    }
-
-    pub(crate) fn monitors(self) -> Vec<Box<dyn Monitor<Member>>> {
+    pub(crate) fn monitors(self, config: &Json) -> Vec<Box<dyn Monitor<Member>>> {
         let mut monitors = safety::monitors(self);
-        monitors.push(Box::new(Progress::new(self)));
+        if self.is_of_raft() {
+            monitors.push(Box::new(Progress::new(self)));
+        } else {
+            monitors.extend(kv::monitors(self));
+            monitors.push(Box::new(kv::Progress::new(self)));
+        }
+        if let Some(limit) = config["storm_limit"].as_u64() {
+            monitors.push(Box::new(storm::Storm::new(limit)));
+        }
         monitors
+    }
+
+    /// Refuses a cluster that no solution was written for. Shrinking must not reach one.
+    pub(crate) fn check_cluster(self, nodes: u32, config: &Json) -> Result<(), String> {
+        if self.is_of_raft() {
+            if nodes < 3 || nodes.is_multiple_of(2) {
+                return Err(format!(
+                    "the Raft lab has no cluster of {nodes}: write 3, 5 or 7 nodes"
+                ));
+            }
+            return Ok(());
+        }
+        let servers = kv::groups(config).iter().map(|(_, size)| *size).fold(0, u64::saturating_add);
+        if servers == 0 || config["keys"][0].is_null() {
+            return Err(String::from(
+                r#"a key/value lab needs a `config` with `groups = [{ gid = 0, servers = 3 }]` and `keys = ["a"]`"#,
+            ));
+        }
+        let needed = servers.saturating_add(1);
+        if u64::from(nodes) != needed {
+            return Err(format!(
+                "these `groups` and their clients need {needed} nodes, not {nodes}"
+            ));
+        }
+        Ok(())
+    }
+
+    /// Refuses the folder of another lab.
+    pub(crate) fn check_folder(self, folder: &str) -> Result<(), String> {
+        let parts = Lab::of(Path::new(folder)).parts();
+        if parts.iter().any(|(part, _)| *part == self) {
+            return Ok(());
+        }
+        let names: Vec<_> = parts.iter().map(|(part, _)| part.name()).collect();
+        Err(format!("`{folder}` has no part `{}`: it has {}", self.name(), names.join(", ")))
     }
 }
 
@@ -75,7 +98,7 @@ pub struct Trial {
     pub report: Report,
     /// The results of the rules.
     pub properties: Vec<PropertyResult>,
-    /// Whether the servers only wait, as those of the lab's skeleton do.
+    /// Whether the servers of Raft, or the clerks, send nothing, as in the lab's skeleton.
     pub is_idle: bool,
 }
 
@@ -85,16 +108,14 @@ impl Trial {
     /// # Errors
     /// If the solution cannot be built.
     pub fn of(subject: &dyn Subject, part: Part, case: &Case) -> Result<Self, CaseError> {
-        let (mut runner, mut progress) = (runner(subject, case)?, Progress::new(part));
-        while !progress.is_reached && runner.step() {
-            let (step, world) = (runner.world().last(), WorldRef::from(runner.world()).known());
-            progress.observe(&step.event, &server::notes_of(step), world);
-        }
+        let mut runner = runner(subject, case)?;
+        let Reached { has_recovered, has_sent } = run_until_recovered(&mut runner, part);
         let mut report = runner.conclude();
+        let goal = if part.is_of_raft() { rules::CATCH_UP } else { rules::CALLS_RETURN };
         let mut checklist = Checklist::default();
-        checklist.require(PropertyKind::Goal, rules::CATCH_UP.name, "the run ended before that");
-        if progress.is_reached {
-            checklist.record(PropertyKind::Goal.held(rules::CATCH_UP.name));
+        checklist.require(PropertyKind::Goal, goal.name, "the run ended before that");
+        if has_recovered {
+            checklist.record(PropertyKind::Goal.held(goal.name));
         }
         match report.verdict {
             Verdict::Fail => checklist.record_failure(),
@@ -103,12 +124,45 @@ impl Trial {
             Verdict::Pass | Verdict::Unknown => {}
         }
         report.verdict = checklist.verdict();
-        let is_idle = runner.world().counters().total().sent == 0
-            && report.violation.as_ref().is_some_and(|it| {
-                [rules::LEADER_ELECTED.name, rules::CATCH_UP.name].contains(&it.rule.as_str())
-            });
+        let rule = report.violation.as_ref().map(|failure| failure.rule.as_str());
+        let of_skeletons = [
+            rules::LEADER_ELECTED,
+            rules::CATCH_UP,
+            rules::CALLS_RETURN,
+            rules::CLERKS_RETRY,
+            rules::LINEARIZABLE,
+        ];
+        let is_idle = !has_sent && of_skeletons.iter().any(|it| rule == Some(it.name));
         Ok(Self { report, properties: runner.properties().to_vec(), is_idle })
     }
+}
+
+/// How far a run has come.
+#[derive(Default)]
+struct Reached {
+    has_recovered: bool,
+    /// Whether a server of the Raft lab, or a clerk, has sent anything.
+    has_sent: bool,
+}
+
+fn run_until_recovered(runner: &mut Runner, part: Part) -> Reached {
+    let mut reached = Reached::default();
+    let mut raft = Progress::new(part);
+    let mut service = kv::Progress::new(part);
+    while !reached.has_recovered && runner.step() {
+        let step = runner.world().last();
+        let world = WorldRef::from(runner.world()).known();
+        if part.is_of_raft() {
+            raft.observe(&step.event, &server::notes_of(step), world);
+        } else {
+            service.observe(&step.event, &server::notes_of(step), world);
+        }
+        if let Event::Arrive { message, .. } = &step.event {
+            reached.has_sent |= part.is_of_raft() || message.from.0 == world.node_count();
+        }
+        reached.has_recovered = raft.is_reached || service.is_reached;
+    }
+    reached
 }
 
 fn runner(subject: &dyn Subject, case: &Case) -> Result<Runner, CaseError> {

@@ -12,7 +12,7 @@ use super::{Part, rules, stacks};
 use crate::member::{Lines, Member};
 
 /// The lab's tests wait as long for an agreement.
-const PATIENCE: Duration = Duration::from_secs(10);
+pub(super) const PATIENCE: Duration = Duration::from_secs(10);
 /// The lab's first test expects a leader to last as long.
 const REIGN: Duration = Duration::from_secs(2);
 
@@ -146,7 +146,7 @@ impl Progress {
     }
 }
 
-fn is_calm(world: WorldRef<'_, Member>) -> bool {
+pub(super) fn is_calm(world: WorldRef<'_, Member>) -> bool {
     let from =
         server::up(world).next().and_then(|(node, _)| node.run.configs[0]["calm_ms"].as_u64());
     from.is_some_and(|from| from <= world.now().as_nanos() / 1_000_000)

@@ -85,4 +85,28 @@ rules! {
          Do the last messages repeat without progress? Does each committed entry reach applyCh?", None;
     LOG_TRIMMED: "The Log Is Trimmed", "Raft, section 7",
         "Section 7: a server saves the service's snapshot, and discards the entries that it covers. Each later save keeps the snapshot.", None;
+    NO_STORM: "No Storm", "the lab's limits on RPCs",
+        "Does each response cause a new request, although nothing has changed? Does each heartbeat start another loop of retries?", None;
+    LINEARIZABLE: "Linearizable", "the lab's text",
+        "A handler answers only when its own command is applied, also for a Get. Another command can appear at the index that Start returned. \
+         A snapshot or a moved shard replaces state: is it complete, and never older than that state?", None;
+    AT_MOST_ONCE: "At Most Once", "the lab's text",
+        "A clerk resends a request whose response is lost, so a server can get it twice, and the log can have it twice. \
+         Does the retry have the same arguments? Is the copy recognized when it is applied, also after a snapshot?", None;
+    DEFINITE_REJECTION: "ErrVersion Is Definite", "the lab's text on ErrMaybe",
+        "ErrVersion tells the application that its Put had no effect, so it may write again. An earlier attempt can take effect \
+         although its Call returned false, or a deposed leader answered ErrWrongLeader. What must the clerk return after such an attempt?", None;
+    CLERKS_RETRY: "Clerks Retry", "the lab's interface",
+        "Get returns OK or ErrNoKey. Put can also return ErrVersion or ErrMaybe. After anything else, the clerk keeps trying.", None;
+    CALLS_RETURN: "Every Call Returns", "the lab's tests",
+        "A Call waits as long as its handler runs. What wakes a handler whose entry is overwritten, or is covered by a snapshot? \
+         If requests repeat: does the clerk try each server, with a fresh reply?", None;
+    LOG_BOUNDED: "The Log Is Bounded", "the lab's tests",
+        "Each server, leader or not, compares the size of Raft's state with maxraftstate, and takes a snapshot when it gets close.", None;
+    ONE_HOLDER: "One Holder", "the lab's text on the lock",
+        "After ErrMaybe, a client does not know whether its Put or another's has won. Can it tell from the value? \
+         Can a repeated Release free the lock of the next holder?", None;
+    CHANGES_COMPLETE: "Changes Complete", "the lab's tests",
+        "ChangeConfigTo keeps trying while a group is unreachable. Its Put of a configuration can succeed and still return ErrMaybe. \
+         InitController finishes the change of a failed controller.", None;
 }

@@ -8,6 +8,7 @@ use orrery_sim::{Duration, Sketch, Step, WorldRef};
 use serde::Deserialize;
 use serde_json::Value as Json;
 
+use super::kv::{Invocation, Response};
 use crate::body::Body;
 use crate::member::Member;
 use crate::node::ProcessNode;
@@ -31,6 +32,9 @@ pub(crate) struct Server {
     pub(super) log: Vec<(u64, i64)>,
     /// The probable index of the first entry. No rule relies on it.
     pub(super) first: u64,
+    /// In a key/value lab: the number of handlers that have not returned.
+    pub(super) handlers: u64,
+    is_kv: bool,
 }
 
 impl Server {
@@ -57,6 +61,18 @@ impl Server {
     }
 
     pub(crate) fn sketch(&self, term: u64) -> Sketch {
+        if self.is_kv && term == 0 {
+            return Sketch::new().column("handlers", self.handlers);
+        }
+        if self.is_kv {
+            return Sketch::new()
+                .column("term", Tone::Series(term).on(term))
+                .column("applied", self.applied)
+                .column("handlers", self.handlers)
+                .column("state bytes", self.state_bytes)
+                .column("snapshot bytes", self.snapshot_bytes)
+                .curve("term", Combine::Highest, term);
+        }
         let (first, entries) = self.entries();
         Sketch::new()
             .column("term", Tone::Series(term).on(term))
@@ -80,7 +96,7 @@ pub(super) fn up(world: WorldRef<'_, Member>) -> impl Iterator<Item = (&ProcessN
 
 /// What a server or its service has done.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(tag = "type", rename_all = "lowercase")]
+#[serde(tag = "type", rename_all = "snake_case")]
 pub(super) enum Note {
     Voted {
         term: u64,
@@ -122,6 +138,31 @@ pub(super) enum Note {
     Unexported {
         field: String,
     },
+    // The others belong to the key/value labs.
+    Invoked(Box<Invocation>),
+    Returned(Response),
+    /// A client's `Call` has returned false. `request` is its `msg_id`.
+    Unanswered {
+        request: u64,
+        to: String,
+    },
+    Replaced {
+        client: u64,
+    },
+    Disconnected {
+        client: u64,
+        ms: u64,
+    },
+    AppliedSnapshot {
+        index: i64,
+    },
+    SavedSnapshot {
+        bytes: u64,
+        applied: i64,
+    },
+    RestoredSnapshot {
+        bytes: u64,
+    },
 }
 
 pub(super) fn notes<'a>(bodies: impl IntoIterator<Item = &'a Body>) -> Vec<Note> {
@@ -141,11 +182,16 @@ impl fmt::Display for Note {
             Self::Started { command, index, term } => {
                 write!(f, "Start({command}) returns index {index} and term {term}")
             }
+            Self::Applied { index, command: Json::Object(command) } => {
+                write!(f, "applies index {index}: {}", crate::figure::typed("command", command))
+            }
             Self::Applied { index, command } => {
                 write!(f, "applies command {command} at index {index}")
             }
             Self::Snapshot { index } => write!(f, "the service calls Snapshot({index})"),
-            Self::Installed { index, .. } => write!(f, "applies the snapshot of index {index}"),
+            Self::Installed { index, .. } | Self::AppliedSnapshot { index } => {
+                write!(f, "applies the snapshot of index {index}")
+            }
             Self::Restored { index } => {
                 write!(f, "starts from the saved snapshot of index {index}")
             }
@@ -155,6 +201,21 @@ impl fmt::Display for Note {
                 write!(f, "a goroutine is delayed for {ms}ms before the lock at {at}")
             }
             Self::Resumed { at } => write!(f, "the goroutine at {at} continues"),
+            Self::Invoked(invocation) => invocation.fmt(f),
+            Self::Returned(response) => write!(f, "a call {response}"),
+            Self::Unanswered { to, .. } => write!(f, "a Call to {to} returns false"),
+            Self::Replaced { client } => {
+                write!(f, "the controller of client {client} fails, and a new one replaces it")
+            }
+            Self::Disconnected { client, ms } => {
+                write!(f, "client {client} is disconnected for {ms}ms")
+            }
+            Self::SavedSnapshot { bytes, applied } => {
+                write!(f, "saves a snapshot of {bytes} bytes; applyCh has reached index {applied}")
+            }
+            Self::RestoredSnapshot { bytes } => {
+                write!(f, "starts from its saved snapshot of {bytes} bytes")
+            }
             Self::Unexported { field } => {
                 write!(f, "{field} is not sent, because it begins in lower case")
             }

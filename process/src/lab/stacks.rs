@@ -56,7 +56,9 @@ fn goroutine(stack: &str) -> Option<String> {
     let calls = lines.windows(2).filter_map(|call| {
         let function = call[0].strip_prefix("lab/").filter(|it| !it.starts_with("labrpc."))?;
         let function = function.rsplit_once('(')?.0.split_once('.')?.1;
-        let place = call[1].split_whitespace().next()?.rsplit('/').next()?;
+        let place = call[1].split_whitespace().next()?.strip_prefix("lab/")?;
+        // Several packages of a key/value lab have a `server.go`.
+        let place = place.strip_prefix("raft/").or(place.strip_prefix("raft1/")).unwrap_or(place);
         let function = function.trim_start_matches("(*Raft).");
         (!function.starts_with("orrery")).then(|| format!("{function} at {place}"))
     });

@@ -1,4 +1,4 @@
-//! Tells a failing run in Raft's terms: faults, terms, entries, and what the solution printed.
+//! Tells a failing run in the lab's terms: faults, terms, entries, calls, and what the solution printed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -7,39 +7,69 @@ use orrery_harness::report::Failure;
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::text::one_line;
 use orrery_harness::{Case, CaseError, Subject};
-use orrery_sim::step::{Arrival, Event};
-use orrery_sim::{Duration, NodeId, WorldRef};
 
-use super::rules;
-use super::server::{self, Note, Server};
-use crate::breach::shortened;
-use crate::member::Member;
-use crate::node::ProcessNode;
+use super::moments::{self, Moment, Moments};
+use super::server::Note;
+use super::{kv, rules};
 
 /// How many of the last faults and elections, of the last changes, and of the failing server's last messages are told.
-const MILESTONES: usize = 8;
+pub(super) const MILESTONES: usize = 8;
 const CHANGES: usize = 10;
 const MESSAGES: usize = 2;
-/// The most entries, and printed lines, that are shown of one event.
-const ENTRIES: usize = 5;
-const PRINTED: usize = 3;
-/// A message that took longer is marked as late.
-const LATE: Duration = Duration::from_millis(50);
+/// The fields that the adapter adds to a message.
+const ADDED_FIELDS: [&str; 4] = ["msg_id=", "in_reply_to=", "service=", "call="];
 
-/// What is known of an event.
+/// The events of a story, by their numbers.
+pub(super) type Selection = BTreeMap<u64, Told>;
+
+/// What a story says about an event.
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-struct Moment {
-    node: Option<NodeId>,
-    /// The sender, if a message was handled.
-    from: Option<NodeId>,
-    cause: Option<u64>,
-    is_milestone: bool,
-    is_cited: bool,
-    is_blocked: bool,
-    is_sync: bool,
-    changes: Vec<String>,
-    printed: Vec<String>,
+pub(super) struct Told {
+    /// Whether its message or timer matters. A fault is always shown.
+    pub shows_input: bool,
+    pub changes: Vec<String>,
+}
+
+/// What a student reads about a failing run.
+#[non_exhaustive]
+pub struct Explanation {
+    /// The events that matter most.
+    pub story: Vec<String>,
+    /// What happens in the run that the lab's own tester never causes.
+    pub beyond_the_lab: Vec<&'static str>,
+}
+
+impl Explanation {
+    /// Explains the `failure` of `case`.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    pub fn of(subject: &dyn Subject, case: &Case, failure: &Failure) -> Result<Self, CaseError> {
+        let moments = moments::of(subject, case)?;
+        let mut session = subject.open(case)?;
+        session.use_labels(true);
+        let selection = kv::select(&moments, failure).unwrap_or_else(|| {
+            let whole =
+                |event| Told { shows_input: true, changes: moments[&event].changes.clone() };
+            choose(&moments, failure).into_iter().map(|event| (event, whole(event))).collect()
+        });
+        let heading = if case.parameters["kv_lab"].is_null() {
+            format!(
+                "Server 1 is n1, and server 0 is n{}. An entry is index:command/term.",
+                case.nodes
+            )
+        } else {
+            kv::heading(&case.parameters["config"])
+        };
+        let mut story =
+            vec![format!("  {} of {} events. {heading}", selection.len(), moments.len())];
+        for (event, told) in &selection {
+            if let Some(row) = session.row(*event) {
+                story.extend(lines(&row, &moments[event], told));
+            }
+        }
+        Ok(Self { story, beyond_the_lab: beyond_the_lab(&moments) })
+    }
 }
 
 /// The events that matter most to the `failure` of `case`.
@@ -51,91 +81,59 @@ pub fn story(
     case: &Case,
     failure: &Failure,
 ) -> Result<Vec<String>, CaseError> {
-    let (moments, mut session) = (moments(subject, case, failure)?, subject.open(case)?);
-    session.use_labels(true);
-    let (chosen, last) = (choose(&moments, failure), case.nodes);
-    let mut lines = vec![format!(
-        "  {} of {} events. Server 1 is n1, and server 0 is n{last}. An entry is index:command/term.",
-        chosen.len(),
-        moments.len()
-    )];
-    for row in chosen.into_iter().filter_map(|event| session.row(event)) {
-        let Moment { changes, printed, from, cause, .. } = &moments[&row.number];
-        let mut line = format!("{:>12}  #{:<5} {}", row.time.to_string(), row.number, input(&row));
-        let sent = from.and(*cause).and_then(|event| session.mark_of(event));
+    Ok(Explanation::of(subject, case, failure)?.story)
+}
+
+fn beyond_the_lab(moments: &Moments) -> Vec<&'static str> {
+    let mut found = vec![];
+    if moments.values().any(|it| it.late_since.is_some() && it.message.get("msg_id").is_some()) {
+        found.push("a request that takes longer than the lab's 27 ms");
+    }
+    if moments.values().flat_map(|it| &it.notes).any(|it| matches!(it, Note::Preempted { .. })) {
+        found.push("a goroutine that is delayed before a lock");
+    }
+    if kv::has_rejoin(moments) {
+        found.push("a group that joins again after it has left");
+    }
+    found
+}
+
+fn lines(row: &Row, moment: &Moment, told: &Told) -> Vec<String> {
+    let mut line = format!("{:>12}  #{:<5} ", row.time.to_string(), row.number);
+    let shows_input = told.shows_input || matches!(row.kind, RowKind::Fault { .. });
+    if shows_input {
+        line.push_str(&input(row));
         if matches!(row.kind, RowKind::Arrive { is_copy: true, .. }) {
             line.push_str(" [duplicate]");
-        } else if let Some(sent) = sent.filter(|sent| LATE < row.time.since(sent.time)) {
-            let _ = write!(line, " [late: sent at {}]", sent.time);
+        } else if let Some(sent) = moment.late_since {
+            let _ = write!(line, " [late: sent at {sent}]");
         }
-        let changes = changes.join("; ");
-        match (changes.is_empty(), from) {
-            (true, _) => lines.push(line),
-            (false, None) => lines.push(format!("{line}: {changes}")),
-            (false, Some(_)) => lines.extend([line, format!("{:23}{changes}", "")]),
-        }
-        lines.extend(printed.iter().map(|line| format!("{:23}| {line}", "")));
+    } else {
+        line.extend(moment.node.map(|node| node.to_string()));
     }
-    Ok(lines)
+    let changes = one_line(&told.changes.join("; "));
+    let mut lines = if changes.is_empty() {
+        vec![line]
+    } else if shows_input && moment.from.is_some() {
+        vec![line, format!("{:23}{changes}", "")]
+    } else {
+        vec![format!("{line}: {changes}")]
+    };
+    lines.extend(moment.printed.iter().map(|line| format!("{:23}| {line}", "")));
+    lines
 }
 
-fn moments(
-    subject: &dyn Subject,
-    case: &Case,
-    failure: &Failure,
-) -> Result<BTreeMap<u64, Moment>, CaseError> {
-    let (mut runner, mut moments) = (super::runner(subject, case)?, BTreeMap::new());
-    let mut before: BTreeMap<NodeId, ProcessNode> = BTreeMap::new();
-    while runner.step() {
-        let (step, world) =
-            (runner.world().last(), WorldRef::from(runner.world()).known::<Member>());
-        let mut moment = Moment { node: step.handled_by, cause: step.cause, ..Moment::default() };
-        match &step.event {
-            Event::Deed(it) => {
-                moment.is_milestone = it.client.is_none() && it.word != "moment" && it.changed;
-            }
-            Event::Arrive { message, arrival: Arrival::Handled, .. } => {
-                moment.from = Some(message.from);
-            }
-            Event::Synced { .. } => moment.is_sync = true,
-            _ => {}
-        }
-        if let Some(node) = step.handled_by.and_then(|id| world.node(id)?.process()) {
-            let old = before.insert(node.id, node.clone()).unwrap_or_else(|| node.clone());
-            if (old.role, old.epoch) != (node.role, node.epoch) && node.breach.is_none() {
-                moment.changes.push(format!("is {} in term {}", node.role, node.epoch));
-                moment.is_milestone |= node.role == "leader";
-            }
-            let (overdue, notes): (Vec<_>, Vec<_>) =
-                server::notes_of(step).into_iter().partition(|it| matches!(it, Note::Overdue));
-            moment.changes.extend(told(&notes));
-            if let Some((old, new)) = old.server.as_ref().zip(node.server.as_ref()) {
-                moment.changes.extend((old.log != new.log).then(|| log(new)));
-                moment.is_blocked = 0 < old.blocked;
-                if moment.is_blocked && 0 < new.blocked && moment.from.is_some() {
-                    moment.changes.push(String::from("the server is blocked when this arrives"));
-                }
-            }
-            if !moment.changes.is_empty() {
-                moment.changes.splice(..0, told(&overdue));
-            }
-            let (id, time) = (node.id.to_string(), step.time.to_string());
-            moment.is_cited = !moment.changes.is_empty()
-                && failure.facts.iter().any(|fact| fact.starts_with(&id) && fact.ends_with(&time));
-            let own = node
-                .printed
-                .lines()
-                .take_while(|it| !it.starts_with("panic: ") && !it.starts_with("fatal error: "));
-            moment.printed =
-                own.filter(|it| !it.is_empty()).map(|it| one_line(&shortened(it))).collect();
-            moment.printed.drain(..moment.printed.len().saturating_sub(PRINTED));
-        }
-        moments.insert(step.number, moment);
-    }
-    Ok(moments)
+/// Whether a fact names this event by its node and its time.
+fn is_cited(moment: &Moment, failure: &Failure) -> bool {
+    let Some(node) = moment.node else { return false };
+    let names = |fact: &String| {
+        fact.starts_with(&node.to_string()) && fact.ends_with(&moment.time.to_string())
+    };
+    !moment.changes.is_empty() && failure.facts.iter().any(names)
 }
 
-fn choose(moments: &BTreeMap<u64, Moment>, failure: &Failure) -> BTreeSet<u64> {
+/// The events around the failure of one server.
+fn choose(moments: &Moments, failure: &Failure) -> BTreeSet<u64> {
     let named = failure.facts.first().and_then(|fact| fact.split(' ').next()?.parse().ok());
     let culprit = named.or_else(|| moments.get(&failure.event)?.node);
     // The story of a deadlock ends where it begins.
@@ -151,8 +149,15 @@ fn choose(moments: &BTreeMap<u64, Moment>, failure: &Failure) -> BTreeSet<u64> {
             .take(count)
             .collect()
     };
-    let is_stuck = [rules::LEADER_ELECTED.name, rules::CATCH_UP.name, rules::LOG_TRIMMED.name]
-        .contains(&failure.rule.as_str());
+    let is_stuck = [
+        rules::LEADER_ELECTED,
+        rules::CATCH_UP,
+        rules::LOG_TRIMMED,
+        rules::LOG_BOUNDED,
+        rules::NO_STORM,
+    ]
+    .iter()
+    .any(|rule| rule.name == failure.rule);
     let messages = last(MESSAGES, &|it| it.from.is_some() && it.node == culprit);
     // A response is told with its request.
     let causes = messages.iter().filter_map(|event| {
@@ -164,11 +169,11 @@ fn choose(moments: &BTreeMap<u64, Moment>, failure: &Failure) -> BTreeSet<u64> {
     let groups = [
         last(MILESTONES, &|it| it.is_milestone),
         last(CHANGES / 2, &|it| !it.changes.is_empty() && it.node == culprit),
-        last(usize::MAX, &|it| it.is_cited),
+        last(usize::MAX, &|it| is_cited(it, failure)),
         if is_stuck {
             last(MESSAGES, &|it| it.from == culprit)
         } else {
-            last(CHANGES, &|it| !it.changes.is_empty())
+            last(CHANGES, &|it| !it.changes.is_empty() && it.role != kv::CLIENTS)
         },
         last(usize::from(!is_stuck), &|_| true),
         requests,
@@ -177,37 +182,11 @@ fn choose(moments: &BTreeMap<u64, Moment>, failure: &Failure) -> BTreeSet<u64> {
     groups.into_iter().flatten().collect()
 }
 
-/// The notes in words, with consecutive commands as one.
-fn told(notes: &[Note]) -> Vec<String> {
-    let runs = notes.chunk_by(|a, b| {
-        matches!((a, b), (Note::Applied { index: a, .. }, Note::Applied { index: b, .. }) if a.checked_add(1) == Some(*b))
-    });
-    let words = |run: &[Note]| match run {
-        [Note::Applied { index: first, .. }, .., Note::Applied { index: last, .. }] => {
-            format!("applies indexes {first} to {last}")
-        }
-        _ => one_line(&run[0].to_string()),
-    };
-    runs.map(words).collect()
-}
-
-fn log(server: &Server) -> String {
-    let (first, entries) = server.entries();
-    let hidden = entries.len().saturating_sub(ENTRIES);
-    let shown = entries.iter().zip(first..).skip(hidden).map(|(entry, index)| match entry {
-        (term, 0) => format!("{index}:-/{term}"),
-        (term, command) => format!("{index}:{command}/{term}"),
-    });
-    let dots = (0 < hidden).then(|| String::from(".."));
-    format!("log [{}]", dots.into_iter().chain(shown).collect::<Vec<_>>().join(" "))
-}
-
 fn input(row: &Row) -> String {
     match (&row.kind, row.node) {
         (RowKind::Arrive { message, .. }, _) => {
             let words = row.payload.as_ref().unwrap_or(&row.title).split(' ');
-            let words =
-                words.filter(|it| !it.starts_with("msg_id=") && !it.starts_with("in_reply_to="));
+            let words = words.filter(|it| !ADDED_FIELDS.iter().any(|field| it.starts_with(field)));
             format!("{} -> {} {}", message.from, message.to, words.collect::<Vec<_>>().join(" "))
         }
         (RowKind::Timer, Some(node)) => format!("{node} timer"),

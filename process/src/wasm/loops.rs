@@ -167,7 +167,7 @@ fn first_statement(code: &str) -> &str {
 }
 
 /// The start of `code`, up to one of the `ends` outside of brackets, or to a bracket that it has not opened.
-fn until<'a>(code: &'a str, ends: &[u8]) -> &'a str {
+pub(super) fn until<'a>(code: &'a str, ends: &[u8]) -> &'a str {
     let mut depth = 0;
     let end = code.bytes().position(|byte| {
         match byte {

@@ -65,7 +65,7 @@ impl Resolved {
 
     fn search_command(&self) -> String {
         let command = environment::command();
-        if self.case.parameters["raft_lab"].is_null() {
+        if self.case.parameters["raft_lab"].is_null() && self.case.parameters["kv_lab"].is_null() {
             format!("{command} hunt {}", shell_path(self.scenario.name()))
         } else {
             format!("{command} test")

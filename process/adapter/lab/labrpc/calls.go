@@ -1,5 +1,8 @@
 package labrpc
 
+// Remote calls. The lab's Call waits as long as its handler runs, and returns false after a loss, a partition or a crash.
+// A caller cannot see those here. So a server sends keep-alives for its running handlers, and a Call fails when they stop.
+
 import (
 	"reflect"
 	"slices"
@@ -7,46 +10,120 @@ import (
 	"time"
 )
 
-// A ClientEnd leads to one server.
-type ClientEnd struct{ name string }
-
-var (
-	calls    = map[int]chan *value{}
-	lastCall int
-	methods  = map[string]reflect.Value{}
-	// candidacy is the term in which this server asks for votes.
-	candidacy = -1
-	// rival is the last granted request for a vote, as another candidate would have sent it.
-	rival = "null"
+const (
+	keepAlive         = "KeepAlive"
+	keepAliveInterval = 100 * time.Millisecond
 )
 
-// Call sends a request and waits for its response. As in the lab, it returns false after a random time if none comes.
+// A ClientEnd leads to one server.
+type ClientEnd struct {
+	name string
+	// client is nil between servers.
+	client *Client
+}
+
+type openCall struct {
+	response chan *value
+	timer    *time.Timer
+	patience time.Duration
+}
+
+// A handler is known by its caller's node, and the id of the request.
+type handler struct {
+	src string
+	id  int
+}
+
+var (
+	calls    = map[int]openCall{}
+	lastCall int
+	methods  = map[string]reflect.Value{}
+	running  []handler
+	// keepAliveTimer is nil while no handler runs.
+	keepAliveTimer *time.Timer
+)
+
+// Call sends a request and waits for its response. As in the lab, it returns false after a random time if none will come.
 func (end *ClientEnd) Call(method string, args any, reply any) bool {
+	dot := strings.LastIndexByte(method, '.')
+	kind := method[dot+1:]
+	noticeCandidacy(kind, reflect.ValueOf(args))
+	fields := encode(reflect.ValueOf(args))
+	if service := method[:max(dot, 0)]; isKV() && service != "Raft" {
+		fields += textField("service", service)
+	}
+	var response *value
+	if end.client != nil {
+		response = end.client.exchange(end.name, kind, fields)
+	} else {
+		response = exchange(end.name, kind, fields)
+	}
+	if response != nil {
+		decode(response, reflect.ValueOf(reply))
+	}
+	return response != nil
+}
+
+// exchange returns the response to a request, or nil.
+func exchange(dest, kind, fields string) *value {
 	lastCall++
-	id, response := lastCall, make(chan *value, 1)
-	calls[id] = response
-	kind, request := method[strings.LastIndexByte(method, '.')+1:], reflect.ValueOf(args)
-	if term, ok := termOfVote(kind, request); ok {
-		candidacy = term
-	}
-	send(end.name, kind, encode(request)+field("msg_id", id))
-	patience := 100 + draw(100)
+	id := lastCall
+	send(dest, kind, fields+field("msg_id", id))
+	call := openCall{response: make(chan *value, 1), patience: drawPatience()}
+	call.timer = time.AfterFunc(call.patience, func() { answer(id, nil) })
+	calls[id] = call
+	defer call.timer.Stop()
+	return <-call.response
+}
+
+func hasKeepAlives() bool { return config.get("keep_alive").kind == 't' }
+
+// drawPatience returns the length of the silence after which a Call fails.
+func drawPatience() time.Duration {
+	patience := milliseconds(100 + draw(100))
 	if draw(2) == 0 {
-		patience += draw(1 + config.get("longest_call_ms").number)
+		patience += milliseconds(draw(1 + config.get("longest_call_ms").number))
 	}
-	timer := time.AfterFunc(milliseconds(patience), func() { answer(id, nil) })
-	body := <-response
-	timer.Stop()
-	if body != nil {
-		decode(body, reflect.ValueOf(reply))
+	if hasKeepAlives() {
+		patience += keepAliveInterval
 	}
-	return body != nil
+	return patience
 }
 
 func answer(id int, body *value) {
-	if response, ok := calls[id]; ok {
+	if call, ok := calls[id]; ok {
 		delete(calls, id)
-		response <- body
+		call.response <- body
+	}
+}
+
+func keepWaiting(body *value) {
+	for _, id := range body.get("requests").items {
+		if call, ok := calls[id.number]; ok {
+			call.timer.Reset(call.patience)
+		}
+	}
+}
+
+// scheduleKeepAlives runs at the end of an event, so a handler that returns at once costs no timer.
+func scheduleKeepAlives() {
+	if len(running) > 0 && keepAliveTimer == nil && hasKeepAlives() {
+		keepAliveTimer = time.AfterFunc(keepAliveInterval, sendKeepAlives)
+	} else if len(running) == 0 && keepAliveTimer != nil {
+		keepAliveTimer.Stop()
+		keepAliveTimer = nil
+	}
+}
+
+// sendKeepAlives sends one message to each node that waits.
+func sendKeepAlives() {
+	keepAliveTimer = nil
+	requests := map[string][]byte{}
+	for _, it := range running {
+		requests[it.src] = appendNumber(requests[it.src], ",", it.id)
+	}
+	for src, ids := range requests {
+		emit(src, keepAlive, `,"requests":`+string(enclose(ids, 0, '[', ']')))
 	}
 }
 
@@ -56,86 +133,44 @@ func send(dest, kind, fields string) {
 }
 
 func handle(src, kind string, body *value) {
-	method, ok := methods[kind]
-	if !ok {
-		method = reflect.ValueOf(server).MethodByName(kind)
-		if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Pointer {
-			panic("a server calls Raft." + kind + ", which is no exported method with arguments and a pointer to a reply")
-		}
-		methods[kind] = method
-	}
-	args, reply := reflect.New(method.Type().In(0)).Elem(), reflect.New(method.Type().In(1).Elem())
+	method := methodOf(body.get("service").text, kind)
+	args := reflect.New(method.Type().In(0)).Elem()
+	reply := reflect.New(method.Type().In(1).Elem())
 	decode(body, args)
 	term, isVote := termOfVote(kind, args)
 	if !isVote && body.get("Term").number == candidacy {
 		candidacy = -1
 	}
+	this := handler{src, body.get("msg_id").number}
+	running = append(running, this)
 	method.Call([]reflect.Value{args, reply})
-	send(src, kind+"Reply", encode(reply)+field("in_reply_to", body.get("msg_id").number))
-	if isVote && isGranted(reply.Elem()) {
-		candidate := slices.IndexFunc(peers, func(peer *ClientEnd) bool { return peer.name == src })
-		note("voted", field("term", term)+field("candidate", candidate))
-		rival = rivalOf(kind, inside(args), candidate)
+	running = slices.DeleteFunc(running, func(it handler) bool { return it == this })
+	send(src, kind+"Reply", encode(reply)+field("in_reply_to", this.id))
+	if isVote && !isKV() && isGranted(reply.Elem()) {
+		noteVote(src, kind, term, args)
 	}
 }
 
-// termOfVote recognizes a request for a vote. One that could be a pre-vote does not count, because that binds nobody.
-func termOfVote(kind string, args reflect.Value) (int, bool) {
-	if args = inside(args); !strings.Contains(kind, "Vote") || strings.Contains(kind, "Pre") || args.Kind() != reflect.Struct {
-		return 0, false
+// methodOf finds a handler. A request that names no service is for Raft.
+func methodOf(service, kind string) reflect.Value {
+	method, ok := methods[service+kind]
+	if ok {
+		return method
 	}
-	var terms, exact []int
-	for _, it := range fieldsOf(args.Type()) {
-		switch v := args.Field(it.index); {
-		case v.Kind() == reflect.Bool && (v.Bool() || !it.mentions("pre")), it.mentions("type", "kind", "phase", "mode"):
-			return 0, false
-		case isInteger(v) && it.mentions("term") && !it.mentions("last", "log", "prev"):
-			if terms = append(terms, integer(v)); it.lower == "term" {
-				exact = []int{integer(v)}
-			}
+	if service == "" && server != nil {
+		method = reflect.ValueOf(server).MethodByName(kind)
+	}
+	for _, receiver := range services {
+		if serviceName(receiver) == service {
+			method = receiver.MethodByName(kind)
 		}
 	}
-	if exact != nil {
-		terms = exact
-	}
-	if len(terms) != 1 {
-		return 0, false
-	}
-	return terms[0], true
-}
-
-// isGranted reads the only bool of a response, or the one that is named as in the paper.
-func isGranted(reply reflect.Value) bool {
-	var answers []bool
-	for _, it := range fieldsOf(reply.Type()) {
-		if v := reply.Field(it.index); v.Kind() == reflect.Bool && it.isExported {
-			if it.mentions("grant") || it.lower == "vote" {
-				return v.Bool()
-			}
-			answers = append(answers, v.Bool() && !it.mentions("reject", "refuse", "den", "err", "fail"))
+	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Pointer {
+		if service == "" {
+			service = "Raft"
 		}
+		panic("a Call names " + service + "." + kind + ", which is no exported method with arguments and a pointer to a reply")
 	}
-	return len(answers) == 1 && answers[0]
-}
-
-func rivalOf(kind string, args reflect.Value, candidate int) string {
-	other := 0
-	for other == me || other == candidate {
-		other++
-	}
-	forged := reflect.New(args.Type()).Elem()
-	forged.Set(args)
-	var ids []reflect.Value
-	for _, it := range fieldsOf(args.Type()) {
-		v := forged.Field(it.index)
-		isName := it.lower == "me" || it.lower == "id" || it.mentions("cand", "from", "server", "peer")
-		if isName && !it.mentions("term", "last", "log") && it.isExported && isInteger(v) && integer(v) == candidate {
-			ids = append(ids, v)
-		}
-	}
-	if len(ids) != 1 {
-		return "null"
-	}
-	ids[0].Set(reflect.ValueOf(other).Convert(ids[0].Type()))
-	return `["` + peers[other].name + `",{"type":"` + kind + `"` + encode(forged) + `,"msg_id":1}]`
+	methods[service+kind] = method
+	return method
 }

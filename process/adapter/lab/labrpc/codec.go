@@ -33,7 +33,30 @@ var (
 	lastFields []*structField
 	encoded    []byte
 	gobEncoder = reflect.TypeOf((*gob.GobEncoder)(nil)).Elem()
+	// registered has the types that the solution has registered with gob. It stays empty in the Raft lab.
+	registered []reflect.Type
 )
+
+// Registering sees the argument of each gob.Register, so that such a value in an interface is readable too.
+func Registering(sample any) any {
+	if t := reflect.TypeOf(sample); !slices.Contains(registered, t) {
+		registered = append(registered, t)
+	}
+	return sample
+}
+
+// registeredType finds a type by its nameOf, or returns nil.
+func registeredType(name string) reflect.Type {
+	for _, t := range registered {
+		if nameOf(t) == name {
+			return t
+		}
+	}
+	return nil
+}
+
+// nameOf is the same for a pointer and its target. As with gob, the receiver gets the one that is registered.
+func nameOf(t reflect.Type) string { return strings.TrimLeft(t.String(), "*") }
 
 func fieldsOf(t reflect.Type) []*structField {
 	if t == lastType {
@@ -107,6 +130,9 @@ func appendValue(out []byte, v reflect.Value) []byte {
 		return append(out, "null"...)
 	case kind == reflect.Pointer, kind == reflect.Interface && v.Elem().Type() == reflect.TypeOf(0):
 		return appendValue(out, v.Elem())
+	case kind == reflect.Interface && registeredType(nameOf(v.Elem().Type())) != nil:
+		out = append(out, "{"+quote(nameOf(v.Elem().Type()))+":"...)
+		return append(appendValue(out, v.Elem()), '}')
 	case kind == reflect.Struct && !v.Type().Implements(gobEncoder):
 		return enclose(appendFields(out, v), start, '{', '}')
 	case isBytes(v):
@@ -144,6 +170,8 @@ func (j *value) into(v reflect.Value) {
 			v.Set(reflect.New(v.Type().Elem()))
 		}
 		j.into(v.Elem())
+	case kind == reflect.Interface && len(j.items) == 1 && j.items[0].key != "gob" && v.Elem().Kind() != reflect.Pointer:
+		v.Set(j.items[0].asRegistered())
 	case kind == reflect.Interface && v.Elem().Kind() == reflect.Pointer:
 		j.into(v.Elem())
 	case len(j.items) == 1 && j.items[0].key == "gob":
@@ -176,6 +204,17 @@ func (j *value) into(v reflect.Value) {
 			j.items[i].into(v.Index(i))
 		}
 	}
+}
+
+// asRegistered decodes a value whose key names its type.
+func (j *value) asRegistered() reflect.Value {
+	t := registeredType(j.key)
+	if t == nil {
+		panic("this node receives a " + j.key + ", but has not called labgob.Register for it")
+	}
+	v := reflect.New(t).Elem()
+	j.into(v)
+	return v
 }
 
 func (j *value) bytes() []byte {

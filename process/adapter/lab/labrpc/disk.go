@@ -36,19 +36,33 @@ func load(journal *value) {
 		persister.Save(state, snapshot)
 	case interface{ SaveStateAndSnapshot(_, _ []byte) }:
 		persister.SaveStateAndSnapshot(state, snapshot)
+	case interface {
+		SaveRaftState([]byte)
+		SaveSnapshot([]byte)
+	}:
+		persister.SaveRaftState(state)
+		persister.SaveSnapshot(snapshot)
 	default:
-		panic("the Persister needs the lab's method Save or SaveStateAndSnapshot")
+		panic("the Persister needs the lab's method Save, SaveStateAndSnapshot or SaveRaftState")
 	}
-	if len(snapshot) > 0 {
+	if len(snapshot) > 0 && isKV() {
+		note("restored_snapshot", field("bytes", len(snapshot)))
+	} else if len(snapshot) > 0 {
 		applied = indexOf(snapshot)
 		note("restored", field("index", applied))
 	}
 }
 
 func save() {
+	if disk == nil {
+		return
+	}
 	state, snapshot := disk.ReadRaftState(), disk.ReadSnapshot()
 	if bytes.Equal(state, saved.State) && bytes.Equal(snapshot, saved.Snapshot) {
 		return
+	}
+	if isKV() && !bytes.Equal(snapshot, saved.Snapshot) {
+		note("saved_snapshot", field("bytes", len(snapshot))+field("applied", applied))
 	}
 	saved.State, saved.Snapshot, savedCommands = bytes.Clone(state), bytes.Clone(snapshot), commandsIn(state)
 	emit("orrery", "checkpoint", `,"records":[{"commands":`+savedCommands+encode(reflect.ValueOf(&saved))+`}]`)

@@ -1,6 +1,9 @@
-// Package labrpc takes the place of the Raft lab's network and tester. See process/src/lab/mod.rs.
+// Package labrpc takes the place of the labs' network and tester. See process/src/lab/mod.rs.
 //
 // Go for WASI has one thread and preempts no goroutine, so nothing here needs a lock.
+//
+// Saved runs must repeat. A new map, goroutine or reading of the clock changes the runtime's random numbers and times,
+// so it needs a new key of the config that switches it on.
 package labrpc
 
 import (
@@ -35,9 +38,14 @@ var (
 	tester Tester
 	peers  []*ClientEnd
 	me     int
+	// self is the name of this node.
+	self   string
+	input  *bufio.Reader
 	config *value
 	random uint64
 	line   []byte
+	// calm is closed when the plan has no more faults and operations to begin.
+	calm = make(chan bool)
 )
 
 // This runs before the solution's package is initialized.
@@ -49,33 +57,50 @@ func init() {
 	debug.SetMemoryLimit(96 << 20)
 }
 
-// Serve runs one server. `create` is the solution's Make.
+// Serve runs one server of the Raft lab. `create` is the solution's Make.
 func Serve[P Disk, M any, S Server](style Tester, persister P, create func([]*ClientEnd, int, P, chan M) S) {
-	input := bufio.NewReader(os.Stdin)
-	first, _ := input.ReadString('\n')
-	body := parse(first).get("body")
-	tester, disk, config = style, persister, body.get("config")
-	random, lastCall = rand.Uint64(), body.get("restarts").number*10000
+	tester = style
+	body := initialize(persister)
 	for i, peer := range body.get("node_ids").items {
-		peers = append(peers, &ClientEnd{peer.text})
-		if peer.text == body.get("node_id").text {
+		peers = append(peers, &ClientEnd{name: peer.text})
+		if peer.text == self {
 			me = i
 		}
 	}
-	emit("c0", "init_ok", `,"in_reply_to":1`)
-	load(body.get("journal"))
 	go finish(time.Duration(body.get("now").number))
 	isMade := make(chan bool)
 	go func() {
 		applyCh := make(chan M)
 		server = create(append([]*ClientEnd{}, peers...), me, persister, applyCh)
-		// The lab's servers share one generator, so equal seeds do not give them equal timeouts.
-		rand.Seed(int64(draw(1 << 30)))
+		reseed()
 		close(isMade)
 		for message := range applyCh {
 			receive(message)
 		}
 	}()
+	listen(isMade, obey)
+}
+
+// initialize answers `init`, restores the Persister, and returns the body of that message.
+func initialize(persister Disk) *value {
+	input = bufio.NewReader(os.Stdin)
+	first, _ := input.ReadString('\n')
+	body := parse(first).get("body")
+	disk = persister
+	self = body.get("node_id").text
+	config = body.get("config")
+	random = rand.Uint64()
+	lastCall = body.get("restarts").number * 10000
+	emit("c0", "init_ok", `,"in_reply_to":1`)
+	load(body.get("journal"))
+	return body
+}
+
+// reseed undoes a constant seed. The lab's servers share one generator, so equal seeds do not give them equal timeouts.
+func reseed() { rand.Seed(int64(draw(1 << 30))) }
+
+// listen handles all further input. `obey` gets the plan's requests.
+func listen(isMade chan bool, obey func(string, *value)) {
 	go watch(isMade)
 	for {
 		text, _ := input.ReadString('\n')
@@ -84,11 +109,11 @@ func Serve[P Disk, M any, S Server](style Tester, persister P, create func([]*Cl
 			continue
 		}
 		message := parse(text)
-		go dispatch(message.get("src").text, message.get("body"), isMade)
+		go dispatch(message.get("src").text, message.get("body"), isMade, obey)
 	}
 }
 
-func dispatch(src string, body *value, isMade chan bool) {
+func dispatch(src string, body *value, isMade chan bool, obey func(string, *value)) {
 	kind := body.get("type").text
 	if kind == "goroutines" {
 		stacks := make([]byte, 1<<20)
@@ -100,6 +125,8 @@ func dispatch(src string, body *value, isMade chan bool) {
 	case strings.HasPrefix(src, "c"):
 		emit(src, "ok", field("in_reply_to", body.get("msg_id").number))
 		obey(kind, body)
+	case kind == keepAlive:
+		keepWaiting(body)
 	case id != 0:
 		answer(id, body)
 	default:
@@ -117,11 +144,13 @@ func milliseconds(n int) time.Duration { return time.Duration(n) * time.Millisec
 
 func field(name string, n int) string { return `,"` + name + `":` + strconv.Itoa(n) }
 
+func textField(name, text string) string { return `,"` + name + `":` + quote(text) }
+
 func note(name, fields string) { emit("orrery", "note", `,"name":"`+name+`"`+fields) }
 
 func emit(dest, kind, fields string) {
 	line = line[:0]
-	for _, part := range [...]string{`{"src":"`, peers[me].name, `","dest":"`, dest, `","body":{"type":"`, kind, `"`, fields, "}}\n"} {
+	for _, part := range [...]string{`{"src":"`, self, `","dest":"`, dest, `","body":{"type":"`, kind, `"`, fields, "}}\n"} {
 		line = append(line, part...)
 	}
 	syscall.Write(1, line)

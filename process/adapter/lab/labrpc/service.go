@@ -21,10 +21,6 @@ var (
 	snapshotEvery int
 	stalls        int
 	stallMs       int
-	preemptGroup  int
-	preemptMs     int
-	// preempted has the places at which the last `preempt` has delayed a goroutine.
-	preempted map[string]bool
 )
 
 func obey(kind string, body *value) {
@@ -35,8 +31,8 @@ func obey(kind string, body *value) {
 		snapshotEvery = body.get("every").number
 	case "stall":
 		stalls, stallMs = stallsInARow, body.get("ms").number
-	case "preempt":
-		preempted, preemptGroup, preemptMs = map[string]bool{}, body.get("group").number, body.get("ms").number
+	default:
+		planDelays(kind, body)
 	}
 }
 
@@ -50,23 +46,15 @@ func start(command int) {
 func finish(now time.Duration) {
 	next := max(now, milliseconds(config.get("calm_ms").number))
 	time.Sleep(next - now)
+	close(calm)
 	for ; ; next += finalInterval {
-		stalls, preempted, snapshotEvery = 0, nil, config.get("final_snapshots").number
+		stalls = 0
+		delays.reached = nil
+		snapshotEvery = config.get("final_snapshots").number
 		if server != nil && config.get("final_commands").kind == 't' {
 			go start(firstFinalCommand + int(next/finalInterval)*len(peers) + me)
 		}
 		time.Sleep(finalInterval)
-	}
-}
-
-// BeforeLock is called before each Lock of the solution. A real scheduler can delay a goroutine there too.
-// A `preempt` selects a quarter of the places, by their numbers.
-func BeforeLock(number int, place string) {
-	if preempted != nil && !isLooking && !preempted[place] && uint32((number+1)*(2*preemptGroup+1))*2654435761>>30 == 0 {
-		preempted[place] = true
-		note("preempted", `,"at":`+quote(place)+field("ms", preemptMs))
-		time.Sleep(milliseconds(preemptMs))
-		note("resumed", `,"at":`+quote(place))
 	}
 }
 
@@ -80,11 +68,23 @@ func stall() {
 
 func receive(message any) {
 	part := reflect.Indirect(reflect.ValueOf(message)).FieldByName
-	if part("CommandValid").Bool() {
-		apply(integer(part("CommandIndex")), part("Command").Interface())
+	if index, ok := commandIndex(part); ok {
+		apply(index, part("Command").Interface())
 	} else if valid := part("SnapshotValid"); valid.IsValid() && valid.Bool() {
 		install(integer(part("SnapshotTerm")), integer(part("SnapshotIndex")), part("Snapshot").Bytes())
 	}
+}
+
+// commandIndex reads the fields of an ApplyMsg, and returns false if it has no command.
+func commandIndex(part func(string) reflect.Value) (int, bool) {
+	if part("CommandValid").IsValid() && part("CommandIndex").IsValid() {
+		return integer(part("CommandIndex")), part("CommandValid").Bool()
+	}
+	// This is the interface of 2017.
+	if part("UseSnapshot").IsValid() && part("Index").IsValid() {
+		return integer(part("Index")), !part("UseSnapshot").Bool()
+	}
+	return 0, false
 }
 
 func apply(index int, command any) {

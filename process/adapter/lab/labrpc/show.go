@@ -37,16 +37,28 @@ func watch(isMade chan bool) {
 	<-isMade
 	askedAt = time.Time{}
 	for range looks {
-		var isLeader bool
-		askedAt, isLooking = time.Now(), true
-		term, isLeader = server.GetState()
-		askedAt, isLooking, role = time.Time{}, false, "follower"
-		if isLeader {
-			role, candidacy = "leader", -1
-		} else if term == candidacy {
-			role = "candidate"
+		if server != nil {
+			askForRole()
 		}
 		report(0)
+	}
+}
+
+func askForRole() {
+	var isLeader bool
+	askedAt = time.Now()
+	isLooking = true
+	term, isLeader = server.GetState()
+	askedAt = time.Time{}
+	isLooking = false
+	switch {
+	case isLeader:
+		role = "leader"
+		candidacy = -1
+	case term == candidacy:
+		role = "candidate"
+	default:
+		role = "follower"
 	}
 }
 
@@ -62,8 +74,9 @@ func look() {
 // report writes what has changed. `blocked` counts the begun seconds for which the server has not answered.
 func report(blocked int) {
 	save()
+	scheduleKeepAlives()
 	entries, hasNameOfLog = reflect.Value{}, false
-	state, previousState = appendShown(previousState[:0], inside(reflect.ValueOf(server)), 0), state
+	state, previousState = appendState(previousState[:0]), state
 	out := append(append(previousSummary[:0], `,"role":"`...), role...)
 	out = appendNumber(out, `","epoch":`, max(term, 0))
 	out = appendNumber(out, `,"raft_lab":{"applied":`, applied)
@@ -71,6 +84,9 @@ func report(blocked int) {
 	out = appendNumber(out, `,"state_bytes":`, len(saved.State))
 	out = appendNumber(out, `,"snapshot_bytes":`, len(saved.Snapshot))
 	out = appendNumber(out, `,"snapshot":`, max(indexOf(saved.Snapshot), 0))
+	if isKV() {
+		out = appendNumber(out, `,"is_kv":true,"handlers":`, len(running))
+	}
 	out = append(append(out, `,"saved":`...), savedCommands...)
 	out = append(append(out, `,"rival":`...), rival...)
 	summary, previousSummary, rival = append(appendLog(out), '}'), summary, "null"
@@ -82,6 +98,19 @@ func report(blocked int) {
 		changes += `,"state":` + string(state)
 	}
 	emit("orrery", "turn_ok", changes)
+}
+
+// appendState writes the fields of the Raft, or of each service of a key/value server.
+func appendState(out []byte) []byte {
+	if !isKV() {
+		return appendShown(out, inside(reflect.ValueOf(server)), 0)
+	}
+	start := len(out)
+	for _, service := range services {
+		out = append(out, `,"`+serviceName(service)+`":`...)
+		out = appendShown(out, service, 0)
+	}
+	return enclose(out, start, '{', '}')
 }
 
 func appendNumber(out []byte, before string, n int) []byte {
@@ -115,6 +144,11 @@ func appendShown(out []byte, v reflect.Value, depth int) []byte {
 		return appendShown(out, v.Elem(), depth)
 	case kind == reflect.Struct:
 		return appendStruct(out, v, depth)
+	// The snapshots and logs of a key/value server are too large to be written after each event.
+	case isKV() && isBytes(v):
+		return append(appendNumber(out, `"`, v.Len()), ` bytes"`...)
+	case isKV() && kind == reflect.Slice && entryTypeOf(v.Type().Elem()) != nil:
+		return append(appendNumber(out, `"`, v.Len()), ` entries"`...)
 	case isBytes(v):
 		return appendValue(out, v)
 	case kind == reflect.Slice, kind == reflect.Array:
@@ -185,7 +219,7 @@ func entryTypeOf(t reflect.Type) *entryType {
 
 // appendLog writes term and command of each entry, and the index of the first. That index is a guess, and only drawn.
 func appendLog(out []byte) []byte {
-	if !entries.IsValid() {
+	if !entries.IsValid() || isKV() {
 		return out
 	}
 	out = append(out, `,"log":`...)

@@ -1,4 +1,4 @@
-//! Takes the turns of a server of the Raft lab.
+//! Takes the turns of a node of a Go lab.
 
 use orrery_sim::Digest;
 use serde_json::json;
@@ -47,6 +47,7 @@ impl Node {
             }
             let line = if self.is_first_turn {
                 let mut init = input.body.parse();
+                self.is_get_state_silent = init["config"]["silent_get_state"] == true;
                 init["now"] = input.now.into();
                 input.without_stamp(&init.to_string())
             } else {
@@ -57,12 +58,16 @@ impl Node {
         }
         let (is_polling, count) =
             (input.src == ORRERY && output.lines.is_empty(), output.lines.len());
+        let printed = output.stderr.len();
         // An empty line asks for the server's state. If `GetState` blocks, a second one gets the rest.
         for _ in 0..2 {
             if !output.lines[count..].iter().any(Line::ends_turn) {
                 self.instance.send(b"\n");
                 self.run(shared, output)?;
             }
+        }
+        if self.is_get_state_silent {
+            output.stderr.truncate(printed);
         }
         let timer = self.move_timer(input.now, if is_polling { POLL } else { TICK });
         output.lines.extend(timer.map(|effect| self.line(ORRERY, effect)));

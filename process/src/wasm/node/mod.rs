@@ -47,8 +47,10 @@ pub(super) struct Node {
     held: Option<String>,
     /// The time of the node at which its timer is due.
     timer: Option<i64>,
-    /// In the Raft lab: the time of the node that the program has reached.
+    /// In a Go lab: the time of the node that the program has reached.
     reached: i64,
+    /// In a Go lab: whether to drop what the adapter's calls of `GetState` print.
+    is_get_state_silent: bool,
     steps_of_run: u64,
 }
 
@@ -61,6 +63,7 @@ impl Node {
             instance: instance.map_err(|stop| breach(shared, stop))?,
             name: input.dest,
             reached: input.now,
+            is_get_state_silent: false,
             is_first_turn: true,
             held: Some(String::new()),
             timer: None,

@@ -9,7 +9,7 @@ use orrery_course::{Language, Requirement};
 pub(in crate::cli) enum Command {
     /// List the assignments, read one, or start one
     Assignment(Assignments),
-    /// Test your work on an assignment or on MIT's Raft lab, up to the first requirement that fails
+    /// Test your work on an assignment or on MIT's Go labs, up to the first requirement that fails
     Test(Test),
     /// Give the next hint for a requirement
     Hint(Hint),
@@ -46,7 +46,7 @@ pub(in crate::cli) struct Start {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Test {
-    /// Test only this requirement, even if those that it needs fail; in MIT's Raft lab: elections, log, persistence or snapshots
+    /// Test only this requirement, even if those that it needs fail; in MIT's Go labs: a part, such as log or 3B
     pub requirement: Option<String>,
     /// Test every requirement, as grading does
     #[arg(long, conflicts_with = "requirement")]

@@ -1,4 +1,4 @@
-//! `orrery test` in the Raft lab of MIT 6.824 and 6.5840.
+//! `orrery test` in the Go labs of MIT 6.824 and 6.5840.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use orrery_harness::report::Failure;
 use orrery_harness::shrink::{self, Deadline};
 use orrery_harness::text::{one_line, shell_path};
 use orrery_harness::{Verdict, digest_of_bytes};
-use orrery_process::lab::{self, Layout, Part, Rule, Trial};
+use orrery_process::lab::{Explanation, Layout, Part, Rule, Trial};
 use orrery_scenarios::{Scenario, write_case};
 use orrery_sim::Duration;
 use serde::Serialize;
@@ -24,8 +24,6 @@ use crate::ui::text::grouped;
 /// Shrinking ends after this time, or after this many runs.
 const SHRINK_TIME: Duration = Duration::from_secs(25);
 const SHRINK_RUNS: u64 = 600;
-/// A part gets this many runs, however many events they have.
-const FEWEST_RUNS: u64 = 8;
 
 #[derive(Serialize)]
 struct Outcome {
@@ -37,11 +35,36 @@ struct Outcome {
     not_checked: BTreeMap<String, String>,
     failure: Option<Failure>,
     story: Vec<String>,
+    /// What happens in the failing run that the lab's own tester never causes.
+    beyond_the_lab: Vec<&'static str>,
+    /// Whether shrinking stopped at one of its limits.
+    is_shrinking_incomplete: bool,
+    /// The empty method for which the part was not run.
+    not_begun: Option<&'static str>,
     /// The scenario of the run that did not pass.
     file: Option<String>,
     /// Whether each run has passed. The verdict also requires that each rule was checked.
     #[serde(skip)]
     have_runs_passed: bool,
+}
+
+impl Outcome {
+    const fn without_runs(part: Part) -> Self {
+        Self {
+            part,
+            verdict: Verdict::Fail,
+            runs: 0,
+            events: 0,
+            not_checked: BTreeMap::new(),
+            failure: None,
+            story: vec![],
+            beyond_the_lab: vec![],
+            is_shrinking_incomplete: false,
+            not_begun: None,
+            file: None,
+            have_runs_passed: false,
+        }
+    }
 }
 
 pub(super) fn once(
@@ -52,6 +75,10 @@ pub(super) fn once(
 ) -> Result<Exit, CliError> {
     let (parts, mut outcomes) =
         (lab.parts(arguments.requirement.as_deref()).map_err(CliError::Input)?, vec![]);
+    if !arguments.json {
+        output.line(format!("Testing your {} in {}", lab.title(), shell_path(lab.folder())))?;
+        output.flush()?;
+    }
     for part in &parts {
         let outcome = test(cli, lab, *part, arguments)?;
         if !arguments.json {
@@ -72,7 +99,9 @@ pub(super) fn once(
     };
     let command = environment::command();
     if arguments.json {
-        output.json(&BTreeMap::from([("parts", &outcomes)]))?;
+        output.json(
+            &serde_json::json!({"folder": lab.folder().to_string_lossy(), "parts": outcomes}),
+        )?;
     } else if outcomes.len() < parts.len() {
         output.line(format!("`{command} test --all` goes on after a failure."))?;
     } else if outcomes.iter().all(|outcome| outcome.have_runs_passed) {
@@ -97,8 +126,11 @@ fn resolve(cli: &Cli, lab: &Layout, part: Part, seed: u64) -> Result<Resolved, C
 }
 
 fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome, CliError> {
+    if let Some(method) = lab.empty_method(part) {
+        return Ok(Outcome { not_begun: Some(method), ..Outcome::without_runs(part) });
+    }
     let bar = bar(0, "{msg}", arguments.json);
-    bar.set_message("building your Raft");
+    bar.set_message(format!("building your {}", lab.title()));
     let progress = |seed| bar.set_message(format!("testing {}: seed {seed}", part.name()));
     let trials =
         resolve(cli, lab, part, 0).and_then(|_| trials(cli, lab, part, arguments.seeds, &progress));
@@ -108,14 +140,14 @@ fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome
     let failure = last.report.violation.clone().filter(|_| last.report.verdict != Verdict::Pass);
     if trials.len() == 1 && last.is_idle {
         return Err(CliError::Input(format!(
-            "the Raft in {} does nothing yet: no server sends a request. Begin with elections: \
-             `Make` starts a goroutine that sends RequestVote after a timeout (Raft, section 5.2)",
-            shell_path(lab.folder())
+            "the {} in {} does nothing yet: {}",
+            lab.title(),
+            shell_path(lab.folder()),
+            lab.first_step()
         )));
     }
     let checklist = checklist(&trials);
     let mut outcome = Outcome {
-        part,
         verdict: checklist.verdict(),
         runs: trials.len() as u64,
         events: trials.iter().map(|trial| trial.report.events).sum(),
@@ -124,9 +156,8 @@ fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome
             .filter_map(|it| Some((it.name.clone(), it.reason.clone()?)))
             .collect(),
         failure,
-        story: vec![],
-        file: None,
         have_runs_passed: last.report.verdict == Verdict::Pass,
+        ..Outcome::without_runs(part)
     };
     if !outcome.have_runs_passed {
         explain(cli, lab, &mut outcome, arguments.json)?;
@@ -175,7 +206,7 @@ fn trials(
                 let Ok(Trial { report, .. }) = trial else { return true };
                 events += report.events;
                 report.verdict != Verdict::Pass
-                    || seeds.is_none() && part.budget() <= events && FEWEST_RUNS <= **seed + 1
+                    || seeds.is_none() && lab.is_enough(part, **seed + 1, events)
             });
             end.fetch_min(last.map_or(u64::MAX, |(seed, _)| seed + 1), Ordering::Relaxed);
         }
@@ -212,12 +243,14 @@ fn explain(
             crate::cli::shrink::search(&resolved, SHRINK_RUNS, &|| deadline.is_due(), is_silent)
             && let Ok(written) = write_case(&shrunk.case, &name, &case.title, &[], &cli.registry)
         {
+            outcome.is_shrinking_incomplete = shrunk.is_spent || deadline.is_due();
             (text, case, outcome.failure) = (written, shrunk.case, shrunk.report.violation);
         }
     }
     if let Some(failure) = &outcome.failure {
-        outcome.story =
-            [lab::story(subject, &case, failure)?, shrink::last_figure(subject, &case)?].concat();
+        let explanation = Explanation::of(subject, &case, failure)?;
+        outcome.story = [explanation.story, shrink::last_figure(subject, &case)?].concat();
+        outcome.beyond_the_lab = explanation.beyond_the_lab;
     }
     match save(path.as_deref(), &text) {
         Ok(file) => outcome.file = Some(file),
@@ -246,6 +279,10 @@ fn save(path: Option<&Path>, text: &str) -> Result<String, String> {
 fn tell(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
     let Outcome { part, verdict, runs, events, not_checked, failure, story, file, .. } = outcome;
     let (name, command) = (part.name(), environment::command());
+    if let Some(method) = outcome.not_begun {
+        let word = output.paint(Tone::Bad, verdict.word());
+        return output.line(format!("{word}  {name:<12} not begun: `{method}` is empty"));
+    }
     if outcome.have_runs_passed {
         let tone = if *verdict == Verdict::Pass { Tone::Good } else { Tone::Doubtful };
         let (word, plural) =
@@ -272,12 +309,7 @@ fn tell(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
             .line(format!("\n  {} ({source})", output.paint(tone, &format!("{rule}{violated}"))))?;
         facts.iter().try_for_each(|fact| output.prose(&format!("    {}", one_line(fact)), 8))?;
         output.line("")?;
-        if let Some(Rule { hint, beyond, .. }) = Rule::named(rule) {
-            output.prose(&format!("  hint:       {hint}"), 14)?;
-            beyond
-                .iter()
-                .try_for_each(|text| output.prose(&format!("  note:       {text}"), 14))?;
-        }
+        advise(outcome, rule, output)?;
     }
     if let Some(file) = file.as_ref().map(shell_path) {
         let at = if *verdict == Verdict::Fail { " --at violation" } else { "" };
@@ -285,4 +317,26 @@ fn tell(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
         output.line(format!("  debug it:   {command} tui {file}{at}"))?;
     }
     output.line("")
+}
+
+/// Prints the hint of the violated rule, and the notes on the failing run.
+fn advise(outcome: &Outcome, rule: &str, output: &mut Output) -> std::io::Result<()> {
+    let mut notes = vec![];
+    if let Some(Rule { hint, beyond, .. }) = Rule::named(rule) {
+        output.prose(&format!("  hint:       {hint}"), 14)?;
+        notes.extend(beyond.map(String::from));
+    }
+    if !outcome.beyond_the_lab.is_empty() {
+        notes.push(format!(
+            "This run has {}. A real system can do that, but the lab's tester does not, so `go test` may never fail in this way.",
+            outcome.beyond_the_lab.join(", and ")
+        ));
+    }
+    if outcome.is_shrinking_incomplete {
+        notes.push(format!(
+            "Shrinking stopped at its limit, so the failure may not need all of these faults. `{} shrink` continues with the saved run.",
+            environment::command()
+        ));
+    }
+    notes.iter().try_for_each(|note| output.prose(&format!("  note:       {note}"), 14))
 }

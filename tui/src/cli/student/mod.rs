@@ -33,7 +33,7 @@ impl From<Error> for CliError {
 pub(super) fn execute(cli: &Cli, command: &Command, output: &mut Output) -> Result<Exit, CliError> {
     match command {
         Command::Assignment(arguments) => assignment::assignment(arguments, output),
-        Command::Test(arguments) => match raft_lab()? {
+        Command::Test(arguments) => match go_lab()? {
             Some(lab) => test::test_lab(&lab, arguments, output),
             None => test::test(cli, &here()?, arguments, output),
         },
@@ -54,8 +54,8 @@ pub(super) fn build_for(case: &Case) -> Result<(), CliError> {
     Ok(())
 }
 
-/// The Raft lab around the current folder, unless that belongs to an assignment.
-fn raft_lab() -> Result<Option<Layout>, CliError> {
+/// The Go lab around the current folder, unless that belongs to an assignment.
+fn go_lab() -> Result<Option<Layout>, CliError> {
     let folder = std::env::current_dir()?;
     if folder.ancestors().any(|folder| folder.join(Marker::FILE).is_file()) {
         return Ok(None);

@@ -3,6 +3,7 @@
 
 use orrery_harness::Verdict;
 use orrery_harness::report::Failure;
+use orrery_harness::session::RowKind;
 use orrery_harness::why;
 
 use crate::ui::input::action::Action;
@@ -99,10 +100,19 @@ fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Vec<Line> {
 /// The last causes of `event`.
 fn led_there(model: &Model, event: u64) -> Vec<Line> {
     let cone = why::cone(model.session(), event);
-    if cone.chain.len() < 2 {
+    // A timer that only sets itself again explains nothing. All goroutines of a program share one.
+    let timer = |event: u64| {
+        let row = model.session().row(event)?;
+        (row.kind == RowKind::Timer).then(|| (row.node, row.title.clone()))
+    };
+    let first_shown = cone.chain.len().saturating_sub(CHAIN);
+    let timers: Vec<_> = cone.chain[first_shown..].iter().map(|event| timer(*event)).collect();
+    let repeated =
+        timers.windows(3).rposition(|run| run[0].is_some() && run[0] == run[1] && run[1] == run[2]);
+    let skipped = first_shown + repeated.map_or(0, |start| start + 2);
+    if cone.chain.len() - skipped < 2 {
         return vec![];
     }
-    let skipped = cone.chain.len().saturating_sub(CHAIN);
     let mut lines = vec![Line::of(Tone::Title, "The chain of causes that led there")];
     if 0 < skipped {
         lines.push(Line::of(

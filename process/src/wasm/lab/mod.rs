@@ -1,5 +1,7 @@
-//! Builds a solution of the Raft lab. Its packages are copied into a module `lab`, so that the layouts of all years become
+//! Builds a solution of a Go lab. Its packages are copied into a module `lab`, so that the layouts of all years become
 //! one. All lines keep their numbers.
+
+mod hooks;
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -8,27 +10,53 @@ use std::path::Path;
 
 use super::loops::Program;
 use super::{go, overlay};
-use crate::lab::{Layout, go_files};
+use crate::lab::{Lab, Layout, go_files};
 
 macro_rules! adapter {
-    ($($path:literal),*) => { [$(($path, include_str!(concat!("../../adapter/lab/", $path)))),*] };
+    ($($path:literal),*) => { [$(($path, include_str!(concat!("../../../adapter/lab/", $path)))),*] };
 }
 
-const ADAPTER: [(&str, &str); 8] = adapter![
+const ADAPTER: [(&str, &str); 16] = adapter![
+    "kvtest1/names.go",
     "labrpc/calls.go",
+    "labrpc/clerks.go",
+    "labrpc/clients.go",
     "labrpc/codec.go",
+    "labrpc/controllers.go",
+    "labrpc/delays.go",
     "labrpc/disk.go",
     "labrpc/json.go",
+    "labrpc/kv.go",
     "labrpc/node.go",
     "labrpc/service.go",
     "labrpc/show.go",
-    "tester1/annotations.go"
+    "labrpc/votes.go",
+    "tester1/annotations.go",
+    "tester1/names.go"
+];
+/// The `main` of each key/value lab.
+const ENTRIES: [(&str, &str); 5] = adapter![
+    "entries/kvraft.go",
+    "entries/kvraft1.go",
+    "entries/kvsrv.go",
+    "entries/kvsrv1.go",
+    "entries/shardkv1.go"
 ];
 /// The lab's packages, which are recognized under any prefix.
-const PACKAGES: [&str; 4] = ["labrpc", "labgob", "raftapi", "tester1"];
+const PACKAGES: [&str; 5] = ["labrpc", "labgob", "raftapi", "tester1", "kvtest1"];
 /// What only the tester's files contain.
-const OF_TESTER: [&str; 4] =
-    ["*testing.T", "type rfsrv struct", "type Rfproxy struct", "tester.DaemonClnt"];
+const OF_TESTER: [&str; 6] = [
+    "*testing.T",
+    "type rfsrv struct",
+    "type rsmSrv struct",
+    "type Rfproxy struct",
+    "tester.DaemonClnt",
+    "*sockrpc.",
+];
+/// The files that are needed even if they look like the tester's.
+const NEEDED: [&str; 2] = ["raft.go", "shardcfg.go"];
+/// The constants of the tester that some solutions use.
+const CONSTANTS: [&str; 4] = ["RaftElectionTimeout", "SnapShotInterval", "MAXLOGSIZE", "Gid"];
 /// The first Go for WASI. Its language means the same as all earlier ones.
 const OLDEST_GO: u32 = 21;
 const OFFLINE: [(&str, &str); 7] = [
@@ -55,11 +83,13 @@ struct Copy<'a> {
     /// The imported packages, by their folders in `src`.
     packages: Vec<String>,
     needs_modules: bool,
+    /// Whether locks, loops and sends get their hooks.
+    has_hooks: bool,
     locks: usize,
 }
 
 impl<'a> Copy<'a> {
-    fn of(layout: &'a Layout, may_pause: bool) -> Self {
+    fn of(layout: &'a Layout, has_hooks: bool) -> Self {
         let beside = |name| {
             let mut folders = layout.source.ancestors().take(2);
             folders.find_map(|it| fs::read_to_string(it.join(name)).ok()).unwrap_or_default()
@@ -68,34 +98,79 @@ impl<'a> Copy<'a> {
             layout,
             manifest: beside("go.mod"),
             files: ADAPTER.map(|(path, text)| (path.into(), text.into())).into(),
-            packages: vec![String::from("labrpc"), layout.package.clone()],
+            packages: vec![layout.package.clone()],
             needs_modules: false,
+            has_hooks,
             locks: 0,
         };
-        let (mut done, mut tester) = (1, String::new());
+        let path = format!("entries/{}.go", layout.package);
+        let entry = ENTRIES
+            .iter()
+            .find(|(name, _)| *name == path)
+            .map(|(_, text)| copy.with_imports("", text));
+        let tester = copy.add_package(&layout.package);
+        let mut done = 1;
         while let Some(package) = copy.packages.get(done).cloned() {
+            copy.add_package(&package);
             done += 1;
-            let files = go_files(&layout.source.join(&package));
-            let program = Program::of_lab(files.iter().map(|(_, text)| &**text));
-            for (name, text) in files {
-                let code = overlay::only_code(&text);
-                let is_own = package == layout.package;
-                if name.ends_with("_test.go")
-                    || is_own && name != "raft.go" && OF_TESTER.iter().any(|it| code.contains(it))
-                {
-                    tester += if is_own { &code } else { "" };
-                } else if package != "tester1" || name == "persister.go" {
-                    let may_pause = may_pause && is_own && name != "persister.go";
-                    copy.add(&package, &name, text, may_pause.then_some(&program));
-                }
-            }
         }
-        copy.add_entry(&tester);
-        copy.files.extend([("go.mod".into(), copy.module()), ("go.sum".into(), beside("go.sum"))]);
+        let main = entry.unwrap_or_else(|| copy.raft_entry(&tester));
+        copy.files.extend([
+            ("main.go".into(), main),
+            ("go.mod".into(), copy.module()),
+            ("go.sum".into(), beside("go.sum")),
+        ]);
         copy
     }
 
-    fn add(&mut self, package: &str, name: &str, mut text: String, program: Option<&Program>) {
+    /// Adds a package without its tester, and returns the code of that.
+    fn add_package(&mut self, package: &str) -> String {
+        let is_kv = self.layout.lab != Lab::Raft;
+        let is_own = package == self.layout.package || (is_kv && !PACKAGES.contains(&package));
+        let mut files = go_files(&self.layout.source.join(package));
+        // The adapter replaces these packages, except for the Persister.
+        if ["labrpc", "tester1", "kvtest1"].contains(&package) {
+            files.retain(|(name, _)| name == "persister.go");
+        }
+        let program = Program::of_lab(files.iter().map(|(_, text)| &**text));
+        let mut tester = String::new();
+        let mut clause = None;
+        for (name, text) in files {
+            let code = overlay::only_code(&text);
+            let is_tester =
+                is_own && !NEEDED.contains(&&*name) && OF_TESTER.iter().any(|it| code.contains(it));
+            if is_tester || name.ends_with("_test.go") {
+                tester += &code;
+                continue;
+            }
+            // A file of `package main` beside the solution is excluded by a build tag.
+            let declared = code.split_whitespace().nth(1).filter(|name| *name != "main");
+            clause = clause.or(declared.map(|name| format!("package {name}\n")));
+            let path = format!("{package}/{name}");
+            let mut text = self.with_imports(package, &text);
+            if self.has_hooks && is_kv {
+                text = hooks::around_registrations(&text);
+                if package.starts_with("raft") {
+                    text = hooks::around_sends(&text);
+                }
+            }
+            if self.has_hooks && is_own && name != "persister.go" {
+                let place = if is_kv { &path } else { &name };
+                text = hooks::before_locks(place, &text, &mut self.locks);
+                text = overlay::rewrite(place, &text, self.files.len(), Some(&program))
+                    .unwrap_or(text);
+            }
+            self.files.insert(path, text);
+        }
+        if let Some(clause) = clause {
+            self.files.insert(format!("{package}/orrery.go"), clause + &declarations(&tester));
+        }
+        tester
+    }
+
+    /// The text with the paths of the module `lab`. What it imports is added to the packages.
+    fn with_imports(&mut self, package: &str, text: &str) -> String {
+        let mut text = text.to_string();
         for range in overlay::imports(&text).into_iter().rev() {
             if let Some(folder) = self.folder_of(&text[range.clone()], package) {
                 text.replace_range(range, &format!("lab/{folder}"));
@@ -106,11 +181,7 @@ impl<'a> Copy<'a> {
                 self.needs_modules |= text[range].contains('.');
             }
         }
-        if program.is_some() {
-            text = self.with_preemption(name, &text);
-            text = overlay::rewrite(name, &text, self.files.len(), program).unwrap_or(text);
-        }
-        self.files.insert(format!("{package}/{name}"), text);
+        text
     }
 
     /// The folder in `src` that `importer` means by this path, if any.
@@ -124,6 +195,9 @@ impl<'a> Copy<'a> {
                 if step == ".." { _ = steps.pop()? } else { steps.push(step) }
             }
             steps.join("/")
+        } else if importer.is_empty() {
+            // An entry has the paths of the copy already.
+            path.strip_prefix("lab/")?.into()
         } else if let Some(module) = self.directive("module ") {
             path.strip_prefix(module)?.strip_prefix('/')?.trim_start_matches("src/").into()
         } else {
@@ -148,48 +222,17 @@ impl<'a> Copy<'a> {
         text
     }
 
-    /// Lets the plan delay a goroutine before each statement that takes a lock.
-    fn with_preemption(&mut self, name: &str, text: &str) -> String {
-        let (code, mut changed) = (overlay::only_code(text), text.to_string());
-        for (at, call) in code.rmatch_indices("Lock()") {
-            let start = code[..at].rfind('\n').map_or(0, |end| end + 1);
-            let lock = code[start..at].trim_start();
-            let is_statement = lock.trim_end_matches('R').ends_with('.')
-                && !lock.contains([' ', '\t', '('])
-                && code[at + call.len()..].trim_start_matches([' ', '\t', '\r']).starts_with('\n');
-            if is_statement {
-                self.locks += 1;
-                let line = text[..at].matches('\n').count() + 1;
-                let hook = format!("orreryBeforeLock({}, `{name}:{line}`); ", self.locks);
-                changed.insert_str(at - lock.len(), &hook);
-            }
-        }
-        changed
-    }
-
-    /// Adds `main`, and the constants of the `tester`, which some solutions use.
-    fn add_entry(&mut self, tester: &str) {
+    /// The `main` of the Raft lab. It treats snapshots as this `tester` does.
+    fn raft_entry(&self, tester: &str) -> String {
         let package = &self.layout.package;
-        let mut shared = String::from(
-            "package raft\nimport \"time\"\nimport \"lab/labrpc\"\n\
-             var _ time.Duration\nvar orreryBeforeLock = labrpc.BeforeLock\n",
-        );
-        for name in ["RaftElectionTimeout", "SnapShotInterval", "MAXLOGSIZE"] {
-            let start = format!("{name} = ");
-            let mut lines = tester.lines().map(|line| line.trim_start_matches("const").trim());
-            if let Some(line) = lines.find(|line| line.starts_with(&start)) {
-                let _ = writeln!(shared, "const {line}");
-            }
-        }
         let has_tester = self.files.contains_key("tester1/persister.go");
         let disk = if has_tester { "tester1" } else { package };
         let asks = tester.contains(".CondInstallSnapshot(");
         let skips = asks && !tester.contains("ingestSnap");
-        let main = format!(
+        format!(
             "package main\nimport \"lab/labrpc\"\nimport raft \"lab/{package}\"\nimport disk \"lab/{disk}\"\n\
              func main() {{ labrpc.Serve(labrpc.Tester{{{asks}, {skips}}}, disk.MakePersister(), raft.Make) }}\n"
-        );
-        self.files.extend([(format!("{package}/orrery.go"), shared), ("main.go".into(), main)]);
+        )
     }
 
     fn compile(&self) -> Result<Vec<u8>, String> {
@@ -207,7 +250,7 @@ impl<'a> Copy<'a> {
 
     /// The compiler's errors, each with the line that it is about.
     fn explain(&self, errors: &str) -> String {
-        let mut text = String::from("your Raft does not compile:");
+        let mut text = format!("your {} does not compile:", self.layout.title());
         for error in errors
             .lines()
             .filter(|line| !line.starts_with('#') && !line.starts_with("go: downloading"))
@@ -226,10 +269,26 @@ impl<'a> Copy<'a> {
         }
         if errors.contains("GOPROXY=off") {
             text += "\nOrrery downloads nothing: run `go mod download` in the lab first";
+        } else if errors.contains("main.go:") && self.layout.lab != Lab::Raft {
+            text +=
+                "\nthe functions that the lab's tester calls must have the skeleton's signatures";
         } else if errors.contains("main.go:") {
             text +=
                 "\n`Make`, `Start`, `GetState` and `MakePersister` must have the lab's signatures";
         }
         text
     }
+}
+
+/// The hooks of a package, and the constants of its `tester`.
+fn declarations(tester: &str) -> String {
+    let mut text = format!("import \"time\"\n{}var _ time.Duration\n", hooks::DECLARATIONS);
+    for name in CONSTANTS {
+        let mut lines =
+            tester.lines().filter_map(|line| line.trim_start_matches("const").split_once('='));
+        if let Some((_, value)) = lines.find(|(left, _)| left.trim() == name) {
+            let _ = writeln!(text, "const {name} = {}", value.replace("tester.GRP0", "0"));
+        }
+    }
+    text
 }

@@ -1,0 +1,125 @@
+//! Names the mistake in a history that is not linearizable. The verdict does not depend on this.
+//!
+//! Each function gets the calls of one key, and the `last` one, before whose response they were still linearizable.
+
+use orrery_sim::Violation;
+
+use super::calls::{Call, Method};
+use crate::lab::rules::{self, Rule};
+
+/// How many earlier calls are listed if no usual mistake fits.
+const LISTED: usize = 5;
+
+pub(super) fn diagnose(calls: &[&Call], last: &Call) -> Violation {
+    unknown_status(last)
+        .or_else(|| applied_twice(calls, last))
+        .or_else(|| wrong_rejection(calls, last))
+        .or_else(|| shared_version(calls, last))
+        .or_else(|| missed_write(calls, last))
+        .unwrap_or_else(|| {
+            let others = calls.iter().filter(|call| call.invocation != last.invocation);
+            let mut cited: Vec<&Call> = others.rev().take(LISTED).copied().collect();
+            cited.reverse();
+            cited.push(last);
+            let problem = "no order of the calls on this key explains the last result";
+            violation(rules::LINEARIZABLE, problem, &cited)
+        })
+}
+
+pub(super) fn violation(rule: &Rule, problem: &str, cited: &[&Call]) -> Violation {
+    let mut facts = vec![problem.to_string()];
+    facts.extend(cited.iter().map(|call| call.fact()));
+    rule.violated(facts, vec![])
+}
+
+fn unknown_status(last: &Call) -> Option<Violation> {
+    match last.status()? {
+        "OK" | "ErrNoKey" => None,
+        "ErrVersion" if last.is(Method::Put) => None,
+        _ => {
+            let problem = "a clerk returns an error that its caller does not expect";
+            Some(violation(rules::CLERKS_RETRY, problem, &[last]))
+        }
+    }
+}
+
+fn applied_twice(calls: &[&Call], last: &Call) -> Option<Violation> {
+    let version = last.response()?.version;
+    calls.iter().find_map(|write| {
+        let versions = write.invocation.version.zip(version);
+        let problem = match last.occurrences_of(write) {
+            0 => return None,
+            1 if write.invocation == last.invocation => {
+                "an Append returns its own value as a part of the old one"
+            }
+            1 if versions.is_some_and(|(given, read)| read > given + 1) => {
+                if write.indexes.len() > 1 {
+                    "a write was applied twice: its value has a later version than its Put could give it"
+                } else {
+                    "a Put was applied twice or despite a wrong version: its value has a later version than it could get"
+                }
+            }
+            1 => return None,
+            _ => "a write was applied twice",
+        };
+        if write.invocation == last.invocation {
+            return Some(violation(rules::AT_MOST_ONCE, problem, &[last]));
+        }
+        Some(violation(rules::AT_MOST_ONCE, problem, &[write, last]))
+    })
+}
+
+/// Finds a Put that returned `ErrVersion`, although only it can have changed that version.
+fn wrong_rejection(calls: &[&Call], last: &Call) -> Option<Violation> {
+    let is_rejected = |call: &Call| call.status() == Some("ErrVersion");
+    let rejected = || calls.iter().rev().filter(|call| is_rejected(call));
+    let shown = rejected().find_map(|put| {
+        let reader = calls.iter().find(|call| call.occurrences_of(put) > 0)?;
+        Some(vec![*put, *reader])
+    });
+    let cited = shown.or_else(|| {
+        let rivals = || calls.iter().filter(|it| it.invocation.version == last.invocation.version);
+        if !is_rejected(last) || !rivals().all(|put| is_rejected(put)) {
+            return None;
+        }
+        // Of several rejected Puts with this version, the first in the log has taken effect.
+        let first = rivals().min_by_key(|put| put.indexes.first().unwrap_or(&i64::MAX))?;
+        Some(vec![*first])
+    })?;
+    let problem = if cited[0].indexes.len() > 1 {
+        "a write was applied twice: the first copy took effect, and the clerk returned the ErrVersion of a later copy"
+    } else {
+        "a Put with the right version returned ErrVersion"
+    };
+    Some(violation(rules::DEFINITE_REJECTION, problem, &cited))
+}
+
+fn shared_version(calls: &[&Call], last: &Call) -> Option<Violation> {
+    let version = last.invocation.version?;
+    let has_won = |put: &Call| put.is_successful_write() && put.invocation.version == Some(version);
+    let winners: Vec<&Call> = calls.iter().copied().filter(|put| has_won(put)).collect();
+    let problem = "two Puts with the same version have succeeded";
+    (winners.len() > 1).then(|| violation(rules::LINEARIZABLE, problem, &winners))
+}
+
+fn missed_write(calls: &[&Call], last: &Call) -> Option<Violation> {
+    last.read()?;
+    let base = calls.iter().find(|put| put.is(Method::Put) && last.occurrences_of(put) > 0);
+    let read_version = last.response()?.version;
+    let is_newer = |write: &Call| match write.invocation.version.zip(read_version) {
+        Some((given, read)) => given >= read,
+        None => base.is_none_or(|put| put.precedes(write)),
+    };
+    let missed = calls.iter().find(|write| {
+        write.is_successful_write()
+            && write.precedes(last)
+            && last.occurrences_of(write) == 0
+            && is_newer(write)
+    })?;
+    let problem = "a read misses a write that had returned before it began";
+    // A later copy of the older Put may have overwritten it.
+    if let Some(put) = base.filter(|put| put.indexes.last() > missed.indexes.first()) {
+        return Some(violation(rules::LINEARIZABLE, problem, &[put, missed, last]));
+    }
+    Some(violation(rules::LINEARIZABLE, problem, &[missed, last]))
+}

@@ -1,0 +1,6 @@
+package rpc
+
+type (
+	Err      string
+	Tversion uint64
+)
