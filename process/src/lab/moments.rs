@@ -27,6 +27,7 @@ pub(super) struct Moment {
     pub event: u64,
     pub time: SimTime,
     pub node: Option<NodeId>,
+    pub restarts: u32,
     /// The sender and the body, if a message was handled.
     pub from: Option<NodeId>,
     pub message: Json,
@@ -77,6 +78,7 @@ pub(super) fn of(subject: &dyn Subject, case: &Case) -> Result<Moments, CaseErro
             _ => {}
         }
         if let Some(node) = step.handled_by.and_then(|id| world.node(id)?.process()) {
+            moment.restarts = world.incarnation(node.id);
             let old = before.insert(node.id, node.clone());
             moment.describe(old.as_ref().unwrap_or(node), node);
         }

@@ -8,7 +8,7 @@ use super::calls::{Call, Method};
 use crate::lab::rules::{self, Rule};
 
 /// How many earlier calls are listed if no usual mistake fits.
-const LISTED: usize = 5;
+const LISTED: usize = 3;
 
 pub(super) fn diagnose(calls: &[&Call], last: &Call) -> Violation {
     unknown_status(last)
@@ -17,7 +17,9 @@ pub(super) fn diagnose(calls: &[&Call], last: &Call) -> Violation {
         .or_else(|| shared_version(calls, last))
         .or_else(|| missed_write(calls, last))
         .unwrap_or_else(|| {
-            let others = calls.iter().filter(|call| call.invocation != last.invocation);
+            let others = calls
+                .iter()
+                .filter(|call| call.invocation != last.invocation && call.returned.is_some());
             let mut cited: Vec<&Call> = others.rev().take(LISTED).copied().collect();
             cited.reverse();
             cited.push(last);
@@ -95,11 +97,21 @@ fn wrong_rejection(calls: &[&Call], last: &Call) -> Option<Violation> {
 }
 
 fn shared_version(calls: &[&Call], last: &Call) -> Option<Violation> {
-    let version = last.invocation.version?;
-    let has_won = |put: &Call| put.is_successful_write() && put.invocation.version == Some(version);
-    let winners: Vec<&Call> = calls.iter().copied().filter(|put| has_won(put)).collect();
-    let problem = "two Puts with the same version have succeeded";
-    (winners.len() > 1).then(|| violation(rules::LINEARIZABLE, problem, &winners))
+    let version = last.invocation.version.or_else(|| Some(last.response()?.version? - 1))?;
+    let mut winners = 0;
+    let mut cited = vec![];
+    for put in calls.iter().filter(|put| put.invocation.version == Some(version)) {
+        if put.is_successful_write() {
+            cited.push(*put);
+        } else if let Some(reader) = calls.iter().find(|call| call.occurrences_of(put) > 0) {
+            cited.extend([*put, *reader]);
+        } else {
+            continue;
+        }
+        winners += 1;
+    }
+    let problem = "two Puts with the same version have taken effect";
+    (winners > 1).then(|| violation(rules::LINEARIZABLE, problem, &cited))
 }
 
 fn missed_write(calls: &[&Call], last: &Call) -> Option<Violation> {

@@ -62,6 +62,7 @@ pub(in crate::lab) fn select(moments: &Moments, failure: &Failure) -> Option<Sel
         story.add_entries(call);
     }
     story.add_snapshots(first);
+    story.add_disorder();
     story.add_delays(first);
     story.add_moves(first);
     story.add_milestones();
@@ -194,6 +195,29 @@ impl<'a> Story<'a> {
             if let (Note::RestoredSnapshot { .. }, Some((moment, note))) = (note, save) {
                 self.add(moment, note.to_string());
             }
+        }
+    }
+
+    /// Adds where the applyCh of an asked server last went back to an earlier index.
+    fn add_disorder(&mut self) {
+        let mut reached = BTreeMap::new();
+        let mut steps_back = vec![];
+        for (moment, note) in self.notes().filter(|(moment, _)| self.is_on_asked_server(moment)) {
+            let (what, index) = match note {
+                Note::Applied { index, .. } => ("command", index),
+                Note::AppliedSnapshot { index } => ("snapshot", index),
+                _ => continue,
+            };
+            if let Some(before) = reached.insert((moment.node, moment.restarts), index)
+                && index < before
+            {
+                let text =
+                    format!("applyCh goes back from index {before} to the {what} of index {index}");
+                steps_back.push((moment, text));
+            }
+        }
+        for (moment, text) in steps_back.into_iter().rev().take(ATTEMPTS) {
+            self.add(moment, text);
         }
     }
 

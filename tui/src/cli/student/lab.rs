@@ -37,7 +37,7 @@ struct Outcome {
     story: Vec<String>,
     /// What happens in the failing run that the lab's own tester never causes.
     beyond_the_lab: Vec<&'static str>,
-    /// Whether shrinking stopped at one of its limits.
+    /// Whether shrinking stopped early, usually at its limit of time.
     is_shrinking_incomplete: bool,
     /// The empty method for which the part was not run.
     not_begun: Option<&'static str>,
@@ -238,6 +238,7 @@ fn explain(
     let name = path.clone().unwrap_or_default().display().to_string();
     if outcome.verdict == Verdict::Fail {
         let deadline = Deadline::after(SHRINK_TIME);
+        outcome.is_shrinking_incomplete = true;
         // A failure that cannot be shrunk is still told.
         if let Ok(shrunk) =
             crate::cli::shrink::search(&resolved, SHRINK_RUNS, &|| deadline.is_due(), is_silent)
@@ -328,13 +329,14 @@ fn advise(outcome: &Outcome, rule: &str, output: &mut Output) -> std::io::Result
     }
     if !outcome.beyond_the_lab.is_empty() {
         notes.push(format!(
-            "This run has {}. A real system can do that, but the lab's tester does not, so `go test` may never fail in this way.",
+            "This run {} {}. A real system can do that, but the lab's tester does not, so `go test` may never fail in this way.",
+if outcome.is_shrinking_incomplete { "has" } else { "needs" },
             outcome.beyond_the_lab.join(", and ")
         ));
     }
     if outcome.is_shrinking_incomplete {
         notes.push(format!(
-            "Shrinking stopped at its limit, so the failure may not need all of these faults. `{} shrink` continues with the saved run.",
+            "Shrinking stopped early, so the failure may not need all of these faults. `{} shrink` continues with the saved run.",
             environment::command()
         ));
     }
