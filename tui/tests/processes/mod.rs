@@ -3,6 +3,7 @@
 
 mod bad_nodes;
 mod commands;
+mod kv_labs;
 mod languages;
 mod maelstrom;
 mod raft_lab;

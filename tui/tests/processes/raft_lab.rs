@@ -2,7 +2,7 @@
 
 use orrery_harness::properties::PropertyStatus;
 use orrery_harness::{Registry, Verdict};
-use orrery_process::lab::{Part, Rule, Trial, story};
+use orrery_process::lab::{Layout, Part, Rule, Trial, story};
 use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};
@@ -163,4 +163,37 @@ fn a_crash_erases_only_a_vote_that_was_never_sent() {
     folder.run("orrery run late-vote.toml", 0, &[]);
     folder.run("orrery run two-winners.toml", 1, &["a term has two leaders"]);
     folder.run("orrery run unsent-vote.toml", 0, &[]);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_lab_of_2017_runs_and_a_long_delay_exposes_its_stale_check() {
+    if !is_installed("go version") {
+        return;
+    }
+    let folder = format!("{ROOT}/tui/tests/processes/go/relock");
+    let layout = Layout::around(folder.as_ref()).unwrap().unwrap();
+    let subject = orrery_process::subject();
+    let registry = Registry::default().with(subject.clone());
+    let violated = |part, seed| {
+        let scenario = Scenario::from_text("drawn", &layout.scenario(part, seed)).unwrap();
+        let case = scenario.case(&registry, None, &[], &[]).unwrap();
+        let report = Trial::of(&*subject, part, &case).unwrap().report;
+        if report.verdict == Verdict::Fail { report.violation.map(|it| it.rule) } else { None }
+    };
+    assert_eq!(violated(Part::Elections, 0), None);
+    assert_eq!(
+        (2..30).find_map(|seed| violated(Part::Elections, seed)).unwrap(),
+        "Election Safety"
+    );
+    assert_eq!(violated(Part::Log, 0).unwrap(), "Apply In Order");
+}
+
+#[test]
+fn an_empty_snapshot_gets_one_line() {
+    let Some(folder) = lab("lab-not-begun") else { return };
+    let empty = ") Snapshot(int, []byte) {\n\t// Later.\n\n}\n\nfunc (rf *Raft) unused(";
+    edit(&folder, "raft/raft.go", ") Snapshot(", empty);
+    let parts = ["Testing your Raft in", "not begun: `Snapshot` is empty"];
+    assert_eq!(folder.run("cd lab; orrery test 3D", 1, &parts).lines().count(), 2);
 }
