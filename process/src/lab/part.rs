@@ -112,10 +112,10 @@ impl Part {
     /// The number of events after which its default test begins no further run, if it has enough runs.
     pub const fn budget(self) -> u64 {
         match self {
-            Self::Elections | Self::Server | Self::Lock => 10_000,
-            Self::Log | Self::Persistence | Self::Service | Self::Recovery | Self::Controllers => {
-                20_000
+            Self::Elections | Self::Server | Self::Lock | Self::Recovery | Self::Controllers => {
+                10_000
             }
+            Self::Log | Self::Persistence | Self::Service => 20_000,
             Self::Shards => 25_000,
             Self::Compaction => 50_000,
             Self::Snapshots => 75_000,

@@ -11,7 +11,7 @@ const BEGIN: u64 = 300;
 pub(super) struct Plan {
     pub draw: Draw<'static>,
     pub part: Part,
-    seed: u64,
+    pub seed: u64,
     /// Faults strike the nodes up to this one.
     pub nodes: u64,
     /// The usual time between faults. Solutions have very different timeouts.

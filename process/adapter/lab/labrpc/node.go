@@ -2,8 +2,8 @@
 //
 // Go for WASI has one thread and preempts no goroutine, so nothing here needs a lock.
 //
-// Saved runs must repeat. A new map, goroutine or reading of the clock changes the runtime's random numbers and times,
-// so it needs a new key of the config that switches it on.
+// Saved runs must repeat. A new map or goroutine changes the runtime's random numbers, so new behaviour needs a key of the
+// config that switches it on.
 package labrpc
 
 import (

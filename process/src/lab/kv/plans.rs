@@ -114,6 +114,10 @@ impl Run {
         let [first, second] = CONTROLLERS;
         let (leaving, staying) = self.plan.pick(&[(1, 2), (2, 1)]);
         self.ask(time, "reconfigure", first, &format!(", leaving = {leaving}"));
+        // A slow controller must get to finish a change in some run.
+        if self.plan.seed == 0 {
+            return;
+        }
         let later = (time + self.plan.pick(&[1, 30, 100, 300, 700])).min(self.plan.end - 1);
         if self.plan.part == Part::Recovery {
             self.ask(later, "replace", first, "");

@@ -126,6 +126,8 @@ impl<'a> Story<'a> {
     fn add_attempts(&mut self, call: &Call) {
         let mut requests: Vec<&Moment> =
             self.moments.values().filter(|it| it.message["call"] == call.invocation.call).collect();
+        // A late request can arrive after the one that the clerk has sent last.
+        requests.sort_by_key(|request| request.message["msg_id"].as_u64());
         let Some(last) = requests.last().copied() else { return };
         // A call that is stuck may never ask the leader again.
         if call.returned.is_some() && requests.iter().any(|request| request.role == "leader") {
