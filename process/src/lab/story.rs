@@ -193,8 +193,10 @@ fn input(row: &Row) -> String {
         (RowKind::Start, Some(node)) => format!("{node} starts"),
         (RowKind::Ask { .. }, Some(node)) => node.to_string(),
         (RowKind::Fault { word: "disturb", .. }, _) => {
-            let fate = row.title.trim_start_matches("disturb (").trim_end_matches(')');
-            format!("from now on, some messages are {fate}")
+            let (title, fate) = row.title.split_once(" (").unwrap_or(("disturb", "disturbed"));
+            let whose = title.strip_prefix("disturb ").map(|node| format!(" of {node}"));
+            let fate = fate.trim_end_matches(')');
+            format!("from now on, some messages{} are {fate}", whose.unwrap_or_default())
         }
         _ if row.title == "heal" => String::from("a period of delay or loss ends"),
         (RowKind::Fault { word: "clog", .. }, _) => {

@@ -150,7 +150,17 @@ fn an_append_is_applied_once_in_the_labs_until_2024() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "`.ci/release` runs it"]
+fn a_late_append_comes_back_after_a_put() {
+    let Some(lab) = Lab::new("kvraft", Part::Service) else { return };
+    let late = r#"{ name = "late", at = "99ms", disturb = { from = "n4", delay = "700ms" } }, { at = "150ms", heal = "late" }"#;
+    let put = lab.ask(600, r#"put = { client = 2, key = "$key", value = "<2>" }"#);
+    let told = ["it is back after a Put", "some messages of n4 are delayed", "[late: sent at"];
+    lab.fails("repeats", &[&lab.write("append"), late, &put], "At Most Once", &told);
+}
+
+#[test]
+#[ignore = "`.ci/release` runs it"]
 fn a_lock_has_one_holder() {
     let Some(lab) = Lab::new("kvsrv1", Part::Lock) else { return };
     let first = lab.ask(100, r#"lock = { client = 1, key = "$key", ms = 50 }"#);
@@ -160,7 +170,7 @@ fn a_lock_has_one_holder() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "`.ci/release` runs it"]
 fn a_change_of_the_configuration_completes() {
     let Some(lab) = Lab::new("shardkv1", Part::Recovery) else { return };
     let change = |ms, gid| lab.ask(ms, &format!("reconfigure = {{ client = 8, leaving = {gid} }}"));

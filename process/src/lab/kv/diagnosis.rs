@@ -13,6 +13,7 @@ const LISTED: usize = 3;
 pub(super) fn diagnose(calls: &[&Call], last: &Call) -> Violation {
     unknown_status(last)
         .or_else(|| applied_twice(calls, last))
+        .or_else(|| reappeared(calls, last))
         .or_else(|| wrong_rejection(calls, last))
         .or_else(|| shared_version(calls, last))
         .or_else(|| missed_write(calls, last))
@@ -69,6 +70,15 @@ fn applied_twice(calls: &[&Call], last: &Call) -> Option<Violation> {
         }
         Some(violation(rules::AT_MOST_ONCE, problem, &[write, last]))
     })
+}
+
+/// Finds an Append that stands behind the value of a Put, although it had returned before that Put began.
+fn reappeared(calls: &[&Call], last: &Call) -> Option<Violation> {
+    let seen = || calls.iter().filter(|write| last.occurrences_of(write) > 0);
+    let put = seen().find(|write| write.is(Method::Put))?;
+    let append = seen().find(|write| write.precedes(put) && write.indexes.len() > 1)?;
+    let problem = "a write was applied twice: it is back after a Put has replaced it";
+    Some(violation(rules::AT_MOST_ONCE, problem, &[append, put, last]))
 }
 
 /// Finds a Put that returned `ErrVersion`, although only it can have changed that version.
