@@ -141,6 +141,6 @@ fn log(server: &Server) -> String {
         (term, 0) => format!("{index}:-/{term}"),
         (term, command) => format!("{index}:{command}/{term}"),
     });
-    let dots = (0 < hidden).then(|| String::from(".."));
+    let dots = (hidden > 0).then(|| String::from(".."));
     format!("log [{}]", dots.into_iter().chain(shown).collect::<Vec<_>>().join(" "))
 }

@@ -44,9 +44,10 @@ struct Run {
 
 impl Run {
     fn start(&mut self, trigger: &str, to: &str) {
-        for _ in
-            0..if self.plan.part == Part::Elections { 0 } else { self.plan.pick(&[1, 1, 2, 3]) }
-        {
+        if self.plan.part == Part::Elections {
+            return;
+        }
+        for _ in 0..self.plan.pick(&[1, 1, 2, 3]) {
             self.commands += 1;
             self.plan.request(
                 trigger,
@@ -95,7 +96,7 @@ impl Run {
         if self.plan.one_in(2) {
             self.short_reigns();
         }
-        if Part::Log <= self.plan.part && self.plan.one_in(2) {
+        if self.plan.part >= Part::Log && self.plan.one_in(2) {
             for trigger in self.plan.moments(self.plan.pace / 2) {
                 let (node, ms) = (self.plan.node(), self.plan.pick(&[5, 40, 150]));
                 self.plan.request(&trigger, &node, &format!("stall = {{ ms = {ms} }}"));
@@ -137,7 +138,7 @@ impl Run {
     /// Cuts a node off, delays its messages, or crashes it. A leader often has entries then that nobody else has.
     fn outage(&mut self, trigger: &str, node: &str) {
         let length = self.plan.pace / 4 + self.plan.draw.below(self.plan.pace * 3 / 2);
-        if Part::Persistence <= self.plan.part && self.plan.one_in(2) {
+        if self.plan.part >= Part::Persistence && self.plan.one_in(2) {
             if self.plan.one_in(6) {
                 (1..=self.plan.nodes).for_each(|node| self.crash(trigger, &format!("n{node}"), 10));
             } else {

@@ -330,7 +330,7 @@ fn advise(outcome: &Outcome, rule: &str, output: &mut Output) -> std::io::Result
     if !outcome.beyond_the_lab.is_empty() {
         notes.push(format!(
             "This run {} {}. A real system can do that, but the lab's tester does not, so `go test` may never fail in this way.",
-if outcome.is_shrinking_incomplete { "has" } else { "needs" },
+            if outcome.is_shrinking_incomplete { "has" } else { "needs" },
             outcome.beyond_the_lab.join(", and ")
         ));
     }
