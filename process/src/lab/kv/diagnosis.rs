@@ -22,7 +22,11 @@ pub(super) fn diagnose(calls: &[&Call], last: &Call) -> Violation {
                 .iter()
                 .filter(|call| call.invocation != last.invocation && call.returned.is_some());
             let mut cited: Vec<&Call> = others.rev().take(LISTED).copied().collect();
-            cited.reverse();
+            // The retries of the Put whose value was read can explain it.
+            let mut puts = calls.iter().filter(|call| call.is(Method::Put));
+            cited.extend(puts.find(|put| last.occurrences_of(put) > 0));
+            cited.sort_by_key(|call| call.invoked.order);
+            cited.dedup_by_key(|call| call.invoked.order);
             cited.push(last);
             let problem = "no order of the calls on this key explains the last result";
             violation(rules::LINEARIZABLE, problem, &cited)
