@@ -48,6 +48,8 @@ impl Template {
         let process = with_fixed_addresses(|| {
             Command::new("/proc/self/exe")
                 .arg0(NAME)
+                // Ctrl-C ends shrinking, and the test then still needs its nodes.
+                .process_group(0)
                 .stdin(OwnedFd::from(other_end))
                 .stdout(Stdio::null())
                 .spawn()
