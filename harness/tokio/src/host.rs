@@ -49,7 +49,7 @@ impl<A: App> Host<A> {
     /// Sets what claims and the debugger see. `view` is called after each event, while all tasks wait. A task may hold an
     /// async lock then, so let `view` read a `watch` channel or a `std::sync::Mutex`.
     ///
-    /// In a process of its own, `view` runs as a local task of [`App::main`]. The last view stays while the thread of `main` is
+    /// In a process of its own, `view` runs on the thread of [`App::main`]. The last view stays while that thread is
     /// blocked, or while another thread holds a lock that `view` needs.
     pub fn show(&self, view: impl Fn() -> A::View + 'static) {
         #[cfg(sealed)]
@@ -101,7 +101,7 @@ impl<A: App> Host<A> {
     /// # Errors
     /// If the runtime cannot be built.
     pub fn run_main(self) -> Result {
-        crate::isolated::run_async_main(self)
+        crate::isolated::async_main::run(self)
     }
 
     /// Like [`show`](Self::show), but calls `view` on a thread of its own. So the calling thread may block.

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use orrery_seal::Clocks;
-use orrery_seal::scheduler::{Gate, PROCESSORS};
+use orrery_seal::scheduler::Gate;
 use orrery_seal::system::bypass;
 use orrery_seal::template::exit;
 
@@ -18,7 +18,7 @@ use crate::kernel::{self, Cause, Effect, Kernel, wakeups};
 use crate::local::{self, Shared};
 use crate::runner::{Turn, View};
 use crate::wire::Record;
-use crate::{App, Host, failure, posix, print};
+use crate::{Host, failure, posix, print};
 
 /// A longer sleep would overflow the engine's time. The node then wakes early, and sleeps again.
 const LONGEST_SLEEP: Duration = Duration::from_hours(24 * 365);
@@ -88,19 +88,6 @@ fn write_image(image: Vec<Record>) {
     if synced.is_err() {
         stop();
     }
-}
-
-/// Runs [`App::main`], and then its tasks for ever.
-pub(crate) fn run_async_main<A: App>(host: Host<A>) -> crate::Result {
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(PROCESSORS.into())
-        .enable_all()
-        .build()?;
-    tokio::task::LocalSet::new().block_on(&runtime, async {
-        view::allow_local_task();
-        failure::check_main(A::main(host).await);
-        std::future::pending().await
-    })
 }
 
 /// Waits for the next event, and delivers it. Returns its clocks.

@@ -3,6 +3,7 @@
 //! `parent` runs in the test, and `child` in the node's process, where the kernel is too. They exchange one request and one reply
 //! for each event, through pipes.
 
+pub(crate) mod async_main;
 mod child;
 pub(crate) mod codec;
 mod messages;
@@ -18,7 +19,7 @@ use serde::de::DeserializeOwned;
 
 use crate::{App, Process};
 
-pub(crate) use child::{fail, run_async_main, start_notifier, stop};
+pub(crate) use child::{fail, start_notifier, stop};
 
 /// An [`App`] as a node of Orrery, with a process for each start. It dereferences to the app's [`View`](App::View).
 pub type Isolated<A> = Replayed<Process<A, parent::OwnProcess>>;

@@ -24,6 +24,10 @@ pub(crate) enum Cause {
     FileLock,
     /// A call of [`notify`].
     Notification,
+    /// A wake of the future of `App::main`.
+    Main,
+    /// A request for the view.
+    View,
 }
 
 type Notification = Box<dyn FnOnce() + Send>;

@@ -96,6 +96,9 @@ async fn yields(_: Host<Named>) -> Result {
     }
     let start = std::time::Instant::now();
     while start.elapsed() < millis(3) {}
+    while start.elapsed() < millis(6) {
+        tokio::task::yield_now().await;
+    }
     see(task.await.is_ok());
     Ok(())
 }
