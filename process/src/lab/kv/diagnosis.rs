@@ -55,7 +55,6 @@ fn applied_twice(calls: &[&Call], last: &Call) -> Option<Violation> {
     calls.iter().find_map(|write| {
         let versions = write.invocation.version.zip(version);
         let problem = match last.occurrences_of(write) {
-            0 => return None,
             1 if write.invocation == last.invocation => {
                 "an Append returns its own value as a part of the old one"
             }
@@ -66,7 +65,7 @@ fn applied_twice(calls: &[&Call], last: &Call) -> Option<Violation> {
                     "a Put was applied twice or despite a wrong version: its value has a later version than it could get"
                 }
             }
-            1 => return None,
+            0 | 1 => return None,
             _ => "a write was applied twice",
         };
         if write.invocation == last.invocation {
