@@ -54,6 +54,11 @@ impl Value {
         entries.iter().find(|(key, _)| key.name() == Some(name)).map(|(_, value)| value)
     }
 
+    /// Returns the result of a compare-and-set or a delete. A program's reply has it in a field.
+    pub(crate) fn outcome(&self) -> &Value {
+        self.field("swapped").or(self.field("deleted")).unwrap_or(self)
+    }
+
     /// Whether this is [`Nil`](Self::Nil).
     pub fn is_nil(&self) -> bool {
         *self == Self::Nil

@@ -63,8 +63,9 @@ fn completed<'r>(
     record: &'r Record,
     asked: &'r Record,
 ) -> (RecordKind, &'r Value, Option<&'r Value>) {
-    let (argument, answer) = (&asked.value, &record.value);
+    let argument = &asked.value;
     let is_comparison = COMPARISONS.contains(&&*asked.function);
+    let answer = if is_comparison { record.value.outcome() } else { &record.value };
     match (record.kind, answer) {
         (RecordKind::Fail, _) | (RecordKind::Info, Value::Nil) => (record.kind, argument, None),
         (RecordKind::Ok, _) if argument.is_nil() || QUESTIONS.contains(&&*asked.function) => {

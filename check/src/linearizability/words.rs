@@ -196,7 +196,7 @@ impl Vocabulary for Register {
             }
             register::Input::Write(_) => Answer::Is(register::Output::Written),
             register::Input::Cas { .. } => {
-                let swapped = !matches!(record.value, Value::Bool(false));
+                let swapped = !matches!(record.value.outcome(), Value::Bool(false));
                 Answer::Is(register::Output::Swapped(swapped))
             }
         })
@@ -270,9 +270,9 @@ impl Vocabulary for Store {
             }
             kv::Input::Put { .. } | kv::Input::Append { .. } => kv::Output::Written,
             kv::Input::Cas { .. } => {
-                kv::Output::Swapped(!matches!(record.value, Value::Bool(false)))
+                kv::Output::Swapped(!matches!(record.value.outcome(), Value::Bool(false)))
             }
-            kv::Input::Delete { .. } => match record.value {
+            kv::Input::Delete { .. } => match *record.value.outcome() {
                 Value::Bool(found) => kv::Output::Deleted(found),
                 _ => kv::Output::Written,
             },

@@ -153,3 +153,14 @@ fn a_picture_has_the_states_of_what_it_shows() {
     assert_eq!(last[1], "!");
     assert!(states[0][1].contains('<') && !states[0][1].contains("><"), "{states:?}");
 }
+
+#[test]
+fn a_reply_may_name_the_outcome_of_a_cas() {
+    let text = "
+        0 invoke write [7 1]
+        0 ok write [7 1]
+        0 invoke cas [7 [2 3]]
+        0 ok cas {:swapped OUTCOME}";
+    assert_eq!(verdict("kv", &text.replace("OUTCOME", "false")), "holds");
+    assert_eq!(verdict("kv", &text.replace("OUTCOME", "true")), "violated");
+}
