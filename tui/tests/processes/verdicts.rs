@@ -128,3 +128,33 @@ fn a_continued_hunt_makes_the_events_that_its_larger_limit_adds() {
     assert_eq!(events(500), first);
     assert!(events(first + 500) >= first + 500);
 }
+
+#[test]
+fn a_goal_can_ask_for_the_value_of_a_reply() {
+    let folder = Folder::python("reply-value");
+    folder.write("store.py", include_str!("store.py"));
+    let scenario = r#"
+format = 1
+title = "A read returns the write"
+protocol = "process"
+command = "python3 store.py"
+nodes = 1
+stop_at = "1s"
+clients = { count = 1 }
+plan = [
+  { at = "10ms", request = { client = "c1", operation = { type = "write", key = "k", value = STORED } } },
+  { at = "200ms", request = { client = "c1", operation = { type = "read", key = "k" } } },
+]
+check = { goals = [{ name = "the read", when = 'complete read where CONDITION' }] }
+"#;
+    for (stored, condition, code) in [
+        ("3", "value = 3", 0),
+        ("3", "value = 4", 1),
+        (r#"["a", "b"]"#, r#"value[1] = "b""#, 0),
+        ("{ version = 2 }", "value.version = 2", 0),
+    ] {
+        let text = scenario.replace("STORED", stored).replace("CONDITION", condition);
+        folder.write("read.toml", &text);
+        folder.run("orrery run read.toml", code, &["the read"]);
+    }
+}

@@ -126,6 +126,20 @@ pub(super) fn walk<'v>(start: Option<&'v Value>, steps: &[Step]) -> Datum<'v> {
     end.map_or(Datum::Missing, Datum::of_value)
 }
 
+/// Like [`walk`], in the output of an operation. There `value` also names the content of a variant without named fields,
+/// because a program's reply `{"type": "read_ok", "value": 3}` has the form `read_ok(3)`.
+pub(super) fn walk_output<'v>(output: Option<&'v Value>, steps: &[Step]) -> Datum<'v> {
+    if let Some(Value::Variant(_, content)) = output
+        && let [Step::Field(name), rest @ ..] = steps
+        && name == "value"
+        && content.field(name).is_none()
+        && !matches!(**content, Value::Struct(..))
+    {
+        return walk(Some(content), rest);
+    }
+    walk(output, steps)
+}
+
 fn step<'v>(value: &'v Value, step: &Step) -> Option<&'v Value> {
     match (value, step) {
         (Value::Variant(name, inner), Step::Field(field)) if name == field => Some(inner),

@@ -2,7 +2,7 @@
 
 use std::cell::OnceCell;
 
-use super::datum::{Datum, compare, has_member, number_of, walk};
+use super::datum::{Datum, compare, has_member, number_of, walk, walk_output};
 use super::expr::{Expr, Fold, Members, NodeField, Path, Root, Sign};
 use super::pattern::{EventKind, EventPattern, Who};
 use super::{LEADER, Predicate};
@@ -316,6 +316,9 @@ impl<'e> Evaluation<'e> {
     /// The value at the end of `path`.
     fn follow<'s>(&'s self, path: &'s Path, each: Option<NodeId>) -> Datum<'s> {
         let node = match &path.root {
+            Root::Payload if self.facts.is_some_and(|facts| facts.kind == EventKind::Complete) => {
+                return walk_output(self.payload(), &path.steps);
+            }
             Root::Payload => return walk(self.payload(), &path.steps),
             Root::Time => return Datum::Duration(i128::from(self.scope.now().as_nanos())),
             Root::Name => {
