@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Results of another version are not reused. Raise the last number if a search or a checker changes between releases.
-const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+1");
+const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+2");
 
 /// All that decides the outcomes of a requirement, except the submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
