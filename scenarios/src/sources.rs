@@ -8,6 +8,8 @@ pub(crate) const PLACEHOLDER: &str = "https://example.com/orrery.git";
 
 /// The public repository of a program that is built for other machines. `.ci/package` sets it, and it may be empty.
 const SHIPPED_FROM: Option<&str> = option_env!("ORRERY_SHIPPED_FROM");
+/// The public repository of a published crate. `.ci/crates` sets it, and it is empty in a clone.
+const PUBLISHED_FROM: &str = env!("CARGO_PKG_REPOSITORY");
 /// The folder of this crate. A shipped program does not contain it.
 const FOLDER: Option<&str> =
     if SHIPPED_FROM.is_some() { None } else { Some(env!("CARGO_MANIFEST_DIR")) };
@@ -15,9 +17,12 @@ const FOLDER: Option<&str> =
 /// The git address of Orrery for a `Cargo.toml`. This is `said`, if given; otherwise the address from which the sources
 /// of this program were cloned, if others can use it; otherwise a placeholder.
 pub fn git_address(said: Option<&str>) -> String {
-    let origin = || SHIPPED_FROM.map(String::from).or_else(origin);
-    let origin = || origin().map(|origin| for_cargo(&origin)).filter(|origin| is_for_all(origin));
-    said.map(for_cargo).or_else(origin).unwrap_or_else(|| String::from(PLACEHOLDER))
+    if let Some(said) = said {
+        return for_cargo(said);
+    }
+    let known = SHIPPED_FROM.map(String::from).or_else(origin);
+    let address = for_cargo(known.as_deref().unwrap_or(PUBLISHED_FROM));
+    if is_for_all(&address) { address } else { String::from(PLACEHOLDER) }
 }
 
 /// The folder of the crate `orrery` from which this program was built, if it still exists. A shipped program has none.
@@ -38,7 +43,7 @@ fn origin() -> Option<String> {
 
 /// Converts `git@host:path`, which cargo does not accept.
 fn for_cargo(address: &str) -> String {
-    let is_host = |host: &str| 1 < host.len() && !host.contains('/');
+    let is_host = |host: &str| host.len() > 1 && !host.contains('/');
     match address.split_once(':') {
         Some((host, path)) if is_host(host) && !path.starts_with("//") => {
             format!("ssh://{host}/{}", path.trim_start_matches('/'))
