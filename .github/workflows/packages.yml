@@ -39,7 +39,7 @@ jobs:
           - { system: macos, runner: macos-latest }
           - { system: windows, runner: windows-latest }
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - run: git config --global core.symlinks true
       - uses: actions/checkout@v5
@@ -48,8 +48,12 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
       - name: Install the Rust of rust-toolchain.toml
-        run: rustup toolchain install
+        run: rustup toolchain install && rustup component add llvm-tools
       - name: The tag names the version
         if: github.ref_type == 'tag'
         run: grep -x "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
