@@ -80,6 +80,20 @@ pub(super) fn replay_alone(
     Ok(lives.iter().flatten().filter_map(difference).min())
 }
 
+const LOG_HEADING: &str = "The last lines that the nodes logged:";
+
+/// Replaces the log in the message of a failure by `log`, a paragraph from [`observe`].
+pub(super) fn with_log(message: &str, log: &[String]) -> String {
+    let heading = format!("\n\n{LOG_HEADING}\n\n");
+    let (before, old) = message.split_once(&heading).unwrap_or((message, ""));
+    let mut parts = vec![before];
+    parts.extend(log.iter().map(String::as_str));
+    if let Some((_, after)) = old.split_once("\n\n") {
+        parts.extend(["", after]);
+    }
+    parts.join("\n")
+}
+
 /// Runs `case`. Returns whether it has operations of which none succeeds, and a paragraph with the last lines that its nodes
 /// print.
 pub(super) fn observe(
@@ -98,7 +112,7 @@ pub(super) fn observe(
         }
     }
     if !lines.is_empty() {
-        let heading = ["", "The last lines that the nodes logged:", ""].map(String::from);
+        let heading = ["", LOG_HEADING, ""].map(String::from);
         lines.splice(..lines.len().saturating_sub(PRINTED_LINES), heading);
     }
     let history = runner.world().history();
@@ -113,7 +127,7 @@ pub(super) fn expect_success(
     seeds: Range<u64>,
 ) -> Result<(), CaseError> {
     let mut first = None;
-    for seed in seeds.take_while(|_| 0 < case.clients.count) {
+    for seed in seeds.take_while(|_| case.clients.count > 0) {
         let (true, lines) = observe(subject, &Case { seed, ..case.clone() })? else {
             return Ok(());
         };
@@ -124,4 +138,19 @@ pub(super) fn expect_success(
             "no operation succeeded in any run, so the test has checked nothing.\n{lines}"
         )))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repeated_failure_has_the_present_log() {
+        let log = |line| ["", LOG_HEADING, "", line].map(String::from);
+        let message = |line| format!("story\n\n{LOG_HEADING}\n\n{line}");
+        assert_eq!(with_log("story", &log("new")), message("new"));
+        assert_eq!(with_log(&message("old"), &log("new")), message("new"));
+        assert_eq!(with_log(&message("old\n\nfigure"), &log("new")), message("new\n\nfigure"));
+        assert_eq!(with_log(&message("old"), &[]), "story");
+    }
 }

@@ -9,6 +9,7 @@ use orrery_sim::Digest;
 use orrery_sim::plan::Action;
 use serde_json::Value as Json;
 
+use super::adapter;
 use super::failing::summary;
 use super::progress::tell;
 use super::run::{Test, cargo_command, name_of};
@@ -142,7 +143,9 @@ impl Test<'_> {
                 if replay.fit == Fit::Same && message.starts_with(&summary(&replay.report)) =>
             {
                 again = command;
-                vec![message]
+                // The same run can log other lines, as when somebody debugs it with `println!`.
+                let (_, log) = adapter::observe(self.subject, &replay.case)?;
+                vec![adapter::with_log(&message, &log)]
             }
             Some((message, _)) if replay.fit != Fit::FailsAnotherRule => {
                 let mut parts = self.describe(replay)?;
@@ -170,6 +173,7 @@ impl Test<'_> {
         parts.extend(facts.map(|fact| format!("  {fact}")));
         parts.push("\nThe smallest run that fails this way has been replayed:\n".into());
         parts.extend(shrink::story(self.subject, case, report)?);
+        parts.extend(adapter::observe(self.subject, case)?.1);
         parts.extend(shrink::last_figure(self.subject, case)?);
         Ok(parts)
     }
