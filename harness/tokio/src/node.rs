@@ -156,6 +156,7 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
         let Start { id, config, incarnation, journal } = start;
         let seed = ctx.below(u64::MAX);
         let recovered = kernel::recover(journal, P::IS_LIKE_LINUX, &mut |bound| ctx.below(bound));
+        let losses = recovered.losses.clone();
         let boot = Boot {
             id,
             node_count: ctx.node_count(),
@@ -177,6 +178,7 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
             inputs: AssertUnwindSafe(vec![]),
         };
         process.turn(Input::Time, ctx);
+        process.printed.insert_str(0, &losses);
         process
     }
 

@@ -54,7 +54,7 @@ for_struct!(Inode { number, path, time });
 for_struct!(NodeId { 0 });
 for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
-for_struct!(Recovered { entries, tree, image });
+for_struct!(Recovered { entries, tree, image, losses });
 for_struct!(Turn<Value> { effects, sleep, view, printed });
 
 for_enum!(DiskError {

@@ -11,6 +11,7 @@ use orrery::sim::journal::Damage;
 
 use super::sectors;
 use super::tree::{Move, Tree};
+use crate::label;
 use crate::wire::{Bytes, Item, Record};
 
 pub(crate) struct Recovered {
@@ -20,6 +21,8 @@ pub(crate) struct Recovered {
     /// The records that must replace those on the disk before the program starts, so that the next start finds the same.
     /// `None` if nothing was left to chance.
     pub(crate) image: Option<Vec<Record>>,
+    /// A line for the log about each loss that is decided here. The event of the crash shows only those of the engine.
+    pub(crate) losses: String,
 }
 
 /// Writes are torn `by_sectors`, or else after any byte. `below` draws a random number below its argument.
@@ -37,14 +40,21 @@ pub(crate) fn recover(
     let unsynced = unsynced(records.iter().map(|(record, _)| *record).filter(|_| !is_cached));
     let lost: BTreeSet<usize> =
         unsynced.values().flat_map(|places| lost_end(places, below)).copied().collect();
+    let mut losses = String::new();
+    for places in unsynced.values() {
+        let dropped = places.iter().filter(|place| lost.contains(place));
+        losses += &loss(dropped.map(|place| records[*place].0), "file");
+    }
     let mut remains = BTreeMap::new();
     if by_sectors && journal.is_damaged() {
         let unsynced = unsynced.values().flatten().copied().collect();
         remains = sectors::remains(&records, &unsynced, &lost, below);
     }
-    let (mut entries, mut tree) = (vec![], Tree::default());
+    let mut entries = vec![];
+    let mut tree = Tree::default();
     // All changes of names, and the places of those among them that no sync has covered.
-    let (mut moves, mut loose) = (Vec::<Move>::new(), Vec::<usize>::new());
+    let mut moves: Vec<(Move, &Record)> = vec![];
+    let mut loose: Vec<usize> = vec![];
     for (place, record) in
         records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place))
     {
@@ -58,15 +68,15 @@ pub(crate) fn recover(
             (Record::Entry(bytes), _) => entries.push(bytes.0.clone()),
             (Record::Flush { file }, _) if file.number.is_none() => {
                 let folder = tree.entry(&file.path);
-                loose.retain(|place| !folder.is_some_and(|folder| moves[*place].is_in(folder)));
+                loose.retain(|place| !folder.is_some_and(|folder| moves[*place].0.is_in(folder)));
             }
             (record @ Record::Create { file: Item::RealFolder { .. } }, None) => {
-                moves.extend(tree.apply(record));
+                moves.extend(tree.apply(record).map(|change| (change, record)));
             }
             (record, None) => {
                 if let Some(change) = tree.apply(record) {
                     loose.push(moves.len());
-                    moves.push(change);
+                    moves.push((change, record));
                 }
             }
             (Record::Write { file, offset, bytes }, Some(Damage::Torn)) => {
@@ -81,17 +91,31 @@ pub(crate) fn recover(
         }
     }
     if is_cached || !journal.is_damaged() && unsynced.is_empty() && loose.is_empty() {
-        return Recovered { entries, tree, image: None };
+        return Recovered { entries, tree, image: None, losses };
     }
     let lost = lost_end(&loose, below);
+    losses += &loss(lost.iter().map(|place| moves[*place].1), "folder");
     let kept =
         moves.into_iter().enumerate().filter(|(place, _)| lost.binary_search(place).is_err());
-    let mut image = std::mem::take(&mut tree).image(kept.map(|(_, change)| change));
+    let mut image = std::mem::take(&mut tree).image(kept.map(|(_, (change, _))| change));
     for record in &image {
         tree.apply(record);
     }
     image.extend(entries.iter().map(|entry| Record::Entry(Bytes(entry.clone()))));
-    Recovered { entries, tree, image: Some(image) }
+    Recovered { entries, tree, image: Some(image), losses }
+}
+
+/// A line that names the first of the lost records, or nothing if there are none. `unsynced` is "file" or "folder".
+fn loss<'a>(mut records: impl Iterator<Item = &'a Record>, unsynced: &str) -> String {
+    let Some(first) = records.next() else { return String::new() };
+    let more = match records.count() {
+        0 => String::new(),
+        count => format!(", and {count} more"),
+    };
+    format!(
+        "orrery: lost in the crash, because the {unsynced} was not synced: {}{more}\n",
+        label::record(first)
+    )
 }
 
 /// Half of the time none of these places, and else those from a random one on.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_tokio::fs::{self, File};
 use orrery_tokio::orrery::sim::plan::{Action, DiskFault};
-use orrery_tokio::orrery::sim::testing::{crash, item, node, restart};
+use orrery_tokio::orrery::sim::testing::{at, crash, item, node, restart};
 use orrery_tokio::orrery::sim::{Node, Probability, World};
 use tokio::io::AsyncWriteExt;
 
@@ -95,6 +95,36 @@ fn synced_links_permissions_and_times_survive_a_crash() {
         say!("{}", fs::try_exists("unsynced").await?);
     });
     assert_eq!(after_a_crash(program, NEVER, NEVER), ["40700 100600 false", "40700 100600 true"]);
+}
+
+#[test]
+fn a_restart_logs_what_the_sync_of_another_file_has_not_saved() {
+    let program = program!(|host| {
+        if host.incarnation() == 0 {
+            fs::write("/data", "abc").await?;
+            fs::sync_dir("/").await?;
+            File::create("/new").await?.sync_all().await?;
+        }
+        say!("{}", fs::read("/data").await?.is_empty());
+        say!("{}", !fs::try_exists("/new").await?);
+    });
+    let mut outcomes = BTreeSet::new();
+    for seed in 0..60 {
+        let mut setup = setup(program, vec![item(100, crash(1)), item(200, restart(1))]);
+        setup.seed = seed;
+        let mut world = World::new(setup).unwrap();
+        run_until(&mut world, 150);
+        while world.node(N1).is_none() {
+            world.step(at(200)).unwrap().expect("the restart");
+        }
+        let log = world.node(N1).unwrap().printed();
+        let told = ["file was not synced: /data at 0: abc", "folder was not synced: create /new"]
+            .map(|loss| log.contains(loss).to_string());
+        run_until(&mut world, 300);
+        assert_eq!(diary(&world, 1), told, "seed {seed}");
+        outcomes.insert(told);
+    }
+    assert_eq!(outcomes.len(), 4);
 }
 
 #[test]
