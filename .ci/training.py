@@ -56,11 +56,11 @@ def simulations(scenarios: list[str]) -> Iterator[str]:
     for protocol in HUNTED:
         yield f"hunt {protocol} --events 1000000 --jobs 1"
     for scenario in EXPLORED:
-        yield f"explore {scenario} --states 100000 --jobs 1"
+        yield f"explore {scenario} --jobs 1"
     yield "shrink raft/figure-8 --bug R1"
     yield "run raft/lease-chaos --record run.orrery"
     yield "replay run.orrery"
-    yield "export asciicast raft/leader-crash"
+    yield "export asciicast raft/figure-8"
 
 
 def checks(folder: Path) -> Iterator[str]:
