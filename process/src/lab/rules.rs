@@ -2,6 +2,8 @@
 
 use orrery_sim::{NodeId, Violation};
 
+use super::Part;
+
 /// A rule for solutions of the lab.
 #[derive(Debug)]
 #[non_exhaustive]
@@ -20,6 +22,18 @@ impl Rule {
     /// The rule of a verdict.
     pub fn named(name: &str) -> Option<&'static Self> {
         ALL.iter().copied().find(|rule| rule.name == name)
+    }
+
+    /// The hint for a failure in this part of a lab.
+    pub fn hint_in(&self, part: Part) -> &'static str {
+        if !matches!(part, Part::Server | Part::Lock) {
+            return self.hint;
+        }
+        if part == Part::Lock && self.name == CALLS_RETURN.name {
+            return STUCK_LOCK_HINT;
+        }
+        let own = SINGLE_SERVER_HINTS.iter().find(|(rule, _)| rule.name == self.name);
+        own.map_or(self.hint, |(_, hint)| hint)
     }
 
     pub(super) const fn violated(&self, facts: Vec<String>, nodes: Vec<NodeId>) -> Violation {
@@ -109,4 +123,60 @@ rules! {
     CHANGES_COMPLETE: "Changes Complete", "the lab's tests",
         "ChangeConfigTo keeps trying while a group is unreachable. Its Put of a configuration can succeed and still return ErrMaybe. \
          InitController finishes the change of a failed controller.", None;
+}
+
+const STUCK_LOCK_HINT: &str = "After ErrMaybe, the Put may have taken effect or not. \
+    Does Acquire notice that it already holds the lock? Does Release return only when the lock is no longer its own?";
+
+/// Students write kvsrv before they know Raft.
+const SINGLE_SERVER_HINTS: &[(&Rule, &str)] = &[
+    (
+        NO_PANIC,
+        "A request can arrive late or twice, and handlers run concurrently. What does this line assume?",
+    ),
+    (
+        NO_DEADLOCK,
+        "Which goroutine holds the mutex, and what does it wait for? Does each return from a handler unlock it?",
+    ),
+    (
+        LINEARIZABLE,
+        "Each operation takes effect at one moment between its call and its return. \
+         Does a handler hold the mutex from its check to its write? Can a late copy of a request overwrite a newer value?",
+    ),
+    (
+        AT_MOST_ONCE,
+        "A clerk resends a request whose response is lost, so the server can get it twice. \
+         Does the retry have the same arguments? Does the server recognize the copy, even a late one?",
+    ),
+    (
+        DEFINITE_REJECTION,
+        "ErrVersion tells the application that its Put had no effect, so it may write again. \
+         An earlier attempt can take effect although its Call returned false. What must the clerk return after such an attempt?",
+    ),
+    (
+        CALLS_RETURN,
+        "A Call waits as long as its handler runs. Does each return from a handler unlock the mutex? \
+         If requests repeat: does the clerk use a fresh reply? Can the answer ever change?",
+    ),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_hints_of_replicated_services_speak_of_raft() {
+        let speaks_of_raft = |hint: &str| {
+            ["Raft", "leader", " log ", "snapshot"].iter().any(|word| hint.contains(word))
+        };
+        for rule in
+            [NO_PANIC, NO_DEADLOCK, LINEARIZABLE, AT_MOST_ONCE, DEFINITE_REJECTION, CALLS_RETURN]
+        {
+            assert!(speaks_of_raft(rule.hint_in(Part::Service)), "{}", rule.name);
+            assert!(!speaks_of_raft(rule.hint_in(Part::Server)), "{}", rule.name);
+            assert!(!speaks_of_raft(rule.hint_in(Part::Lock)), "{}", rule.name);
+        }
+        assert!(CALLS_RETURN.hint_in(Part::Lock).contains("Acquire"));
+        assert_eq!(ONE_HOLDER.hint_in(Part::Lock), ONE_HOLDER.hint);
+    }
 }

@@ -323,9 +323,9 @@ fn tell(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
 /// Prints the hint of the violated rule, and the notes on the failing run.
 fn advise(outcome: &Outcome, rule: &str, output: &mut Output) -> std::io::Result<()> {
     let mut notes = vec![];
-    if let Some(Rule { hint, beyond, .. }) = Rule::named(rule) {
-        output.prose(&format!("  hint:       {hint}"), 14)?;
-        notes.extend(beyond.map(String::from));
+    if let Some(rule) = Rule::named(rule) {
+        output.prose(&format!("  hint:       {}", rule.hint_in(outcome.part)), 14)?;
+        notes.extend(rule.beyond.map(String::from));
     }
     if !outcome.beyond_the_lab.is_empty() {
         notes.push(format!(
