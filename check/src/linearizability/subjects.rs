@@ -183,7 +183,7 @@ fn reported<M: Model>(
         let Budget { steps, configurations } = options.budget;
         let most = CONFIGURATIONS + CONFIGURATIONS_EACH * history.len() as u64;
         let budget = Budget { steps: steps / SHARE, configurations: configurations.min(most) };
-        let is_sequential = sequential::decide(history, model, budget);
+        let is_sequential = sequential::decide_by_search(history, model, budget);
         let [linearizable, sequential] = [CONSISTENCIES[0], CONSISTENCIES[1]];
         report.strongest_kept =
             is_sequential.filter(|kept| *kept).map(|_| sequential).into_iter().collect();

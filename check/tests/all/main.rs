@@ -23,6 +23,7 @@ mod random;
 mod recorded;
 mod scale;
 mod sentences;
+mod sequential;
 mod sessions;
 mod stories;
 mod subjects;

@@ -5,19 +5,21 @@
 //! Unlike linearizability, this property is not local: each key alone may be sequentially
 //! consistent while the whole history is not. So all keys are checked together.
 
+mod linearized;
 mod whole;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::finding::{Budget, Finding, Orders, Report, Witness};
+use crate::finding::{Budget, Finding, Orders, Report, Unknown, Witness};
 use crate::history::{History, OperationId};
 use crate::model::Model;
 
 use super::consistency::Consistency;
-use super::{check_parts, decide_parts, parts};
+use super::{check_parts, decide_parts, parts, report};
 
 /// Decides whether the history is sequentially consistent with respect to the model.
+/// If the search spends its budget, a check of linearizability gets the same budget, because that property implies this one.
 ///
 /// ```
 /// use orrery_check::kv::{Input, Model, Output};
@@ -40,6 +42,28 @@ pub fn check<M: Model>(
     model: &M,
     budget: Budget,
 ) -> Report {
+    let searched = check_by_search(history, model, budget);
+    if matches!(searched.finding, Finding::Unknown(Unknown::BudgetSpent { .. }))
+        && let Some(mut judged) = linearized::order(history, model, budget)
+    {
+        judged.steps += searched.steps;
+        let parts = parts::whole(history);
+        return report(
+            history,
+            model,
+            &parts,
+            [judged].into_iter(),
+            (Consistency::Sequential, budget),
+        );
+    }
+    searched
+}
+
+fn check_by_search<M: Model>(
+    history: &History<M::Input, M::Output>,
+    model: &M,
+    budget: Budget,
+) -> Report {
     let is_by_key = history.operations().iter().all(|o| model.key(&o.input).is_some());
     if is_by_key {
         whole::judge(history, model, |history, whole| {
@@ -54,6 +78,19 @@ pub fn check<M: Model>(
 /// Returns whether the history is sequentially consistent, without a witness or an explanation.
 /// Returns `None` if the budget was exhausted or if there are no operations.
 pub fn decide<M: Model>(
+    history: &History<M::Input, M::Output>,
+    model: &M,
+    budget: Budget,
+) -> Option<bool> {
+    if history.is_empty() {
+        return None;
+    }
+    decide_by_search(history, model, budget)
+        .or_else(|| linearized::order(history, model, budget).map(|_| true))
+}
+
+/// Like [`decide`], but does not try whether the history is linearizable.
+pub(super) fn decide_by_search<M: Model>(
     history: &History<M::Input, M::Output>,
     model: &M,
     budget: Budget,

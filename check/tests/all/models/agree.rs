@@ -302,6 +302,11 @@ where
     if report.holds() {
         assert_eq!(sequential::recheck(history, model, &report), Ok(()));
     }
+    // Without a budget, only the models' shortcuts for linearizability can find an order.
+    let report = sequential::check(history, model, Budget { steps: 0, configurations: 0 });
+    if report.holds() {
+        assert_eq!(sequential::recheck(history, model, &report), Ok(()), "{history:?}");
+    }
     expected
 }
 
