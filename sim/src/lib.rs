@@ -88,6 +88,7 @@ pub use clock::{Clock, Correction, WallClock, WallRun};
 pub use context::{Context, Effect, Ending};
 pub use data::Data;
 pub use digest::Digest;
+pub use erased::Member;
 pub use figure::{Labelled, Sketch};
 pub use id::{ClientId, NodeId, OperationId, ProcessId};
 pub use journal::{Journal, Position};

@@ -1,6 +1,8 @@
 //! The public modules, side by side at the root of the crate, wherever their files are. The crate's own code imports from
 //! the folders instead, so that its layers show.
 
+#[doc(hidden)]
+pub use crate::faults::groups;
 pub use crate::faults::{bug, buggify, ledger, plan, predicate, vocabulary};
 pub use crate::monitors::{monitor, registration};
 pub use crate::nodes::{alone, client, context, figure, foreign, node, replayed};

@@ -3,6 +3,7 @@
 pub mod bug;
 pub mod buggify;
 mod compat;
+pub mod groups;
 pub mod ledger;
 pub mod plan;
 pub mod predicate;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::faults::groups::Groups;
 use crate::faults::ledger::{Counters, Ledger, WriteCount};
 use crate::network::link::LinkUsage;
 use crate::nodes::borrowed::{Form, HistoryRef, JournalRef, either};
@@ -77,6 +78,12 @@ impl<'a, N: Node> WorldRef<'a, N> {
     /// The number of nodes, up or down.
     pub fn node_count(self) -> u32 {
         either!(self.world, world => world.node_count())
+    }
+
+    /// The groups of the nodes.
+    #[doc(hidden)]
+    pub const fn groups(self) -> &'a Groups {
+        either!(self.world, world => world.groups())
     }
 
     /// Looks up the node that most monitors will ask for in advance.

@@ -253,6 +253,27 @@ impl<'a> HistoryRef<'a, AnyProtocol> {
 }
 
 impl<'a, P: Protocol> HistoryRef<'a, P> {
+    /// Calls `read` with the same history without its types.
+    #[doc(hidden)]
+    pub fn with_erased<T>(self, read: impl FnOnce(HistoryRef<'_, AnyProtocol>) -> T) -> T {
+        let known = match self.0 {
+            Form::Erased(entries) => return read(HistoryRef(Form::Known(entries))),
+            Form::Known(entries) => entries,
+        };
+        let mut erased = Sequence::new();
+        for entry in known {
+            let what = match entry.what.clone() {
+                HistoryKind::Invoke(operation) => HistoryKind::Invoke(AnyData::new(operation)),
+                HistoryKind::Ok(output) => HistoryKind::Ok(AnyData::new(output)),
+                HistoryKind::Fail => HistoryKind::Fail,
+                HistoryKind::Info => HistoryKind::Info,
+            };
+            let HistoryEntry { process, operation, time, event, node, .. } = *entry;
+            erased.push(HistoryEntry { process, operation, time, event, node, what });
+        }
+        read(HistoryRef(Form::Known(&erased)))
+    }
+
     /// The number of entries.
     pub fn len(self) -> usize {
         either!(self.0, history => history.len())

@@ -4,6 +4,7 @@ use std::cell::Cell;
 
 use crate::faults::bug::{Bug, Bugs};
 use crate::faults::buggify::{Site, Sites};
+use crate::faults::groups::Groups;
 use crate::faults::ledger::Probes;
 use crate::network::Topology;
 use crate::nodes::alone::Choices;
@@ -181,6 +182,7 @@ pub(crate) struct SharedState {
     pub probes: Probes,
     pub sites: Sites,
     pub envelopes: EnvelopePool,
+    pub groups: Groups,
     /// The different probes that were reached since the world last observed a handler; `None` if it never did.
     pub recent: Option<Vec<&'static str>>,
 }
@@ -267,6 +269,30 @@ impl<P: Protocol> Context<'_, P> {
     pub fn others(&self) -> impl Iterator<Item = NodeId> + use<P> {
         let me = self.id;
         NodeId::all(self.node_count).filter(move |id| *id != me)
+    }
+
+    /// The nodes of the group with this name, in order. Panics if the test has no such group.
+    #[track_caller]
+    pub fn group(&self, name: &str) -> Vec<NodeId> {
+        match self.shared.groups.named(name) {
+            Ok(group) => group.nodes().collect(),
+            Err(problem) => panic!("{problem}"),
+        }
+    }
+
+    /// The only node of the group with this name. Panics if the test has no such group, or if it has several nodes.
+    #[track_caller]
+    pub fn node(&self, name: &str) -> NodeId {
+        let nodes = self.group(name);
+        let count = nodes.len();
+        assert!(count == 1, "`{name}` has {count} nodes: choose one from `ctx.group({name:?})`");
+        nodes[0]
+    }
+
+    /// All groups of the run.
+    #[doc(hidden)]
+    pub const fn groups(&self) -> &Groups {
+        &self.shared.groups
     }
 
     /// The nodes that this node has a link with, in order. In a clique these are all others.

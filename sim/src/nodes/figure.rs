@@ -220,6 +220,10 @@ pub struct Sketch {
     pub links: Vec<(NodeId, Cell)>,
     /// Its side of a partition, counted from 1. The figure sets it, because a node cannot know it.
     pub side: Option<u64>,
+    /// The name of its group, which the figure sets too.
+    pub group: Option<String>,
+    /// Its own name in that group.
+    pub name: Option<String>,
     /// The fields of its state that the debugger shows only with whole values.
     pub internal_fields: &'static [&'static str],
 }

@@ -61,8 +61,7 @@ pub trait Protocol: Clone + std::fmt::Debug + PartialEq + Eq + Send + Sync + 'st
 /// through its [`Context`]. The same inputs in the same order must produce the same effects, so that a run can be
 /// replayed from its seed.
 ///
-/// All nodes of a run share one [`Protocol`]. To mix several types of node, wrap them in an enum whose methods delegate
-/// to them.
+/// All nodes of a run share one [`Protocol`]. A test that begins with `sweep_groups` mixes several types of node.
 pub trait Node: Sized + Serialize + 'static {
     /// The protocol that this node runs.
     type Protocol: Protocol;

@@ -9,6 +9,7 @@ use std::sync::{Arc, OnceLock};
 use serde::{Serialize, Serializer};
 
 use crate::faults::bug::Bugs;
+use crate::faults::groups::Groups;
 use crate::network::Topology;
 use crate::nodes::borrowed::JournalCopy;
 use crate::nodes::call::Call;
@@ -52,6 +53,7 @@ struct Started<P: Protocol> {
     node_count: u32,
     topology: Topology,
     bugs: Bugs,
+    groups: Groups,
     run: Handled<P>,
 }
 
@@ -170,7 +172,7 @@ impl<N: Node> Replayed<N> {
         let mut unused = Unused {
             stream: Stream::new(StreamId::new(Domain::Node, start.id.0, 0)),
             randomness: Randomness::new(0),
-            shared: SharedState::default(),
+            shared: SharedState { groups: start.groups.clone(), ..SharedState::default() },
         };
         let (mut node, difference) = start.run.replay((start, &mut unused), false, |ctx| {
             let Started { id, config, incarnation, journal, .. } = start;
@@ -257,6 +259,7 @@ impl<N: Node> Node for Replayed<N> {
             node_count: ctx.node_count,
             topology: ctx.topology,
             bugs: ctx.bugs.clone(),
+            groups: ctx.shared.groups.clone(),
             run,
         };
         let node = OnceLock::from(Played { node, difference: None });

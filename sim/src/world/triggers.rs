@@ -338,6 +338,7 @@ impl<N: Node> World<N> {
             // A node can crash only inside its own event. Otherwise the crash happens after the event.
             let may_crash = || {
                 self.is_about_event(&items[item].action)
+                    && self.spared_by_group(Some(item), &items[item].action).is_none()
                     && self.step.event.node().is_some_and(|id| !self.must_spare(Some(item), id))
             };
             match inside {

@@ -15,6 +15,7 @@ use crate::support::data::Data;
 use crate::support::digest::{Digest, DigestError};
 use crate::support::measure::Kind;
 
+use super::member::Roster;
 use super::{AnyMessage, AnyNode, AnyProtocol, AnyTimer, MakerOf};
 
 /// Data whose type only its protocol knows. Copies share the data.
@@ -130,6 +131,8 @@ pub(super) struct Maker {
 pub struct AnyConfig {
     data: AnyData,
     maker: &'static Maker,
+    /// The groups, if the node is a [`Member`](super::Member).
+    roster: Option<Arc<Roster>>,
 }
 
 impl AnyConfig {
@@ -138,7 +141,7 @@ impl AnyConfig {
     where
         N: Node + Clone + Send + Sync,
     {
-        Self { data: AnyData::new(config), maker: MakerOf::<N>::MAKER }
+        Self { data: AnyData::new(config), maker: MakerOf::<N>::MAKER, roster: None }
     }
 
     /// The configuration with its type restored. Panics if it belongs to another protocol.
@@ -148,6 +151,15 @@ impl AnyConfig {
 
     pub(super) const fn maker(&self) -> &'static Maker {
         self.maker
+    }
+
+    pub(super) fn roster(&self) -> Option<&Roster> {
+        self.roster.as_deref()
+    }
+
+    pub(super) fn join(&mut self, maker: &'static Maker, roster: Arc<Roster>) {
+        self.maker = maker;
+        self.roster = Some(roster);
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod data;
 mod effects;
+mod member;
 mod message;
 mod timer;
 
@@ -29,6 +30,7 @@ use crate::support::id::{NodeId, OperationId};
 use crate::support::measure::Kind;
 
 pub use data::{AnyConfig, AnyData};
+pub use member::{Member, MemberType};
 pub use message::AnyMessage;
 pub use timer::AnyTimer;
 
@@ -157,7 +159,7 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
         self.node.epoch()
     }
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError> {
-        digest.feed(&self.node)
+        self.node.feed(digest)
     }
     fn as_data(&self) -> &dyn erased_serde::Serialize {
         &self.node
@@ -340,7 +342,10 @@ impl Node for AnyNode {
     }
 
     fn label_with(config: &AnyConfig, data: Labelled<'_, AnyProtocol>) -> Option<String> {
-        (config.maker().label)(data)
+        match config.roster() {
+            Some(roster) => roster.label(data),
+            None => (config.maker().label)(data),
+        }
     }
 
     fn printed(&self) -> &str {
@@ -360,22 +365,32 @@ impl Node for AnyNode {
     }
 }
 
+/// Starts a node with the types of its protocol.
+fn start_with<N: Node + Clone + Send + Sync>(
+    start: &Start<'_, AnyProtocol>,
+    ctx: &mut Context<'_, AnyProtocol>,
+    on_start: impl FnOnce(Start<'_, N::Protocol>, &mut Context<'_, N::Protocol>) -> N,
+) -> AnyNode {
+    let Start { id, config, incarnation, journal } = *start;
+    let start = Start { id, config: config.get::<N>(), incarnation, journal: journal.known() };
+    let mut timers = Vec::new();
+    let mut typed = typed(ctx, &mut timers);
+    let node = on_start(start, &mut typed);
+    let (written, fault_flags) = typed.results();
+    ctx.take_results(written, fault_flags);
+    AnyNode(Arc::new(Box::new(TypedNode { node, timers })))
+}
+
 /// Creates nodes of type `N`.
 struct MakerOf<N>(N);
 
 impl<N: Node + Clone + Send + Sync> MakerOf<N> {
-    const MAKER: &'static Maker = &Maker {
-        start: |start, ctx| {
-            let Start { id, config, incarnation, journal } = start;
-            let (config, journal) = (config.get::<N>(), journal.known());
-            let mut timers = Vec::new();
-            let start = Start { id, config, incarnation, journal };
-            let mut typed = typed(ctx, &mut timers);
-            let node = N::on_start(start, &mut typed);
-            let (written, fault_flags) = typed.results();
-            ctx.take_results(written, fault_flags);
-            AnyNode(Arc::new(Box::new(TypedNode { node, timers })))
-        },
+    const MAKER: &'static Maker =
+        &Maker { start: |start, ctx| start_with(&start, ctx, N::on_start), ..Self::WITHOUT_START };
+
+    /// A [`Member`] starts in another way, and its crate should not have to compile both.
+    const WITHOUT_START: Maker = Maker {
+        start: |_, _| unreachable!("each maker replaces this"),
         recovers_from: |config, damage| N::recovers_from(config.get::<N>(), damage),
         label: |data| {
             N::label(match data {

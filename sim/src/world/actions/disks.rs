@@ -33,8 +33,10 @@ impl<N: Node> World<N> {
             None if keeps_all => unsynced,
             None => scale(join(words[0], words[1]), unsynced + 1),
         };
-        let is_torn = self.disk.torn.holds(words[2]);
-        let is_reordered = self.disk.reordered.holds(words[3]) && unsynced > 0 && !keeps_all;
+        let may_tear = self.shared.groups.tolerates(id, Family::TornWrite);
+        let is_torn = may_tear && self.disk.torn.holds(words[2]);
+        let is_reordered =
+            may_tear && self.disk.reordered.holds(words[3]) && unsynced > 0 && !keeps_all;
         // The group has too few words for one per write, so each crash of a node has a separate stream for them.
         let mut draw = is_reordered.then(|| {
             self.randomness.at(StreamId::new(Domain::Disk, id.0, slot.incarnation + 1), 0)

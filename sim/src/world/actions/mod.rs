@@ -165,6 +165,9 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         action: &EngineAction<<N::Protocol as Protocol>::Operation>,
     ) -> Result<bool, QueueError> {
+        if let Some(spared) = self.spared_by_group(item, action) {
+            return self.count_and_finish(item, None, Some(spared));
+        }
         let outcome = match action {
             EngineAction::Declared(action) => return self.execute_declared(item, action),
             EngineAction::Install { node, version } => {

@@ -1,7 +1,8 @@
 //! Actions on nodes: crash, restart, pause, resume, a new seed and buggified sites.
 
+use crate::faults::groups::Groups;
 use crate::faults::ledger::Family;
-use crate::faults::plan::{CrashLimit, EngineItem, Trigger};
+use crate::faults::plan::{CrashLimit, EngineAction, EngineItem, Trigger};
 use crate::nodes::node::Node;
 use crate::randomness::probability::Probability;
 use crate::support::id::NodeId;
@@ -37,6 +38,36 @@ impl<N: Node> World<N> {
         self.plan.limits_pauses = true;
     }
 
+    /// Makes the items under the plan's [`CrashLimit`] keep to the faults of each group.
+    #[doc(hidden)]
+    pub fn set_groups(&mut self, groups: Groups) {
+        self.shared.groups = groups;
+    }
+
+    /// The groups of its nodes.
+    #[doc(hidden)]
+    pub const fn groups(&self) -> &Groups {
+        &self.shared.groups
+    }
+
+    /// The record of a drawn fault that the group of its node does not tolerate; `None` if the action may happen.
+    pub(in crate::world) fn spared_by_group<O>(
+        &self,
+        item: Option<usize>,
+        action: &EngineAction<O>,
+    ) -> Option<ActionOutcome> {
+        if self.groups().is_empty() || self.limit_of(item).is_none() {
+            return None;
+        }
+        let EngineAction::Declared(declared) = action else { return None };
+        let id = self.resolve(action.targets().next()?)?;
+        if self.groups().tolerates(id, declared.family()?) {
+            return None;
+        }
+        let detail = String::from("spared: its group does not have this fault");
+        Some(ActionOutcome { detail, ..spared(action.word(), id) })
+    }
+
     fn limit_of(&self, item: Option<usize>) -> Option<&CrashLimit> {
         let limit = self.plan.crash_limit.as_ref();
         limit.filter(|limit| item.is_some_and(|item| limit.items.contains(&item)))
@@ -58,7 +89,8 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn exceeds_crash_limit(&self, item: Option<usize>, id: NodeId) -> bool {
         self.limit_of(item).is_some_and(|limit| {
             let away = self.nodes.iter().filter(|slot| self.is_unavailable(slot)).count();
-            limit.nodes as usize <= away && !self.is_unavailable(&self.nodes[id.index()])
+            let is_away = |id: NodeId| self.is_unavailable(&self.nodes[id.index()]);
+            (away >= limit.nodes as usize || !self.groups().can_spare(id, &is_away)) && !is_away(id)
         })
     }
 
