@@ -177,8 +177,15 @@ impl<M: Model> Narrator<'_, M> {
 
     /// Returns a sentence with the responses that are right in these states, or else with the states.
     fn expectation(&self, states: &[M::State]) -> Option<String> {
-        let responses = states.iter().map(|state| self.expected(state));
-        if let Some(responses) = responses.collect::<Option<BTreeSet<_>>>() {
+        let mut responses = Vec::new();
+        for state in states {
+            let listed = self.model.describe_responses(state, &self.blamed.input);
+            if listed.is_empty() {
+                responses.push(self.expected(state));
+            }
+            responses.extend(listed.into_iter().map(Some));
+        }
+        if let Some(responses) = responses.into_iter().collect::<Option<BTreeSet<_>>>() {
             // Two abridged values can look the same.
             let action = self
                 .model

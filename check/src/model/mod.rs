@@ -330,6 +330,12 @@ pub trait Model {
         None
     }
 
+    /// Like [`describe_expected`](Model::describe_expected), for a state in which several responses are right.
+    #[doc(hidden)]
+    fn describe_responses(&self, _state: &Self::State, _input: &Self::Input) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Describes the state in a few words, for explanations.
     fn describe_state(&self, state: &Self::State) -> String {
         format!("{state:?}")
