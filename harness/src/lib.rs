@@ -139,7 +139,7 @@ pub use view::{
 pub use case::Case;
 pub use definition::{Definition, Testable};
 pub use marks::{FaultWord, Mark, MarkKind, NodeChange};
-pub use property::{prelude, sweep};
+pub use property::{prelude, sweep, sweep_groups};
 pub use registered::{defined, registered, registered_with, servable, servable_as};
 pub use report::{Report, Verdict};
 pub use runner::Runner;

@@ -25,6 +25,7 @@ use super::operations::Dependency;
 use super::state::{Letter, Placed};
 use super::told::Told;
 use crate::run::history::Judgement;
+use crate::run::reads::Reads;
 
 /// The name of the rule that nodes must not panic.
 pub(super) const PANIC: &str = "panic";
@@ -132,6 +133,7 @@ pub(super) struct Judge<N: Node> {
     pub dependency: Cell<Dependency>,
     /// What a check of the history needs in some path.
     pub needed: Dependency,
+    pub reads: Reads,
     /// The goals that paths must reach.
     pub goals: Vec<Possible>,
     /// Why rules and goals could not be judged, by their names.
@@ -167,6 +169,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
             checked: RefCell::default(),
             dependency: Cell::default(),
             needed: Dependency::None,
+            reads: Reads::default(),
             goals: Vec::new(),
             doubts: RefCell::default(),
             ignored: RefCell::default(),
@@ -285,7 +288,8 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let has_response =
             told.asked_and_got.iter().any(|(.., what)| !matches!(what, HistoryKind::Invoke(_)));
         if has_response && self.dependency.get() < self.needed {
-            self.dependency.update(|so_far| so_far.max(Dependency::of(&history.entries)));
+            self.dependency
+                .update(|so_far| so_far.max(Dependency::of(&history.entries, &self.reads)));
         }
         let has_answer =
             told.asked_and_got.iter().any(|(.., what)| matches!(what, HistoryKind::Ok(_)));

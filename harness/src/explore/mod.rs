@@ -48,6 +48,7 @@ use std::sync::Arc;
 use orrery_explore::{Bound, Refusal, ReportOf};
 use orrery_sim::alone::{LoneNode, Surroundings};
 use orrery_sim::client::Completion;
+use orrery_sim::groups::Groups;
 use orrery_sim::world::{ClientState, Unsettled, WorldParts};
 use orrery_sim::{
     Bug, Bugs, ClientId, Node, NodeId, OperationId, Panel, ProcessId, Protocol, Topology, World,
@@ -179,6 +180,7 @@ pub struct Nodes<N: Node + Clone> {
     restarts: bool,
     /// How many nodes may be down at once.
     down_at_most: u32,
+    groups: Groups,
     timers: Option<u32>,
     wire: Wire,
     /// Links whose messages arrive in order, regardless of `wire`.
@@ -234,6 +236,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             own_faults: Faults::default(),
             restarts: true,
             down_at_most: u32::MAX,
+            groups: Groups::NONE,
             timers: None,
             wire: Wire::default(),
             in_order: BTreeSet::new(),

@@ -7,6 +7,7 @@ use orrery_explore::{Fingerprint, Model, Property};
 use orrery_sim::alone::{Choices, LoneNode};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::context::Ending;
+use orrery_sim::ledger::Family;
 use orrery_sim::{Node, NodeId, OperationId, ProcessId, Protocol};
 
 use super::action::{Action, Budget, Event};
@@ -243,7 +244,12 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             self.branch(state, Action::new(id, Event::Synced), actions);
         }
         let down = state.sites.iter().filter(|placed| placed.site.node().is_none());
-        if state.left.crashes > 0 && down.count() < self.down_at_most as usize {
+        let is_down = |id: NodeId| state.sites[id.index()].site.node().is_none();
+        if state.left.crashes > 0
+            && down.count() < self.down_at_most as usize
+            && self.groups.tolerates(id, Family::Crash)
+            && self.groups.can_spare(id, &is_down)
+        {
             self.branch(state, Action::new(id, Event::Crash), actions);
         }
     }

@@ -12,8 +12,8 @@ use orrery_sim::{ClientId, Protocol, Sequence, Value};
 use serde_json::Value as Json;
 
 use crate::run::case::{Case, CaseError};
+use crate::run::reads::Reads;
 use crate::run::runner::Runner;
-use crate::run::vacuity::is_read;
 
 /// A client chooses among so many of the operations that it would draw.
 const CANDIDATES: usize = 96;
@@ -32,13 +32,13 @@ pub(super) enum Dependency {
 }
 
 impl Dependency {
-    pub(super) fn of<P: Protocol>(history: &Sequence<HistoryEntry<P>>) -> Self {
+    pub(super) fn of<P: Protocol>(history: &Sequence<HistoryEntry<P>>, reads: &Reads) -> Self {
         let mut strongest = Self::None;
         let mut completed: Vec<Access> = vec![];
         let mut open = BTreeMap::new();
         for entry in history {
             if let HistoryKind::Invoke(operation) = &entry.what {
-                open.insert(entry.operation, (Access::of::<P>(operation), completed.len()));
+                open.insert(entry.operation, (Access::of::<P>(operation, reads), completed.len()));
             } else if let Some((access, earlier)) = open.remove(&entry.operation) {
                 if earlier > 0 && !matches!(entry.what, HistoryKind::Info) {
                     strongest = Self::Sequence;
@@ -66,12 +66,12 @@ struct Access {
 }
 
 impl Access {
-    fn of<P: Protocol>(operation: &P::Operation) -> Self {
+    fn of<P: Protocol>(operation: &P::Operation, reads: &Reads) -> Self {
         let kind = P::kind(operation).name;
         let value = Value::of(operation);
         let key = value.field("key").cloned();
         let subject = key.as_ref().or_else(|| first_field(&value)).cloned();
-        Self { kind, is_read: is_read(kind), key, subject }
+        Self { kind, is_read: reads.contains::<P>(operation), key, subject }
     }
 
     /// Whether this is a read that can see `write`. An operation without a key has the whole object.
@@ -106,8 +106,8 @@ struct Candidate {
 }
 
 impl Candidate {
-    fn new(client: ClientId, operation: AnyData) -> Self {
-        Self { client, access: Access::of::<AnyProtocol>(&operation), operation }
+    fn new(client: ClientId, operation: AnyData, reads: &Reads) -> Self {
+        Self { client, access: Access::of::<AnyProtocol>(&operation, reads), operation }
     }
 }
 
@@ -130,11 +130,14 @@ pub(super) fn choose(
     count: usize,
 ) -> Result<Operations, CaseError> {
     let clients = || (1..=calm.case().clients.count).map(ClientId);
-    let mut requests = planned_requests(calm, items)?;
+    let reads = &calm.definition().test_settings().reads;
+    let mut requests = planned_requests(calm, items, reads)?;
     let mut drawn = vec![];
     for client in clients().take(count.max(1)) {
         let operations = next_operations(case, calm, client, count + CANDIDATES)?;
-        drawn.extend(operations.into_iter().map(|operation| Candidate::new(client, operation)));
+        drawn.extend(
+            operations.into_iter().map(|operation| Candidate::new(client, operation, reads)),
+        );
     }
     let needed = needed(&requests, &drawn);
     let has_requests = !requests.is_empty();
@@ -183,6 +186,7 @@ fn next_operations(
 fn planned_requests(
     calm: &Runner,
     items: Vec<&Item<Json>>,
+    reads: &Reads,
 ) -> Result<VecDeque<Candidate>, CaseError> {
     let case = calm.case();
     let mut requests = VecDeque::new();
@@ -191,7 +195,7 @@ fn planned_requests(
             let operation = calm.definition().operation(operation).map_err(|error| {
                 CaseError(format!("an operation of `{}`: {error}", case.protocol))
             })?;
-            requests.push_back(Candidate::new(*client, operation));
+            requests.push_back(Candidate::new(*client, operation, reads));
         }
     }
     Ok(requests)

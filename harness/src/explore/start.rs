@@ -140,12 +140,14 @@ pub(super) fn nodes(
     nodes.completion = definition.completion();
     let settings = definition.test_settings();
     nodes.down_at_most = settings.down_at_most.unwrap_or(u32::MAX);
+    nodes.groups = definition.groups();
     nodes.watch_call = settings.watch_call;
     nodes.draws = Draws::for_each_state(options.states);
     nodes.own_faults = Faults::of_scenario(case);
     nodes.seeks_cycles =
         !options.has_symmetry && (options.order == Order::Breadth || options.depth.is_none());
     if let Some(judge) = &mut nodes.judge {
+        judge.reads = settings.reads;
         let goals = case.checks.goals.iter().zip(runner.goal_reports());
         let open = goals.filter(|(_, report)| follows_goals && report.reached_at_event.is_none());
         let followed = open.filter_map(|(goal, _)| {

@@ -109,6 +109,12 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             return Err(NotAlike::TooMany);
         }
         let mut symmetry = Symmetry::new(self.sites.len());
+        symmetry.namings.retain(|naming| {
+            naming
+                .iter()
+                .zip(1..)
+                .all(|(new, old)| self.groups.of(*new) == self.groups.of(NodeId(old)))
+        });
         for first in self.initial() {
             let prints = self.prints(&symmetry, &first);
             let mut alike = prints.iter().map(|print| *print == prints[0]);

@@ -8,6 +8,7 @@ use serde_json::Value as Json;
 
 use orrery_check::record::Record;
 use orrery_sim::buggify::Site;
+use orrery_sim::groups::Groups;
 use orrery_sim::registration::{Statistic, Workload};
 use orrery_sim::{Bug, NodeId, Vocabulary};
 
@@ -253,6 +254,16 @@ pub trait Subject: Send + Sync {
     /// # Errors
     /// If the case cannot be run: a message that says what is wrong and how to correct it.
     fn history(&self, case: &Case) -> Result<Vec<Record>, CaseError>;
+
+    /// The groups of the nodes in `case`.
+    #[doc(hidden)]
+    fn groups(&self, case: &Case) -> Groups {
+        let definition = self.definition().filter(|it| !it.groups().is_empty());
+        definition
+            .and_then(|it| it.with(&case.parameters).ok())
+            .map(|it| it.groups())
+            .unwrap_or_default()
+    }
 }
 
 /// A choice of release 0.1.0. All variants select the same search.

@@ -56,9 +56,15 @@ impl<N: Testable> PropertyTest<N> {
         }
     }
 
+    pub(super) fn check_groups(&self) -> Result<(), String> {
+        let design = &self.claims.design;
+        design.check(&self.claims.faults, self.case.clients.count > 0)?;
+        design.check_node_count(self.case.nodes)
+    }
+
     /// The protocol in the form that the rest of this crate uses, and the case to run with each seed.
     ///
-    /// Panics if the [outages](Self::outages) do not fit into the time of the faults.
+    /// Panics if the [outages](Self::outages) do not fit into the time of the faults, or if the groups are wrong.
     pub fn built(self) -> (Arc<dyn Subject>, Case) {
         let (claims, case) = self.into_parts();
         (defined(Arc::new(Arc::new(claims))), case)
@@ -81,7 +87,12 @@ impl<N: Testable> PropertyTest<N> {
 
     pub(super) fn into_parts(self) -> (Claims<N>, Case) {
         let storm = self.storm().unwrap_or_else(|problem| panic!("{problem}"));
+        self.check_groups().unwrap_or_else(|problem| panic!("{problem}"));
         let Self { mut claims, mut case, has_connections, aimed, .. } = self;
+        claims.groups = claims.design.groups(&claims.faults);
+        if let Some(model) = claims.model.as_ref().and_then(|it| it.with_reads(&claims.reads)) {
+            claims.model = Some(model);
+        }
         case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);
@@ -94,7 +105,7 @@ impl<N: Testable> PropertyTest<N> {
         if let Some(liveness) = &mut case.liveness {
             liveness.at = until;
         }
-        let mut swarm = claims.faults.swarm(from, until);
+        let mut swarm = claims.design.all_faults(&claims.faults).swarm(from, until);
         if has_connections {
             if let Some(most) = swarm.counts.get_mut(&Family::Disconnect) {
                 *most = DISCONNECTS;

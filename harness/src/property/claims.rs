@@ -7,29 +7,26 @@ use std::sync::Arc;
 
 use proptest::strategy::{Strategy, ValueTree as _};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
-use serde::Serialize;
 use serde_json::Value as Json;
 
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::{Completion, Generator};
-use orrery_sim::erased::AnyNode;
-use orrery_sim::monitor::MonitorState;
+use orrery_sim::erased::{AnyConfig, AnyNode, MemberType};
+use orrery_sim::groups::Groups;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::step::Step;
-use orrery_sim::{
-    Bug, Changes, Digest, Duration, Monitor, Monitors, NodeId, Panel, SimTime, Value, Violation,
-    World, WorldRef,
-};
+use orrery_sim::{Bug, Duration, Monitor, Monitors, NodeId, Panel, World, WorldRef};
 
 use super::faults::{self, Faults};
-use super::seen::Seen;
-use super::watchdog::{self, Watchdog};
-use crate::run::case::{Case, Lasting};
+use super::groups::Design;
+use super::monitors::{ClaimWatch, Holds, Watched};
+use super::watchdog::Watchdog;
+use crate::run::case::Case;
 use crate::run::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
 use crate::run::history::{Judgement, MODELS};
 use crate::run::model::Judge;
+use crate::run::reads::Reads;
 use crate::run::test_settings::TestSettings;
 
 /// Draws a part of a case.
@@ -38,13 +35,12 @@ pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;
 type Operations<N> = Arc<dyn Fn(&mut Draw<'_>) -> OperationOf<N> + Send + Sync>;
 /// Changes the configuration of a node.
 pub(super) type Configure<N> = Arc<dyn Fn(NodeId, &mut ConfigOf<N>) + Send + Sync>;
-/// A property of a run.
-pub(super) type Holds<N, H> = Arc<dyn Fn(&Seen<'_, N>) -> H + Send + Sync>;
 
 /// The first stream for draws of strategies. The swarm uses the streams before it.
 const STREAMS: u32 = 1 << 10;
 
 /// The properties of nodes of type `N`.
+#[derive(Clone)]
 pub(super) struct Claims<N: Testable> {
     pub name: &'static str,
     /// The case of the test, if a command line offers it.
@@ -57,6 +53,10 @@ pub(super) struct Claims<N: Testable> {
     pub completion: Option<Completion<N::Protocol>>,
     pub never_retries: bool,
     pub faults: Faults,
+    pub design: Design,
+    /// The groups of `design`, once the test is built.
+    pub groups: Groups,
+    pub reads: Reads,
     pub outages: Option<Range<Duration>>,
     pub bugs: Vec<Bug>,
     pub operations: Option<Operations<N>>,
@@ -81,6 +81,9 @@ impl<N: Testable> Claims<N> {
             completion: None,
             never_retries: false,
             faults: faults::all(),
+            design: Design::default(),
+            groups: Groups::NONE,
+            reads: Reads::default(),
             outages: None,
             bugs: vec![],
             operations: None,
@@ -122,16 +125,21 @@ pub(super) const fn any_workload() -> Workload {
 
 impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String> {
+        if !self.design.is_empty() {
+            let design = self.design.with_counts(parameters)?;
+            let groups = design.groups(&self.faults);
+            return Ok(Arc::new(Self::new(Claims { design, groups, ..Claims::clone(self) })));
+        }
         if self.offered.is_some() && parameters.as_object().is_some_and(|it| !it.is_empty()) {
             return Err("a test has no parameters: add another test with that configuration".into());
         }
         Ok(Arc::new(Self::clone(self)))
     }
     fn parameters(&self) -> Result<Json, String> {
-        Ok(Json::Null)
+        Ok(self.design.counts())
     }
     fn parameters_schema(&self) -> Json {
-        Json::Bool(true)
+        self.design.schema()
     }
     fn name(&self) -> &'static str {
         self.name
@@ -155,9 +163,17 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         &[]
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
+        self.design.check_node_count(nodes)?;
         Ok(self.configs(&self.config, nodes))
     }
+    fn groups(&self) -> Groups {
+        self.groups.clone()
+    }
+    fn assign_types(&self, configs: &mut [AnyConfig]) {
+        MemberType::assign(&self.design.types(), &self.groups, configs);
+    }
     fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
+        self.design.check_node_count(nodes)?;
         Ok(self.configs(self.upgraded.as_ref().ok_or("the test has no `.upgrade_to`")?, nodes))
     }
     fn monitors(&self, _: u32) -> Box<dyn Panel<N>> {
@@ -198,6 +214,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         TestSettings {
             never_retries: self.never_retries,
             outages: self.outages.clone(),
+            reads: self.reads.clone(),
             has_own_swarm: self.drawing_methods.contains(&"swarm"),
             down_at_most: self.faults.stated_limit(),
             watch_call: self.watchdog.as_ref().map(Watchdog::for_exploration),
@@ -211,13 +228,13 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         names.filter(|name| !MODELS.contains(&name.as_str())).collect()
     }
     fn entries(&self, nodes: u32) -> Vec<NodeId> {
-        NodeId::all(nodes).collect()
+        self.design.entries(&self.groups, nodes)
     }
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        self.faults.model(nodes)
+        self.design.fault_model(&self.faults, nodes)
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
-        nodes.saturating_sub(self.faults.down_for_good(nodes)) <= set.len() as u32
+        self.design.is_core(&self.faults, nodes, set)
     }
 
     fn draw(&self, case: &mut Case) {
@@ -229,6 +246,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
 
     fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
         world.limit_pauses();
+        world.set_groups(self.groups.clone());
         if let Some(watchdog) = &self.watchdog {
             world.watch_calls(watchdog.watcher(case.seed));
         }
@@ -252,145 +270,6 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
 
     fn watch(&self, name: &str) -> Option<Box<dyn Watch<N>>> {
         let (name, holds) = self.sometimes.iter().find(|(claim, _)| *claim == name)?;
-        Some(Box::new(ClaimWatch {
-            name,
-            holds: Arc::clone(holds),
-            outside: vec![],
-            recurs: false,
-        }))
-    }
-}
-
-/// Watches for a property to become true.
-struct ClaimWatch<N: Testable> {
-    name: &'static str,
-    holds: Holds<N, bool>,
-    /// The nodes that the property does not see.
-    outside: Vec<NodeId>,
-    recurs: bool,
-}
-
-impl<N: Testable> Watch<N> for ClaimWatch<N> {
-    fn begin(&mut self, case: &Case) {
-        self.outside = crate::run::swarm::outside(case);
-        self.recurs = case.checks.lasting(self.name) == Some(Lasting::Recurs);
-    }
-
-    fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool {
-        let mut seen = Seen::new(world, since, &self.outside);
-        if self.recurs {
-            // Otherwise one early response would keep it true for ever.
-            seen.hide_responses_before(since);
-        }
-        watchdog::claim(self.name, || (self.holds)(&seen))
-    }
-
-    fn copy(&self) -> Box<dyn Watch<N>> {
-        Box::new(Self {
-            name: self.name,
-            holds: Arc::clone(&self.holds),
-            outside: self.outside.clone(),
-            recurs: self.recurs,
-        })
-    }
-}
-
-/// A monitor that the watchdog can name.
-struct Watched<N: Testable>(Box<dyn Monitor<N>>);
-
-impl<N: Testable> Monitor<N> for Watched<N> {
-    fn name(&self) -> &'static str {
-        self.0.name()
-    }
-
-    fn depends_on(&self) -> Changes {
-        self.0.depends_on()
-    }
-
-    fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
-        watchdog::claim(self.0.name(), || self.0.after(step, world))
-    }
-
-    fn finish(&mut self, world: WorldRef<'_, N>) -> Result<(), Violation> {
-        watchdog::claim(self.0.name(), || self.0.finish(world))
-    }
-
-    fn defer(&mut self) -> bool {
-        self.0.defer()
-    }
-
-    fn catch_up(&mut self, world: WorldRef<'_, N>) -> bool {
-        watchdog::claim(self.0.name(), || self.0.catch_up(world))
-    }
-
-    fn checks_steps_only(&self) -> bool {
-        self.0.checks_steps_only()
-    }
-
-    fn remark(&self) -> Option<String> {
-        self.0.remark()
-    }
-
-    fn why_not_checked(&self, world: WorldRef<'_, N>) -> Option<String> {
-        watchdog::claim(self.0.name(), || self.0.why_not_checked(world))
-    }
-}
-
-impl<N: Testable> MonitorState<N> for Watched<N> {
-    fn copy(&self) -> Box<dyn Monitor<N>> {
-        Box::new(Self((*self.0).copy()))
-    }
-
-    fn memory(&self) -> Digest {
-        (*self.0).memory()
-    }
-
-    fn memory_tree(&self) -> Value {
-        (*self.0).memory_tree()
-    }
-}
-
-/// Checks a property after each event. It has no memory.
-#[derive(Serialize)]
-#[serde(bound = "")]
-pub(super) struct Always<N: Testable> {
-    #[serde(skip)]
-    name: &'static str,
-    #[serde(skip)]
-    holds: Holds<N, Result<(), String>>,
-}
-
-impl<N: Testable> Always<N> {
-    pub(super) const fn new(name: &'static str, holds: Holds<N, Result<(), String>>) -> Self {
-        Self { name, holds }
-    }
-}
-
-// Not derived, because the derived version would require `N: Clone`.
-impl<N: Testable> Clone for Always<N> {
-    fn clone(&self) -> Self {
-        Self { name: self.name, holds: Arc::clone(&self.holds) }
-    }
-}
-
-impl<N: Testable> Monitor<N> for Always<N> {
-    fn name(&self) -> &'static str {
-        self.name
-    }
-
-    fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
-        // Hunts and explorations act before the first node starts. No run shows a property that state.
-        if step.number == 1 && step.handled_by.is_none() {
-            return Ok(());
-        }
-        (self.holds)(&Seen::new(world, SimTime::ZERO, &[])).map_err(|reason| {
-            let fact = if reason.is_empty() { "it does not hold" } else { &reason };
-            Violation {
-                rule: self.name,
-                source: "a claim of the test",
-                facts: vec![format!("{fact}, at {}", step.time)],
-                nodes: step.handled_by.into_iter().collect(),
-            }
-        })
+        Some(Box::new(ClaimWatch::new(name, Arc::clone(holds))))
     }
 }

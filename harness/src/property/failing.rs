@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use orrery_sim::NodeId;
+use orrery_sim::groups::Groups;
 
 use super::watchdog;
 use crate::find::counterexample::{Counterexample, Style, unmarked_verdict};
@@ -72,8 +72,8 @@ impl Failing {
         };
         let counterexample = Counterexample::of(subject, &small, &came_to)?;
         let story = counterexample.story();
-        let failing =
-            Self { seed: case.seed, token, case: small, report: came_to, size, runs, story };
+        let report = counterexample.report().clone();
+        let failing = Self { seed: case.seed, token, case: small, report, size, runs, story };
         Ok(Smallest { failing, counterexample, is_spent })
     }
 
@@ -98,7 +98,7 @@ impl Failing {
 impl Finding {
     /// What failed, in one line.
     pub fn summary(&self) -> String {
-        summary(&self.report)
+        summary(self.counterexample().report())
     }
 }
 
@@ -119,14 +119,20 @@ pub(super) fn summary(report: &Report) -> String {
 
 /// The message of a failed test. `origin` says how the run was found.
 pub(super) fn message(found: &Counterexample, origin: &str) -> String {
-    framed(found.case(), found.report(), origin, found)
+    framed(found.case(), found.report(), found.groups(), origin, found)
 }
 
-fn framed(case: &Case, report: &Report, origin: &str, body: &dyn fmt::Display) -> String {
+fn framed(
+    case: &Case,
+    report: &Report,
+    groups: &Groups,
+    origin: &str,
+    body: &dyn fmt::Display,
+) -> String {
     let mut text = format!("{}\n\n{}\n\n{body}", summary(report), wrapped(origin));
     let outside = crate::run::swarm::outside(case);
     if report.violation.as_ref().is_some_and(Failure::is_goal) && !outside.is_empty() {
-        let names: Vec<String> = outside.iter().map(NodeId::to_string).collect();
+        let names: Vec<String> = outside.iter().map(|id| groups.name_of(*id)).collect();
         text.push_str("\n  - outside of the healed core, and hidden from the property: ");
         text.push_str(&names.join(", "));
     }
@@ -141,6 +147,6 @@ fn wrapped(text: &str) -> String {
 impl fmt::Display for Failing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let body = format!("{}\n\n{}", self.story.join("\n"), unmarked_verdict(&self.report));
-        f.write_str(&framed(&self.case, &self.report, &self.origin(), &body))
+        f.write_str(&framed(&self.case, &self.report, &Groups::NONE, &self.origin(), &body))
     }
 }

@@ -8,6 +8,9 @@ use crate::run::case::Swarm;
 
 pub use orrery_sim::ledger::Group;
 
+/// The faults that strike links, and no single node.
+const OF_NETWORK: [Group; 2] = [Group::Message, Group::Partition];
+
 /// A fault model. By default, a minority of the nodes may be down at the same time, and at least one if
 /// [`and`](Self::and) names a fault that needs it. See [`down_at_most`](Self::down_at_most).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -127,6 +130,64 @@ impl Faults {
             drift_ppb: self.drift_ppb,
             bears_harsh: false,
         }
+    }
+
+    /// The model of one group. A minority of it may be down, and at least one node.
+    pub(super) fn model_of_group(&self, nodes: u32) -> FaultModel {
+        let limit = self.down_at_most.unwrap_or_else(|| self.down_for_good(nodes).max(1));
+        FaultModel { down_at_most: limit.min(nodes), ..self.model(nodes) }
+    }
+
+    /// How many nodes of a group may stay down while the others must make progress. One must remain.
+    pub(super) fn lost_by_group(&self, nodes: u32) -> u32 {
+        if self.has(Group::Crash) { self.down_for_good(nodes).min(nodes - 1) } else { 0 }
+    }
+
+    fn has(&self, group: Group) -> bool {
+        self.families.iter().any(|family| family.traits().group == Some(group))
+    }
+
+    /// These faults of the network, with the faults of nodes that any of `others` has.
+    pub(super) fn with_nodes_of(&self, others: &[&Self]) -> Self {
+        let is_included = |family: &Family| match family.traits().group {
+            Some(group) if !OF_NETWORK.contains(&group) => others.iter().any(|it| it.has(group)),
+            _ => self.families.contains(family),
+        };
+        let mut named = self.named.clone();
+        for group in others.iter().flat_map(|other| &other.named) {
+            if !named.contains(group) {
+                named.push(*group);
+            }
+        }
+        Self {
+            families: Family::ALL.into_iter().filter(is_included).collect(),
+            named,
+            down_at_most: self.down_at_most,
+            drift_ppb: others.iter().map(|other| other.drift_ppb).max().unwrap_or(0),
+        }
+    }
+
+    /// Returns an error if these faults of a group say something that only the `common` faults of its test can decide.
+    pub(super) fn check_within(&self, common: &Self) -> Result<(), String> {
+        // Only `all` has families of no group.
+        let began_with_all = self.families.iter().any(|family| family.traits().group.is_none());
+        for group in OF_NETWORK {
+            let is_stated = self.named.contains(&group) || (began_with_all && !self.has(group));
+            if is_stated && self.has(group) != common.has(group) {
+                return Err(format!(
+                    "`{group:?}` is a fault of the network, which all groups share: set it with `.faults`"
+                ));
+            }
+        }
+        if let Some(own) = self.down_at_most
+            && let Some(total) = common.down_at_most
+            && own > total
+        {
+            return Err(format!(
+                "{own} nodes may be down, but `.faults` allows only {total} of all groups together: raise that limit"
+            ));
+        }
+        self.check_limit()
     }
 
     /// The random faults between two times. Families that this model does not have are switched off.

@@ -50,7 +50,9 @@ pub(super) fn hunt(
         let lists_all = variable("ORRERY_ALL_SUSPECTS").is_some_and(|value| value != "0");
         for suspect in coverage.suspects().filter(|it| lists_all || !it.is_common()) {
             let example = suspect.example(subject, &worlds).map_err(told)?;
-            let (kind, lines) = (suspect.kind(), suspect.lines(example.as_ref()).join("\n"));
+            let kind = suspect.kind();
+            let lines = suspect.lines(example.as_ref()).join("\n");
+            let lines = definition.groups().with_names(&lines);
             tell(&format!(
                 "{name}: suspect {kind}; no harm followed\n{lines}\n  if the protocol intends this, add `.harmless({kind:?})`"
             ));

@@ -21,8 +21,10 @@ mod build;
 mod claims;
 mod explore;
 mod failing;
+mod groups;
 mod hunt;
 mod kept;
+mod monitors;
 mod progress;
 mod properties;
 mod run;
@@ -56,6 +58,7 @@ use watchdog::Watchdog;
 pub use adapter::Adapter;
 pub use explore::Bounds;
 pub use failing::Failing;
+pub use groups::sweep_groups;
 pub use seen::{Answered, Answers, Held, Seen};
 
 /// Everything that a property test needs apart from its own protocol.
@@ -63,6 +66,7 @@ pub mod prelude {
     pub use super::faults::{self, Group::*};
     pub use super::{Bounds, PropertyTest, Seen, model, ms, ppm, secs, strategies};
     pub use crate::run::upgrade::Versioned;
+    pub use orrery_sim::Member;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof};
 }
 
@@ -242,8 +246,10 @@ impl<N: Testable> PropertyTest<N> {
         work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
     ) -> Result<T, String> {
         self.claims.faults.check_limit()?;
-        for warning in self.claims.faults.warnings(self.case.nodes) {
-            progress::tell_once(&self.case, &format!("warning: {warning}"));
+        if self.claims.design.is_empty() {
+            for warning in self.claims.faults.warnings(self.case.nodes) {
+                progress::tell_once(&self.case, &format!("warning: {warning}"));
+            }
         }
         self.watched(place, work)
     }
@@ -256,6 +262,7 @@ impl<N: Testable> PropertyTest<N> {
         work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
     ) -> Result<T, String> {
         self.storm()?;
+        self.check_groups()?;
         let limit = settings::hang_limit()?.unwrap_or(self.hang_limit);
         let watchdog = Arc::new(Watchdog::default());
         self.claims.watchdog = Some(Arc::clone(&watchdog));

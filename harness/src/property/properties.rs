@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use orrery_sim::{Duration, Monitor};
 
-use super::claims::Always;
+use super::monitors::Always;
 use super::{Held, PropertyTest, Seen};
 use crate::find::hunt::Oracle;
 use crate::run::case::{Goal, Lasting, Swarm};

@@ -12,7 +12,7 @@ use crate::find::shrink::{self, Deadline, Stop};
 use crate::find::subject::Subject;
 use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
 use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::history::check_linearizable;
+use crate::run::history::{MODELS, check_linearizable};
 use crate::run::properties::{Checklist, PropertyKind};
 use crate::run::report::{Report, Verdict};
 use crate::run::runner::Runner;
@@ -214,7 +214,8 @@ impl Test<'_> {
     ) -> Result<String, String> {
         let (seed, name, budget) = (report.seed, name_of(self.case), self.settings.shrink);
         let (case, command) = (self.with(seed), cargo_command(&self.case.scenario));
-        let (summary, token) = (summary(report), token(&case, report));
+        let summary = summary(&report.with_names(&self.subject.groups(&case)));
+        let token = token(&case, report);
         let is_shrunk = report.verdict == Verdict::Fail;
         if !is_shrunk {
             self.check_model_fits(&case)?;
@@ -264,7 +265,11 @@ impl Test<'_> {
         let Some(runner) = self.finished(case) else { return Ok(()) };
         let judgement = check_linearizable(runner.definition(), model, runner.world().history());
         judgement.map(drop).map_err(|problem| {
-            format!("the history cannot be judged: {problem}.\nRename it for the model `{model}`, or translate it with `model::own`.")
+            let message = format!("the history cannot be judged: {problem}.");
+            if !MODELS.contains(&model.as_str()) {
+                return message;
+            }
+            format!("{message}\nRename it for the model `{model}`, or write a model with `model::deterministic`.")
         })
     }
 

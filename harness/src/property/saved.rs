@@ -227,7 +227,15 @@ fn conditions(subject: &dyn Subject, test: &Case, rule: &str) -> String {
     let faults = (model, case.swarm.map(|swarm| swarm.outage), case.liveness.is_some());
     let all =
         (case.nodes, case.clients.count, case.clients.timeout, case.links.default, faults, goal);
-    format!("{:.8}", Digest::of(&all).unwrap_or_default().to_string())
+    let mut digest = Digest::of(&all).unwrap_or_default();
+    if let Some(definition) = subject.definition() {
+        for group in definition.groups().all() {
+            let faults = (&group.families, group.down_at_most, group.drift_ppb);
+            let entries = definition.entries(case.nodes);
+            digest.feed(&(group, faults, entries)).expect("plain data has a digest");
+        }
+    }
+    format!("{:.8}", digest.to_string())
 }
 
 fn saved_in(path: &Path) -> String {

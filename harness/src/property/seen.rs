@@ -2,7 +2,7 @@
 
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::HistoryKind;
-use orrery_sim::{ClientId, Node, NodeId, OperationId, Protocol, SimTime, WorldRef};
+use orrery_sim::{ClientId, Member, Node, NodeId, OperationId, Protocol, SimTime, WorldRef};
 
 /// A run at one moment.
 ///
@@ -65,6 +65,32 @@ impl<'a, N: Node> Seen<'a, N> {
     /// Everything else: names, clocks, journals, messages in flight.
     pub const fn world(&self) -> WorldRef<'a, N> {
         self.world
+    }
+}
+
+impl<'a, P: Protocol> Seen<'a, Member<P>> {
+    /// The nodes of a group that are up. Panics if the test has no such group, or if its nodes have another type.
+    #[track_caller]
+    pub fn group<N: Node<Protocol = P>>(
+        &self,
+        name: &str,
+    ) -> impl Iterator<Item = &'a N> + use<'a, P, N> {
+        let group = match self.world.groups().named(name) {
+            Ok(group) => group,
+            Err(problem) => panic!("{problem}"),
+        };
+        let mut nodes = vec![];
+        for member in group.nodes().filter_map(|id| self.node(id.0)) {
+            let Some(node) = member.get() else {
+                let wanted = std::any::type_name::<N>();
+                panic!(
+                    "the nodes of `{name}` have the type `{}`, not `{wanted}`",
+                    member.type_name()
+                );
+            };
+            nodes.push(node);
+        }
+        nodes.into_iter()
     }
 }
 

@@ -51,7 +51,7 @@ impl<N: Testable> PropertyTest<N> {
                 names.push(format!("the faults of `.{method}`"));
             }
         }
-        for group in self.claims.faults.named() {
+        for group in self.claims.design.all_faults(&self.claims.faults).named() {
             let is_explored = match group {
                 Group::Crash => faults.crashes > 0,
                 Group::Message => faults.drops > 0 || faults.duplicates > 0,

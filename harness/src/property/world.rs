@@ -15,6 +15,7 @@ use super::faults::Faults;
 use super::{Answers, PropertyTest, strategies};
 use crate::run::case::{Case, Liveness, Swarm};
 use crate::run::definition::{ConfigOf, OperationOf, Testable};
+use crate::run::reads::Reads;
 use crate::run::upgrade::NewVersion;
 
 /// The number of keys of a [workload](PropertyTest::workload). Few keys make operations conflict.
@@ -55,6 +56,17 @@ impl<N: Testable> PropertyTest<N> {
         self.case.clients.count = clients;
         self.case.clients.workload = Some(workload);
         self.claims.operations = None;
+        self
+    }
+
+    /// Says which operations change nothing: `.reads(|op| matches!(op, Op::Status { .. }))`. Hunts and explorations end with such
+    /// an operation, a pass needs one to complete, and a [model](super::model::deterministic) is checked faster. Without this
+    /// method, Orrery guesses from names such as `Get`.
+    pub fn reads(
+        mut self,
+        only_reads: impl Fn(&OperationOf<N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.claims.reads = Reads::stated(move |operation| only_reads(operation.get()));
         self
     }
 
@@ -162,7 +174,8 @@ impl<N: Testable> PropertyTest<N> {
     /// Panics if the text is not such a predicate.
     #[track_caller]
     pub fn aim_at(mut self, moment: &str) -> Self {
-        match crate::run::swarm::moment(moment) {
+        let groups = self.claims.design.groups(&self.claims.faults);
+        match crate::run::swarm::moment(&groups.with_ids(moment)) {
             Ok(moment) => self.case.plan.items.push(Swarm::aim_at(moment)),
             Err(error) => panic!("{error}"),
         }

@@ -11,6 +11,7 @@ use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::{Completion, Generator};
 use orrery_sim::erased::{self, AnyConfig, AnyData, AnyNode, AnyProtocol};
+use orrery_sim::groups::Groups;
 use orrery_sim::registration::{
     FaultModel, Membership, NoteEntry, Registration, Statistic, Workload,
 };
@@ -93,6 +94,14 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
         self.set_up(nodes)
     }
+    /// The groups of a property test.
+    #[doc(hidden)]
+    fn groups(&self) -> Groups {
+        Groups::NONE
+    }
+    /// Gives the configuration of each node the type of its group.
+    #[doc(hidden)]
+    fn assign_types(&self, _configs: &mut [AnyConfig]) {}
     /// As [`Registration::monitors`].
     fn monitors(&self, nodes: u32) -> Box<dyn Panel<N>>;
     /// As [`Registration::conformance`].
@@ -418,6 +427,14 @@ pub fn erased<N: Testable>(definition: Arc<dyn Definition<N>>) -> Arc<dyn Defini
 
 struct AnyDefinition<N: Node>(Arc<dyn Definition<N>>);
 
+impl<N: Testable> AnyDefinition<N> {
+    fn erase(&self, configs: Vec<ConfigOf<N>>) -> Vec<AnyConfig> {
+        let mut erased: Vec<AnyConfig> = configs.into_iter().map(AnyConfig::new::<N>).collect();
+        self.0.assign_types(&mut erased);
+        erased
+    }
+}
+
 struct AnyMembership<N: Node>(Box<dyn Membership<N>>);
 
 impl<N: Testable> Membership<AnyNode> for AnyMembership<N> {
@@ -470,10 +487,13 @@ impl<N: Testable> Definition for AnyDefinition<N> {
         self.0.statistics()
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<AnyConfig>, String> {
-        Ok(self.0.set_up(nodes)?.into_iter().map(AnyConfig::new::<N>).collect())
+        Ok(self.erase(self.0.set_up(nodes)?))
     }
     fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<AnyConfig>, String> {
-        Ok(self.0.set_up_upgraded(nodes)?.into_iter().map(AnyConfig::new::<N>).collect())
+        Ok(self.erase(self.0.set_up_upgraded(nodes)?))
+    }
+    fn groups(&self) -> Groups {
+        self.0.groups()
     }
     fn monitors(&self, nodes: u32) -> Box<dyn Panel> {
         erased::panel(self.0.monitors(nodes), self.0.summarize())

@@ -15,6 +15,7 @@ pub(crate) mod oracles;
 pub(crate) mod panics;
 pub mod properties;
 pub(crate) mod readable;
+pub(crate) mod reads;
 pub(crate) mod replay_verdict;
 pub mod report;
 pub mod runner;

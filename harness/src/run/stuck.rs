@@ -137,7 +137,10 @@ fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &[(NodeId, NodeId)]) -
             format!("{}{remark}", readable(Value::of(&timer)))
         })
         .collect();
-    if !timers.is_empty() {
+    // A node whose only timer is `()` has no name for it.
+    if timers == [Value::Null.to_string()] {
+        waits.push("for its timer".into());
+    } else if !timers.is_empty() {
         waits.push(format!("for timer {}", timers.join(", ")));
     }
     let unreached: Vec<NodeId> =

@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use orrery_sim::{Duration, NodeId};
 
+use crate::run::reads::Reads;
+
 /// Makes the call of a node's handler with this name, so that one which does not return is reported.
 pub(crate) type WatchCall = Arc<dyn Fn(NodeId, &'static str, &mut dyn FnMut()) + Send + Sync>;
 
@@ -21,6 +23,7 @@ pub struct TestSettings {
     pub(crate) has_own_swarm: bool,
     /// How many nodes may be down at once, if the test states that.
     pub(crate) down_at_most: Option<u32>,
+    pub(crate) reads: Reads,
     /// Surrounds the calls of an exploration.
     pub(crate) watch_call: Option<WatchCall>,
 }

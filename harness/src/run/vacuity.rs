@@ -6,15 +6,10 @@ use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::registration::Workload;
 use orrery_sim::{Protocol, Sequence};
 
-/// The operations of our models that show what was written.
-const READS: [&str; 5] = ["get", "read", "contains", "dequeue", "pop"];
+use crate::run::reads::{self, Reads};
+
 /// The usual names of writes.
 const WRITES: [&str; 5] = ["put", "write", "append", "cas", "add"];
-
-/// Whether operations with this name show what was written.
-pub(crate) fn is_read(name: &str) -> bool {
-    READS.iter().any(|read| read.eq_ignore_ascii_case(name))
-}
 
 /// Which of the two classes of operations have occurred. Whatever is no read counts as a write.
 #[derive(Clone, Copy, Default)]
@@ -33,8 +28,8 @@ impl Classes {
         (self.reads || !other.reads) && (self.writes || !other.writes)
     }
 
-    pub(super) fn add(&mut self, operation: &str) {
-        if is_read(operation) {
+    pub(super) fn add(&mut self, is_read: bool) {
+        if is_read {
             self.reads = true;
         } else {
             self.writes = true;
@@ -57,6 +52,7 @@ impl Operations {
         history: &Sequence<HistoryEntry<P>>,
         workload: Option<&Workload>,
         administrative: &[&str],
+        reads: &Reads,
     ) -> Self {
         let mut operations = Self { are_generated: workload.is_some(), ..Self::default() };
         let mut names = BTreeSet::new();
@@ -65,14 +61,15 @@ impl Operations {
             if let HistoryKind::Invoke(operation) = &entry.what {
                 let name = P::kind(operation).name;
                 if !administrative.contains(&name) {
-                    operations.requested.add(name);
+                    let is_read = reads.contains::<P>(operation);
+                    operations.requested.add(is_read);
                     names.insert(name);
-                    open.insert(entry.operation, name);
+                    open.insert(entry.operation, is_read);
                 }
-            } else if let Some(name) = open.remove(&entry.operation)
+            } else if let Some(is_read) = open.remove(&entry.operation)
                 && matches!(entry.what, HistoryKind::Ok(_))
             {
-                operations.completed.add(name);
+                operations.completed.add(is_read);
             }
             // A working system gets here after a few operations.
             if operations.completed.has_both() {
@@ -84,8 +81,8 @@ impl Operations {
             let mut mix = workload.iter().flat_map(|workload| &workload.mix);
             mix.any(|(key, weight)| *weight > 0 && key.eq_ignore_ascii_case(name))
         };
-        if names.iter().all(is_in_mix) {
-            operations.requested.reads |= READS.iter().any(is_in_mix);
+        if !reads.are_stated() && names.iter().all(is_in_mix) {
+            operations.requested.reads |= reads::USUAL_NAMES.iter().any(is_in_mix);
             operations.requested.writes |= WRITES.iter().any(is_in_mix);
         }
         operations

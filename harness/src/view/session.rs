@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use serde_json::Value as Json;
 
+use orrery_sim::groups::Groups;
 use orrery_sim::plan::{Action, Behaviour, MessageAddress};
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, Vocabulary, WallTime};
@@ -83,6 +84,12 @@ pub trait Session {
     /// The figure of the world at the cursor.
     fn figure(&self) -> Figure {
         Figure::of_view(self.view())
+    }
+
+    /// The groups of the nodes. Rows and views have ids, and whoever shows them puts in the names.
+    #[doc(hidden)]
+    fn groups(&self) -> Groups {
+        Groups::NONE
     }
 
     /// The [remarks](orrery_sim::Monitor::remark) of the monitors at the cursor.

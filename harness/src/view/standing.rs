@@ -144,7 +144,9 @@ impl Stall {
         let mut stall = Self::of_report(report, runner.properties())?;
         let view = live::view(runner.world());
         let faults = lasting_faults(&view);
-        let cause = if !faults.is_empty() && !has_core(runner, &view) {
+        // Nothing says which groups a goal needs.
+        let has_quorums = runner.world().groups().is_empty();
+        let cause = if has_quorums && !faults.is_empty() && !has_core(runner, &view) {
             Some(Obstacle::TooFew(None))
         } else {
             unserved_client(&view, runner)

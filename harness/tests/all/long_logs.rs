@@ -130,7 +130,7 @@ fn sets_and_maps_have_no_order() {
 fn a_run_ends_at_its_first_wrong_event() {
     let durable = |mistake| test(mistake).durable(["log"]);
     let agreed = |mistake| test(mistake).agrees_on_log("one log", |node| &node.log);
-    for test in [
+    for test in vec![
         durable(Mistake::WrongRecord),
         durable(Mistake::LateRecord),
         durable(Mistake::ChangesOldEntry),

@@ -224,7 +224,10 @@ fn message_of(test: fn()) -> String {
 #[test]
 fn a_model_that_does_not_fit_blames_no_run() {
     let message = message_of(|| drop(test(Saving::Syncs).linearizable(model::kv()).run(0..1)));
-    assert!(message.contains("`model::own`") && message.lines().count() == 2, "{message}");
+    assert!(
+        message.contains("`model::deterministic`") && message.lines().count() == 2,
+        "{message}"
+    );
 }
 
 #[test]

@@ -10,6 +10,7 @@ use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
 use super::SLACK;
 use super::dice::Dice;
 use super::final_state::{self, is_final};
+use super::majorities::Majorities;
 use super::operations::Operations;
 use crate::run::case::{Case, CaseError, Goal, Swarm};
 use crate::run::definition::Definition;
@@ -60,6 +61,7 @@ pub(in crate::find) struct Arena {
     /// How long the scenario runs after its faults and operations.
     pub rest: Duration,
     pub(super) operations: Operations,
+    pub(super) majorities: Majorities,
     /// The nodes that clients send requests to.
     pub entries: Vec<NodeId>,
     /// Whether the verdict of an oracle fails an episode. Otherwise it is a suspect.
@@ -126,6 +128,7 @@ impl Arena {
             has_general_goals: base.links.overrides.is_empty()
                 && base.checks.goals.iter().all(|goal| is_general(goal) || is_final(goal)),
             entries,
+            majorities: Majorities::draw(nodes, &definition.groups(), dice),
             end_share,
             definition: Arc::clone(definition),
             case: base,

@@ -101,19 +101,23 @@ impl Connectivity {
     /// Draws another group for `actor`.
     pub(super) fn redraw(&mut self, game: &Game<'_>, actor: NodeId, dice: &mut Dice) {
         let nodes = self.sides.len();
-        let mut others: Vec<usize> = (0..nodes).filter(|other| *other != actor.index()).collect();
+        let mut others: Vec<NodeId> =
+            NodeId::all(nodes as u32).filter(|other| *other != actor).collect();
         dice.shuffle(&mut others);
         // Nodes that have missed the latest events are the most likely to contradict them.
         if dice.percent(35) {
-            others.sort_by_key(|other| game.episode.summaries.event(NodeId::from_index(*other)));
+            others.sort_by_key(|other| game.episode.summaries.event(*other));
         }
+        others.insert(0, actor);
+        game.arena.majorities.put_first(&mut others);
+        others.remove(0);
         // How many others are on the actor's side: a bare majority, all, all but one, none, or any number.
-        let half = nodes / 2;
+        let half = game.arena.majorities.size() - 1;
         let any = dice.below(nodes);
         let peers = dice.pick(&[half, half, nodes, nodes, nodes, nodes.saturating_sub(2), 0, any]);
         let is_rest_together = peers == 0 || dice.percent(50);
         self.sides.fill(0);
-        for other in others.into_iter().skip(peers) {
+        for other in others.into_iter().skip(peers).map(NodeId::index) {
             self.sides[other] = if is_rest_together { 1 } else { 1 + other };
         }
         // Without a partition, only a filter disturbs the exchange, so it is more likely then.

@@ -54,10 +54,15 @@ impl Game<'_> {
         let is_up = world.node(id).is_some();
         let is_stalled = self.episode.faults.stalled.contains(&id);
         match fault {
-            Fault::Crash if is_up && arena.allows(Family::Crash) && self.may_be_down(id) => {
+            Fault::Crash
+                if is_up && arena.allows(Family::Crash) && self.may_suffer(Family::Crash, id) =>
+            {
                 self.act(&Action::Crash { node, after_effects: None });
             }
-            Fault::Wipe if self.episode.faults.wipes < arena.wipes && self.may_be_down(id) => {
+            Fault::Wipe
+                if self.episode.faults.wipes < arena.wipes
+                    && self.may_suffer(Family::Amnesia, id) =>
+            {
                 self.episode.faults.wipes += 1;
                 self.episode.faults.stalled.retain(|other| *other != id);
                 self.act(&Action::Wipe(node));
@@ -142,12 +147,19 @@ impl Game<'_> {
                 || (is_halted(id) && self.arena.limits_pauses())
         };
         let others = self.nodes().filter(|other| *other != id && is_down(*other));
-        id.0 <= self.arena.case.nodes && others.count() < self.arena.down_at_most
+        id.0 <= self.arena.case.nodes
+            && others.count() < self.arena.down_at_most
+            && world.groups().can_spare(id, &is_down)
+    }
+
+    /// Whether this node may go down by a fault of `family`.
+    fn may_suffer(&self, family: Family, id: NodeId) -> bool {
+        self.world().groups().tolerates(id, family) && self.may_be_down(id)
     }
 
     /// Whether the fault model allows a pause of this node, or a stall of its disk.
     fn may_halt(&self, family: Family, id: NodeId) -> bool {
-        self.arena.allows(family) && (!self.arena.limits_pauses() || self.may_be_down(id))
+        self.arena.allows(family) && (!self.arena.limits_pauses() || self.may_suffer(family, id))
     }
 
     /// The hold has a name, so that it can end while messages are still held.
@@ -180,7 +192,7 @@ impl Game<'_> {
     pub(super) fn crash_inside(&mut self, id: NodeId) -> bool {
         let after_effects = self.episode.faults.crash_after.take();
         if after_effects.is_none()
-            || !(self.arena.crashes_inside && self.may_be_down(id))
+            || !(self.arena.crashes_inside && self.may_suffer(Family::Crash, id))
             || self.world().is_interrupted()
         {
             return false;

@@ -41,7 +41,7 @@ impl FollowUp {
             restarts.extend(NodeId::all(nodes).map(Self::Restart));
         }
         // Each bare majority that leaves out some node, as a set of bits.
-        let groups = (0..(1_u32 << nodes) - 1).filter(|group| group.count_ones() == nodes / 2 + 1);
+        let groups = (0..(1_u32 << nodes) - 1).filter(|group| arena.majorities.contains(*group));
         let mut all = vec![Self::Plain];
         for mut candidates in [restarts, groups.map(Self::Majority).collect()] {
             dice.shuffle(&mut candidates);

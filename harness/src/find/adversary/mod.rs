@@ -50,6 +50,7 @@ mod faults;
 mod final_state;
 mod follow_up;
 mod knowledge;
+mod majorities;
 mod messages;
 mod moves;
 pub(super) mod novelty;

@@ -8,8 +8,11 @@ mod verdict;
 
 use std::cell::RefCell;
 
+use orrery_sim::groups::Groups;
+
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
 use crate::run::report::{Failure, Report};
 use crate::support::text::one_line;
 use crate::view::figure::Figure;
@@ -24,6 +27,7 @@ pub struct Counterexample {
     case: Case,
     report: Report,
     story: Story,
+    groups: Groups,
     /// The parameters that differ from the defaults.
     parameters: Vec<String>,
     /// What the reader must know to read the story.
@@ -62,11 +66,17 @@ impl Counterexample {
         extras: Extras,
     ) -> Result<Self, CaseError> {
         let definition = subject.definition();
+        let groups = subject.groups(case);
         let parameters = story::changed_parameters(definition.as_deref(), case);
-        let with_story = |story| Self {
-            parameters: parameters.clone(),
-            legend: case.is_episode().then(|| "Other messages are lost or late.".into()),
-            ..Self::new(case, report, story)
+        let named_report = report.with_names(&groups);
+        let with_story = |mut story: Story| {
+            story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
+            Self {
+                parameters: parameters.clone(),
+                groups: groups.clone(),
+                legend: legend(definition.as_deref(), case, report),
+                ..Self::new(case, &named_report, story)
+            }
         };
         let last = story::last_event(report);
         let fits = |entries: &[Entry]| {
@@ -98,6 +108,7 @@ impl Counterexample {
             case: case.clone(),
             report: report.clone(),
             story,
+            groups: Groups::NONE,
             parameters: vec![],
             legend: None,
             sought: None,
@@ -115,6 +126,10 @@ impl Counterexample {
         &self.report
     }
 
+    pub(crate) const fn groups(&self) -> &Groups {
+        &self.groups
+    }
+
     pub(crate) fn parameters(&self) -> &[String] {
         &self.parameters
     }
@@ -123,13 +138,13 @@ impl Counterexample {
     #[doc(hidden)]
     #[must_use]
     pub fn into_answer(self, sought: &str) -> Self {
-        Self { sought: Some(sought.into()), ..self }
+        Self { sought: Some(self.groups.with_names(sought).into()), ..self }
     }
 
     /// Adds a fact below those of the failure.
     #[doc(hidden)]
     pub fn add_fact(&mut self, fact: &str) {
-        self.facts.push(one_line(fact));
+        self.facts.push(one_line(&self.groups.with_names(fact)));
     }
 
     /// Rewrites the texts that come from programs, such as to remove temporary paths.
@@ -140,6 +155,21 @@ impl Counterexample {
             *text = rewritten(text);
         }
     }
+}
+
+fn legend(definition: Option<&dyn Definition>, case: &Case, report: &Report) -> Option<String> {
+    let mut sentences = vec![];
+    if case.is_episode() {
+        sentences.push("Other messages are lost or late.");
+    }
+    // The author of a scenario has written this name, but the author of a test has not.
+    let mut facts = report.violation.iter().flat_map(Failure::plain_facts);
+    if definition.is_some_and(Definition::is_property_test)
+        && facts.any(|it| it.contains("`quiet`"))
+    {
+        sentences.push("`quiet` is the end of the faults.");
+    }
+    if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
 
 fn outline(subject: &dyn Subject, case: &Case, report: &Report) -> Result<Story, CaseError> {

@@ -115,6 +115,7 @@ impl Counterexample {
             has_old_values: style.width >= WITH_OLD_VALUES,
             is_terse,
             marks,
+            groups: &self.groups,
         };
         table::rows(entries, format)
     }

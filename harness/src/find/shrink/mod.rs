@@ -12,6 +12,7 @@ mod edit;
 mod episodes;
 mod explicit;
 mod fingerprint;
+mod groups;
 mod heal;
 mod passes;
 mod search;

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::SimTime;
 use orrery_sim::plan::Item;
+use orrery_sim::{NodeId, SimTime};
 use serde_json::Value as Json;
 
 use super::edit::{self, groups, until, with_nodes, without};
 use super::end_after;
 use super::episodes::LONG_PLAN;
 use super::explicit::time_of;
+use super::groups::without_node;
 use super::search::Search;
 use super::values::raise_loss;
 use crate::run::case::Case;
@@ -242,27 +243,51 @@ impl Search<'_> {
         if self.is_cautious() || self.keeps_nodes() {
             return;
         }
+        if !self.subject.groups(&self.best).is_empty() {
+            return self.smaller_groups();
+        }
         for count in 1..self.best.nodes {
             let mut candidate = with_nodes(&self.best, count);
             let completed =
                 panics::catch(|| self.subject.complete_parameters(&candidate.parameters, count));
             let Ok(Ok(parameters)) = completed else { continue };
             candidate.set_initial_parameters(parameters);
-            let idle = without(&candidate, |_, _| true);
-            let larger = (self.best.clone(), self.report.clone());
-            if !self.attempt(candidate) {
-                continue;
-            }
-            if self.control.is_some() || larger.0.plan.items.is_empty() {
+            if self.attempt_fewer_nodes(candidate) {
                 return;
             }
-            // If fewer nodes fail although nothing happens to them, the rule assumes their number.
-            self.runs += 1;
-            if self.fails(&idle).is_none() {
-                return;
-            }
-            (self.best, self.report) = larger;
         }
+    }
+
+    /// Tries the run without each node in turn. Each group keeps one.
+    fn smaller_groups(&mut self) {
+        for id in NodeId::all(self.best.nodes).rev() {
+            if let Some(group) = self.subject.groups(&self.best).of(id)
+                && group.count > 1
+            {
+                let mut candidate = without_node(&self.best, group, id);
+                // Nodes with other ids draw other delays, so the failure may come later.
+                candidate.stop_at = candidate.stop_at.saturating_add(candidate.clients.timeout);
+                self.attempt_fewer_nodes(candidate);
+            }
+        }
+    }
+
+    fn attempt_fewer_nodes(&mut self, candidate: Case) -> bool {
+        let idle = without(&candidate, |_, _| true);
+        let larger = (self.best.clone(), self.report.clone());
+        if !self.attempt(candidate) {
+            return false;
+        }
+        if self.control.is_some() || larger.0.plan.items.is_empty() {
+            return true;
+        }
+        // If fewer nodes fail although nothing happens to them, the rule assumes their number.
+        self.runs += 1;
+        if self.fails(&idle).is_none() {
+            return true;
+        }
+        (self.best, self.report) = larger;
+        false
     }
 
     /// Removes clients that invoke nothing.

@@ -199,7 +199,9 @@ impl<'a> Search<'a> {
     /// `case` with the crash limit of the swarm. `None` if it cannot exceed that.
     pub(super) fn under_crash_limit(&self, case: &Case) -> Option<Case> {
         let faults = case.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
-        let can_exceed = |nodes: &u32| *nodes < case.nodes && (*nodes as usize) < faults;
+        let has_groups = !self.subject.groups(case).is_empty();
+        let can_exceed =
+            |nodes: &u32| has_groups || (*nodes < case.nodes && (*nodes as usize) < faults);
         let nodes = self.crash_limit.filter(can_exceed)?;
         let mut limited = case.clone();
         limited.plan.crash_limit = Some(CrashLimit { items: 0..case.plan.items.len(), nodes });

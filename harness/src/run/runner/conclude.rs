@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::plan::Trigger;
+use orrery_sim::plan::{Action, Disturbance, Trigger};
+use orrery_sim::suggest::closest;
 
 use super::Runner;
 use super::results::{CUT_SHORT, STOPPED};
@@ -144,6 +145,28 @@ impl Runner {
             let name = item.name.as_deref().unwrap_or(item.action.word());
             self.incomplete.push(format!("the plan's item `{name}` never happened: {why}"));
         }
+        // A test declares no kinds of message, so only a run can show that its scenario has misspelt one.
+        if self.definition.test_case().is_some() && self.case.swarm.is_none() {
+            self.incomplete.extend(self.misspelt_kind());
+        }
+    }
+
+    fn misspelt_kind(&self) -> Option<String> {
+        let sent: Vec<&str> = self.world.counters().messages().map(|(kind, _)| kind).collect();
+        self.case.plan.items.iter().find_map(|item| {
+            let (Action::Hold(filter) | Action::Disturb(Disturbance { filter, .. })) = &item.action
+            else {
+                return None;
+            };
+            let kind = filter.kind.as_deref()?;
+            if filter.selects_requests() || sent.contains(&kind) {
+                return None;
+            }
+            let near = closest(kind, &sent)?;
+            Some(format!(
+                "the plan names messages `{kind}`, and none was sent: did you mean `{near}`?"
+            ))
+        })
     }
 
     /// All that the user has named, and none of it checked.

@@ -156,7 +156,8 @@ impl Runner {
 
     fn operations(&self) -> Operations {
         let workload = self.case.clients.workload.as_ref();
-        Operations::of(self.world.history(), workload, self.definition.administrative())
+        let reads = self.definition.test_settings().reads;
+        Operations::of(self.world.history(), workload, self.definition.administrative(), &reads)
     }
 
     /// Swarms and hunts make some runs with writes alone, which a store that refuses all reads survives. So they also need a run

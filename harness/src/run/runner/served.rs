@@ -10,7 +10,6 @@ use orrery_sim::{Duration, NodeId, Protocol, SimTime};
 
 use super::Runner;
 use crate::run::properties::{PropertyKind, PropertyResult};
-use crate::run::vacuity::is_read;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
@@ -24,6 +23,7 @@ enum Outcome {
 /// An operation of the history.
 struct Request {
     kind: &'static str,
+    is_read: bool,
     /// The event and the time of its invocation.
     event: u64,
     time: SimTime,
@@ -66,6 +66,7 @@ impl Runner {
     /// The operations of the run, without the administrative ones, which checkers ignore.
     fn requests(&self) -> Vec<Request> {
         let administrative = self.definition.administrative();
+        let reads = self.definition.test_settings().reads;
         let mut requests: Vec<Request> = vec![];
         let mut open = BTreeMap::new();
         for entry in self.world.history() {
@@ -77,6 +78,7 @@ impl Runner {
                         let outcome = Outcome::Open;
                         requests.push(Request {
                             kind,
+                            is_read: reads.contains::<AnyProtocol>(operation),
                             event: entry.event,
                             time: entry.time,
                             end: None,
@@ -137,7 +139,7 @@ impl Runner {
         };
         let any_served = later().map(is_served).max();
         let read_served =
-            later().filter(|it| is_read(it.kind) && it.event > healed.event).map(is_served).max();
+            later().filter(|it| it.is_read && it.event > healed.event).map(is_served).max();
         let mut results = vec![];
         for (name, what, served) in [
             (format!("{check} {when}"), "operation", any_served),

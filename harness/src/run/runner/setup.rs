@@ -97,7 +97,7 @@ pub(super) fn draw_case(
     let is_core = |set: &[NodeId]| definition.is_core(nodes, set);
     let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
     let names = Names { moments: definition.moments(), vocabulary: definition.vocabulary() };
-    let mut case = swarm::draw_with(&case, &limits, &names, upgrades)?;
+    let mut case = swarm::draw_with(&case, &limits, &names, &definition.groups(), upgrades)?;
     if definition.test_settings().never_retries {
         case.clients.timeout = case.clients.patience;
     }

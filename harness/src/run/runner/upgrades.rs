@@ -11,6 +11,7 @@ use orrery_sim::{NodeId, OperationId, Protocol, World};
 
 use crate::run::case::Case;
 use crate::run::properties::{NEW_VERSION_RUNS, PropertyKind, PropertyResult};
+use crate::run::reads::has_usual_name;
 use crate::run::vacuity::Classes;
 
 /// What the nodes have done while they ran one version.
@@ -112,7 +113,7 @@ impl Upgrades {
         for entry in history.range(new_entries.clone()) {
             if let HistoryKind::Invoke(operation) = &entry.what {
                 let name = AnyProtocol::kind(operation).name;
-                self.requested.add(name);
+                self.requested.add(has_usual_name(name));
                 self.open.insert(entry.operation, name);
             }
         }
@@ -121,7 +122,7 @@ impl Upgrades {
             && let Some(&name) = self.open.get(operation)
         {
             self.activity(node).has_got_request = true;
-            self.activity(node).requested.add(name);
+            self.activity(node).requested.add(has_usual_name(name));
             self.was_new_asked_alone |= !self.versions.contains(&Version::Old);
         }
         for entry in history.range(new_entries) {
@@ -130,7 +131,7 @@ impl Upgrades {
                 && let (HistoryKind::Ok(_), Some(node)) = (&entry.what, entry.node)
             {
                 self.activity(node).served += 1;
-                self.activity(node).completed.add(name);
+                self.activity(node).completed.add(has_usual_name(name));
                 self.has_served_since_request |= self.new.has_got_request;
             }
         }

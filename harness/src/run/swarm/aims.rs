@@ -192,7 +192,7 @@ impl Faults<'_> {
         let passes = draw.below(tactic.passes + 1) as u32;
         moment.occurrence = moment.occurrence.saturating_add(passes);
         let (mark, name) = (format!("moment-{number}"), format!("aimed-{number}"));
-        let node = self.node(draw);
+        let node = self.victim(tactic.family, draw);
         if tactic.family == Family::Crash && draw.below(2) == 0 && handle_at(&mut moment, node) {
             let after_effects = Some(draw.below(EFFECTS + 1) as u32);
             let crash = Action::Crash { node: Target::Node(node), after_effects };

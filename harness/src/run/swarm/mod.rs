@@ -8,7 +8,8 @@ mod outages;
 mod upgrades;
 
 use orrery_sim::buggify::Site;
-use orrery_sim::ledger::Family;
+use orrery_sim::groups::{Groups, NodeGroup};
+use orrery_sim::ledger::{Family, Group};
 use orrery_sim::plan::{Action, CrashLimit, Item, Plan, Target, Trigger};
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::FaultModel;
@@ -56,7 +57,7 @@ pub fn node_count(case: &Case) -> u32 {
 /// # Errors
 /// If the case demands more than the protocol claims to tolerate.
 pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
-    draw_with(case, limits, &Names::default(), true)
+    draw_with(case, limits, &Names::default(), &Groups::NONE, true)
 }
 
 /// [`draw`], for a protocol that declares names from which the moments of aimed faults follow. Without `upgrades`, it
@@ -65,6 +66,7 @@ pub(crate) fn draw_with(
     case: &Case,
     limits: &Limits<'_>,
     names: &Names,
+    groups: &Groups,
     upgrades: bool,
 ) -> Result<Case, CaseError> {
     let mut drawn = case.clone();
@@ -75,7 +77,7 @@ pub(crate) fn draw_with(
         let (model, case) = (&limits.model, &mut drawn);
         let first = case.plan.items.len();
         let mut faults =
-            Faults { swarm, case, model, randomness: &randomness, switches, away: vec![] };
+            Faults { swarm, case, model, groups, randomness: &randomness, switches, away: vec![] };
         faults.draw_all();
         faults.sites(limits.sites);
         if 0 < swarm.aimed() {
@@ -112,6 +114,7 @@ struct Faults<'a> {
     swarm: &'a Swarm,
     case: &'a mut Case,
     model: &'a FaultModel,
+    groups: &'a Groups,
     randomness: &'a Randomness,
     /// One bit for each family: whether it is on.
     switches: u64,
@@ -162,11 +165,21 @@ impl Faults<'_> {
         let overlaps = |(other, from, to): &&(Family, SimTime, SimTime)| {
             *other == family && *from <= end && start <= *to
         };
-        let is_free = self.away.iter().filter(overlaps).count() < self.model.down_at_most as usize;
+        let is_free = self.away.iter().filter(overlaps).count() < self.limit(family) as usize;
         if is_free {
             self.away.push((family, start, end));
         }
         is_free
+    }
+
+    /// How many faults of a family may overlap.
+    fn limit(&self, family: Family) -> u32 {
+        // The engine does not count these faults, and all of them may strike one group.
+        if matches!(family.traits().group, Some(Group::Byzantine | Group::Rot)) {
+            let groups = self.groups.all().iter().filter(|group| group.tolerates(family));
+            return groups.map(|group| group.down_at_most).fold(self.model.down_at_most, u32::min);
+        }
+        self.model.down_at_most
     }
 
     /// Whether a family is on. Each is off in half of the runs. Its switch is drawn even if the protocol does not
@@ -215,10 +228,22 @@ impl Faults<'_> {
         NodeId::from_index(draw.below(u64::from(self.case.nodes)) as usize)
     }
 
+    /// A node whose group tolerates this family.
+    fn victim(&self, family: Family, draw: &mut Draw<'_>) -> NodeId {
+        let groups = self.groups.all().iter().filter(|group| group.tolerates(family));
+        let nodes: Vec<NodeId> = groups.flat_map(NodeGroup::nodes).collect();
+        if nodes.is_empty() {
+            self.node(draw)
+        } else {
+            nodes[draw.below(nodes.len() as u64) as usize]
+        }
+    }
+
     /// Half of the targets are the current leader, if there is one, because random faults rarely hit it.
-    fn target(&self, draw: &mut Draw<'_>) -> Target {
-        let is_leader = draw.below(2) == 0;
-        let node = self.node(draw);
+    fn target(&self, family: Family, draw: &mut Draw<'_>) -> Target {
+        // Few designs with groups have a leader, and a fault that finds none is skipped.
+        let is_leader = draw.below(if self.groups.is_empty() { 2 } else { 8 }) == 0;
+        let node = self.victim(family, draw);
         if is_leader { Target::Role(String::from("leader")) } else { Target::Node(node) }
     }
 
@@ -228,7 +253,11 @@ impl Faults<'_> {
         // The drawn drift and offset are added to the scenario's own.
         let clocks = &mut self.case.clocks;
         clocks.resize_with(self.case.nodes as usize, Clock::default);
-        for clock in clocks {
+        for (id, clock) in NodeId::all(self.case.nodes).zip(clocks) {
+            if !self.groups.tolerates(id, Family::Clock) {
+                continue;
+            }
+            let most = self.groups.of(id).map_or(most, |group| group.drift_ppb.min(most));
             let drift = draw.below(2 * most + 1).cast_signed() - most.cast_signed();
             let offset = draw.below(1_000_000_000).cast_signed();
             let shown = clock.read(SimTime::ZERO).as_nanos();

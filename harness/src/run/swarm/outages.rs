@@ -68,7 +68,7 @@ impl Faults<'_> {
         draw: &mut Draw<'_>,
         end: SimTime,
     ) -> Option<(Action<Json>, End)> {
-        let node = self.target(draw);
+        let node = self.target(family, draw);
         let disk = |fault| (Action::Disk { node: node.clone(), fault }, End::On(mend));
         Some(match family {
             Family::Crash => {

@@ -15,6 +15,7 @@ use std::rc::Rc;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::figure::{Cell, Path, Sketch, Tone};
+use orrery_sim::groups::Groups;
 use orrery_sim::{Node, NodeId, Value, World};
 
 use crate::run::panics;
@@ -92,7 +93,27 @@ impl NodeFigure {
             world.last_state(id).map(|node| declared(node).unwrap_or_else(|| derived(node)));
         let is_down = world.node(id).is_none() && 0 < world.incarnation(id);
         let status = status(world.node(id).map_or("", Node::role), is_down, world.is_paused(id));
-        Self { id, is_down, status, sketch: sketch.unwrap_or_default() }
+        let mut node = Self { id, is_down, status, sketch: sketch.unwrap_or_default() };
+        node.use_names(world.groups());
+        node
+    }
+
+    /// Its name in its group, or else its id.
+    pub fn name(&self) -> String {
+        self.sketch.name.clone().unwrap_or_else(|| self.id.to_string())
+    }
+
+    /// Calls the nodes of groups by their names, also in its cells.
+    pub(crate) fn use_names(&mut self, groups: &Groups) {
+        let Some(group) = groups.of(self.id) else { return };
+        let sketch = &mut self.sketch;
+        sketch.group = Some(group.name.clone());
+        sketch.name = Some(groups.name_of(self.id));
+        let slots = sketch.strips.iter_mut().flat_map(|strip| strip.slots.iter_mut().flatten());
+        let columns = sketch.columns.iter_mut().map(|(_, cell)| cell);
+        for cell in columns.chain(slots.map(|slot| &mut slot.cell)) {
+            cell.text = groups.with_names(&cell.text).into();
+        }
     }
 
     /// A node of a view, with the default sketch.
@@ -132,6 +153,13 @@ impl Figure {
     pub fn of_view(view: &WorldView) -> Self {
         let nodes = view.nodes.iter().map(|node| Rc::new(NodeFigure::of_view(node)));
         Self { nodes: nodes.collect() }
+    }
+
+    pub(crate) fn with_names(mut self, groups: &Groups) -> Self {
+        for node in &mut self.nodes {
+            Rc::make_mut(node).use_names(groups);
+        }
+        self
     }
 
     /// Whether the nodes are drawn as dots.

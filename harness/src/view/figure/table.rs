@@ -34,6 +34,10 @@ pub(super) const NARROW: usize = 90;
 /// The visible rows.
 struct Table<'a> {
     rows: &'a [Rc<NodeFigure>],
+    /// The nodes of the whole figure.
+    all: &'a [Rc<NodeFigure>],
+    /// The fewest columns of a name, so that the tables of all groups begin alike.
+    name_width: usize,
     layout: &'a Layout<'a>,
 }
 
@@ -53,7 +57,34 @@ struct BoxColumn {
 }
 
 pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
-    let table = Table { rows: &visible(&figure.nodes, layout, wanted), layout };
+    // Each group has other fields, and so a table of its own.
+    let groups = figure.nodes.chunk_by(|one, other| one.sketch.group == other.sketch.group);
+    let name_width =
+        figure.nodes.iter().filter_map(|node| node.sketch.name.as_ref()).map(String::len).max();
+    let mut grid = Grid::default();
+    for nodes in groups {
+        let table = Table {
+            rows: &visible(nodes, layout, wanted),
+            all: &figure.nodes,
+            name_width: name_width.unwrap_or(0),
+            layout,
+        };
+        let mut part = laid_out(&table, nodes.len());
+        // Nodes without state need no row of headings.
+        if name_width.is_some() && part.lines.first().is_some_and(Vec::is_empty) {
+            part.lines.remove(0);
+            for y in 0..table.rows.len() {
+                part.put(y, Span::new(table.name_width + GAP, Tone::Faint, "(no state)"));
+            }
+        }
+        grid.put_below(0, part);
+    }
+    grid
+}
+
+/// The grid of a table that stands for so many nodes.
+fn laid_out(table: &Table<'_>, nodes: usize) -> Grid {
+    let layout = table.layout;
     let wides = table.wides();
     let most = if table.box_legend().is_some() { RESERVED_WITH_DETAILS } else { RESERVED };
     let reserved =
@@ -79,7 +110,7 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> G
         band.put_beside(GAP, table.wide(*wide, share));
     }
     grid.put_below(1, band);
-    grid.put_below(0, table.legend(figure.nodes.len(), &left_out));
+    grid.put_below(0, table.legend(nodes, &left_out));
     grid
 }
 
@@ -126,10 +157,18 @@ fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
 }
 
 impl Table<'_> {
+    fn name_of(&self, id: NodeId) -> String {
+        self.all
+            .get(id.index())
+            .and_then(|node| node.sketch.name.clone())
+            .unwrap_or_else(|| id.to_string())
+    }
+
     fn names(&self) -> Grid {
         let mut grid = Grid::default();
         for (node, y) in self.rows.iter().zip(1..) {
-            grid.put(y, Span { node: Some(node.id), ..Span::heading(0, node.id.to_string()) });
+            let name = format!("{:width$}", node.name(), width = self.name_width);
+            grid.put(y, Span { node: Some(node.id), ..Span::heading(0, name) });
         }
         grid
     }
@@ -154,7 +193,7 @@ impl Table<'_> {
         for label in distinct(edges.map(|(_, label)| label)) {
             columns.push(self.column(&label.text, |node| {
                 let ends = node.sketch.edges.iter().filter(|(_, edge_label)| edge_label == label);
-                Some(label.tone.on(Cell::list(ends.map(|(to, _)| to)).text))
+                Some(label.tone.on(Cell::list(ends.map(|(to, _)| self.name_of(*to))).text))
             }));
         }
         columns
@@ -291,7 +330,7 @@ impl Table<'_> {
         let mut left = (width + 1).saturating_sub(x);
         let sized = |id: NodeId| {
             let widest = cells(id).map(|cell| cell.text.width()).max().unwrap_or(0);
-            let inner = widest.min(BOX).max(id.to_string().len());
+            let inner = widest.min(BOX).max(self.name_of(id).len());
             left = left.checked_sub(inner + 1)?;
             Some((id, inner))
         };
@@ -304,7 +343,7 @@ impl Table<'_> {
             grid.put(1, Span::new(0, Tone::Faint, clipped(&more, x - 1)));
         }
         for (id, inner) in shown {
-            grid.put(0, Span::new(x, Tone::Faint, id.to_string()));
+            grid.put(0, Span::new(x, Tone::Faint, self.name_of(id)));
             for (node, y) in self.rows.iter().zip(1..) {
                 let Some(cell) = belief(node, id) else { continue };
                 let tone = if node.is_down { Tone::Faint } else { cell.tone };

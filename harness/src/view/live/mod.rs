@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
+use orrery_sim::groups::Groups;
 use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
 
@@ -224,6 +225,10 @@ impl LiveSession {
 }
 
 impl Session for LiveSession {
+    fn groups(&self) -> Groups {
+        self.current.runner.world().groups().clone()
+    }
+
     fn header(&self) -> &Header {
         &self.header
     }

@@ -8,6 +8,7 @@ use serde::de::{self, IgnoredAny};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value as Json;
 
+use orrery_sim::groups::Groups;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
@@ -57,6 +58,15 @@ pub struct RecordingHeader {
     /// The interventions of people, each in a few words.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interventions: Vec<String>,
+}
+
+/// The first line, with what the released [`RecordingHeader`] has no field for.
+#[derive(Serialize, Deserialize)]
+pub(super) struct FirstLine {
+    #[serde(flatten)]
+    pub(super) header: RecordingHeader,
+    #[serde(default, skip_serializing_if = "Groups::is_empty")]
+    pub(super) groups: Groups,
 }
 
 /// What the seed decided before the first event, and what the scenario itself planned, in words.

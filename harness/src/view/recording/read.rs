@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use zstd::stream::read::Decoder;
 
 use orrery_sim::Digest;
+use orrery_sim::groups::Groups;
 
 use crate::run::report::Report;
 use crate::view::marks::Mark;
@@ -16,7 +17,7 @@ use crate::view::session::Row;
 
 use super::RecordingError;
 use super::file::{check_start, mark, mark_says, other_format};
-use super::lines::{EventLine, MarkLine, RecordingEnd, RecordingHeader};
+use super::lines::{EventLine, FirstLine, MarkLine, RecordingEnd, RecordingHeader};
 
 /// The first characters of a line with an event, and of one with a complete world.
 pub(super) const EVENT_START: &str = r#"{"n":"#;
@@ -53,6 +54,7 @@ pub struct Reader {
     checksum: Digest,
     events: u64,
     header: RecordingHeader,
+    pub(super) groups: Groups,
     end: Option<RecordingEnd>,
 }
 
@@ -71,8 +73,8 @@ impl Reader {
         let broken = Broken { path: &shown, is_marked, start: 0, events: 0 };
         let (text, end) = decoded.map_err(|cut| broken.frame(&cut))?;
         let line = text.lines().next().unwrap_or_default();
-        let header = match serde_json::from_str::<RecordingHeader>(line) {
-            Ok(header) if header.orrery_recording == super::FORMAT => header,
+        let FirstLine { header, groups } = match serde_json::from_str::<FirstLine>(line) {
+            Ok(first) if first.header.orrery_recording == super::FORMAT => first,
             Ok(_) | Err(_) => return Err(other_format(&shown, line)),
         };
         let mut checksum = Digest::default();
@@ -90,6 +92,7 @@ impl Reader {
             checksum,
             events: 0,
             header,
+            groups,
             end: None,
         })
     }

@@ -16,7 +16,7 @@ use crate::run::runner::Runner;
 use crate::view::describe::{Describer, intervention};
 use crate::view::session::RowKind;
 
-use super::lines::{Drawn, EventLine, RecordingEnd, RecordingHeader, ViewLine, json};
+use super::lines::{Drawn, EventLine, FirstLine, RecordingEnd, RecordingHeader, ViewLine, json};
 use super::track::Tracker;
 use super::{FORMAT, Source, engine};
 
@@ -152,7 +152,8 @@ impl Recorder {
             plan: self.source.plan.clone(),
             interventions: case.interventions.iter().map(intervention).collect(),
         };
-        self.line(Part::Header, json(&header))
+        let groups = self.runner.world().groups().clone();
+        self.line(Part::Header, json(&FirstLine { header, groups }))
     }
 
     fn view(&mut self) -> Line {

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use serde::de::IgnoredAny;
 
+use orrery_sim::groups::Groups;
 use orrery_sim::{Sequence, SimTime};
 
 use crate::run::report::{Failure, Report, Verdict};
@@ -27,6 +28,7 @@ const BLOCKS_MOST: usize = 16;
 pub struct RecordedSession {
     recorded: RecordingHeader,
     header: Header,
+    groups: Groups,
     note: String,
     marks: Sequence<Mark>,
     report: Report,
@@ -79,6 +81,7 @@ impl RecordedSession {
         };
         let mut session = Self {
             header: recorded.header(),
+            groups: reader.groups.clone(),
             current: Rebuilt::blank(recorded.nodes),
             report: unfinished(&recorded, &Sequence::new()),
             recorded,
@@ -258,6 +261,10 @@ fn unfinished(header: &RecordingHeader, marks: &Sequence<Mark>) -> Report {
 }
 
 impl Session for RecordedSession {
+    fn groups(&self) -> Groups {
+        self.groups.clone()
+    }
+
     fn header(&self) -> &Header {
         &self.header
     }
@@ -303,7 +310,8 @@ impl Session for RecordedSession {
     }
 
     fn figure(&self) -> Figure {
-        self.twin().map_or_else(|| Figure::of_view(self.view()), Session::figure)
+        self.twin()
+            .map_or_else(|| Figure::of_view(self.view()).with_names(&self.groups), Session::figure)
     }
 
     fn remarks(&self) -> &[String] {

@@ -1,5 +1,6 @@
 //! What a story says about one event, before it is laid out.
 
+use orrery_sim::groups::Groups;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
@@ -129,14 +130,24 @@ impl Entry {
     }
 
     /// The input after its sender and receiver: `n1 -> n2 Vote`.
-    pub(super) fn addressed_input(&self) -> String {
+    pub(super) fn addressed_input(&self, groups: &Groups) -> String {
         let input = &self.input;
-        match (self.origin, self.node) {
+        match (self.origin, self.node.map(|node| groups.name_of(node))) {
             (Origin::Fault, _) | (_, None) => input.clone(),
-            (Origin::Peer(from), Some(to)) => format!("{from} -> {to} {input}"),
+            (Origin::Peer(from), Some(to)) => format!("{} -> {to} {input}", groups.name_of(from)),
             (Origin::Client(from), Some(to)) => format!("{from} -> {to} {input}"),
             (Origin::Local, Some(node)) => format!("{node} {input}").trim_end().into(),
         }
+    }
+
+    /// Calls the nodes of groups by their names, except in what a node has printed.
+    pub(crate) fn use_names(&mut self, groups: &Groups) {
+        let mut below = std::mem::take(&mut self.below);
+        let own = below.iter_mut().filter(|(sign, _)| *sign != PRINTED).map(|(_, text)| text);
+        for text in self.texts_mut().chain(own) {
+            *text = groups.with_names(text).into();
+        }
+        self.below = below;
     }
 
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {

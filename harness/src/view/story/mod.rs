@@ -22,6 +22,8 @@ mod wording;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use orrery_sim::groups::Groups;
+
 use crate::compat::failure::Citations;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
@@ -163,7 +165,7 @@ fn evidence(trace: &Trace, failure: Option<&Failure>, suspected: Option<u64>) ->
 
 /// An event in one line: who told whom what, and the notes, roles and answers that followed.
 pub fn event_line(row: &Row) -> String {
-    let input = Entry::of(row).addressed_input();
+    let input = Entry::of(row).addressed_input(&Groups::NONE);
     let more = consequences(row);
     if more.is_empty() { input } else { format!("{input}: {}", more.join("; ")) }
 }

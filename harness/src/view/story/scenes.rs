@@ -68,7 +68,9 @@ pub(super) fn figure(world: &World<AnyNode>, relevance: &Relevance<'_>) -> Figur
         };
         let mut sketch = derived::sketch(&readable(Value::brief(state, SHOWN)), state.epoch());
         sketch.columns.sort_by_key(|(name, _)| relevance.of_column(name));
-        Rc::make_mut(node).sketch = sketch;
+        let node = Rc::make_mut(node);
+        node.sketch = sketch;
+        node.use_names(world.groups());
     }
     figure
 }

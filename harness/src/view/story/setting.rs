@@ -21,7 +21,8 @@ pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> St
 
 /// The parameters of `case` that differ from the defaults, each as `name = value`. Programs see only their `config`.
 pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Case) -> Vec<String> {
-    let Some(definition) = definition else { return vec![] };
+    // The parameters of a test are the sizes of its groups, which the story shows anyway.
+    let Some(definition) = definition.filter(|it| it.groups().is_empty()) else { return vec![] };
     let Ok(given) = definition.with(&case.parameters) else { return vec![] };
     let values = given.parameters().unwrap_or_default();
     let mut changed = if given.host().is_some() {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::NodeId;
+use orrery_sim::groups::Groups;
 use unicode_width::UnicodeWidthStr;
 
 use super::entry::{Entry, NARRATION, Need, Origin};
@@ -28,6 +29,7 @@ pub(crate) struct Format<'a> {
     pub is_terse: bool,
     /// The letters of the events that facts cite.
     pub marks: &'a BTreeMap<u64, char>,
+    pub groups: &'a Groups,
 }
 
 /// The rows of `entries`, below the headings of the columns.
@@ -79,7 +81,11 @@ impl<'a> Table<'a> {
     fn new(entries: &[Entry], last: &Entry, format: Format<'a>) -> Self {
         let mut nodes: BTreeSet<_> =
             entries.iter().flat_map(|entry| [entry.node, entry.peer()]).flatten().collect();
-        let pitch = nodes.last().map_or(0, |node| node.to_string().len() + 1);
+        let pitch = nodes
+            .iter()
+            .map(|node| format.groups.name_of(*node).len().max(2) + 1)
+            .max()
+            .unwrap_or(0);
         if !format.has_lanes || nodes.len() * pitch > format.width / LANES_SHARE {
             nodes.clear();
         }
@@ -107,7 +113,9 @@ impl<'a> Table<'a> {
             return None;
         }
         let mut row = " ".repeat(self.stamp_width());
-        row.extend(self.nodes.iter().map(|node| padded(&node.to_string(), self.pitch)));
+        row.extend(
+            self.nodes.iter().map(|node| padded(&self.format.groups.name_of(*node), self.pitch)),
+        );
         Some(clipped(&(row + &padded("input ", column) + "what changed"), self.format.width))
     }
 
@@ -186,7 +194,8 @@ impl<'a> Table<'a> {
         let room = self.room();
         // No arrow shows that a node has sent a message to itself.
         let is_drawn = !self.nodes.is_empty() && entry.peer() != entry.node;
-        let text = if is_drawn { entry.input.clone() } else { entry.addressed_input() };
+        let text =
+            if is_drawn { entry.input.clone() } else { entry.addressed_input(self.format.groups) };
         let mut rest = text;
         let mut rows = vec![];
         while rows.len() + 1 < limit && rest.width() > room {
@@ -210,7 +219,7 @@ impl<'a> Table<'a> {
             match (texts.last_mut(), entry.node) {
                 (Some(last), _) if !is_remark => last.push(','),
                 (None, Some(node)) if !is_remark && !self.nodes.is_empty() => {
-                    texts.push(format!("{node} {text}"));
+                    texts.push(format!("{} {text}", self.format.groups.name_of(node)));
                     continue;
                 }
                 _ => {}

@@ -351,7 +351,22 @@ impl Writer<'_> {
             let mut meanwhile = earlier.take_while(|other| other.number > sender);
             meanwhile.any(|other| other.is_fault() || self.is_episode && other.epochs.is_some())
         };
-        event.is_overtaken || has_moved_on(nodes.0) || has_moved_on(nodes.1)
+        event.is_overtaken
+            || has_moved_on(nodes.0)
+            || has_moved_on(nodes.1)
+            || self.seems_later_reply(event, sender)
+    }
+
+    /// Whether the last input would be read as the reply to a message that arrived after it was sent.
+    fn seems_later_reply(&self, event: &Event, sender: u64) -> bool {
+        let mut meanwhile = self
+            .selection
+            .shown
+            .range(sender..event.number)
+            .filter(|it| **it > sender)
+            .map(|it| self.trace.event(*it));
+        event.number == self.trace.last()
+            && meanwhile.any(|other| other.node == event.peer() && other.peer() == event.node)
     }
 
     /// The words for a lost effect; `None` if it would not have outlived its node anyway.

@@ -37,6 +37,9 @@ const NO_SETTINGS: [&str; 11] = [
     "adapter",
 ];
 
+/// The modules `groups` and `own_models` cross these with the searches, because they need other nodes.
+const ELSEWHERE: [&str; 4] = ["group", "clients_ask", "faults_of", "reads"];
+
 /// The names of the public methods of `PropertyTest` in the sources below `folder`.
 fn methods(folder: &Path, names: &mut BTreeSet<String>) {
     for entry in std::fs::read_dir(folder).unwrap() {
@@ -65,7 +68,7 @@ fn each_method_has_its_row_here_and_in_the_manual() {
     let harness = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut names = BTreeSet::new();
     methods(&harness.join("src"), &mut names);
-    let known = ROWS.iter().map(|row| row.method).chain(NO_SETTINGS);
+    let known = ROWS.iter().map(|row| row.method).chain(NO_SETTINGS).chain(ELSEWHERE);
     assert_eq!(names, known.map(String::from).collect());
 
     let manual = std::fs::read_to_string(harness.join("../docs/test/testing.md")).unwrap();

@@ -15,6 +15,7 @@ use super::walk::Walk;
 use crate::find::adversary::decision::{Decision, Due};
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::episode::Game;
+use crate::run::reads::Reads;
 
 /// Reads and writes are chosen among so many drawn operations.
 const CANDIDATES: usize = 32;
@@ -54,7 +55,7 @@ impl Requests {
     }
 }
 
-/// A read, and writes of the same key. Workloads do not declare them.
+/// A read, and writes of the same key.
 struct Accesses {
     read: Option<AnyData>,
     writes: Vec<AnyData>,
@@ -62,16 +63,18 @@ struct Accesses {
 
 impl Accesses {
     /// A write carries a value, so the shortest operation is taken for the read. Its arguments are the key.
-    fn among(drawn: impl Iterator<Item = AnyData>) -> Self {
+    /// The reads that a test states come first.
+    fn among(drawn: impl Iterator<Item = AnyData>, reads: &Reads) -> Self {
         let mut drawn: Vec<_> =
             drawn.map(|it| (serde_json::to_value(&it).unwrap_or_default(), it)).collect();
-        drawn.sort_by_cached_key(|(json, _)| {
+        let is_read = |operation: &AnyData| reads.only_reads(operation) == Some(true);
+        drawn.sort_by_cached_key(|(json, operation)| {
             let text = json.to_string();
-            (arguments(json).len(), text.len(), text)
+            (!is_read(operation), arguments(json).len(), text.len(), text)
         });
         let Some((read, _)) = drawn.first() else { return Self { read: None, writes: vec![] } };
         let key = arguments(read);
-        let others = drawn.iter().filter(|(json, _)| json != read);
+        let others = drawn.iter().filter(|(json, operation)| json != read && !is_read(operation));
         let mut writes: Vec<_> =
             others.filter(|(json, _)| arguments(json).starts_with(&key)).collect();
         if writes.is_empty() {
@@ -250,7 +253,8 @@ fn draw(
     }
     let number = game.episode.drawn[client.index()];
     let accesses = requests.accesses.entry((client, number)).or_insert_with(|| {
-        Accesses::among((0..CANDIDATES).filter_map(|_| generator(client, number, &mut dice.0)))
+        let drawn = (0..CANDIDATES).filter_map(|_| generator(client, number, &mut dice.0));
+        Accesses::among(drawn, &game.arena.definition.test_settings().reads)
     });
     let operation =
         if task == Task::Read { accesses.read.as_ref() } else { dice.any(&accesses.writes) };
@@ -264,7 +268,8 @@ mod tests {
     use super::*;
 
     fn accesses(operations: &[Json]) -> (Json, Json) {
-        let found = Accesses::among(operations.iter().cloned().map(AnyData::new));
+        let found =
+            Accesses::among(operations.iter().cloned().map(AnyData::new), &Reads::default());
         (json!(found.read), json!(found.writes))
     }
 

@@ -205,13 +205,14 @@ impl<'a> Walk<'a> {
         }
     }
 
-    pub(super) const fn majority(&self) -> usize {
-        self.game.arena.case.nodes as usize / 2 + 1
+    pub(super) fn majority(&self) -> usize {
+        self.game.arena.majorities.size()
     }
 
     fn draw_group(&mut self, size: usize) -> Vec<NodeId> {
         let mut group: Vec<NodeId> = self.game.nodes().collect();
         self.dice().shuffle(&mut group);
+        self.game.arena.majorities.put_first(&mut group);
         group.truncate(size);
         group
     }
@@ -224,6 +225,7 @@ impl<'a> Walk<'a> {
             other.sort_by_key(|id| *id == self.adversary.actor);
         }
         other.sort_by_key(|id| group.contains(id));
+        self.game.arena.majorities.put_first(&mut other);
         other.truncate(self.majority());
         other
     }

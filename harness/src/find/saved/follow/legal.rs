@@ -59,10 +59,12 @@ impl Follower<'_> {
             Event::Deed(outcome)
                 if matches!(outcome.kind(), Some(ActionKind::Crash | ActionKind::Wipe)) =>
             {
-                let away = NodeId::all(case.nodes)
-                    .filter(|id| world.node(*id).is_none_or(Node::is_recovering));
+                let is_away = |id| world.node(id).is_none_or(Node::is_recovering);
+                let mut away = NodeId::all(case.nodes).filter(|id| is_away(*id));
+                let limit = definition.fault_model(case.nodes).down_at_most as usize;
                 (case.is_episode() || world.up().any(|(_, node)| node.is_recovering()))
-                    && (definition.fault_model(case.nodes).down_at_most as usize) < away.count()
+                    && (away.clone().count() > limit
+                        || away.any(|id| !world.groups().can_spare(id, &is_away)))
             }
             _ => false,
         }

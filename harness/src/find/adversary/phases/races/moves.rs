@@ -174,6 +174,7 @@ impl Race<'_, '_> {
         let mut group: Vec<NodeId> = self.walk.game.nodes().filter(|id| *id != target).collect();
         if self.dice().percent(35) {
             self.dice().shuffle(&mut group);
+            self.walk.game.arena.majorities.put_first(&mut group);
             group.truncate(self.walk.majority());
         }
         let class = mix(self.walk.game.episode.summaries.role(target), group.len() as u64);

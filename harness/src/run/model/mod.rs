@@ -1,14 +1,21 @@
 //! The models for which a clients' history can be linearizable.
 
+mod steps;
+
 use std::marker::PhantomData;
+use std::sync::Arc;
 
 use orrery_check::linearizability::Detail;
-use orrery_check::{Entry, EntryKind, History, Model, OperationId, ProcessId};
+use orrery_check::{Entry, EntryKind, History, OperationId, ProcessId};
 use orrery_sim::Protocol;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::HistoryKind;
 
 use crate::run::history::{self, Judgement};
+use crate::run::reads::Reads;
+
+pub use orrery_check::Model;
+pub use steps::{Steps, deterministic, nondeterministic};
 
 /// Checks whether histories of a protocol are linearizable.
 pub trait Judge<P: Protocol>: Send + Sync {
@@ -31,6 +38,12 @@ pub trait Judge<P: Protocol>: Send + Sync {
         history: HistoryRef<'_, P>,
     ) -> Option<Result<Judgement, String>> {
         self.judge(history)
+    }
+
+    /// The same model for a test that states these reads; `None` if it has no use for them.
+    #[doc(hidden)]
+    fn with_reads(&self, _reads: &Reads) -> Option<Arc<dyn Judge<P>>> {
+        None
     }
 }
 
@@ -76,7 +89,8 @@ pub struct Own<P, M, I, O> {
     protocol: PhantomData<fn() -> P>,
 }
 
-/// A model that a test defines. `input` and `output` convert operations and responses for it.
+/// A [`Model`] of the checker, for an object whose responses cannot be listed. `input` and `output` convert operations and responses
+/// for it. [`deterministic`] is shorter, and compiles much faster.
 pub const fn own<P, M, I, O>(name: &'static str, model: M, input: I, output: O) -> Own<P, M, I, O>
 where
     P: Protocol,
@@ -99,46 +113,43 @@ where
     }
 
     fn judge(&self, history: HistoryRef<'_, P>) -> Option<Result<Judgement, String>> {
-        Some(self.examine(history, Detail::Explanation))
+        Some(examine(history, &self.model, &self.input, &self.output, Detail::Explanation))
     }
 
     fn find_nonlinearizable(
         &self,
         history: HistoryRef<'_, P>,
     ) -> Option<Result<Judgement, String>> {
-        Some(self.examine(history, Detail::Blame))
+        Some(examine(history, &self.model, &self.input, &self.output, Detail::Blame))
     }
 }
 
-impl<P, M, I, O> Own<P, M, I, O>
-where
-    P: Protocol,
-    M: Model,
-    I: Fn(&P::Operation) -> M::Input,
-    O: Fn(&P::Output) -> M::Output,
-{
-    fn examine(&self, history: HistoryRef<'_, P>, detail: Detail) -> Result<Judgement, String> {
-        let entries = history.iter().map(|entry| {
-            let kind = match &entry.what {
-                HistoryKind::Invoke(operation) => EntryKind::Invoke((self.input)(operation)),
-                HistoryKind::Ok(output) => EntryKind::Ok((self.output)(output)),
-                HistoryKind::Fail => EntryKind::Fail,
-                HistoryKind::Info => EntryKind::Info,
-            };
-            let process = ProcessId(entry.process.0.into());
-            let operation = OperationId(history::number(entry.operation));
-            let made = Entry::new(process, operation, entry.time.as_nanos(), kind);
-            let made = made.at_event(entry.event);
-            match entry.node {
-                Some(node) => made.on_node(node.0),
-                None => made,
-            }
-        });
-        let converted = History::from_entries(entries.collect::<Vec<_>>());
-        let names =
-            || history.iter().map(|it| history::client_name(it.process, it.operation)).collect();
-        let judged =
-            converted.map(|history| history::judged(&history, &self.model, detail, &names));
-        judged.map_err(|error| error.to_string())
-    }
+fn examine<P: Protocol, M: Model>(
+    history: HistoryRef<'_, P>,
+    model: &M,
+    input_of: &dyn Fn(&P::Operation) -> M::Input,
+    output_of: &dyn Fn(&P::Output) -> M::Output,
+    detail: Detail,
+) -> Result<Judgement, String> {
+    let entries = history.iter().map(|entry| {
+        let kind = match &entry.what {
+            HistoryKind::Invoke(operation) => EntryKind::Invoke(input_of(operation)),
+            HistoryKind::Ok(output) => EntryKind::Ok(output_of(output)),
+            HistoryKind::Fail => EntryKind::Fail,
+            HistoryKind::Info => EntryKind::Info,
+        };
+        let process = ProcessId(entry.process.0.into());
+        let operation = OperationId(history::number(entry.operation));
+        let made = Entry::new(process, operation, entry.time.as_nanos(), kind);
+        let made = made.at_event(entry.event);
+        match entry.node {
+            Some(node) => made.on_node(node.0),
+            None => made,
+        }
+    });
+    let converted = History::from_entries(entries.collect::<Vec<_>>());
+    let names =
+        || history.iter().map(|it| history::client_name(it.process, it.operation)).collect();
+    let judged = converted.map(|history| history::judged(&history, model, detail, &names));
+    judged.map_err(|error| error.to_string())
 }
