@@ -44,7 +44,12 @@ pub fn write_test_scenario(case: &Case) -> String {
     }
     let title = format!("The property test `{}`", case.protocol);
     let words = Words { title: &title, about: &[], with_notes: false, has_relative_folders: false };
-    scenario_with(&case, &words, lines)
+    let text = scenario_with(&case, &words, lines);
+    if case.initial_parameters().as_object().is_none_or(serde_json::Map::is_empty) {
+        return text;
+    }
+    // The parameters of a test are the sizes of its groups. The number of nodes follows from them, also after `--set`.
+    text.replacen(&format!("\nnodes = {}\n", case.nodes), "\n", 1)
 }
 
 /// The case of a test as a file of one run has it. TOML has no null, so an operation with one becomes JSON in a string.
@@ -84,7 +89,7 @@ pub(crate) fn owner<'r>(
     let tests: Vec<&dyn Subject> =
         all.filter(|test| case_of(*test).is_some_and(|case| case.protocol == node)).collect();
     let function = title.rsplit([' ', ':']).next();
-    let namesake = tests.iter().find(|test| Some(test.name()) == function);
+    let namesake = tests.iter().find(|test| Some(&*test.name().replace('-', "_")) == function);
     let help = match (namesake, &tests[..]) {
         (Some(test), _) | (None, [test]) => return Some(*test),
         (None, []) => {
@@ -95,7 +100,8 @@ pub(crate) fn owner<'r>(
             format!("say which one with `--set protocol=NAME`; there are {}", quoted_list(&names))
         }
     };
-    let message = format!("a property test of `{node}` has saved this failure");
+    let which = if tests.is_empty() { "" } else { ", and none here has its name" };
+    let message = format!("a property test of `{node}` has saved this failure{which}");
     problems.push(Problem::at(&place, message).help(help));
     None
 }

@@ -87,6 +87,7 @@
 //! | name nodes, requests and times | [`sim::NodeId`], [`sim::OperationId`], [`sim::Duration`], [`sim::LocalTime`] |
 //! | wrap a library whose state has no `Clone` | [`sim::Replayed`] |
 //! | test a node | [`sweep()`], and the methods of [`prelude::PropertyTest`] |
+//! | test several kinds of node | [`sweep_groups`] |
 //! | state a property | [`prelude::Seen`], [`prelude::model`], [`sim::Monitor`], [`sim::Violation`] |
 //! | choose requests and faults | [`prelude::strategies`], [`prelude::faults`] |
 //! | describe the environment | [`sim::Link`], [`sim::Disk`], [`sim::Clock`] |
@@ -114,6 +115,8 @@
 //! | `wasmtime` | a compiler for nodes in Go and other WebAssembly |
 
 #![forbid(unsafe_code)]
+// The lint does not accept an `expect` at a narrower place.
+#![expect(clippy::disallowed_macros, reason = "`ui/render/names.rs` says why, and no run sees it")]
 
 // The hidden modules are the inside of the program. They are public because they were released, and for the tests.
 #[cfg(feature = "cli")]
@@ -161,4 +164,15 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
     };
     let test = orrery_harness::sweep(config).viewer(std::sync::Arc::new(view));
     test.saves_with(orrery_scenarios::write_test_failure, orrery_scenarios::read_test_failure)
+}
+
+/// Like [`sweep()`], for several kinds of node that share the protocol `P`. Add each kind with
+/// [`group`](prelude::PropertyTest::group).
+#[cfg(not(target_family = "wasm"))]
+#[track_caller]
+pub fn sweep_groups<P>(config: P::Config) -> PropertyTest<sim::Member<P>>
+where
+    P: sim::Protocol<Operation: serde::de::DeserializeOwned>,
+{
+    sweep(config)
 }

@@ -239,7 +239,10 @@ pub(crate) fn case(
             .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
     }
     let entry = document.as_table().and_then(|table| table.get("parameters"));
-    let parts = entry.and_then(|entry| Parts::of(&entry.value, subject));
+    let parts = match entry {
+        Some(entry) => Parts::of(&entry.value, subject),
+        None => subject.and_then(|subject| Parts::of_groups(&*subject.definition()?)),
+    };
     // The parameters may define the nodes. Until they can be read, errors about nodes could be false.
     if let Some(entry) = entry.filter(|_| parts.is_none() && fields.get("nodes").is_none()) {
         parameters::parameters(Some(entry), Some((1, &entry.value)), subject, problems);
@@ -249,7 +252,8 @@ pub(crate) fn case(
     }
     let parts = parts.as_ref().unwrap_or(Parts::NONE);
     let derived = parts.total().and_then(|total| {
-        Some(Tree::new(fields.entry("parameters")?.key_place.clone(), Value::Integer(total.into())))
+        let entry = fields.entry("parameters").or(fields.entry("protocol"))?;
+        Some(Tree::new(entry.key_place.clone(), Value::Integer(total.into())))
     });
     let count = fields.get("nodes").or(derived.as_ref());
     if count.is_none() {

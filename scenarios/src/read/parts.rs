@@ -1,7 +1,9 @@
 //! The names that a protocol's parts give to its nodes: `web` for all nodes of a part, and `web[2]` for its second one.
 
+use orrery_harness::Definition;
 use orrery_harness::subject::Subject;
 use orrery_sim::NodeId;
+use orrery_sim::groups::Groups;
 use orrery_sim::suggest::did_you_mean;
 
 use crate::error::Problems;
@@ -9,20 +11,38 @@ use crate::tree::Tree;
 
 use super::fields::{node, one_or_more};
 
-/// The name and the number of nodes of each part.
-pub(crate) struct Parts(Vec<(String, u32)>);
+/// The name and the number of nodes of each part. The groups of a test are parts whose nodes have names too.
+pub(crate) struct Parts(Vec<(String, u32)>, Groups);
 
 impl Parts {
-    pub(super) const NONE: &Self = &Self(Vec::new());
+    pub(super) const NONE: &Self = &Self(Vec::new(), Groups::NONE);
 
     /// The parts that the parameters describe; `None` if the protocol is unknown or cannot read them.
     pub(super) fn of(parameters: &Tree, subject: Option<&dyn Subject>) -> Option<Self> {
         let (subject, mut json) = (subject?, parameters.to_json());
-        let Some(definition) = subject.definition() else { return Some(Self(Vec::new())) };
+        let Some(definition) = subject.definition() else {
+            return Some(Self(Vec::new(), Groups::NONE));
+        };
         // An unknown parameter is reported once, and not again for each name of a part.
         let known = super::parameter_names(subject);
         json.as_object_mut()?.retain(|key, _| known.contains(key));
-        Some(Self(definition.with(&json).ok()?.parts()))
+        let definition = definition.with(&json).ok()?;
+        Some(
+            Self::of_groups(&*definition).unwrap_or_else(|| Self(definition.parts(), Groups::NONE)),
+        )
+    }
+
+    /// The groups of a test, if it has any.
+    pub(super) fn of_groups(definition: &dyn Definition) -> Option<Self> {
+        let groups = definition.groups();
+        if groups.is_empty() {
+            return None;
+        }
+        Some(Self(groups.all().iter().map(|it| (it.name.clone(), it.count)).collect(), groups))
+    }
+
+    pub(super) const fn groups(&self) -> &Groups {
+        &self.1
     }
 
     /// The number of nodes in all parts, if there are any.
@@ -40,6 +60,9 @@ impl Parts {
     pub(super) fn named(&self, tree: &Tree, problems: &mut Problems) -> Option<Vec<NodeId>> {
         let written =
             tree.as_text().map(str::trim).filter(|text| text.parse::<NodeId>().is_err())?;
+        if let Some(id) = self.1.node_named(written) {
+            return Some(vec![id]);
+        }
         let numbered = written.strip_suffix(']').and_then(|rest| rest.split_once('['));
         let name = numbered.map_or(written, |(name, _)| name);
         let index = self.0.iter().position(|(known, _)| known == name)?;

@@ -17,7 +17,7 @@ pub(super) fn predicate(
     problems: &mut Problems,
 ) -> Option<Predicate> {
     let written = text(tree, problems)?;
-    let read = Predicate::parse(written);
+    let read = Predicate::parse(&around.parts.groups().with_padded_ids(written));
     let predicate = in_words_of(around.vocabulary().as_ref(), read, tree, problems)?;
     for name in predicate.names() {
         let problem = |message| tree.problem_in(&name.span, message);
@@ -32,6 +32,11 @@ pub(super) fn predicate(
             }
             Who::ItemNode(item) => {
                 around.check_item_node(item, problems, problem);
+            }
+            // As in `role = "worker"`, which means no node.
+            Who::Role(role) if written.contains(&format!("{role:?}")) => {}
+            Who::Role(role) if let Some(help) = around.parts.groups().correction_of(role) => {
+                problems.push(problem(format!("`{role}` is not a node")).help(help));
             }
             Who::Client(_) | Who::Role(_) => {}
         }
@@ -60,8 +65,8 @@ pub(super) fn never(
     problems: &mut Problems,
 ) -> Option<Never> {
     let nodes = around.nodes.unwrap_or(u32::MAX);
-    let read =
-        Never::parse(text(tree, problems)?, around.vocabulary().as_ref(), nodes, around.clients);
+    let written = around.parts.groups().with_padded_ids(text(tree, problems)?);
+    let read = Never::parse(&written, around.vocabulary().as_ref(), nodes, around.clients);
     read.map_err(|error| report(error, tree, problems)).ok()
 }
 

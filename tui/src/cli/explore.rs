@@ -80,6 +80,11 @@ pub(super) fn explore(
         } else {
             beyond_fault_model(&explored, output)?;
         }
+        if shown.is_some()
+            && exploration.counterexample.as_ref().is_some_and(|it| it.steps.is_empty())
+        {
+            output.prose("  An ordinary run fails, which may go beyond the bounds.", 2)?;
+        }
         match (&shown, &exploration.counterexample) {
             (Some(shown), _) => tell_failure(shown, output)?,
             (None, Some(path)) => output.line(format!("\n{path}"))?,

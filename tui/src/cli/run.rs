@@ -218,8 +218,12 @@ fn run_with_moments(
     let mut hear = |row| highlights.borrow_mut().add(&row);
     let (report, properties, told) =
         resolved.subject.run_illustrated(&resolved.case, LONGEST_STORY, &wants, &mut hear)?;
-    let mut moments =
-        Moments { header: told.header, figure: vec![], highlights: Highlights::default() };
+    let mut moments = Moments {
+        header: told.header,
+        figure: vec![],
+        highlights: Highlights::default(),
+        groups: resolved.subject.groups(&resolved.case),
+    };
     if has_story(&report) {
         let width = output.screen().map_or(usize::MAX, |(columns, _)| columns.max(40) - 4);
         moments.figure = told.figure.text_within(&told.curves, width);

@@ -8,6 +8,7 @@ use orrery_harness::session::Header;
 use orrery_harness::story::Highlights;
 use orrery_harness::text::one_line;
 use orrery_harness::{Report, Verdict};
+use orrery_sim::groups::Groups;
 
 use super::output::{Output, Tone};
 use super::resolve::Resolved;
@@ -47,12 +48,17 @@ pub(super) struct Moments {
     /// The figure after the last event.
     pub(super) figure: Vec<String>,
     pub(super) highlights: Highlights,
+    pub(super) groups: Groups,
 }
 
 /// The moments that matter.
 pub(super) fn events(moments: &Moments, output: &mut Output) -> io::Result<()> {
     output.line("")?;
-    moments.highlights.lines().iter().try_for_each(|line| output.prose(line, STORY_INDENT))
+    moments
+        .highlights
+        .lines()
+        .iter()
+        .try_for_each(|line| output.prose(&moments.groups.with_names(line), STORY_INDENT))
 }
 
 /// The nodes at the end of the run.

@@ -48,6 +48,7 @@ pub(super) fn why(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exi
     output.line(format!("\n{title}"))?;
     tell_chain(session, &cone.chain, output)?;
     for (number, fact) in grounds {
+        let fact = session.groups().with_names(fact);
         let title = format!("The violation rests on event {number}");
         output.line(format!("\n{}: {fact}", output.paint(Tone::Strong, &title)))?;
         let chain = why::cone(session, number).chain;
@@ -135,9 +136,10 @@ fn tell(session: &dyn Session, event: u64, output: &mut Output) -> Result<(), Cl
     let node = node.filter(|_| !is_named).map(|node| format!("{node} ")).unwrap_or_default();
     let has_sides = matches!(&row.kind, RowKind::Fault { pairs, .. } if !pairs.is_empty());
     let title = if has_sides { title } else { words::with_node(&(node + &title), row.node) };
-    output.line(format!("  {number:>6} {time} {title}"))?;
+    let groups = session.groups();
+    output.line(format!("  {number:>6} {time} {}", groups.with_names(&title)))?;
     for note in notes {
-        output.line(format!("           {note}"))?;
+        output.line(format!("           {}", groups.with_names(note)))?;
     }
     if let Some(rule) = violation {
         output.line(format!("           {}", output.paint(Tone::Bad, rule)))?;

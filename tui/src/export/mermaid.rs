@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
 use orrery_harness::session::{Row, RowKind, Session};
+use orrery_sim::NodeId;
 use orrery_sim::step::Arrival;
 
 pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> String {
@@ -19,7 +20,11 @@ pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> Strin
         ),
         String::from("sequenceDiagram"),
     ];
-    lines.extend((1..=header.nodes).map(|node| format!("    participant n{node}")));
+    let groups = session.groups();
+    for node in NodeId::all(header.nodes) {
+        let alias = groups.of(node).map(|_| format!(" as {}", plain(&groups.name_of(node), 60)));
+        lines.push(format!("    participant {node}{}", alias.unwrap_or_default()));
+    }
     lines.extend((1..=header.clients).map(|client| format!("    actor c{client}")));
     let all = match header.nodes {
         1 => String::from("n1"),

@@ -31,7 +31,9 @@ pub(super) fn target(
     }
     if let Some(nodes) = of_part(tree, around, problems) {
         if let count @ 2.. = nodes.len() {
-            let help = format!("name one of them, from `{written}[1]` to `{written}[{count}]`");
+            let help = around.parts.groups().correction_of(written).unwrap_or_else(|| {
+                format!("name one of them, from `{written}[1]` to `{written}[{count}]`")
+            });
             problems.push(tree.problem(format!("`{written}` has {count} nodes")).help(help));
         }
         return nodes.first().copied().map(Target::Node);
@@ -52,6 +54,10 @@ pub(super) fn target(
         problems.push(
             tree.problem(format!("`{written}` is an item of the plan, not a node")).help(help),
         );
+        return None;
+    }
+    if let Some(help) = around.parts.groups().correction_of(written) {
+        problems.push(tree.problem(format!("`{written}` is not a node")).help(help));
         return None;
     }
     let roles = around.vocabulary().map(|vocabulary| vocabulary.roles);

@@ -22,10 +22,13 @@ pub(super) use explore::explore;
 pub(super) fn parse(text: &str, subject: &dyn Subject, cases: &[Case]) -> Result<Never, CliError> {
     let nodes = cases.iter().map(|case| case.nodes).max().unwrap_or(0);
     let clients = cases.iter().map(|case| case.clients.count).max().unwrap_or(0);
-    Never::parse(text, subject.vocabulary().as_ref(), nodes, clients).map_err(|error| {
-        let help = error.help.map(|help| format!(": {help}")).unwrap_or_default();
-        CliError::Input(format!("in `--find`, {}{help}", error.message))
-    })
+    let groups = cases.first().map(|case| subject.groups(case)).unwrap_or_default();
+    Never::parse(&groups.with_ids(text), subject.vocabulary().as_ref(), nodes, clients).map_err(
+        |error| {
+            let help = error.help.map(|help| format!(": {help}")).unwrap_or_default();
+            CliError::Input(format!("in `--find`, {}{help}", error.message))
+        },
+    )
 }
 
 /// A run that a search has found.

@@ -99,13 +99,15 @@ impl<'a> Canvas<'a> {
             }
         }
         let gaps = nodes.len().saturating_sub(1);
-        let pitch = (240 / gaps.max(1)).max(36);
+        let longest =
+            nodes.iter().map(|node| session.groups().name_of(*node).len()).max().unwrap_or(0);
+        let pitch = (240 / gaps.max(1)).max(36).max(8 * longest);
         Self {
             session,
             hidden,
             lanes: nodes.into_iter().zip((LEFT..).step_by(pitch)).collect(),
             pitch,
-            text: LEFT + gaps * pitch + 24,
+            text: LEFT + gaps * pitch + (4 * longest + 8).max(24),
             y: TOP + LINE,
             heights: BTreeMap::new(),
             kinds: BTreeMap::new(),
@@ -124,7 +126,8 @@ impl<'a> Canvas<'a> {
 
     /// Adds lines to the text beside the lanes.
     fn write(&mut self, class: &str, indent: usize, text: &str) {
-        for line in Line::of(Tone::Plain, super::line(text, 4 * COLUMNS)).wrap(COLUMNS - indent, 0)
+        let text = self.session.groups().with_names(text);
+        for line in Line::of(Tone::Plain, super::line(&text, 4 * COLUMNS)).wrap(COLUMNS - indent, 0)
         {
             let text: String = line.pieces().iter().map(|(_, text)| text.as_str()).collect();
             self.put(class, (self.text + 7 * indent, self.y), text.trim_end());
@@ -223,7 +226,7 @@ impl<'a> Canvas<'a> {
         title.extend(header.bugs.iter().map(|bug| format!("bug {bug}")));
         self.put("t", (self.text, 18), &cut(&title.join(", "), COLUMNS));
         for (node, x) in self.lanes.clone() {
-            self.put("b c", (x, 18), &node.to_string());
+            self.put("b c", (x, 18), &self.session.groups().name_of(node));
             self.path("lane", &format!("M{x} {TOP}V{bottom}"));
             for (place, span) in spans.iter().filter(|span| span.node == node).enumerate() {
                 let (class, name) = match &span.being {

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use orrery_harness::motif::{Motif, parts};
 use orrery_harness::scan::Words;
-use orrery_sim::predicate::{EventKind, LEADER, Place};
+use orrery_sim::groups::Groups;
+use orrery_sim::predicate::{EventKind, LEADER, Place, Who};
 use orrery_sim::{NodeId, Predicate};
 
 /// A suggestion for the next word.
@@ -279,6 +280,34 @@ fn about(kind: EventKind) -> &'static str {
         EventKind::Become => "a node changes its role",
         EventKind::Deed(kind) => kind.declaration().about[0].trim(),
     }
+}
+
+/// Like [`offers`], with the names of nodes in place of their ids.
+pub(super) fn offers_with_names(
+    text: &str,
+    known: &Known<'_>,
+    groups: &Groups,
+) -> (usize, Vec<Offer>) {
+    let with_ids = groups.with_padded_ids(text);
+    if groups.is_empty() || with_ids.len() != text.len() {
+        return offers(text, known);
+    }
+    let start = text.trim_end_matches(|sign: char| sign.is_alphanumeric() || sign == '_').len();
+    let (at, mut all) = offers(&with_ids[..start], known);
+    for offer in &mut all {
+        offer.text = groups.with_names(&offer.text).into();
+    }
+    let typed = text[at..].to_lowercase();
+    all.retain(|offer| offer.text.to_lowercase().starts_with(&typed) && offer.text != text[at..]);
+    (at, all)
+}
+
+/// The first role in `motif` that is nearly the name of a node.
+pub(super) fn misspelt_node(motif: &Motif, groups: &Groups) -> Option<String> {
+    motif.steps().iter().flat_map(Predicate::names).find_map(|name| {
+        let Who::Role(role) = &name.who else { return None };
+        Some(format!("`{role}` is not a node: {}", groups.correction_of(role)?))
+    })
 }
 
 /// The first name in `motif` that does not occur in this run, as far as it is known.

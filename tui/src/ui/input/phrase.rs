@@ -33,7 +33,9 @@ impl Phrase {
         let line: String = line.pieces().iter().map(|(_, text)| text.as_str()).collect();
         let lost = row.sent.iter().filter(|sent| sent.is_lost);
         let lost = lost.map(|sent| format!("{} lost in flight", sent.kind));
-        let is_on_node = row.node.is_some_and(|node| node.to_string() == self.words[0]);
+        let groups = session.groups();
+        let is_on_node =
+            row.node.is_some_and(|node| groups.name_of(node).to_lowercase() == self.words[0]);
         let wanted = &self.words[usize::from(is_on_node)..];
         let Some((last, others)) = wanted.split_last() else { return true };
         let fits = |shown: &[String]| {
@@ -41,7 +43,7 @@ impl Phrase {
             shown.starts_with(others) && (end == last || self.is_cut && end.starts_with(last))
         };
         let mut texts = std::iter::once(line).chain(row.payload.clone()).chain(lost);
-        texts.any(|text| words(&text).windows(wanted.len()).any(fits))
+        texts.any(|text| words(&groups.with_names(&text)).windows(wanted.len()).any(fits))
     }
 }
 

@@ -124,9 +124,18 @@ impl Model {
         let mut typed = None;
         if is_predicate {
             let known = self.known();
-            (prompt.offers_at, prompt.offers) = completion::offers(&prompt.text, &known);
+            let groups = self.session().groups();
+            (prompt.offers_at, prompt.offers) =
+                completion::offers_with_names(&prompt.text, &known, &groups);
             let read = self.motif(&prompt.text);
-            prompt.remark = remark(&prompt.text, &read, &known);
+            prompt.remark = match read
+                .as_ref()
+                .ok()
+                .and_then(|motif| completion::misspelt_node(motif, &groups))
+            {
+                Some(doubt) => Some(Remark::Doubtful(doubt)),
+                None => remark(&groups.with_ids(&prompt.text), &read, &known),
+            };
             typed = self.watch(&prompt.text).filter(|_| !self.sought.is_typed);
         }
         let same = |watch: &Watch| typed.as_ref().is_some_and(|new| new.text() == watch.text());
@@ -155,9 +164,9 @@ impl Model {
     /// Parses a motif with the names of this run's protocol.
     pub(in crate::ui) fn motif(&self, text: &str) -> Result<Motif, PredicateError> {
         let vocabulary = self.session().vocabulary();
-        Motif::parse_in(text, vocabulary.as_ref()).or_else(|error| {
-            vocabulary.and_then(|names| phrase::with_kinds(text, &names)).ok_or(error)
-        })
+        Motif::parse_in(&self.session().groups().with_ids(text), vocabulary.as_ref()).or_else(
+            |error| vocabulary.and_then(|names| phrase::with_kinds(text, &names)).ok_or(error),
+        )
     }
 
     /// A search for `text` as a motif, or why it cannot be one.

@@ -18,9 +18,15 @@ pub struct Search {
 impl Model {
     /// The events whose text contains `text`, whatever the case.
     pub fn find(&self, text: &str) -> Search {
+        // Rows have the ids of nodes, where the screen has their names.
+        let with_ids = self.session().groups().with_ids(text).to_lowercase();
         let text = text.to_lowercase();
+        let has_name = with_ids != text;
         let rows = self.session().rows();
-        let hits = rows.filter(|row| contains(row, &text)).map(|row| row.number).collect();
+        let hits = rows
+            .filter(|row| contains(row, &text) || (has_name && contains(row, &with_ids)))
+            .map(|row| row.number)
+            .collect();
         Search { text, hits }
     }
 

@@ -59,6 +59,9 @@ fn story_line(model: &Model, theme: &Theme, width: usize) -> Line {
     title.clipped(room, theme.signs.ellipsis).pad_to(room).and(right)
 }
 
+/// No scenario of the catalogue has a longer name.
+const LONG_NAME: usize = 44;
+
 /// How much the first line says.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Wording {
@@ -73,7 +76,10 @@ fn first_line(model: &Model, theme: &Theme, wording: Wording, settings: &str) ->
     let (is_full, is_short) = (wording == Wording::Full, Wording::Short <= wording);
     let bar = format!(" {} ", theme.signs.bar);
     let mut line = Line::of(Tone::Title, if is_full { " orrery " } else { " " });
-    line.add(Tone::Title, header.scenario.clone());
+    // The path of a saved failure would leave no room for the verdict.
+    let is_long = !is_short && header.scenario.len() > LONG_NAME;
+    let name = if is_long { header.scenario.rsplit(['/', '\\']).next() } else { None };
+    line.add(Tone::Title, name.unwrap_or(&header.scenario));
     line.add(
         Tone::Plain,
         match wording {
@@ -238,7 +244,7 @@ fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
         Question::Operation(..) => ("request: ", "choose one, or type your own"),
     };
     let line = Line::of(Tone::Key, format!(" {name}"))
-        .then(Tone::Plain, prompt.text.clone())
+        .and(Line::verbatim(Tone::Plain, &prompt.text))
         .then(Tone::Key, theme.signs.caret);
     if let Some(problem) = &prompt.problem {
         return line.then(Tone::Bad, format!(" {problem}"));

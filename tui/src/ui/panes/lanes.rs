@@ -52,6 +52,11 @@ impl Lanes {
         Self { nodes, first, count: count.min(total), spacing: SPACING_OF_WINDOW }
     }
 
+    /// The cells from one lane to the next.
+    pub(super) const fn spacing(&self) -> usize {
+        self.spacing
+    }
+
     /// How many cells they take.
     pub const fn width(&self) -> usize {
         1 + self.count * self.spacing

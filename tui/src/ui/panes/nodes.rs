@@ -5,6 +5,7 @@ use orrery_sim::plan::Behaviour;
 use orrery_sim::{Duration, SimTime, Value};
 
 use crate::ui::navigation::index::Lane;
+use crate::ui::render::names::with_names;
 use crate::ui::render::text::{Line, clip};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
@@ -58,7 +59,10 @@ fn table(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     columns.extend(versions(model, nodes));
     columns.extend(clocks(model, nodes));
     columns.extend(fields(model, nodes, theme));
-    let mut room = width.saturating_sub(5);
+    let groups = model.session().groups();
+    let named = nodes.iter().filter(|node| groups.of(node.id).is_some());
+    let first = named.map(|node| groups.name_of(node.id).len() + 2).fold(5, usize::max);
+    let mut room = width.saturating_sub(first);
     let mut shown = Vec::new();
     for column in columns {
         match room.checked_sub(column.width() + 1) {
@@ -68,7 +72,7 @@ fn table(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         shown.push(column);
     }
     let mut heading = Line::of(Tone::Faint, "node");
-    let mut at = 5;
+    let mut at = first;
     for column in &shown {
         heading = heading.pad_to(at);
         heading.add(Tone::Faint, clip(&column.name, column.width(), theme.signs.ellipsis));
@@ -80,7 +84,7 @@ fn table(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         let sign = if is_selected { theme.signs.cursor } else { " " };
         let tone = if is_selected { Tone::Selected } else { Tone::Title };
         let mut line = Line::of(Tone::Focus, sign).then(tone, node.id.to_string());
-        let mut at = 5;
+        let mut at = first;
         for column in &shown {
             line = line.pad_to(at);
             if let Some((text, is_changed)) = column.cells.get(place) {
@@ -168,7 +172,9 @@ fn clocks(model: &Model, nodes: &[NodeView]) -> Option<Column> {
 /// One column for each short field of the state, and one for the length of each long field.
 fn fields(model: &Model, nodes: &[NodeView], theme: &Theme) -> Vec<Column> {
     let mut names: Vec<&'static str> = Vec::new();
-    for node in nodes {
+    // Each group has other fields. Those of the selected node get the room.
+    let groups = model.session().groups();
+    for node in nodes.iter().filter(|node| groups.of(node.id) == groups.of(model.selected)) {
         if let Value::Struct(_, fields) = &node.state {
             names.extend(
                 fields
@@ -221,7 +227,7 @@ fn in_cell(value: &Value, theme: &Theme) -> String {
             list.map_or_else(String::new, |(_, part)| in_cell(part, theme))
         }
         Value::Null | Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => {
-            words::short_value(value, WIDEST, theme.signs.ellipsis)
+            with_names(&words::short_value(value, WIDEST, theme.signs.ellipsis)).into()
         }
     }
 }

@@ -3,6 +3,7 @@
 use orrery_harness::session::{FlightView, NodeView, WorldView};
 use orrery_sim::{NodeId, SimTime};
 
+use crate::ui::render::names::with_names;
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
@@ -46,7 +47,7 @@ fn message(flight: &FlightView, view: &WorldView, theme: &Theme, width: usize) -
     };
     let way = format!("{}{}{}", address.from, theme.signs.to, address.to);
     let mut line = Line::of(Tone::Plain, format!("  {when:<10}"))
-        .then(Tone::Message, format!("{way:<8}"))
+        .then(Tone::Message, format!("{:<7} ", with_names(&way)))
         .then(Tone::Plain, flight.kind.clone());
     // Links are checked on arrival. So a message on a cut link is lost unless the link is healed before.
     if view.closed.binary_search(&(address.from, address.to)).is_ok() {

@@ -28,6 +28,8 @@ use super::words;
 const TIME_AT: usize = 3;
 /// The columns that a long label needs.
 const LABEL: usize = 52;
+/// The letters that a name keeps above its lane, if the text has room.
+const NAME: usize = 7;
 /// With more nodes, most lanes would be empty, so the text names the nodes.
 const LANES: usize = 8;
 
@@ -164,6 +166,10 @@ fn columns(model: &Model, width: usize) -> Columns {
     let nodes = if LANES < nodes.len() && !model.drawing.is_unfolded { vec![] } else { nodes };
     // Lanes move together for the labels, but none of the first ones disappears for them.
     let wanted = width.saturating_sub(lanes_at + LABEL).max(Lanes::narrowest(nodes.len()));
+    let groups = model.session().groups();
+    let named = nodes.iter().filter(|node| groups.of(**node).is_some());
+    let spacing = named.map(|node| groups.name_of(*node).len().min(NAME) + 1).max();
+    let wanted = wanted.max(1 + nodes.len() * spacing.unwrap_or(0));
     let lanes =
         Lanes::fit(wanted.min(width.saturating_sub(lanes_at + text)), nodes, model.selected);
     let text_at = lanes_at + lanes.width() + usize::from(lanes.is_window());
@@ -186,15 +192,24 @@ fn with_window(model: &Model, title: Line, lanes: &Lanes) -> Line {
 
 fn draw_heading(model: &Model, columns: &Columns, pen: &mut Pen<'_>) {
     pen.put(TIME_AT, 0, Tone::Faint, "t(s)");
+    let groups = model.session().groups();
     for node in columns.lanes.nodes() {
         let Some(column) = columns.lanes.column(node) else { continue };
-        let name = node.to_string();
+        let name = abbreviated(&groups.name_of(node), columns.lanes.spacing() - 1);
         // A name is centred over its lane as far as it can without touching its neighbour.
-        let at = columns.lanes_at + column - usize::from(2 < name.len());
+        let at = columns.lanes_at + column - usize::from(name.len() > 2 || !groups.is_empty());
         let tone = if node == model.selected { Tone::Selected } else { Tone::Title };
         pen.put(at, 0, tone, &name);
     }
     pen.put(columns.text_at, 0, Tone::Faint, "event");
+}
+
+/// A name that is too long keeps its first letters and its number: `work2`.
+fn abbreviated(name: &str, width: usize) -> String {
+    let word = name.trim_end_matches(|sign: char| sign.is_ascii_digit());
+    let number = &name[word.len()..];
+    let letters = width.saturating_sub(number.len()).max(1);
+    format!("{word:.letters$}{number}")
 }
 
 fn draw_line(

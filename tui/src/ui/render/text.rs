@@ -8,6 +8,7 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+use super::names::with_names;
 use super::theme::{Theme, Tone};
 
 /// One line: pieces of text, each with its tone.
@@ -22,6 +23,13 @@ impl Line {
         Self::default().then(tone, text)
     }
 
+    /// A line with the user's own text.
+    pub(in crate::ui) fn verbatim(tone: Tone, text: &str) -> Self {
+        let mut line = Self::default();
+        line.add_verbatim(tone, text);
+        line
+    }
+
     /// One more piece.
     #[must_use]
     pub fn then(mut self, tone: Tone, text: impl Into<String>) -> Self {
@@ -31,9 +39,13 @@ impl Line {
 
     /// Adds a piece.
     pub fn add(&mut self, tone: Tone, text: impl Into<String>) {
-        let text = text.into();
+        self.add_verbatim(tone, &with_names(&text.into()));
+    }
+
+    /// Adds a piece in which no id becomes a name.
+    fn add_verbatim(&mut self, tone: Tone, text: &str) {
         if !text.is_empty() {
-            self.pieces.push((tone, in_cells(&text).into_owned()));
+            self.pieces.push((tone, in_cells(text).into_owned()));
         }
     }
 
@@ -62,12 +74,14 @@ impl Line {
         for (tone, text) in self.pieces {
             if text.width() < room {
                 room -= text.width();
-                line.add(tone, text);
+                line.add_verbatim(tone, &text);
                 continue;
             }
             let width = room.saturating_sub(ellipsis.width());
             let part = if width == 0 { "" } else { split_at_width(&text, width).0 };
-            line.add(tone, if room == 0 { String::new() } else { format!("{part}{ellipsis}") });
+            if room > 0 {
+                line.add_verbatim(tone, &format!("{part}{ellipsis}"));
+            }
             break;
         }
         line
@@ -111,7 +125,7 @@ impl Line {
                         true => (rest, ""),
                         false => split_at_width(rest, room),
                     };
-                    line.add(tone, part);
+                    line.add_verbatim(tone, part);
                     used += part.width();
                     rest = after;
                 }

@@ -5,6 +5,7 @@ use ratatui::layout::Rect;
 
 use super::frame::{self, Caption};
 use super::layout::{self, Arrangement, SMALLEST, Wishes};
+use super::names::Names;
 use super::text::{Line, Pen, draw_lines};
 use super::theme::{Theme, Tone};
 use crate::ui::input::action::Pane;
@@ -17,6 +18,7 @@ use crate::ui::state::model::{Model, Sheet};
 
 /// Draws the debugger.
 pub fn draw(model: &Model, area: Rect, buffer: &mut Buffer) {
+    let _names = Names::of(model.session().groups());
     let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
     let Some(places) = arrangement(model, area) else {
         return too_small(&theme, area, buffer);
@@ -65,6 +67,7 @@ pub fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
 }
 
 fn arrangement(model: &Model, area: Rect) -> Option<Arrangement> {
+    let _names = Names::of(model.session().groups());
     let Model { focus, lower, is_zoomed, .. } = *model;
     let focus = if model.drawing.is_opening && !is_zoomed { Pane::Event } else { focus };
     let lower = if model.drawing.is_opening { Pane::Event } else { lower };
@@ -189,6 +192,7 @@ fn anchor(model: &Model, pane: Pane, height: usize) -> usize {
 
 /// The text of a pane other than the diagram.
 pub fn lines_of(model: &Model, theme: &Theme, pane: Pane, width: usize) -> Vec<Line> {
+    let _names = Names::of(model.session().groups());
     match pane {
         Pane::SpaceTime | Pane::Network | Pane::Figure => Vec::new(),
         Pane::Nodes => nodes::lines(model, theme, width),
@@ -239,6 +243,7 @@ pub fn body_now(model: &Model) -> Option<Rect> {
 
 /// The text over the panes.
 fn sheet(model: &Model, theme: &Theme, width: usize) -> (&'static str, Vec<Line>) {
+    let _names = Names::of(model.session().groups());
     match model.sheet {
         _ if model.has_about => ("About", about::lines(model, theme, width)),
         Sheet::Help if model.is_projecting() => ("Help", help::story_lines(theme, width)),

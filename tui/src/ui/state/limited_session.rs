@@ -11,6 +11,7 @@ use orrery_harness::report::{Report, Verdict};
 use orrery_harness::scan::Scanner;
 use orrery_harness::session::{Header, Row, Session, SessionError, WorldView};
 use orrery_harness::{Case, Mark};
+use orrery_sim::groups::Groups;
 use orrery_sim::plan::Action as Intervention;
 use orrery_sim::{NodeId, Sequence, Vocabulary};
 use serde_json::Value as Json;
@@ -116,6 +117,10 @@ impl Session for LimitedSession {
 
     fn figure(&self) -> Figure {
         self.session.figure()
+    }
+
+    fn groups(&self) -> Groups {
+        self.session.groups()
     }
 
     fn remarks(&self) -> &[String] {

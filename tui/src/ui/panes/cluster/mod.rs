@@ -45,7 +45,9 @@ pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer
         words::groups(&view.closed, count).unwrap_or_else(|| vec![NodeId::all(count).collect()]);
     let figure = model.session().figure().annotated(view);
     let tiers = if sides.len() == 1 { draw_tiers(&figure, theme, area, buffer) } else { None };
-    let Some(places) = tiers.or_else(|| largest(&sides, area.as_size())) else { return false };
+    let Some(places) = tiers.or_else(|| largest(&figure, &sides, area.as_size())) else {
+        return false;
+    };
     let pen = Pen::new(buffer, area, theme);
     let mut picture = Picture { model, theme, places: &places, pen, taken: places.nodes.clone() };
     let flights: Vec<Flight<'_>> =
@@ -68,8 +70,10 @@ pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer
     true
 }
 
-fn largest(groups: &[Vec<NodeId>], room: Size) -> Option<Places> {
-    [BOX, LINE, NAME].into_iter().find_map(|size| Places::new(groups, size, room))
+fn largest(figure: &Figure, groups: &[Vec<NodeId>], room: Size) -> Option<Places> {
+    let names = figure.nodes.iter().map(|node| node.name().len() as u16 + 1);
+    let name = Size { width: names.fold(NAME.width, u16::max), ..NAME };
+    [BOX, LINE, name].into_iter().find_map(|size| Places::new(groups, size, room))
 }
 
 /// Draws the names of the tiers or regions, and returns the places below them. `None` if there are none, or no room.
@@ -82,7 +86,7 @@ fn draw_tiers(figure: &Figure, theme: &Theme, area: Rect, buffer: &mut Buffer) -
         return None;
     }
     let groups: Vec<_> = tiers.values().cloned().collect();
-    let mut places = largest(&groups, Size::new(area.width, area.height.checked_sub(1)?))?;
+    let mut places = largest(figure, &groups, Size::new(area.width, area.height.checked_sub(1)?))?;
     for node in &mut places.nodes {
         node.y += 1;
     }
