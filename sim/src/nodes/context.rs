@@ -185,6 +185,14 @@ pub(crate) struct SharedState {
     pub groups: Groups,
     /// The different probes that were reached since the world last observed a handler; `None` if it never did.
     pub recent: Option<Vec<&'static str>>,
+    pub machines: Machines,
+}
+
+/// What a node that simulates an operating system may know.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Machines {
+    pub full_disks: Vec<NodeId>,
+    pub kernel_revision: Option<u32>,
 }
 
 /// The only way for a node to interact with the world.
@@ -495,6 +503,19 @@ impl<P: Protocol> Context<'_, P> {
             self.fault_flags.set(FaultFlags::BUGGIFIED);
         }
         strikes
+    }
+
+    /// Whether this node's disk is full. It is for a simulated kernel: a protocol learns this from a sync.
+    #[doc(hidden)]
+    pub fn is_disk_full(&self) -> bool {
+        answer(self.tape, || self.shared.machines.full_disks.contains(&self.id).into()) != 0
+    }
+
+    /// Whether a simulated kernel may follow the rules of this revision. See [`World::limit_kernels`](crate::World::limit_kernels).
+    #[doc(hidden)]
+    pub fn has_kernel_revision(&self, revision: u32) -> bool {
+        let limit = self.shared.machines.kernel_revision;
+        answer(self.tape, || limit.is_none_or(|limit| revision <= limit).into()) != 0
     }
 
     /// Runs a handler of a node that this one wraps, and takes over its effects.

@@ -246,6 +246,18 @@ pub trait Node: Sized + Serialize + 'static {
         ""
     }
 
+    /// A line for each thread of a program, with what it waits for. It is no part of the run's digest.
+    #[doc(hidden)]
+    fn thread_waits(&self) -> Vec<String> {
+        vec![]
+    }
+
+    /// The probe that counts a crash of the node in its present state.
+    #[doc(hidden)]
+    fn crash_probe(&self) -> Option<&'static str> {
+        None
+    }
+
     /// Whether a copy replays all earlier calls. Do not override it: only [`Replayed`](crate::Replayed) does.
     #[doc(hidden)]
     fn copies_by_replay(&self) -> bool {

@@ -381,6 +381,14 @@ impl<N: Node> Node for Replayed<N> {
         N::printed(self)
     }
 
+    fn thread_waits(&self) -> Vec<String> {
+        N::thread_waits(self)
+    }
+
+    fn crash_probe(&self) -> Option<&'static str> {
+        N::crash_probe(self)
+    }
+
     fn copies_by_replay(&self) -> bool {
         true
     }

@@ -59,7 +59,11 @@ impl<N: Node> World<N> {
         // The copy needs the same random draws, and must not count its probes a second time.
         let copy = clone_node(node);
         let stream = slot.stream.clone();
-        let shared = SharedState { sites: self.shared.sites.clone(), ..SharedState::default() };
+        let shared = SharedState {
+            sites: self.shared.sites.clone(),
+            machines: self.shared.machines.clone(),
+            ..SharedState::default()
+        };
         self.call_once(id, call.clone());
         self.compare_with_copy(id, copy, stream, shared, call);
     }

@@ -97,6 +97,8 @@ trait DynNode: Any + Send + Sync {
     fn read(&self, query: Query<'_>) -> Option<Reading>;
     fn sketch(&self) -> Option<Sketch>;
     fn printed(&self) -> &str;
+    fn thread_waits(&self) -> Vec<String>;
+    fn crash_probe(&self) -> Option<&'static str>;
     fn copies_by_replay(&self) -> bool;
     fn replay_alone(&self) -> Option<(usize, String)>;
     fn copy(&self) -> Box<dyn DynNode>;
@@ -172,6 +174,12 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     }
     fn printed(&self) -> &str {
         self.node.printed()
+    }
+    fn thread_waits(&self) -> Vec<String> {
+        self.node.thread_waits()
+    }
+    fn crash_probe(&self) -> Option<&'static str> {
+        self.node.crash_probe()
     }
     fn copies_by_replay(&self) -> bool {
         self.node.copies_by_replay()
@@ -350,6 +358,14 @@ impl Node for AnyNode {
 
     fn printed(&self) -> &str {
         self.0.printed()
+    }
+
+    fn thread_waits(&self) -> Vec<String> {
+        self.0.thread_waits()
+    }
+
+    fn crash_probe(&self) -> Option<&'static str> {
+        self.0.crash_probe()
     }
 
     fn copies_by_replay(&self) -> bool {

@@ -129,6 +129,7 @@ impl<N: Node> World<N> {
                 let was_full = condition.room.is_some();
                 let room = self.nodes[id.index()].journal.as_written().len();
                 self.nodes[id.index()].disk.condition.room.get_or_insert(room);
+                self.shared.machines.full_disks.push(id);
                 Ok((!was_full, format!("no room for more than {room} records")))
             }
         };
@@ -157,6 +158,7 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn repair_disk(&mut self, id: NodeId) -> Result<bool, QueueError> {
         let slot = &mut self.nodes[id.index()];
         let condition = std::mem::take(&mut slot.disk.condition);
+        self.shared.machines.full_disks.retain(|full| *full != id);
         // Records whose sync was only pretended can still be lost.
         slot.disk.not_yet_effective.retain(|family| *family == Family::LyingSync);
         let was_damaged = slot.journal.repair();

@@ -131,6 +131,9 @@ impl<N: Node> World<N> {
         let had_role = self.with_role(role) == Some(id);
         let state = self.nodes[id.index()].node.take();
         let keeps_writes = state.as_ref().is_some_and(Node::keeps_unsynced_writes);
+        if let Some(probe) = state.as_ref().and_then(Node::crash_probe) {
+            self.shared.probes.hit(probe);
+        }
         if let Some(earlier) = self.last_crashed.take()
             && self.is_tracing
         {
