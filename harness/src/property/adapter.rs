@@ -7,11 +7,15 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Node, NodeId};
 
+use crate::find::counterexample::Style;
 use crate::find::subject::Subject;
+use crate::find::sweep::SweepReport;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
 use crate::run::runner::Runner;
+use crate::run::{kernel, stuck};
 use crate::support::text::one_line;
+use crate::support::wrap::hanging;
 
 /// How many of the lines that nodes printed a test without any success shows.
 const PRINTED_LINES: usize = 5;
@@ -26,12 +30,26 @@ pub struct Adapter {
     pub(super) leak: &'static str,
     /// Frees what the nodes of a thread hold, when a test that hangs leaves that thread behind.
     pub(super) abandon: fn(ThreadId),
+    /// Says where the threads of a node are, for the thread whose call does not return.
+    pub(super) interrupt: fn(ThreadId) -> Vec<String>,
+    /// The name of the program, if it runs on a [simulated kernel](kernel).
+    pub(super) program: Option<&'static str>,
 }
 
 impl Adapter {
     /// With the advice for a call that does not return, and for runs that differ.
     pub const fn new(hang: &'static str, leak: &'static str) -> Self {
-        Self { hang, leak, abandon: |_| {} }
+        Self { hang, leak, abandon: |_| {}, interrupt: |_| vec![], program: None }
+    }
+
+    /// Says that the nodes run this program on a [simulated kernel](kernel), and how to learn where one hangs.
+    #[must_use]
+    pub const fn with_kernel(
+        self,
+        program: &'static str,
+        interrupt: fn(ThreadId) -> Vec<String>,
+    ) -> Self {
+        Self { interrupt, program: Some(program), ..self }
     }
 
     /// Sets what is called for each thread that a test leaves behind because a call does not return.
@@ -102,7 +120,34 @@ fn observe(subject: &dyn Subject, case: &Case) -> Result<(bool, Vec<String>), Ca
     }
     let history = runner.world().history();
     let has_success = history.iter().any(|entry| matches!(entry.what, HistoryKind::Ok(_)));
-    Ok((!history.is_empty() && !has_success, lines))
+    let is_useless = !history.is_empty() && !has_success;
+    if is_useless {
+        lines.extend(paragraph(&stuck::waiting_threads(runner.world())));
+    }
+    Ok((is_useless, lines))
+}
+
+/// A list of facts after an empty row, or nothing.
+pub(super) fn paragraph(facts: &[String]) -> Vec<String> {
+    if facts.is_empty() {
+        return vec![];
+    }
+    let rows = facts.iter().flat_map(|fact| hanging("  - ", &one_line(fact), Style::PLAIN.width()));
+    std::iter::once(String::new()).chain(rows).collect()
+}
+
+/// How hard the crashes of a sweep have tested the nodes' storage. `None` unless they have changed files, and have crashed.
+pub(super) fn crash_summary(report: &SweepReport) -> Option<String> {
+    let count = |probe: &str| report.probes.get(probe).map_or(0, |reached| reached.times);
+    let power_failures = count(kernel::UNSYNCED_POWER_FAILURE);
+    let unsynced = power_failures + count(kernel::UNSYNCED_KILL);
+    let all = unsynced + count(kernel::SYNCED_CRASH);
+    if all == 0 || count(kernel::DISK_CHANGE) == 0 {
+        return None;
+    }
+    Some(format!(
+        "{unsynced} of {all} crashes met unsynced data, and {power_failures} of these lost the page cache"
+    ))
 }
 
 /// Returns an error if the test has clients, and none of `seeds` lets an operation succeed.

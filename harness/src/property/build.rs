@@ -93,6 +93,14 @@ impl<N: Testable> PropertyTest<N> {
         if let Some(model) = claims.model.as_ref().and_then(|it| it.with_reads(&claims.reads)) {
             claims.model = Some(model);
         }
+        if let Some(program) = self.adapter.and_then(|adapter| adapter.program) {
+            claims.has_kernel = true;
+            // A test without a name has its saved failures in the folder of its protocol's name.
+            if !case.scenario.is_empty() {
+                claims.name = program;
+                case.protocol = program.into();
+            }
+        }
         case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);

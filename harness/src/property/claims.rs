@@ -25,6 +25,7 @@ use super::watchdog::Watchdog;
 use crate::run::case::Case;
 use crate::run::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
 use crate::run::history::{Judgement, MODELS};
+use crate::run::kernel;
 use crate::run::model::Judge;
 use crate::run::reads::Reads;
 use crate::run::test_settings::TestSettings;
@@ -52,6 +53,7 @@ pub(super) struct Claims<N: Testable> {
     pub configure: Option<Configure<N>>,
     pub completion: Option<Completion<N::Protocol>>,
     pub never_retries: bool,
+    pub has_kernel: bool,
     pub faults: Faults,
     pub design: Design,
     /// The groups of `design`, once the test is built.
@@ -80,6 +82,7 @@ impl<N: Testable> Claims<N> {
             configure: None,
             completion: None,
             never_retries: false,
+            has_kernel: false,
             faults: faults::all(),
             design: Design::default(),
             groups: Groups::NONE,
@@ -125,12 +128,16 @@ pub(super) const fn any_workload() -> Workload {
 
 impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String> {
+        let mut parameters = parameters.as_object().cloned().unwrap_or_default();
+        if self.has_kernel {
+            parameters.remove(kernel::REVISION_PARAMETER);
+        }
         if !self.design.is_empty() {
-            let design = self.design.with_counts(parameters)?;
+            let design = self.design.with_counts(&parameters.into())?;
             let groups = design.groups(&self.faults);
             return Ok(Arc::new(Self::new(Claims { design, groups, ..Claims::clone(self) })));
         }
-        if self.offered.is_some() && parameters.as_object().is_some_and(|it| !it.is_empty()) {
+        if self.offered.is_some() && !parameters.is_empty() {
             return Err("a test has no parameters: add another test with that configuration".into());
         }
         Ok(Arc::new(Self::clone(self)))
@@ -213,6 +220,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn test_settings(&self) -> TestSettings {
         TestSettings {
             never_retries: self.never_retries,
+            has_kernel: self.has_kernel,
             outages: self.outages.clone(),
             reads: self.reads.clone(),
             has_own_swarm: self.drawing_methods.contains(&"swarm"),
@@ -247,6 +255,9 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
         world.limit_pauses();
         world.set_groups(self.groups.clone());
+        if let Some(revision) = kernel::revision_of(case) {
+            world.limit_kernels(revision);
+        }
         if let Some(watchdog) = &self.watchdog {
             world.watch_calls(watchdog.watcher(case.seed));
         }

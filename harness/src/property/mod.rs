@@ -50,6 +50,8 @@ use crate::run::definition::{ConfigOf, Testable};
 use crate::run::report::Verdict;
 use crate::view::session::Session;
 
+#[doc(hidden)]
+pub use crate::run::kernel;
 pub use crate::run::model;
 use claims::Claims;
 use watchdog::Watchdog;
@@ -271,9 +273,10 @@ impl<N: Testable> PropertyTest<N> {
         let watched = case.clone();
         let outcome =
             watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &watched));
+        let outcome = outcome.map_err(|call| run::hung(&case, &call, limit, place, adapter));
         if let (Err(_), Some(adapter)) = (&outcome, adapter) {
             watchdog.threads().into_iter().for_each(adapter.abandon);
         }
-        outcome.map_err(|call| run::hung(&case, &call, limit, place, adapter))
+        outcome
     }
 }

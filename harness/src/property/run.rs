@@ -51,8 +51,13 @@ pub(super) fn hung(
         "Look for a loop without an end, or for a wait: no message arrives and no time passes until the call returns.",
         |adapter| adapter.hang,
     );
+    let mut rows = vec![format!("{told}.")];
+    if let Some((adapter, thread)) = adapter.zip(call.thread) {
+        rows.extend(adapter::paragraph(&(adapter.interrupt)(thread)));
+    }
+    let facts = rows.join("\n");
     let message = format!(
-        "{told}.\n\n\
+        "{facts}\n\n\
         {advice}\n\
         If it is only slow, raise the limit with `.hangs_after(secs(60))` on the test, or with ORRERY_HANG=60. 0 is no limit."
     );
@@ -138,6 +143,9 @@ impl Test<'_> {
             return Err(self.failure(&report, Some(place))?);
         }
         expect_evidence(self.subject, self.case, &results, self.adapter)?;
+        if let Some(summary) = adapter::crash_summary(&results.report) {
+            tell(&format!("{name}: {summary}"));
+        }
         Ok(results.report)
     }
 

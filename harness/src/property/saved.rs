@@ -17,6 +17,7 @@ use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
 use crate::find::shrink::Deadline;
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, Checks, RunOptions};
+use crate::run::kernel;
 use crate::support::atomic_file::write_atomically;
 
 /// Writes a saved failure as a scenario. That format belongs to a crate that depends on this one.
@@ -66,6 +67,7 @@ impl Test<'_> {
             within: case.checks.goals.first().and_then(|goal| goal.within),
             message: Some(message.into()),
             command: Some(command.into()),
+            kernel_revision: if has_kernel(self.subject) { Some(kernel::REVISION) } else { None },
         });
         let (text, path) =
             ((store.write)(&written, &saved), folder.join(format!("{:.8}.toml", saved.digest)));
@@ -209,6 +211,10 @@ impl SavedFailure {
         if settings.workload {
             case.clients.workload = test.clients.workload;
         }
+        let revision = settings.kernel_revision.unwrap_or(0);
+        if has_kernel(subject) && revision < kernel::REVISION {
+            case.parameters[kernel::REVISION_PARAMETER] = revision.into();
+        }
         Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
     }
 }
@@ -236,6 +242,10 @@ fn conditions(subject: &dyn Subject, test: &Case, rule: &str) -> String {
         }
     }
     format!("{:.8}", digest.to_string())
+}
+
+fn has_kernel(subject: &dyn Subject) -> bool {
+    subject.definition().is_some_and(|definition| definition.test_settings().has_kernel)
 }
 
 fn saved_in(path: &Path) -> String {

@@ -69,6 +69,8 @@ pub(super) struct Call {
     /// The event and its time. An exploration has neither.
     moment: Option<(u64, SimTime)>,
     claim: Option<&'static str>,
+    /// The thread that makes it. Only the watching thread fills this in.
+    pub thread: Option<ThreadId>,
 }
 
 impl Call {
@@ -111,7 +113,10 @@ impl CallWatcher for RunWatcher {
         let Self { seed, is_shrunk, .. } = *self;
         let Handling { node, handler, event, time, .. } = handling;
         let moment = Some((event, time));
-        self.watchdog.watch(Call { seed, is_shrunk, node, handler, moment, claim: None }, work);
+        self.watchdog.watch(
+            Call { seed, is_shrunk, node, handler, moment, claim: None, thread: None },
+            work,
+        );
     }
 }
 
@@ -169,7 +174,15 @@ impl Watchdog {
     pub(super) fn for_exploration(self: &Arc<Self>) -> WatchCall {
         let watchdog = Arc::clone(self);
         Arc::new(move |node, handler, work| {
-            let call = Call { seed: 0, is_shrunk: false, node, handler, moment: None, claim: None };
+            let call = Call {
+                seed: 0,
+                is_shrunk: false,
+                node,
+                handler,
+                moment: None,
+                claim: None,
+                thread: None,
+            };
             watchdog.watch(call, work);
         })
     }
@@ -243,7 +256,10 @@ impl Watchdog {
             thread.lasted = if turn == thread.turn { thread.lasted + LOOK } else { Duration::ZERO };
             thread.turn = turn;
             if turn % 2 == 1 {
-                calls.push((*locked(&notes.call), thread.lasted));
+                calls.push((
+                    Call { thread: Some(thread.id), ..*locked(&notes.call) },
+                    thread.lasted,
+                ));
             }
             true
         });

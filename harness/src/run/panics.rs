@@ -8,11 +8,47 @@ use std::sync::Once;
 // State outside of a run. It holds the message of a panic from the panic hook until the panic is caught on the
 // same thread. No run can read it.
 mod heard {
-    use super::{Cell, RefCell};
+    use super::{Cell, NodeFailure, RefCell};
 
     std::thread_local! {
         pub(super) static IS_CATCHING: Cell<bool> = const { Cell::new(false) };
         pub(super) static LAST: RefCell<Option<String>> = const { RefCell::new(None) };
+        pub(super) static RAISED: RefCell<Option<NodeFailure>> = const { RefCell::new(None) };
+    }
+}
+
+/// Why the program of a node fails its run.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct NodeFailure {
+    /// What has happened.
+    pub reason: String,
+    /// False for an error, an exit or a refused call.
+    pub is_panic: bool,
+    /// Where it has happened, and what the program has logged.
+    pub facts: Vec<String>,
+}
+
+impl NodeFailure {
+    /// A failure with these parts.
+    pub const fn new(reason: String, is_panic: bool, facts: Vec<String>) -> Self {
+        Self { reason, is_panic, facts }
+    }
+
+    /// Ends the handler. It unwinds with only the reason, because tests that step a world themselves expect a text.
+    pub fn raise(self) -> ! {
+        let reason = self.reason.clone();
+        heard::RAISED.set(Some(self));
+        std::panic::resume_unwind(Box::new(reason))
+    }
+
+    /// The failure behind the panic that was just caught.
+    pub(super) fn caught(payload: Box<dyn Any + Send>) -> Self {
+        let reason = message(payload);
+        match heard::RAISED.take() {
+            Some(raised) if raised.reason == reason => raised,
+            _ => Self::new(reason, true, vec![]),
+        }
     }
 }
 

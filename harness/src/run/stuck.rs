@@ -78,7 +78,22 @@ pub(crate) fn reasons<N: Node>(world: &World<N>) -> Vec<String> {
         1 => lines.push("1 message is kept back".into()),
         count => lines.push(format!("{count} messages are kept back")),
     }
+    lines.extend(waiting_threads(world));
     lines
+}
+
+/// What the threads of programs wait for. Nodes with the same thread share its line.
+pub(crate) fn waiting_threads<N: Node>(world: &World<N>) -> Vec<String> {
+    let mut groups: Vec<(String, Vec<NodeId>)> = Vec::new();
+    for id in NodeId::all(world.node_count()) {
+        for wait in world.node(id).map(Node::thread_waits).unwrap_or_default() {
+            match groups.iter_mut().find(|(known, _)| *known == wait) {
+                Some((_, nodes)) => nodes.push(id),
+                None => groups.push((wait, vec![id])),
+            }
+        }
+    }
+    groups.iter().map(|(wait, nodes)| format!("on {}, {wait}", listed(nodes))).collect()
 }
 
 /// The clients whose last operation is still open, the longest wait first.

@@ -24,6 +24,8 @@ pub struct TestSettings {
     /// How many nodes may be down at once, if the test states that.
     pub(crate) down_at_most: Option<u32>,
     pub(crate) reads: Reads,
+    /// Whether the nodes run on a [simulated kernel](super::kernel).
+    pub(crate) has_kernel: bool,
     /// Surrounds the calls of an exploration.
     pub(crate) watch_call: Option<WatchCall>,
 }

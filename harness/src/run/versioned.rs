@@ -276,6 +276,12 @@ where
     fn printed(&self) -> &str {
         self.either(A::printed, B::printed)
     }
+    fn thread_waits(&self) -> Vec<String> {
+        self.either(A::thread_waits, B::thread_waits)
+    }
+    fn crash_probe(&self) -> Option<&'static str> {
+        self.either(A::crash_probe, B::crash_probe)
+    }
     fn copies_by_replay(&self) -> bool {
         self.either(A::copies_by_replay, B::copies_by_replay)
     }

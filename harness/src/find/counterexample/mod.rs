@@ -79,8 +79,14 @@ impl Counterexample {
             }
         };
         let last = story::last_event(report);
+        let has_stacks = definition.as_ref().is_some_and(|it| it.test_settings().has_kernel);
         let fits = |entries: &[Entry]| {
-            with_story(Story::new(entries.to_vec(), last, Figure::default())).fits_small_screen()
+            let mut tried = with_story(Story::new(entries.to_vec(), last, Figure::default()));
+            // Stacks depend on the build, and must not take the place of events.
+            if has_stacks {
+                tried.facts.truncate(1);
+            }
+            tried.fits_small_screen()
         };
         Ok(with_story(match &definition {
             Some(definition) if last <= LONGEST_TRACE => {

@@ -59,6 +59,9 @@ pub(crate) struct TestSettings {
     /// The message with which the test failed, and the command that it gave for the same run.
     pub message: Option<String>,
     pub command: Option<String>,
+    /// The revision of the nodes' simulated kernel. Absent for revision 0, and for other nodes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kernel_revision: Option<u32>,
 }
 
 /// The link of a message, and the number by which the saved plan and events refer to it.

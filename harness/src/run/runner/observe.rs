@@ -132,15 +132,16 @@ impl Runner {
         let step = self.world.last();
         let node = step.event.node().map_or_else(String::new, |node| format!("{node} "));
         // Handlers return no errors, so a node with two versions reports unreadable data by a panic of its own type.
-        let (rule, facts) = match panic.downcast_ref() {
-            Some(Unreadable { problem, data }) => (
+        let (rule, facts) = if let Some(Unreadable { problem, data }) = panic.downcast_ref() {
+            (
                 "each version reads what the other wrote",
                 vec![format!("{node}{problem}"), data.clone()],
-            ),
-            None => (
-                "a node never panics",
-                vec![format!("{node}panicked at {}: {}", step.time, panics::message(panic))],
-            ),
+            )
+        } else {
+            let mut failure = panics::NodeFailure::caught(panic);
+            let verb = if failure.is_panic { "panicked" } else { "failed" };
+            failure.facts.insert(0, format!("{node}{verb} at {}: {}", step.time, failure.reason));
+            ("a node never panics", failure.facts)
         };
         self.failure = Some(Failure {
             facts,

@@ -96,9 +96,15 @@ pub(super) fn draw_case(
     let upgrades = crate::run::upgrade::may_draw(&*definition, &model);
     let is_core = |set: &[NodeId]| definition.is_core(nodes, set);
     let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
-    let names = Names { moments: definition.moments(), vocabulary: definition.vocabulary() };
+    let settings = definition.test_settings();
+    let names = Names {
+        moments: definition.moments(),
+        vocabulary: definition.vocabulary(),
+        // Further faults would exceed the swarm that a test states.
+        aims_at_kernel: settings.has_kernel && !settings.has_own_swarm,
+    };
     let mut case = swarm::draw_with(&case, &limits, &names, &definition.groups(), upgrades)?;
-    if definition.test_settings().never_retries {
+    if settings.never_retries {
         case.clients.timeout = case.clients.patience;
     }
     if let Some(host) = definition.host() {

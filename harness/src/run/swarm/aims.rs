@@ -41,7 +41,7 @@ const TACTICS: u64 = 4;
 /// The largest number of effects before a crash inside an event.
 const EFFECTS: u64 = 5;
 /// The shortest time between two items of a fault. It keeps their order when shrinking gives them fixed times.
-const INSTANT: Duration = Duration::from_nanos(1);
+pub(super) const INSTANT: Duration = Duration::from_nanos(1);
 
 /// The families of aimed faults, each as often as its weight.
 const FAMILIES: [Family; 16] = [
@@ -123,7 +123,7 @@ impl Faults<'_> {
     }
 
     /// Whether aimed faults of this family keep to the fault model and to the order of messages that links promise.
-    fn bears(&self, family: Family) -> bool {
+    pub(super) fn bears(&self, family: Family) -> bool {
         self.model.families.contains(&family)
             && (!family.traits().takes_node_away || 0 < self.model.down_at_most)
             && match family {
@@ -218,7 +218,13 @@ impl Faults<'_> {
     }
 
     /// Adds an item that waits for `moment` in `window`.
-    fn wait(&mut self, name: String, moment: Predicate, window: Window, action: Action<Json>) {
+    pub(super) fn wait(
+        &mut self,
+        name: String,
+        moment: Predicate,
+        window: Window,
+        action: Action<Json>,
+    ) {
         let trigger = Trigger::When(moment.not_before(window.0));
         let within = Some(window.1.since(SimTime::ZERO));
         self.case.plan.items.push(Item { name: Some(name), trigger, within, action });
@@ -288,10 +294,10 @@ impl Faults<'_> {
 }
 
 /// A period of a run: its beginning and its end.
-type Window = (SimTime, SimTime);
+pub(super) type Window = (SimTime, SimTime);
 
 /// Divides a period into `count` equal ones.
-fn parts((from, until): Window, count: u64) -> impl Iterator<Item = Window> {
+pub(super) fn parts((from, until): Window, count: u64) -> impl Iterator<Item = Window> {
     let width = until.since(from).as_nanos() / count.max(1);
     let at = move |place: u64| from.saturating_add(Duration::from_nanos(width * place));
     (0..count).map(move |place| (at(place), at(place + 1)))
@@ -313,7 +319,7 @@ fn handle_at(moment: &mut Predicate, node: NodeId) -> bool {
 }
 
 /// The condition that the moment `mark` has happened, and if `is_there`, at the node of the current event.
-fn follows(mark: String, is_there: bool) -> Expr {
+pub(super) fn follows(mark: String, is_there: bool) -> Expr {
     let node = |root| Box::new(Expr::Path(Path { root, steps: vec![] }));
     let marked = node(Root::Node(Who::ItemNode(mark)));
     if is_there {

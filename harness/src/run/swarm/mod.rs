@@ -2,6 +2,7 @@
 
 mod aims;
 mod core;
+mod kernel;
 mod links;
 mod moments;
 mod outages;
@@ -29,6 +30,8 @@ mod purpose {
     pub(super) const NODES: u32 = 4;
     pub(super) const SWIZZLES: u32 = 5;
     pub(super) const UPGRADES: u32 = 6;
+    pub(super) const DISK_CALLS: u32 = 7;
+    pub(super) const PREEMPTIONS: u32 = 8;
     /// The stream of a family has this number plus the family's own, so switching off one family changes no other.
     pub(super) const FAMILIES: u32 = 16;
 }
@@ -85,6 +88,10 @@ pub(crate) fn draw_with(
         }
         if upgrades {
             faults.upgrades();
+        }
+        if names.aims_at_kernel {
+            faults.crashes_at_disk_calls();
+            faults.long_preemptions();
         }
         let items = first..drawn.plan.items.len();
         drawn.plan.crash_limit = Some(CrashLimit { items, nodes: model.down_at_most });

@@ -28,6 +28,8 @@ const DERIVED: [EventKind; 12] = [
 pub(crate) struct Names {
     pub moments: &'static [&'static str],
     pub vocabulary: Option<Vocabulary>,
+    /// Whether faults use the probes and the site of a [simulated kernel](crate::run::kernel).
+    pub aims_at_kernel: bool,
 }
 
 /// The moments that the faults of a run can wait for.

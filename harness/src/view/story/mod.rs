@@ -101,6 +101,10 @@ impl Story {
         let is_episode = case.is_episode();
         let is_narrated = extras == Extras::Narration;
         let mut selection = Selection::new(&trace, &slice, is_episode, is_narrated);
+        let has_kernel = definition.test_settings().has_kernel;
+        if has_kernel {
+            selection.add_writes_before_crashes();
+        }
         let relevance = Relevance::new(&trace, &slice);
 
         let mut runner = start()?;
@@ -113,6 +117,7 @@ impl Story {
                 words: scenes::words(runner.world()),
                 is_episode,
                 is_narrated,
+                has_kernel,
                 suspect: suspect.as_ref(),
             };
             writer.entries(&scenes)

@@ -18,6 +18,8 @@ const CAUSES: usize = 10;
 const NEEDED: usize = 6;
 /// The most faults of a story.
 const FAULTS: usize = 8;
+/// The events with writes that are shown before the crash of a program.
+const WRITES_BEFORE_CRASH: usize = 2;
 /// The most narrated events of a story.
 const NARRATED: usize = 12;
 /// So many sentences explain a run without further events.
@@ -87,6 +89,23 @@ impl<'a> Selection<'a> {
             selection.shown.extend(selection.references(event));
         }
         selection
+    }
+
+    /// Shows between which calls each crash has come. A program has no state from which the slice could tell that.
+    pub(super) fn add_writes_before_crashes(&mut self) {
+        for number in self.shown.clone() {
+            let crash = self.trace.event(number);
+            let Some(node) = crash.node else { continue };
+            if !crash.is_crash() {
+                continue;
+            }
+            let writes =
+                self.trace.handled_before(node, number).filter(|event| !event.writes.is_empty());
+            for write in writes.take(WRITES_BEFORE_CRASH) {
+                self.shown.insert(write.number);
+                self.spare.retain(|spare| *spare != write.number);
+            }
+        }
     }
 
     /// Leaves out the event that is farthest from the failure. Returns false if all are needed.

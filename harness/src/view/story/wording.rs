@@ -48,6 +48,8 @@ pub(super) struct Writer<'a> {
     pub words: Words<'a, AnyProtocol>,
     pub is_episode: bool,
     pub is_narrated: bool,
+    /// A program on a simulated kernel also fails by an error, an exit or a refused call.
+    pub has_kernel: bool,
     /// The first suspect event, and what is suspect about it.
     pub suspect: Option<&'a (u64, String)>,
 }
@@ -138,7 +140,7 @@ impl Writer<'_> {
 
         let mut parts = Parts::default();
         if *has_panicked {
-            parts.add_new(Need::Essential, "panics");
+            parts.add_new(Need::Essential, if self.has_kernel { "fails" } else { "panics" });
         }
         if let Some(role) = role_and_epoch(row, event, cells.is_some()) {
             parts.add_new(Need::Essential, &role);
