@@ -4,7 +4,7 @@ use orrery::sim::{Data, NodeId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::{Host, Result};
+use crate::{FileSystem, Host, Result};
 
 /// A program that runs on each node. Write `()` for a type that it does not need.
 pub trait App: Sized + 'static {
@@ -33,9 +33,16 @@ pub trait App: Sized + 'static {
     /// single datagrams.
     const USES_TCP: bool = true;
 
-    /// Whether a failed sync returns its error. By default the node stops, as in a crash, because it cannot know what is on
-    /// its disk. With [`sweep`](crate::sweep), a failed sync of `std::fs` or `tokio::fs` always stops the node.
+    /// Whether a failed sync returns its error. By default the node stops, because it cannot know what is on its disk.
+    ///
+    /// With `sweep_processes`, a write can then find the disk full too. A failed sync drops its pages: they can still be read, but no
+    /// later sync makes them durable unless they are written again. With [`sweep`](crate::sweep), a failed sync of `std::fs` or
+    /// `tokio::fs` always stops the node.
     const HANDLES_DISK_ERRORS: bool = false;
+
+    /// What survives a power failure without a sync. Choose [`FileSystem::Ext4`] for a store that does not sync its folders, to see its
+    /// other bugs. Only `sweep_processes` has this choice.
+    const FILE_SYSTEM: FileSystem = FileSystem::Posix;
 
     /// Whether disks and connections fail as on Linux. With `sweep_processes` they always do. For [`sweep`](crate::sweep) it is off by
     /// default, because it gives each seed another run.

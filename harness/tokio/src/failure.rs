@@ -4,7 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::panic::{self, Location, PanicHookInfo};
 use std::sync::Once;
 
+use orrery::harness::property::kernel::NodeFailure;
+
 use crate::local::{has_own_process, node_local};
+use crate::runner::Failure;
 
 const IN_PLACE: &str = "A node's runtime has one thread: call `spawn_blocking`, \
     or call the closure directly if `Handle::current().runtime_flavor()` is `CurrentThread`";
@@ -32,7 +35,11 @@ pub(crate) fn watch() {
     HOOK.call_once(|| {
         let usual = panic::take_hook();
         panic::set_hook(Box::new(move |panic| {
-            if IS_NODE.get() || has_own_process() { report(describe(panic)) } else { usual(panic) }
+            #[cfg(sealed)]
+            if has_own_process() {
+                crate::isolated::report::panic(describe(panic));
+            }
+            if IS_NODE.get() { report(describe(panic)) } else { usual(panic) }
         }));
     });
     IS_NODE.set(true);
@@ -60,7 +67,7 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
 pub(crate) fn report(reason: String) {
     #[cfg(sealed)]
     if has_own_process() {
-        crate::isolated::fail(reason);
+        crate::isolated::report::fail(reason);
     }
     // A destructor of another thread-local may panic after this one is gone.
     let _ = REASON.try_with(|first| {
@@ -122,7 +129,7 @@ pub(crate) fn explained(error: &(dyn std::error::Error + 'static)) -> String {
 }
 
 /// Ends a turn.
-pub(crate) fn check() -> Result<(), String> {
+pub(crate) fn check() -> Result<(), Failure> {
     take_note();
-    REASON.take().map_or(Ok(()), Err)
+    REASON.take().map_or(Ok(()), |reason| Err(Failure(NodeFailure::new(reason, true, vec![]))))
 }

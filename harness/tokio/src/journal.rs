@@ -58,7 +58,7 @@ pub(crate) struct Disk {
     /// The records of the program's journal.
     entries: Vec<Vec<u8>>,
     pub(crate) written: Position,
-    /// Whether a sync has failed since the node has started.
+    /// Whether a write or a sync has failed since the node has started.
     pub(crate) has_failed: bool,
     /// The syncs that have no answer yet, each with what it covers.
     syncs: VecDeque<(Position, Caller, oneshot::Sender<Synced>)>,

@@ -41,11 +41,17 @@ pub(crate) fn record(record: &Record) -> String {
             Item::Link { file, target } => format!("symlink {} to {target}", file.path),
             Item::Folder { path, .. } | Item::RealFolder { path } => format!("mkdir {path}"),
             Item::Mode { file, mode } => format!("chmod {mode:o} {}", file.path),
+            Item::FailedSync { .. } => String::from("(the fsync has failed)"),
         },
         Record::Rename { from, to } => format!("rename {from} to {to}"),
         Record::Remove { path } => format!("remove {path}"),
         Record::Write { file, offset, bytes } => {
-            format!("{} at {offset}: {}", file.path, content(&bytes.0))
+            // The first bytes of a binary page say nothing.
+            let content = first_line(&bytes.0).unwrap_or_else(|| match bytes.0.len() {
+                1 => String::from("1 byte"),
+                count => format!("{count} bytes"),
+            });
+            format!("{} at {offset}: {content}", file.path)
         }
         Record::Resize { file, length } => format!("resize {} to {length}", file.path),
         Record::Flush { file } => format!("fsync {}", file.path),
@@ -54,15 +60,24 @@ pub(crate) fn record(record: &Record) -> String {
 
 /// The first line of a text, or else the length and the first bytes.
 fn content(bytes: &[u8]) -> String {
-    let line = bytes.split(|byte| b"\r\n".contains(byte)).next().unwrap_or_default();
-    let is_text = |line: &&str| !line.is_empty() && !line.contains(char::is_control);
-    let more = |is_cut| if is_cut { "..." } else { "" };
-    if let Some(line) = str::from_utf8(line).ok().filter(is_text) {
-        let shown: String = line.chars().take(TEXT).collect();
-        return format!("{shown}{}", more(shown.len() < line.len()));
+    first_line(bytes).unwrap_or_else(|| {
+        let shown = &bytes[..bytes.len().min(BYTES)];
+        format!("{} bytes {}{}", bytes.len(), shown.escape_ascii(), more(bytes.len() > BYTES))
+    })
+}
+
+/// `None` unless it is text.
+fn first_line(bytes: &[u8]) -> Option<String> {
+    let line = str::from_utf8(bytes.split(|byte| b"\r\n".contains(byte)).next()?).ok()?;
+    if line.is_empty() || line.contains(char::is_control) {
+        return None;
     }
-    let shown = &bytes[..bytes.len().min(BYTES)];
-    format!("{} bytes {}{}", bytes.len(), shown.escape_ascii(), more(BYTES < bytes.len()))
+    let shown: String = line.chars().take(TEXT).collect();
+    Some(format!("{shown}{}", more(shown.len() < line.len())))
+}
+
+const fn more(is_cut: bool) -> &'static str {
+    if is_cut { "..." } else { "" }
 }
 
 /// The first line of a request or a response of HTTP/1, and the beginning of its body.

@@ -17,6 +17,8 @@ mod posix;
 mod print;
 mod runner;
 mod runtime;
+#[cfg(sealed)]
+mod stack;
 mod upgrade;
 mod wire;
 
@@ -29,6 +31,7 @@ pub use host::{Host, Refusal};
 #[cfg(sealed)]
 pub use isolated::{Isolated, sweep_processes};
 pub use journal::Journal;
+pub use kernel::crash::FileSystem;
 pub use node::Process;
 pub use orrery;
 pub use orrery_seal::reset_sqlite;

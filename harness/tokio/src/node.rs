@@ -3,8 +3,12 @@
 use std::marker::PhantomData;
 use std::ops::Deref;
 use std::panic::AssertUnwindSafe;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex, PoisonError};
 
+use orrery::harness::property::kernel::{
+    DISK_CHANGE, LONG_PREEMPTION, RARE_DISK_CHANGE, SYNCED_CRASH, UNSYNCED_KILL,
+    UNSYNCED_POWER_FAILURE,
+};
 use orrery::sim::erased::AnyData;
 use orrery::sim::journal::{Damaged, DiskError};
 use orrery::sim::{
@@ -14,10 +18,10 @@ use orrery_seal::Clocks;
 use serde::{Serialize, Serializer};
 
 use crate::kernel::{self, Effect, Input};
-use crate::runner::{Boot, Placement, Runner, Turn};
+use crate::runner::{Boot, Failure, Placement, Runner, Turn};
 use crate::runtime::OwnThread;
 use crate::wire::{Packet, Record, Scope, Wake, Wire};
-use crate::{App, label};
+use crate::{App, FileSystem, label};
 
 /// What `Instant` reads at the start of a run, in seconds. Programs subtract from it.
 const UPTIME: u64 = 1_000_000_000;
@@ -28,8 +32,10 @@ type WireOf<A> = Wire<<A as App>::Config, <A as App>::Operation, <A as App>::Out
 type Ctx<'a, A> = Context<'a, WireOf<A>>;
 
 /// One start of an [`App`], up to its crash. It dereferences to the app's [`View`](App::View).
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Process<A: App, P = OwnThread> {
-    runner: Box<dyn Runner>,
+    /// The lock lets a shared node ask about its threads.
+    runner: Mutex<Box<dyn Runner>>,
     placement: PhantomData<fn() -> P>,
     view: A::View,
     printed: String,
@@ -37,8 +43,14 @@ pub struct Process<A: App, P = OwnThread> {
     deadline: Option<LocalTime>,
     /// Whether a crash ends only the process, so that its peers are told.
     machine_survives: bool,
-    /// Whether its files are in the page cache. The program's journal bypasses that, and a failed sync discards it.
+    /// Whether its files are in the page cache. The program's journal bypasses that.
     has_cache: bool,
+    /// See [`Boot::is_revised`].
+    is_revised: bool,
+    /// What the kernel was last told.
+    is_disk_full: bool,
+    /// The program's last change of the disk, if no sync has followed it.
+    unsynced: Option<Position>,
     blocked: Option<Blocked<A::View>>,
     /// What has arrived while it was blocked.
     inputs: AssertUnwindSafe<Vec<Input>>,
@@ -66,9 +78,24 @@ impl<A: App, P> Process<A, P> {
         ctx.stop();
     }
 
+    /// Tells the kernel of the faults that show in its calls.
+    fn pass_on_faults(&mut self, ctx: &mut Ctx<'_, A>) {
+        if A::HANDLES_DISK_ERRORS && ctx.is_disk_full() != self.is_disk_full {
+            self.is_disk_full = !self.is_disk_full;
+            self.inputs.push(Input::DiskFull(self.is_disk_full));
+        }
+        if ctx.buggify(LONG_PREEMPTION) {
+            self.inputs.push(Input::LongPreemption);
+        }
+    }
+
     fn run(&mut self, ctx: &mut Ctx<'_, A>) {
+        if self.is_revised {
+            self.pass_on_faults(ctx);
+        }
+        let runner = self.runner.get_mut().unwrap_or_else(PoisonError::into_inner);
         let inputs = std::mem::take(&mut *self.inputs);
-        let Turn { effects, sleep, view, printed } = or_fail(self.runner.turn(clocks(ctx), inputs));
+        let Turn { effects, sleep, view, printed } = or_fail(runner.turn(clocks(ctx), inputs));
         self.printed = printed;
         for effect in effects {
             let is_last = matches!(effect, Effect::Stop);
@@ -100,8 +127,14 @@ impl<A: App, P> Process<A, P> {
             Effect::Send(to, packet) => ctx.send(to, packet),
             Effect::Append(record) => {
                 self.has_cache |= is_of_file(&record);
-                ctx.append(record);
+                let is_sync = matches!(record, Record::Flush { .. });
+                let position = ctx.append(record);
+                if self.is_revised && !is_sync {
+                    self.unsynced = Some(position);
+                    ctx.probe(DISK_CHANGE);
+                }
             }
+            Effect::RareChange => ctx.probe(RARE_DISK_CHANGE),
             Effect::Checkpoint(records) => drop(ctx.checkpoint(records)),
             // Other tasks go on meanwhile. So a message that is sent too early shows as a bug.
             Effect::Sync => ctx.sync_in_background(),
@@ -123,8 +156,8 @@ impl<A: App, P> Process<A, P> {
 }
 
 /// Fails the run with the error. `panic!` would add this place to the message.
-fn or_fail<T>(result: Result<T, String>) -> T {
-    result.unwrap_or_else(|failure| std::panic::resume_unwind(Box::new(failure)))
+fn or_fail<T>(result: Result<T, impl Into<Failure>>) -> T {
+    result.unwrap_or_else(|failure| failure.into().0.raise())
 }
 
 const fn is_of_file(record: &Record) -> bool {
@@ -155,7 +188,15 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
         check_seal();
         let Start { id, config, incarnation, journal } = start;
         let seed = ctx.below(u64::MAX);
-        let recovered = kernel::recover(journal, P::IS_LIKE_LINUX, &mut |bound| ctx.below(bound));
+        // Revision 0 knows only the rules of POSIX.
+        let is_revised =
+            P::IS_REVISED && (ctx.has_kernel_revision(1) || A::FILE_SYSTEM != FileSystem::Posix);
+        let below = &mut |bound| ctx.below(bound);
+        let recovered = if is_revised {
+            kernel::crash::recover(journal, A::FILE_SYSTEM, below)
+        } else {
+            kernel::recover(journal, P::IS_LIKE_LINUX, below)
+        };
         let losses = recovered.losses.clone();
         let boot = Boot {
             id,
@@ -165,15 +206,19 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
             clocks: clocks(ctx),
             recovered,
             written: journal.written(),
+            is_revised,
         };
         let mut process = Self {
-            runner: or_fail(P::start(boot, config)),
+            runner: Mutex::new(or_fail(P::start(boot, config))),
             placement: PhantomData,
             view: A::View::default(),
             printed: String::new(),
             deadline: None,
             machine_survives: ctx.below(2) == 0,
             has_cache: journal.as_written().any(is_of_file),
+            is_revised,
+            is_disk_full: false,
+            unsynced: None,
             blocked: None,
             inputs: AssertUnwindSafe(vec![]),
         };
@@ -200,6 +245,7 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
     }
 
     fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_, A>) {
+        self.unsynced.take_if(|position| *position <= through);
         if let Some(blocked) = self.blocked.take_if(|blocked| blocked.until <= through) {
             if blocked.stops {
                 return self.stop(ctx);
@@ -212,6 +258,9 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
     }
 
     fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_, A>) {
+        if self.is_revised {
+            return self.turn(Input::Synced(through, Err(error)), ctx);
+        }
         self.has_cache = false;
         if A::HANDLES_DISK_ERRORS && self.blocked.is_none() {
             self.turn(Input::Synced(through, Err(error)), ctx);
@@ -246,6 +295,19 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
 
     fn keeps_unsynced_writes(&self) -> bool {
         self.machine_survives && self.has_cache
+    }
+
+    fn crash_probe(&self) -> Option<&'static str> {
+        match self.unsynced {
+            _ if !self.is_revised => None,
+            None => Some(SYNCED_CRASH),
+            Some(_) if self.keeps_unsynced_writes() => Some(UNSYNCED_KILL),
+            Some(_) => Some(UNSYNCED_POWER_FAILURE),
+        }
+    }
+
+    fn thread_waits(&self) -> Vec<String> {
+        self.runner.lock().unwrap_or_else(PoisonError::into_inner).thread_waits()
     }
 
     fn role(&self) -> &'static str {

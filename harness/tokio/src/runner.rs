@@ -4,6 +4,7 @@ use std::any::Any;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
+use orrery::harness::property::kernel::NodeFailure;
 use orrery::sim::{NodeId, Position};
 use orrery_seal::Clocks;
 
@@ -15,6 +16,8 @@ use crate::{App, Host};
 pub(crate) trait Placement<A: App>: 'static {
     /// See [`App::LIKE_LINUX`].
     const IS_LIKE_LINUX: bool;
+    /// See [`Boot::is_revised`].
+    const IS_REVISED: bool = false;
 
     /// Starts a node. Its `main` begins in the first turn.
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String>;
@@ -24,6 +27,11 @@ pub(crate) trait Placement<A: App>: 'static {
 pub(crate) trait Runner: Send + Sync + UnwindSafe + RefUnwindSafe {
     /// Sets the clocks, delivers the inputs, and runs the program until all of it waits.
     fn turn(&mut self, clocks: Clocks, inputs: Vec<Input>) -> Reply;
+
+    /// A line for each of its threads, with what it waits for.
+    fn thread_waits(&mut self) -> Vec<String> {
+        vec![]
+    }
 }
 
 /// What a node starts with, apart from its configuration.
@@ -36,6 +44,9 @@ pub(crate) struct Boot {
     pub(crate) recovered: Recovered,
     /// The last position of the engine's journal.
     pub(crate) written: Position,
+    /// Whether the kernel follows revision 1 of its rules for disks, clocks, pipes and preemption. These give each seed another run.
+    /// So `sweep` has revision 0, and so has the replay of a failure that was saved under it.
+    pub(crate) is_revised: bool,
 }
 
 impl Boot {
@@ -46,7 +57,7 @@ impl Boot {
     pub(crate) fn into_kernel<A: App>(self) -> Kernel {
         let hosts = Hosts { own: self.id, count: self.node_count, names: A::HOSTS };
         let disk = Disk::new(self.recovered.entries, self.written);
-        Kernel::new::<A>(hosts, self.incarnation, disk, self.recovered.tree)
+        Kernel::new::<A>(hosts, self.incarnation, disk, self.recovered.tree, self.is_revised)
     }
 }
 
@@ -63,5 +74,13 @@ pub(crate) struct Turn<V = View> {
     pub(crate) printed: String,
 }
 
-/// The error says why the run fails.
-pub(crate) type Reply<V = View> = Result<Turn<V>, String>;
+pub(crate) type Reply = Result<Turn, Failure>;
+
+/// Why the run fails.
+pub(crate) struct Failure(pub(crate) NodeFailure);
+
+impl From<String> for Failure {
+    fn from(reason: String) -> Self {
+        Self(NodeFailure::new(reason, false, vec![]))
+    }
+}

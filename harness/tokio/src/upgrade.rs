@@ -3,7 +3,7 @@
 use orrery::harness::upgrade::Versioned;
 use orrery::sim::NodeId;
 
-use crate::{App, Host, Result};
+use crate::{App, FileSystem, Host, Result};
 
 /// Runs the `main` of `A` or of `B`, as its configuration says. Both find the same files and journal.
 ///
@@ -26,6 +26,7 @@ where
     };
     const USES_TCP: bool = A::USES_TCP || B::USES_TCP;
     const HANDLES_DISK_ERRORS: bool = A::HANDLES_DISK_ERRORS && B::HANDLES_DISK_ERRORS;
+    const FILE_SYSTEM: FileSystem = B::FILE_SYSTEM;
     const LIKE_LINUX: bool = A::LIKE_LINUX || B::LIKE_LINUX;
     const POLLS: usize = if A::POLLS < B::POLLS { B::POLLS } else { A::POLLS };
 

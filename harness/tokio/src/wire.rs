@@ -186,6 +186,8 @@ pub enum Item {
     RealFolder { path: String },
     /// New permissions.
     Mode { file: Inode, mode: u32 },
+    /// The mark that the [`Record::Flush`] so many records before this one has failed.
+    FailedSync { distance: usize, drops_pages: bool },
     /// A name for a file.
     #[serde(untagged)]
     File(Inode),

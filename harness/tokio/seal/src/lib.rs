@@ -29,6 +29,8 @@ use std::time::{Duration, SystemTime};
 ))]
 mod interposed;
 #[doc(hidden)]
+pub mod lead;
+#[doc(hidden)]
 pub mod scheduler;
 #[doc(hidden)]
 pub mod system;

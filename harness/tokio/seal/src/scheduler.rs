@@ -12,6 +12,8 @@ pub trait Gate: Send + Sync {
     fn open(&self);
     /// Blocks until the gate is open, and closes it again.
     fn pass(&self);
+    /// Lets the thread that waits here make a call, and returns after it. That thread then waits again.
+    fn visit(&self, call: fn());
 }
 
 /// A thread's `pthread_t`. It can be reused after the thread has ended.
@@ -71,4 +73,8 @@ pub trait Scheduler: Sync {
     fn exit(&self, status: i32) -> !;
     /// `abort`.
     fn abort(&self) -> !;
+    /// The thread begins to unwind, surely by `resume_unwind` if it `is_resumed`. Returns whether this is a panic.
+    fn begin_unwinding(&self, is_resumed: bool) -> bool;
+    /// Reports that panic.
+    fn panic(&self, payload: &(dyn std::any::Any + Send)) -> !;
 }

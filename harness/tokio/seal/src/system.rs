@@ -15,6 +15,9 @@ pub const RUNTIME: i32 = 1 << 30;
 /// A path, and the descriptor of the folder in which it begins.
 pub type Place<'a> = (i32, &'a Path);
 
+/// The type, the start and the length of a `flock`.
+pub type RangeLock = (i32, i64, i64);
+
 /// The metadata of a file.
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
@@ -132,12 +135,20 @@ pub trait System {
     fn seek(&self, fd: i32, by: i64, from: i32) -> Result<u64>;
     /// `ftruncate`.
     fn resize(&self, fd: i32, length: u64) -> Result<()>;
-    /// `fallocate`, up to this offset.
-    fn allocate(&self, fd: i32, mode: i32, end: u64) -> Result<()>;
+    /// `fallocate`.
+    fn allocate(&self, fd: i32, mode: i32, range: std::ops::Range<u64>) -> Result<()>;
     /// `fsync`.
     fn sync(&self, fd: i32) -> Result<()>;
     /// `flock`.
     fn lock(&self, fd: i32, how: i32) -> Result<()>;
+    /// `fcntl`, for locks. Only a query has a result.
+    fn lock_range(
+        &self,
+        fd: i32,
+        command: i32,
+        from: i32,
+        lock: RangeLock,
+    ) -> Result<Option<RangeLock>>;
     /// Allows empty memory in place of a mapping of this file, or refuses that.
     fn map(&self, fd: i32) -> Result<()>;
 }

@@ -1,8 +1,10 @@
 //! What libraries in C and counted blocks do on a node with its own process.
 #![cfg(all(target_os = "linux", target_env = "gnu"))]
 
+use std::ffi::CString;
 use std::mem::zeroed;
 use std::os::fd::AsRawFd;
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -30,6 +32,10 @@ impl App for Twice {
             "semaphore" => semaphore,
             "once" => once,
             "map" => map,
+            "ranges" => ranges,
+            "truncate" => |_| change_real_file(false),
+            "truncate without signals" => |_| change_real_file(true),
+            "temporary file" => temporary_file,
             _ => spin,
         };
         let start = Instant::now();
@@ -123,6 +129,72 @@ fn map(_: bool) {
     };
 }
 
+/// Each thread locks the same byte for a second.
+fn ranges(_: bool) {
+    let file = std::fs::File::create("locked").unwrap();
+    lock_range(&file, libc::F_OFD_SETLKW, libc::F_WRLCK, 0..1).unwrap();
+    thread::sleep(SECOND);
+    check_range_locks("parts".as_ref());
+}
+
+/// Returns the type, the start and the length that the call leaves.
+fn lock_range(
+    file: &std::fs::File,
+    command: i32,
+    kind: i32,
+    range: std::ops::Range<i64>,
+) -> Option<(i32, i64, i64)> {
+    let mut lock = libc::flock {
+        l_type: kind.try_into().unwrap(),
+        l_whence: 0,
+        l_start: range.start,
+        l_len: range.end - range.start,
+        l_pid: 0,
+    };
+    // SAFETY: The commands take a pointer to a `flock`.
+    let result = unsafe { libc::fcntl(file.as_raw_fd(), command, &raw mut lock) };
+    if result == 0 { Some((lock.l_type.into(), lock.l_start, lock.l_len)) } else { None }
+}
+
+fn check_range_locks(path: &Path) {
+    use libc::{F_OFD_GETLK, F_OFD_SETLK, F_RDLCK, F_SETLK, F_UNLCK, F_WRLCK};
+    std::fs::write(path, "").unwrap();
+    let [one, other] =
+        [(); 2].map(|()| std::fs::File::options().read(true).write(true).open(path).unwrap());
+    lock_range(&one, F_OFD_SETLK, F_WRLCK, 0..9).unwrap();
+    lock_range(&one, F_OFD_SETLK, F_UNLCK, 3..5).unwrap();
+    lock_range(&one, F_OFD_SETLK, F_RDLCK, 0..3).unwrap();
+    assert!(lock_range(&other, F_OFD_SETLK, F_RDLCK, 0..5).is_some());
+    assert_eq!(lock_range(&other, F_OFD_GETLK, F_RDLCK, 0..6), Some((F_WRLCK, 5, 4)));
+    assert!(lock_range(&one, F_SETLK, F_WRLCK, 8..9).is_none());
+    drop(one);
+    assert!(lock_range(&other, F_OFD_SETLK, F_WRLCK, 0..9).is_some());
+}
+
+/// A real folder that only these tests use.
+const FOLDER: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/guarded");
+
+#[inline(never)]
+fn change_real_file(blocks_signals: bool) {
+    let path = CString::new(format!("{FOLDER}/kept")).unwrap();
+    // SAFETY: Zeros are a valid set, and the path ends with a zero.
+    unsafe {
+        if blocks_signals {
+            let mut all = zeroed();
+            libc::sigfillset(&raw mut all);
+            libc::pthread_sigmask(libc::SIG_BLOCK, &raw const all, std::ptr::null_mut());
+        }
+        libc::syscall(libc::SYS_truncate, path.as_ptr(), 0);
+    }
+}
+
+/// The C library opens it by itself.
+fn temporary_file(_: bool) {
+    let mut path = format!("{FOLDER}/XXXXXX\0").into_bytes();
+    // SAFETY: The path can be written, and ends with a zero.
+    unsafe { libc::mkstemps(path.as_mut_ptr().cast(), 0) };
+}
+
 fn spin(is_first: bool) {
     static IS_DONE: AtomicBool = AtomicBool::new(false);
     if is_first {
@@ -168,4 +240,31 @@ fn a_mapped_file_is_refused() {
 fn counted_blocks_preempt_a_thread_that_spins() {
     assert!(option_env!("COUNT_BLOCKS").is_some(), "without counted blocks it would hang");
     assert_eq!(seconds("spin"), [Some(0); 3]);
+}
+
+#[test]
+fn locks_of_ranges_conflict_as_on_linux() {
+    check_range_locks(&Path::new(env!("CARGO_TARGET_TMPDIR")).join("ranges"));
+    assert_eq!(seconds("ranges"), [Some(2); 3]);
+}
+
+#[test]
+fn the_filter_names_a_call_that_would_change_a_real_file() {
+    let kept = Path::new(FOLDER).join("kept");
+    std::fs::create_dir_all(FOLDER).unwrap();
+    std::fs::write(&kept, "x").unwrap();
+    for (function, words) in [
+        ("truncate", "`truncate`, in `scheduled::change_real_file`"),
+        ("truncate without signals", "`truncate`"),
+        ("temporary file", "`openat`"),
+    ] {
+        let message = std::panic::catch_unwind(|| seconds(function))
+            .unwrap_err()
+            .downcast::<String>()
+            .unwrap();
+        assert!(message.contains(words), "{message}");
+    }
+    assert_eq!(std::fs::read(&kept).unwrap(), b"x");
+    std::fs::remove_file(kept).unwrap();
+    std::fs::remove_dir(FOLDER).expect("it has no other file");
 }

@@ -57,7 +57,8 @@ impl File {
     /// Waits until the file is durable. It fails only if the app [handles that](crate::App::HANDLES_DISK_ERRORS).
     pub async fn sync_all(&self) -> io::Result<()> {
         self.descriptor.call(Kernel::flush)?;
-        Journal(()).sync().await
+        let synced = Journal(()).sync().await;
+        synced.and(self.descriptor.call(Kernel::end_sync))
     }
 
     /// The same as [`sync_all`](Self::sync_all).
@@ -121,7 +122,7 @@ impl File {
     }
 
     fn write_now(&self, bytes: &[u8], at: Option<u64>) -> io::Result<usize> {
-        let write = || self.descriptor.call(|kernel, fd| kernel.write(fd, bytes, at));
+        let write = || self.descriptor.call(|kernel, fd| kernel.write_all(fd, bytes, at));
         #[cfg(sealed)]
         if crate::local::has_own_process() {
             crate::isolated::start_notifier();

@@ -10,6 +10,8 @@
 //! | later writes and changes of length | are there up to a random one, even if another file was synced since |
 //! | the same, under the faults of `Disk` | each sector of 512 bytes has them up to a random one. For `sweep` without [`LIKE_LINUX`](crate::App::LIKE_LINUX), one write may be torn after any byte, and a lost one may leave a hole of zeros. |
 //! | creating, renaming and removing | have happened if their folder was synced afterwards. The others have happened up to a random one. |
+//!
+//! With `sweep_processes`, a length and its data also survive independently, and [`FILE_SYSTEM`](crate::App::FILE_SYSTEM) chooses the rules.
 #![expect(clippy::missing_errors_doc, reason = "the errors are those of tokio's functions")]
 
 mod file;
@@ -46,7 +48,7 @@ pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
 pub async fn write(path: impl AsRef<Path>, content: impl AsRef<[u8]>) -> io::Result<()> {
     let content = content.as_ref().to_vec();
     let file = File::create(path).await?;
-    file.descriptor.call(|kernel, fd| kernel.write(fd, &content, None)).map(drop)
+    file.descriptor.call(|kernel, fd| kernel.write_all(fd, &content, None)).map(drop)
 }
 
 /// Copies a file, and returns its length. This does not sync the copy.
@@ -59,7 +61,7 @@ pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u6
     File::create(to).await?.descriptor.call(|kernel, to| {
         kernel.opened(to).and_then(|to| kernel.set_mode(to, metadata.permissions().mode()))?;
         let content = kernel.read(from.descriptor.0, usize::MAX, None)?;
-        Ok(kernel.write(to, &content, None)? as u64)
+        Ok(kernel.write_all(to, &content, None)? as u64)
     })
 }
 

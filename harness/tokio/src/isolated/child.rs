@@ -1,6 +1,7 @@
 //! The life of a node's process: its start, its turns and its end.
 
 use std::io::{BufReader, PipeReader, PipeWriter};
+use std::os::fd::AsRawFd;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -8,15 +9,16 @@ use std::time::Duration;
 use orrery_seal::Clocks;
 use orrery_seal::scheduler::Gate;
 use orrery_seal::system::bypass;
-use orrery_seal::template::exit;
+use orrery_seal::template::{self, exit};
 
 use super::messages::{self, Convert, Launch, Reply, Request};
 use super::value::{self, Value};
-use super::{Portable, codec, scheduler, view};
+use super::{Portable, codec, report, scheduler, view};
 use crate::journal::Caller;
-use crate::kernel::{self, Cause, Effect, Kernel, wakeups};
+use crate::kernel::{self, Cause, Effect, Input, Kernel, wakeups};
 use crate::local::{self, Shared};
 use crate::runner::{Turn, View};
+use crate::stack::Stack;
 use crate::wire::Record;
 use crate::{Host, failure, posix, print};
 
@@ -61,6 +63,13 @@ pub(super) fn main<A: Portable>(
         },
     });
     let (mut boot, config): Launch = receive();
+    template::handle_signals(report::signal);
+    if let Err(reason) = template::install_filter(link().replies.as_raw_fd()) {
+        reply(&Reply::NoFilter(reason));
+    }
+    if boot.is_revised {
+        orrery_seal::lead::switch_on();
+    }
     // Reading the configuration may draw hash keys.
     orrery_seal::enter(boot.seed, boot.clocks);
     let host: Host<A> = boot.host(or_fail(config.read()));
@@ -90,9 +99,16 @@ fn write_image(image: Vec<Record>) {
     }
 }
 
-/// Waits for the next event, and delivers it. Returns its clocks.
-pub(super) fn begin_turn() -> Clocks {
-    let (clocks, mut inputs): Request = receive();
+/// Waits for the next event, and delivers it. Returns its clocks, and whether it may have a long preemption.
+pub(super) fn begin_turn(describe_threads: impl Fn() -> Vec<String>) -> (Clocks, bool) {
+    let (clocks, mut inputs) = loop {
+        match receive() {
+            Request::Turn(clocks, inputs) => break (clocks, inputs),
+            Request::Threads => reply(&Reply::Threads(describe_threads())),
+            Request::Stack(_) => {}
+        }
+    };
+    let may_preempt_long = inputs.iter().any(|input| matches!(input, Input::LongPreemption));
     or_fail(messages::convert_operations(&mut inputs, link().unpack_operation));
     for input in inputs {
         with_kernel(|kernel| {
@@ -100,7 +116,7 @@ pub(super) fn begin_turn() -> Clocks {
             kernel.deliver(clocks.monotonic, input);
         });
     }
-    clocks
+    (clocks, may_preempt_long)
 }
 
 /// Tells the test what the node has done. `deadline` is the earliest one of its threads.
@@ -111,7 +127,7 @@ pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
     let sleep =
         kernel::earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
     failure::take_note();
-    reply(&Ok(Turn { effects, sleep, view: view::take(), printed: print::take() }));
+    reply(&Reply::Turn(Turn { effects, sleep, view: view::take(), printed: print::take() }));
 }
 
 pub(super) fn pack_view(view: &View) -> Value {
@@ -122,7 +138,7 @@ fn receive<T: codec::Codec>() -> T {
     link().requests.with(codec::receive).unwrap_or_else(|| exit())
 }
 
-fn reply(reply: &Reply) {
+pub(super) fn reply(reply: &Reply) {
     if codec::send(&link().replies, reply).is_err() {
         exit();
     }
@@ -133,20 +149,30 @@ pub(super) fn with_kernel<T>(call: impl FnOnce(&mut Kernel) -> T) -> T {
 }
 
 fn or_fail<T>(result: Result<T, String>) -> T {
-    result.unwrap_or_else(|reason| fail(reason))
+    result.unwrap_or_else(|reason| report::fail(reason))
 }
 
-/// Fails the run, and ends the process.
-pub(crate) fn fail(reason: String) -> ! {
-    bypass(|| {
-        reply(&Err(reason));
-        exit()
+/// The stack of this thread. The test remembers its names, because shrinking repeats a failure in hundreds of processes.
+pub(crate) fn cached_stack() -> Stack {
+    let addresses = template::return_addresses();
+    reply(&Reply::Addresses(addresses.clone()));
+    // A process that fails in its start has not yet read its first event.
+    let known = loop {
+        if let Request::Stack(known) = receive() {
+            break known;
+        }
+    };
+    known.unwrap_or_else(|| {
+        let stack = Stack::resolve();
+        reply(&Reply::Stack(addresses, stack.clone()));
+        stack
     })
 }
 
 /// Stops the node. No thread runs any more.
 pub(crate) fn stop() -> ! {
     bypass(|| {
+        report::check_panic_hook("stops the node");
         with_kernel(|kernel| kernel.outbox.push(Effect::Stop));
         end_turn(Duration::ZERO, None);
         exit()

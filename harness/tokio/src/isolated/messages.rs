@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
+use orrery::harness::property::kernel::NodeFailure;
 use orrery::sim::erased::AnyData;
 use orrery::sim::journal::DiskError;
 use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
@@ -10,13 +11,32 @@ use orrery_seal::Clocks;
 use super::codec::{Codec, by_conversion, for_enum, for_struct};
 use super::value::Value;
 use crate::kernel::{Effect, Entry, Input, Recovered};
-use crate::runner::{self, Boot, Turn};
+use crate::runner::{Boot, Turn};
+use crate::stack::{Frame, Stack};
 use crate::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
 
 /// The value is the configuration.
 pub(super) type Launch = (Boot, Value);
-pub(super) type Request = (Clocks, Vec<Input>);
-pub(super) type Reply = runner::Reply<Value>;
+
+pub(super) enum Request {
+    Turn(Clocks, Vec<Input>),
+    /// Asks what the threads wait for.
+    Threads,
+    /// The answer to [`Reply::Addresses`], if the test knows it.
+    Stack(Option<Stack>),
+}
+
+pub(super) enum Reply {
+    Turn(Turn<Value>),
+    Failure(NodeFailure),
+    Threads(Vec<String>),
+    /// Asks for the stack that has these return addresses.
+    Addresses(Vec<usize>),
+    /// A stack that the test did not know.
+    Stack(Vec<usize>, Stack),
+    /// Why the process has no seccomp filter.
+    NoFilter(String),
+}
 
 /// Turns an operation or an output into a [`Value`] before it is sent, or back afterwards.
 pub(super) type Convert = fn(&AnyData) -> Result<AnyData, String>;
@@ -45,16 +65,24 @@ by_conversion!(Clocks, |clocks| (clocks.monotonic, clocks.wall), |(monotonic, wa
 ));
 by_conversion!(Ipv4Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
 by_conversion!(Ipv6Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
+by_conversion!(NodeFailure, |it| (it.reason.clone(), (it.is_panic, it.facts.clone())), |(
+    reason,
+    (is_panic, facts),
+)| {
+    Self::new(reason, is_panic, facts)
+});
 
-for_struct!(Boot { id, node_count, incarnation, seed, clocks, recovered, written });
+for_struct!(Boot { id, node_count, incarnation, seed, clocks, recovered, written, is_revised });
 for_struct!(Bytes { 0 });
 for_struct!(ClientId { 0 });
 for_struct!(Flow { port, client_port, stream, to_server });
+for_struct!(Frame { function, place });
 for_struct!(Inode { number, path, time });
 for_struct!(NodeId { 0 });
 for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
 for_struct!(Recovered { entries, tree, image, losses });
+for_struct!(Stack { 0 });
 for_struct!(Turn<Value> { effects, sleep, view, printed });
 
 for_enum!(DiskError {
@@ -69,6 +97,7 @@ for_enum!(Effect {
     4 => BlockingSync(until),
     5 => Answer(id, ending),
     6 => Stop,
+    7 => RareChange,
 });
 for_enum!(Ending<T> {
     0 => Ok(output),
@@ -89,6 +118,8 @@ for_enum!(Input {
     3 => Disconnected(peer),
     4 => Synced(through, result),
     5 => Operation(id, operation),
+    6 => DiskFull(is_full),
+    7 => LongPreemption,
 });
 for_enum!(IpAddr {
     0 => V4(ip),
@@ -100,6 +131,7 @@ for_enum!(Item {
     2 => RealFolder { path },
     3 => Mode { file, mode },
     4 => File(file),
+    5 => FailedSync { distance, drops_pages },
 });
 for_enum!(Packet {
     0 => Connect { flow },
@@ -123,6 +155,19 @@ for_enum!(Record {
     5 => Write { file, offset, bytes },
     6 => Resize { file, length },
     7 => Flush { file },
+});
+for_enum!(Reply {
+    0 => Turn(turn),
+    1 => Failure(failure),
+    2 => Threads(lines),
+    3 => Addresses(addresses),
+    4 => Stack(addresses, stack),
+    5 => NoFilter(reason),
+});
+for_enum!(Request {
+    0 => Turn(clocks, inputs),
+    1 => Threads,
+    2 => Stack(stack),
 });
 for_enum!(Scope {
     0 => Process,

@@ -9,7 +9,9 @@ pub(crate) mod codec;
 mod messages;
 mod parent;
 pub(crate) mod preemption;
+pub(crate) mod report;
 pub(crate) mod scheduler;
+mod threads;
 mod value;
 pub(crate) mod view;
 
@@ -19,7 +21,7 @@ use serde::de::DeserializeOwned;
 
 use crate::{App, Process};
 
-pub(crate) use child::{fail, start_notifier, stop};
+pub(crate) use child::{cached_stack, start_notifier, stop};
 
 /// An [`App`] as a node of Orrery, with a process for each start. It dereferences to the app's [`View`](App::View).
 pub type Isolated<A> = Replayed<Process<A, parent::OwnProcess>>;
@@ -36,7 +38,7 @@ impl<A> Portable for A where
 }
 
 const HANG: &str = "A thread of the node spins or computes without a system call. Threads run one at a time, so no other one can end its loop.\n\
-    Let the loop call `std::thread::yield_now`. If it is in a library, build that crate with counted blocks, which preempt it: \
+    Let the loop call `std::thread::yield_now`. If it is in a library, build the crate of the running function with counted blocks, which preempt it: \
     `COUNT_BLOCKS=the_crate RUSTC_WRAPPER=PATH/count-blocks cargo test --target-dir target/counted`. \
     The script is in the folder of orrery-tokio.";
 
@@ -51,12 +53,16 @@ const LEAK: &str = "The program depends on something that is not simulated. The 
 /// settings.
 ///
 /// The program may have threads, statics and runtimes of its own. It shares no memory with the test. Disks and connections fail
-/// [as on Linux](App::LIKE_LINUX). This function exists on Linux with glibc, and needs no compiler flag.
+/// [as on Linux](App::LIKE_LINUX), and most crashes follow a call that changes the disk.
+/// This function exists on Linux with glibc, and needs no compiler flag.
 #[track_caller]
 pub fn sweep_processes<A>(config: A::Config) -> PropertyTest<Isolated<A>>
 where
     A: App<Config: DeserializeOwned, Output: DeserializeOwned, View: DeserializeOwned>,
 {
-    let adapter = Adapter::new(HANG, LEAK).on_abandon(parent::abandon);
+    let path = std::any::type_name::<A>().split('<').next().unwrap_or_default();
+    let name = path.rsplit("::").next().unwrap_or(path);
+    let adapter =
+        Adapter::new(HANG, LEAK).on_abandon(parent::abandon).with_kernel(name, parent::interrupt);
     crate::with_defaults::<A, _>(orrery::sweep(config).adapter(adapter), true)
 }

@@ -1,57 +1,94 @@
 //! The test's side of a node's process.
 
 use std::cell::OnceCell;
-use std::io::{self, BufReader, PipeReader, PipeWriter};
+use std::collections::BTreeMap;
+use std::io::{self, BufReader, PipeReader, PipeWriter, Write as _};
 use std::marker::PhantomData;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::thread::{self, ThreadId};
 use std::time::Duration;
 
 use orrery_seal::Clocks;
 use orrery_seal::template::{Child, Template};
 
+use super::messages::{self, Reply, Request};
 use super::value::{self, Value};
-use super::{Portable, child, codec, messages};
+use super::{Portable, child, codec, report};
 use crate::kernel::Input;
-use crate::runner::{Boot, Placement, Reply, Runner, Turn, View};
+use crate::runner::{self, Boot, Failure, Placement, Runner, Turn, View};
+use crate::stack::Stack;
+
+/// How often a node that hangs is asked where it is, and the time between two attempts. Its answer may need large symbol tables.
+const INTERRUPTS: u32 = 1_000;
+const BETWEEN_INTERRUPTS: Duration = Duration::from_millis(10);
+
+/// The processes of one thread of a test.
+struct Family {
+    template: Arc<Template>,
+    /// The process whose turn it is.
+    running: Mutex<Option<i32>>,
+    /// What that process has answered to an [`interrupt`].
+    last_words: OnceLock<Vec<String>>,
+}
 
 thread_local! {
     /// Each thread that makes runs has a template. So they fork in parallel, and a test's templates end with its threads.
-    static TEMPLATE: OnceCell<Arc<Template>> = const { OnceCell::new() };
+    static FAMILY: OnceCell<Arc<Family>> = const { OnceCell::new() };
 }
 
-/// The templates of all threads that are not [abandoned](abandon).
-fn templates() -> MutexGuard<'static, Vec<(ThreadId, Weak<Template>)>> {
-    static TEMPLATES: Mutex<Vec<(ThreadId, Weak<Template>)>> = Mutex::new(vec![]);
-    TEMPLATES.lock().unwrap_or_else(PoisonError::into_inner)
+/// Those of all threads that are not [abandoned](abandon).
+static FAMILIES: Mutex<Vec<(ThreadId, Weak<Family>)>> = Mutex::new(vec![]);
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn own_template() -> io::Result<Arc<Template>> {
-    TEMPLATE.with(|own| {
-        if let Some(template) = own.get() {
-            return Ok(Arc::clone(template));
+fn own_family() -> io::Result<Arc<Family>> {
+    FAMILY.with(|own| {
+        if let Some(family) = own.get() {
+            return Ok(Arc::clone(family));
         }
         let template = Arc::new(Template::start(child::prepare)?);
-        let mut all = templates();
-        all.retain(|(_, template)| template.strong_count() > 0);
-        all.push((thread::current().id(), Arc::downgrade(&template)));
-        Ok(Arc::clone(own.get_or_init(|| template)))
+        let family =
+            Arc::new(Family { template, running: Mutex::new(None), last_words: OnceLock::new() });
+        let mut all = locked(&FAMILIES);
+        all.retain(|(_, family)| family.strong_count() > 0);
+        all.push((thread::current().id(), Arc::downgrade(&family)));
+        Ok(Arc::clone(own.get_or_init(|| family)))
     })
+}
+
+fn family_of(thread: ThreadId) -> Option<Arc<Family>> {
+    locked(&FAMILIES).iter().find(|(owner, _)| *owner == thread)?.1.upgrade()
+}
+
+/// Where the threads are of the node for which this thread of the test waits. That ends the node's process.
+pub(super) fn interrupt(thread: ThreadId) -> Vec<String> {
+    let Some(family) = family_of(thread) else { return vec![] };
+    for _ in 0..INTERRUPTS {
+        if let Some(lines) = family.last_words.get() {
+            return lines.clone();
+        }
+        let Some(process) = *locked(&family.running) else { break };
+        family.template.interrupt(process);
+        thread::sleep(BETWEEN_INTERRUPTS);
+    }
+    vec![]
 }
 
 /// Kills the processes of a thread that its test has left behind. One of them may be spinning.
 pub(super) fn abandon(thread: ThreadId) {
-    for (_, template) in templates().extract_if(.., |(owner, _)| *owner == thread) {
-        if let Some(template) = template.upgrade() {
-            template.end();
-        }
+    let family = family_of(thread);
+    locked(&FAMILIES).retain(|(owner, _)| *owner != thread);
+    if let Some(family) = family {
+        family.template.end();
     }
 }
 
 /// An abandoned thread must not report the end of its processes as a failure of their program.
 fn park_if_abandoned() {
-    let has_template = TEMPLATE.with(|own| own.get().is_some());
-    while has_template && !templates().iter().any(|(owner, _)| *owner == thread::current().id()) {
+    let has_family = FAMILY.with(|own| own.get().is_some());
+    while has_family && family_of(thread::current().id()).is_none() {
         thread::park();
     }
 }
@@ -62,17 +99,20 @@ pub struct OwnProcess;
 
 impl<A: Portable> Placement<A> for OwnProcess {
     const IS_LIKE_LINUX: bool = true;
+    const IS_REVISED: bool = true;
 
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String> {
         let clock_offset = Duration::from_nanos(boot.seed % 1_000_000);
         let launch: messages::Launch = (boot, Value::exactly(config)?);
-        let forked = own_template().and_then(|template| template.fork(child::main::<A>));
-        let (child, replies, requests) = forked.map_err(|error| {
+        let forked =
+            own_family().and_then(|family| Ok((family.template.fork(child::main::<A>)?, family)));
+        let ((child, replies, requests), family) = forked.map_err(|error| {
             park_if_abandoned();
             format!("the test cannot start a process for the node: {error}")
         })?;
         let mut remote = Remote::<A> {
             child,
+            family,
             replies: BufReader::new(replies),
             requests,
             clock_offset,
@@ -85,6 +125,7 @@ impl<A: Portable> Placement<A> for OwnProcess {
 
 struct Remote<A> {
     child: Child,
+    family: Arc<Family>,
     replies: BufReader<PipeReader>,
     requests: PipeWriter,
     /// No two machines have the same `Instant`. Some generators, such as `fastrand`, seed themselves from it.
@@ -93,26 +134,67 @@ struct Remote<A> {
 }
 
 impl<A> Remote<A> {
+    /// Returns the reply, or `None` if the process has ended.
+    fn ask(&mut self, request: &Request) -> Option<Reply> {
+        static STACKS: Mutex<BTreeMap<Vec<usize>, Stack>> = Mutex::new(BTreeMap::new());
+        // A process that has ended may have left its reason in the other pipe.
+        let _ = codec::send(&self.requests, request);
+        loop {
+            match codec::receive(&mut self.replies)? {
+                Reply::Addresses(addresses) => {
+                    let known = locked(&STACKS).get(&addresses).cloned();
+                    codec::send(&self.requests, &Request::Stack(known)).ok()?;
+                }
+                Reply::Stack(addresses, stack) => drop(locked(&STACKS).insert(addresses, stack)),
+                Reply::NoFilter(reason) => warn_of_missing_filter(&reason),
+                reply => return Some(reply),
+            }
+        }
+    }
+
     fn why_ended(&mut self) -> String {
         park_if_abandoned();
         match self.child.kill() {
-            Some(status) => format!(
-                "its process has ended ({status}). The usual causes are a stack overflow and unsafe code"
-            ),
+            Some(status) => format!("its process has ended ({status}). {}", report::SEGFAULT),
             None => String::from("its process was killed from outside of the test"),
         }
     }
 }
 
+fn warn_of_missing_filter(reason: &str) {
+    static WARNING: Once = Once::new();
+    WARNING.call_once(|| {
+        // The test runner would keep back what `eprintln!` prints.
+        let _ = writeln!(
+            io::stderr(),
+            "warning: nodes run without a seccomp filter, so a system call that is not simulated can change real files ({reason})"
+        );
+    });
+}
+
 impl<A: Portable> Runner for Remote<A> {
-    fn turn(&mut self, mut clocks: Clocks, mut inputs: Vec<Input>) -> Reply {
+    fn thread_waits(&mut self) -> Vec<String> {
+        if let Some(Reply::Threads(lines)) = self.ask(&Request::Threads) { lines } else { vec![] }
+    }
+
+    fn turn(&mut self, mut clocks: Clocks, mut inputs: Vec<Input>) -> runner::Reply {
         clocks.monotonic += self.clock_offset;
         messages::convert_operations(&mut inputs, value::pack::<A::Operation>)?;
-        // A process that has ended may have left its reason in the other pipe.
-        let _ = codec::send(&self.requests, &(clocks, inputs));
-        let reply: messages::Reply =
-            codec::receive(&mut self.replies).ok_or_else(|| self.why_ended())?;
-        let Turn { mut effects, sleep, view, printed } = reply?;
+        *locked(&self.family.running) = self.child.id();
+        let reply = self.ask(&Request::Turn(clocks, inputs));
+        if let Some(Reply::Threads(lines)) = reply {
+            // The test has given up on this thread.
+            self.family.last_words.get_or_init(|| lines);
+            loop {
+                thread::park();
+            }
+        }
+        *locked(&self.family.running) = None;
+        let Turn { mut effects, sleep, view, printed } = match reply {
+            Some(Reply::Turn(turn)) => turn,
+            Some(Reply::Failure(failure)) => return Err(Failure(failure)),
+            _ => return Err(self.why_ended().into()),
+        };
         messages::convert_outputs(&mut effects, value::unpack::<A::Output>)?;
         let view = match view {
             Some(view) => Some(Box::new(view.read::<A::View>()?) as View),

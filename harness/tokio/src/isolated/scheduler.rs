@@ -3,19 +3,31 @@
 //! There is no thread for this. One that must wait chooses the next, opens its gate, and waits at its own. If no thread can run, it
 //! ends the turn and waits for the next event. All functions here are called while the seal is bypassed.
 
+use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_seal::scheduler::{Gate, Thread as Handle, Timeout};
-use orrery_seal::{Clocks, random};
+use orrery_seal::{Clocks, lead, random};
 
 use super::preemption::{Point, Preemption};
-use super::{child, view};
+use super::threads::{self, Activity, Place};
+use super::{child, report, view};
 use crate::kernel::{Cause, earlier, wakeups};
 use crate::local::{Shared, has_own_process};
+use crate::print;
 
 /// No real process or thread has such a high id.
 const FIRST_ID: i32 = 1 << 23;
+
+/// How far a file call moves the clocks.
+const FILE_CALL: Duration = Duration::from_micros(1);
+/// The nanoseconds by which Linux may delay a timer, to wake several threads at once.
+const TIMER_SLACK: u128 = 50_000;
+
+thread_local! {
+    static OWN_ID: Cell<i32> = const { Cell::new(0) };
+}
 
 /// A time on the monotonic clock. `None` is never.
 type Deadline = Option<Duration>;
@@ -129,13 +141,58 @@ impl Scheduler {
         }
     }
 
+    fn describe(&self, is_running: bool) -> Vec<String> {
+        let mut all = vec![];
+        for thread in &self.threads {
+            let is_own = thread.id == OWN_ID.get();
+            let mut place =
+                if is_own { Place::of_this_thread() } else { Place::behind(&*thread.gate) };
+            if thread.handle.is_none() {
+                place.name = Some("main".into());
+            }
+            let activity = if is_own && is_running {
+                Activity::Runs
+            } else if thread.is_woken {
+                Activity::Ready
+            } else {
+                Activity::Waits { causes: &thread.causes, has_timeout: thread.deadline.is_some() }
+            };
+            all.push((place, activity));
+        }
+        threads::describe(all)
+    }
+
+    /// For how long the running thread is preempted at this point, if at all.
+    fn pause(&mut self, point: Point) -> Option<Duration> {
+        if matches!(point, Point::LogLine) && !self.preemption.is_revised {
+            return None;
+        }
+        let pause = self.preemption.count(point);
+        // A delay would leave this turn without its view.
+        if pause.is_some() || self.is_ending {
+            return pause;
+        }
+        if let Some(pause) = self.preemption.draw_long(point) {
+            print::line(format_args!("orrery: a thread is preempted for {pause:?}"));
+            return Some(pause);
+        }
+        self.preemption.draw(point)
+    }
+
+    fn begin_turn(&mut self) {
+        let (clocks, may_last_long) = child::begin_turn(|| self.describe(false));
+        self.clocks = clocks;
+        self.preemption.may_last_long = may_last_long;
+    }
+
     fn next_turn(&mut self) {
         let deadline = self.threads.iter().map(|thread| thread.deadline).fold(None, earlier);
         child::end_turn(self.clocks.monotonic, deadline);
-        self.clocks = child::begin_turn();
+        self.begin_turn();
         self.is_ending = false;
         if self.preempted == 0 {
             self.preemption.note_rest();
+            print::note_rest();
         }
     }
 }
@@ -145,7 +202,8 @@ pub(super) fn start(gate: Arc<dyn Gate>) {
     SCHEDULER.with(|scheduler| {
         scheduler.last_id += i32::from(random() as u16);
         scheduler.add(None, gate);
-        scheduler.clocks = child::begin_turn();
+        scheduler.preemption.is_revised = child::with_kernel(|kernel| kernel.is_revised);
+        scheduler.begin_turn();
     });
 }
 
@@ -155,6 +213,7 @@ pub(crate) fn add_thread(handle: Handle, gate: Arc<dyn Gate>) {
 
 /// Gives a new thread its entropy and its clocks.
 pub(crate) fn begin_thread() {
+    OWN_ID.set(thread_id());
     SCHEDULER.with(|scheduler| orrery_seal::enter(scheduler.current().seed, scheduler.clocks));
 }
 
@@ -176,13 +235,29 @@ pub(crate) fn join(handle: Handle) {
     }
 }
 
+/// The threads, as one of them sees them that was interrupted.
+pub(super) fn describe_while_running() -> Vec<String> {
+    SCHEDULER.with(|scheduler| scheduler.describe(true))
+}
+
+/// A timeout, counted from the time of the event. The [`lead`] is rounded up, so that threads which sleep equally long still race.
+pub(crate) fn after_lead(timeout: Duration) -> Duration {
+    if timeout.is_zero() {
+        return timeout;
+    }
+    timeout.saturating_add(Duration::from_nanos_u128(
+        lead::get().as_nanos().next_multiple_of(TIMER_SLACK),
+    ))
+}
+
 pub(crate) fn deadline(timeout: Timeout) -> Deadline {
-    let timeout = timeout?;
+    let timeout = after_lead(timeout?);
     SCHEDULER.with(|scheduler| scheduler.clocks.monotonic.checked_add(timeout))
 }
 
 /// Lets other threads run until one of `causes` wakes this one. Returns false if the deadline came first.
 pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
+    report::check_panic_hook("waits");
     let (own, next) = SCHEDULER.with(|scheduler| {
         let thread = scheduler.current();
         thread.causes.extend_from_slice(causes);
@@ -204,14 +279,14 @@ pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
 
 /// May let other threads run, and time pass. It does nothing on a node without a process of its own.
 pub(crate) fn preempt(point: Point) {
-    if !has_own_process() {
+    // A crash must not overtake a panic that is on its way through the program's hook.
+    if !has_own_process() || report::is_in_panic_hook() {
         return;
     }
-    let pause = SCHEDULER.with(|scheduler| match scheduler.preemption.count(point) {
-        // A delay would leave this turn without its view.
-        None if !scheduler.is_ending => scheduler.preemption.draw(point),
-        pause => pause,
-    });
+    if let Point::FileCall = point {
+        lead::add(FILE_CALL);
+    }
+    let pause = SCHEDULER.with(|scheduler| scheduler.pause(point));
     if pause.is_some() {
         SCHEDULER.with(|scheduler| scheduler.preempted += 1);
         wait(&[], deadline(pause));

@@ -34,7 +34,7 @@ pub(super) fn allow_on_this_thread() {
 
 pub(crate) fn show(view: impl Fn() -> View + 'static) {
     if !IS_ALLOWED.get() {
-        child::fail("it called `Host::show` outside of `App::main` and its local tasks. Call `Host::show_blocking` there".into());
+        super::report::fail("it called `Host::show` outside of `App::main` and its local tasks. Call `Host::show_blocking` there".into());
     }
     NUMBER.set(SHOWN.fetch_add(1, SeqCst) + 1);
     drop(CLOSURE.replace(Some(Rc::new(view))));

@@ -71,7 +71,12 @@ impl Kernel {
     }
 
     pub(crate) fn close(&mut self, fd: Fd) {
-        if self.files.remove(fd).is_some() {
+        // The process loses its locks with any descriptor of the file.
+        if let Ok(entry) = self.files.get(fd).map(|file| file.entry) {
+            self.release_range_locks(entry, None);
+        }
+        if let Some(file) = self.files.remove(fd) {
+            self.release_range_locks(file.entry, Some(file.id));
             wakeups::signal(Cause::FileLock);
         }
         self.pollables.remove(fd);

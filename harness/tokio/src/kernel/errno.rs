@@ -23,6 +23,7 @@ macro_rules! errors {
 }
 
 errors! {
+    Aborted ECONNABORTED ConnectionAborted,
     AddressInUse EADDRINUSE AddrInUse,
     BadDescriptor EBADF PermissionDenied,
     BrokenPipe EPIPE BrokenPipe,

@@ -1,6 +1,7 @@
 //! The calls for files. Each changes the tree at once, and appends its record to the disk.
 
 use std::io::{self, SeekFrom};
+use std::ops::Range;
 use std::path::Path;
 
 use super::sectors::SECTOR;
@@ -72,12 +73,19 @@ pub(crate) struct OpenFile {
     /// The path by which it was opened.
     pub(crate) path: String,
     pub(crate) flags: Flags,
+    /// Its first descriptor.
+    pub(super) id: Fd,
+    /// How many failed syncs of the file it knows of.
+    pub(super) errors_seen: u64,
     position: u64,
     lock: Option<Lock>,
 }
 
 impl Kernel {
     pub(super) fn change(&mut self, record: Record) {
+        if self.is_revised && self.rarity.count(&record, &self.tree) {
+            self.outbox.push(Effect::RareChange);
+        }
         self.tree.apply(&record);
         self.disk.append(record, &mut self.outbox);
     }
@@ -132,7 +140,11 @@ impl Kernel {
             }
         };
         let fd = self.new_descriptor();
-        self.files.insert(fd, OpenFile { entry, path, flags, position: 0, lock: None });
+        let errors_seen = self.disk_errors.count(entry);
+        self.files.insert(
+            fd,
+            OpenFile { entry, path, flags, id: fd, errors_seen, position: 0, lock: None },
+        );
         Ok(fd)
     }
 
@@ -165,12 +177,15 @@ impl Kernel {
         let length = self.tree.content(open.entry).len() as u64;
         let offset = if open.flags.append { length } else { at.unwrap_or(open.position) };
         open.flags.check_alignment(offset, bytes.len())?;
+        let bytes = &bytes[..self.room(length, offset, bytes.len())?];
         let end = offset.saturating_add(bytes.len() as u64);
         if LONGEST < end {
             return Errno::FileTooLarge.fail();
         }
         if !bytes.is_empty() {
-            open.position = if at.is_none() { end } else { open.position };
+            if at.is_none() {
+                self.files.get(fd)?.position = end;
+            }
             self.change(Record::Write { file, offset, bytes: Bytes(bytes.to_vec()) });
         }
         if self.files.get(fd)?.flags.sync {
@@ -201,10 +216,49 @@ impl Kernel {
         Ok(())
     }
 
+    pub(crate) fn length(&mut self, fd: Fd) -> io::Result<u64> {
+        Ok(self.tree.content(self.files.get(fd)?.entry).len() as u64)
+    }
+
+    /// Like [`write`](Self::write), but a full disk gives its error and not a short count.
+    pub(crate) fn write_all(&mut self, fd: Fd, bytes: &[u8], at: Option<u64>) -> io::Result<usize> {
+        if self.write(fd, bytes, at)? < bytes.len() {
+            Errno::DiskFull.fail()
+        } else {
+            Ok(bytes.len())
+        }
+    }
+
+    /// Makes a file at least so long, with blocks for its data.
+    pub(crate) fn allocate(&mut self, fd: Fd, end: u64) -> io::Result<()> {
+        let length = self.length(fd)?;
+        if end <= length {
+            return Ok(());
+        }
+        self.room(length, end - 1, 1)?;
+        self.resize(fd, end)
+    }
+
+    /// Overwrites the part of a range that the file has with zeros.
+    pub(crate) fn zero(&mut self, fd: Fd, range: Range<u64>) -> io::Result<()> {
+        let file = self.writable(fd, Errno::BadDescriptor)?;
+        let count = range.end.min(self.length(fd)?).saturating_sub(range.start);
+        if count > 0 {
+            self.change(Record::Write {
+                file,
+                offset: range.start,
+                bytes: Bytes(vec![0; count as usize]),
+            });
+        }
+        Ok(())
+    }
+
     /// Lets the disk's next sync cover this file or folder.
     pub(crate) fn flush(&mut self, fd: Fd) -> io::Result<()> {
         let found = self.opened(fd)?;
-        self.change(Record::Flush { file: self.inode(found.existing()?, found.path)? });
+        let entry = found.existing()?;
+        self.change(Record::Flush { file: self.inode(entry, found.path)? });
+        self.disk_errors.open_syncs.push_back((self.disk.written, entry));
         Ok(())
     }
 

@@ -8,14 +8,18 @@
     allow(dead_code, unused_imports, reason = "only `posix` makes some calls")
 )]
 
+pub(crate) mod crash;
 mod datagrams;
 mod descriptors;
+mod disk_errors;
 mod errno;
 mod files;
 mod hosts;
 mod names;
 mod pipe;
 pub(crate) mod polling;
+mod range_locks;
+mod rarity;
 mod recovery;
 mod sectors;
 mod sockets;
@@ -69,6 +73,10 @@ pub(crate) enum Input {
     Disconnected(NodeId),
     Synced(Position, Result<(), DiskError>),
     Operation(OperationId, AnyData),
+    /// Whether writes find the disk full from now on.
+    DiskFull(bool),
+    /// A thread may be preempted for long in this event.
+    LongPreemption,
 }
 
 /// Something that the engine is to do for the node.
@@ -81,13 +89,18 @@ pub(crate) enum Effect {
     BlockingSync(Position),
     Answer(OperationId, Ending<AnyData>),
     Stop,
+    /// The next record is of a [rare kind](rarity).
+    RareChange,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Kernel {
     pub(crate) hosts: Hosts,
     uses_tcp: bool,
     /// See [`App::LIKE_LINUX`].
     pub(crate) is_like_linux: bool,
+    /// See [`Boot::is_revised`](crate::runner::Boot::is_revised).
+    pub(crate) is_revised: bool,
     pub(crate) real_files: &'static [&'static str],
     /// The monotonic clock.
     now: Duration,
@@ -100,7 +113,10 @@ pub(crate) struct Kernel {
     streams: Streams,
     pub(crate) files: Table<files::OpenFile>,
     pub(crate) pollables: Table<polling::Pollable>,
+    range_locks: Vec<range_locks::RangeLock>,
     pub(crate) disk: Disk,
+    disk_errors: disk_errors::DiskErrors,
+    pub(crate) rarity: rarity::Rarity,
     /// The sync that the present call has begun. Its thread waits for it when it has left the kernel.
     pub(crate) begun_sync: Option<oneshot::Receiver<Synced>>,
     /// Whether this turn has made a blocking sync.
@@ -112,11 +128,18 @@ pub(crate) struct Kernel {
 }
 
 impl Kernel {
-    pub(crate) fn new<A: App>(hosts: Hosts, incarnation: u32, disk: Disk, tree: Tree) -> Self {
+    pub(crate) fn new<A: App>(
+        hosts: Hosts,
+        incarnation: u32,
+        disk: Disk,
+        tree: Tree,
+        is_revised: bool,
+    ) -> Self {
         Self {
             hosts,
             uses_tcp: A::USES_TCP,
             is_like_linux: A::LIKE_LINUX || has_own_process(),
+            is_revised,
             real_files: A::REAL_FILES,
             now: Duration::ZERO,
             wall: Duration::ZERO,
@@ -128,7 +151,10 @@ impl Kernel {
             streams: Streams::new(incarnation),
             files: Table::new(),
             pollables: Table::new(),
+            range_locks: vec![],
             disk,
+            disk_errors: disk_errors::DiskErrors::new(A::HANDLES_DISK_ERRORS),
+            rarity: rarity::Rarity::default(),
             begun_sync: None,
             is_blocked: false,
             tree,
@@ -151,7 +177,8 @@ impl Kernel {
             alarm.remove().wake();
         }
         match input {
-            Input::Time => {}
+            Input::Time | Input::LongPreemption => {}
+            Input::DiskFull(is_full) => self.disk_errors.is_full = is_full,
             Input::Packet(from, packet) => self.arrive(from, packet),
             Input::Connected(peer) => {
                 self.streams.connected(peer, &mut self.outbox);
@@ -161,7 +188,7 @@ impl Kernel {
                 self.streams.disconnected(peer);
                 self.probe(peer);
             }
-            Input::Synced(through, result) => self.disk.synced(through, result),
+            Input::Synced(through, result) => self.synced(through, result),
             Input::Operation(id, operation) => match self.operations.clone() {
                 Some(to) if !to.is_closed() => {
                     wakeups::notify(move || drop(to.send((id, operation))));

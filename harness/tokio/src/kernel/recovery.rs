@@ -1,4 +1,5 @@
-//! What a starting node finds on its disk.
+//! What a starting node finds on its disk, in revision 0 of the kernel. Stored seeds and failures depend on each draw here.
+//! Later revisions have [other rules](super::crash).
 //!
 //! The engine has decided which unsynced records survive the crash, and which are torn or missing. But its sync covers all
 //! records, and that of a file covers only this file. So more of a file's unsynced changes may be lost here. So may
@@ -106,16 +107,18 @@ pub(crate) fn recover(
 }
 
 /// A line that names the first of the lost records, or nothing if there are none. `unsynced` is "file" or "folder".
-fn loss<'a>(mut records: impl Iterator<Item = &'a Record>, unsynced: &str) -> String {
-    let Some(first) = records.next() else { return String::new() };
-    let more = match records.count() {
-        0 => String::new(),
-        count => format!(", and {count} more"),
-    };
-    format!(
-        "orrery: lost in the crash, because the {unsynced} was not synced: {}{more}\n",
-        label::record(first)
-    )
+fn loss<'a>(records: impl Iterator<Item = &'a Record>, unsynced: &str) -> String {
+    let Some(records) = listed(records) else { return String::new() };
+    format!("orrery: lost in the crash, because the {unsynced} was not synced: {records}\n")
+}
+
+/// Names the first record, and counts the others.
+pub(super) fn listed<'a>(mut records: impl Iterator<Item = &'a Record>) -> Option<String> {
+    let first = label::record(records.next()?);
+    Some(match records.count() {
+        0 => first,
+        count => format!("{first}, and {count} more"),
+    })
 }
 
 /// Half of the time none of these places, and else those from a random one on.

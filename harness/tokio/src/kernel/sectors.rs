@@ -10,6 +10,8 @@ use crate::wire::{Bytes, Record};
 
 /// The bytes that a disk writes atomically, and the unit of direct I/O.
 pub(super) const SECTOR: u64 = 512;
+/// The unit of the page cache, and of the space on the disk.
+pub(super) const PAGE: u64 = 4096;
 
 /// For the place of each write that is damaged or `unsynced`, and not `lost`, the parts of it that are on the disk.
 pub(super) fn remains(

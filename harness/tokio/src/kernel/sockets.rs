@@ -56,6 +56,10 @@ pub(crate) struct Socket {
     pub(crate) is_blocking: bool,
     /// Its port is 0 until it is bound.
     pub(super) local: SocketAddr,
+    /// Its address from before a `connect` whose result the program has not [fetched](Kernel::end_connect).
+    pub(crate) connecting_from: Option<SocketAddr>,
+    /// Whether `shutdown` has ended its listening.
+    is_shut_down: bool,
     settings: BTreeMap<Setting, u32>,
     /// Options without an effect, by their level and name.
     pub(crate) other_options: BTreeMap<(i32, i32), Vec<u8>>,
@@ -126,6 +130,8 @@ impl Kernel {
             is_v6,
             is_blocking: false,
             local: (any, 0).into(),
+            connecting_from: None,
+            is_shut_down: false,
             settings: BTreeMap::new(),
             other_options: BTreeMap::new(),
             waiters: Waiters::default(),
@@ -234,6 +240,7 @@ impl Kernel {
             State::Datagrams(mailbox) => (mailbox.peer, socket.local) = (Some(to), from),
             State::Fresh => {
                 let node = node?;
+                socket.connecting_from = Some(socket.local);
                 let key = self.streams.open(node, [from, to]);
                 (socket.state, socket.local) = (State::Stream(key), from);
                 socket.waiters.wake();
@@ -251,6 +258,42 @@ impl Kernel {
             _ => return Errno::Connected.fail(),
         }
         Ok(())
+    }
+
+    /// The result of the attempt to connect. After a failure, the socket can try again.
+    pub(crate) fn end_connect(&mut self, fd: Fd) -> io::Result<()> {
+        let socket = self.sockets.get(fd)?;
+        let State::Stream(key) = socket.state else { return Ok(()) };
+        let stream = self.streams.get(key);
+        if stream.peer().is_some() {
+            socket.connecting_from = None;
+            return Ok(());
+        }
+        if !stream.has_failed() {
+            return Errno::WouldBlock.fail();
+        }
+        let error = stream.error.take().unwrap_or(Errno::Aborted);
+        socket.state = State::Fresh;
+        socket.local = socket.connecting_from.take().unwrap_or(socket.local);
+        self.streams.close(key, false, &mut self.outbox);
+        error.fail()
+    }
+
+    /// The two ends of a pipe, or of a pair of Unix sockets.
+    pub(crate) fn pair(&mut self) -> io::Result<[Fd; 2]> {
+        let listener = self.socket(false, false);
+        let near = self.socket(false, false);
+        self.listen(listener)?;
+        let port = self.address(listener, false)?.port();
+        self.connect(near, (Ipv4Addr::LOCALHOST, port).into())?;
+        let (far, _) = self.accept(listener)?;
+        self.close(listener);
+        for end in [near, far] {
+            if let State::Stream(key) = self.sockets.get(end)?.state {
+                self.streams.get(key).is_pipe = self.is_revised;
+            }
+        }
+        Ok([near, far])
     }
 
     /// Answers a peer that connects.
@@ -307,6 +350,7 @@ impl Kernel {
             State::Stream(key) => return Ok(self.streams.get(*key).readiness(waiter)),
             State::Listening(queue) if !queue.is_empty() => Ready::READABLE,
             State::Datagrams(mailbox) => mailbox.readiness(),
+            State::Fresh if socket.is_shut_down => Ready::WRITABLE | Ready::WRITE_CLOSED,
             _ => Ready::EMPTY,
         };
         socket.waiters.add(waiter);
@@ -347,6 +391,19 @@ impl Kernel {
     }
 
     pub(crate) fn shut_down(&mut self, fd: Fd, how: Shutdown) -> io::Result<()> {
+        let socket = self.sockets.get(fd)?;
+        if let State::Listening(queue) = &mut socket.state {
+            // Servers wake their thread in `accept` in this way.
+            if how != Shutdown::Write {
+                for key in std::mem::take(queue) {
+                    self.streams.close(key, true, &mut self.outbox);
+                }
+                socket.state = State::Fresh;
+                socket.is_shut_down = true;
+                socket.waiters.wake();
+            }
+            return Ok(());
+        }
         self.address(fd, true)?;
         if let State::Stream(key) = self.sockets.get(fd)?.state {
             self.streams.shut_down(key, how, &mut self.outbox);

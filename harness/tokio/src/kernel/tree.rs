@@ -37,7 +37,7 @@ pub(super) type Name = (usize, String);
 
 /// A change of names: an entry gets one, loses one, or both at once.
 pub(super) struct Move {
-    entry: Entry,
+    pub(super) entry: Entry,
     from: Option<Name>,
     to: Option<Name>,
 }
@@ -226,7 +226,9 @@ impl Tree {
                 grow(content, *length as usize);
                 return None;
             }
-            Record::Flush { .. } | Record::Entry(_) => return None,
+            Record::Flush { .. }
+            | Record::Entry(_)
+            | Record::Create { file: Item::FailedSync { .. } } => return None,
         };
         let name = |path: &String| {
             let (folder, name) = path.split_at(path.rfind('/')? + 1);

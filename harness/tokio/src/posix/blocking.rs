@@ -13,7 +13,7 @@ use super::refusal::{self, refuse};
 use super::{call, on, options};
 use crate::isolated::preemption::Point;
 use crate::isolated::scheduler;
-use crate::kernel::{Cause, Errno, Fd, Kernel, Lock};
+use crate::kernel::{Cause, Errno, Fd, Kernel};
 use crate::local::has_own_process;
 
 fn would_block<T>(result: &Result<T>) -> bool {
@@ -52,19 +52,27 @@ pub(super) fn until_ready<T>(
 }
 
 pub(super) fn connect(fd: Fd, address: SocketAddr) -> Result<()> {
-    on(fd, |kernel| kernel.connect(fd, address))?;
-    if !may_wait(fd, 0)? && !is_udp(fd)? {
-        return Err(Error::from_raw_os_error(libc::EINPROGRESS));
+    let is_repeated = on(fd, |kernel| Ok(kernel.sockets.get(fd)?.connecting_from.is_some()))?;
+    if !is_repeated {
+        call(|kernel| kernel.connect(fd, address))?;
     }
-    until_ready(fd, 0, libc::SO_SNDTIMEO, |kernel| {
-        if kernel.poll(fd)?.is_writable() {
-            kernel.take_error(fd)?.map_or(Ok(()), Err)
-        } else if has_own_process() {
-            Errno::WouldBlock.fail()
-        } else {
-            Err(refuse(&format!("connected a blocking socket to {address}"), refusal::WAIT))
+    let pending =
+        Error::from_raw_os_error(if is_repeated { libc::EALREADY } else { libc::EINPROGRESS });
+    let may_wait = may_wait(fd, 0)?;
+    if !is_repeated && !may_wait && !is_udp(fd)? {
+        return Err(pending);
+    }
+    let result = until_ready(fd, 0, libc::SO_SNDTIMEO, |kernel| {
+        let result = kernel.end_connect(fd);
+        if would_block(&result) && may_wait && !has_own_process() {
+            return Err(refuse(
+                &format!("connected a blocking socket to {address}"),
+                refusal::WAIT,
+            ));
         }
-    })
+        result
+    });
+    if would_block(&result) { Err(pending) } else { result }
 }
 
 fn is_udp(fd: Fd) -> Result<bool> {
@@ -102,9 +110,9 @@ pub(super) fn send(fd: Fd, bytes: &[u8], flags: i32, to: Option<SocketAddr>) -> 
     Ok(sent)
 }
 
-pub(super) fn lock(fd: Fd, lock: Option<Lock>) -> Result<()> {
+pub(super) fn lock(fd: Fd, attempt: impl Fn(&mut Kernel) -> Result<()>) -> Result<()> {
     loop {
-        let result = on(fd, |kernel| kernel.lock(fd, lock));
+        let result = on(fd, &attempt);
         if !would_block(&result) {
             return result;
         }

@@ -54,10 +54,7 @@ pub(super) fn control(fd: Fd, command: i32, argument: i32) -> Result<i32> {
             Ok(0)
         }
         libc::F_SETFL => set_flags(kernel, fd, argument).map(|_| 0),
-        // Locks of ranges keep other processes out, and a node has none.
-        libc::F_SETFD | libc::F_SETLK | libc::F_SETLKW | libc::F_OFD_SETLK | libc::F_OFD_SETLKW => {
-            Ok(0)
-        }
+        libc::F_SETFD => Ok(0),
         _ if kernel.is_like_linux => {
             Err(refusal::of_function(&format!("fcntl({command})"), Refused::Call))
         }

@@ -18,6 +18,16 @@ use crate::local::has_own_process;
 /// The descriptors of devices, which have no state.
 const NULL: Fd = RESERVED;
 const RANDOM: Fd = RESERVED - 1;
+const ZERO: Fd = RESERVED - 2;
+
+fn device(path: &Path) -> Option<Fd> {
+    match path.to_str()? {
+        "/dev/null" => Some(NULL),
+        "/dev/random" | "/dev/urandom" => Some(RANDOM),
+        "/dev/zero" => Some(ZERO),
+        _ => None,
+    }
+}
 
 /// No real device has such a high number.
 const FIRST_DEVICE: u64 = 1 << 40;
@@ -52,11 +62,11 @@ pub(super) fn at<'a, T>(
 
 pub(super) fn open(place: Place<'_>, bits: i32, mode: u32) -> Result<Fd> {
     let has = |flag| bits & flag == flag;
-    match place.1.to_str() {
-        Some("/dev/null") => return Ok(NULL),
-        Some("/dev/random" | "/dev/urandom") => return Ok(RANDOM),
-        _ if has(libc::O_TMPFILE) => return Err(Error::from_raw_os_error(libc::EOPNOTSUPP)),
-        _ => {}
+    if let Some(device) = device(place.1) {
+        return Ok(device);
+    }
+    if has(libc::O_TMPFILE) {
+        return Err(Error::from_raw_os_error(libc::EOPNOTSUPP));
     }
     if let Some(fd) = place.1.to_str().and_then(|it| it.strip_prefix("/dev/fd/")?.parse().ok()) {
         return on(fd, |kernel| kernel.duplicate(fd));
@@ -83,13 +93,14 @@ pub(super) fn read(fd: Fd, most: usize, at: Option<u64>) -> Result<Vec<u8>> {
     scheduler::preempt(Point::FileCall);
     match fd {
         NULL => Ok(vec![]),
+        ZERO => Ok(vec![0; most]),
         RANDOM => Ok((0..most).map(|_| orrery_seal::random() as u8).collect()),
         _ => call(|kernel| kernel.read(fd, most, at)),
     }
 }
 
 pub(super) fn write(fd: Fd, bytes: &[u8], at: Option<u64>) -> Result<usize> {
-    if matches!(fd, NULL | RANDOM) {
+    if matches!(fd, NULL | RANDOM | ZERO) {
         return Ok(bytes.len());
     }
     scheduler::preempt(Point::FileCall);
@@ -112,6 +123,9 @@ pub(super) fn set_mode(place @ (fd, _): Place<'_>, mode: u32) -> Result<()> {
 }
 
 pub(super) fn status(place @ (fd, _): Place<'_>, follows: bool) -> Result<Status> {
+    if let Some(device) = device(place.1) {
+        return status((device, Path::new("")), follows);
+    }
     if has_path(place) {
         return at(place, |kernel, at| Ok(status_of(kernel, kernel.look_up(at, follows)?)));
     }
@@ -120,7 +134,7 @@ pub(super) fn status(place @ (fd, _): Place<'_>, follows: bool) -> Result<Status
         let mut status = Status::default();
         (status.names, status.mode) = match kernel.files.get(fd).map(|file| file.entry) {
             Ok(entry) => return Ok(status_of(kernel, entry)),
-            Err(_) if matches!(fd, NULL | RANDOM) => (1, libc::S_IFCHR | 0o666),
+            Err(_) if matches!(fd, NULL | RANDOM | ZERO) => (1, libc::S_IFCHR | 0o666),
             Err(_) if kernel.pollables.has(fd) => (1, 0o600),
             Err(_) => kernel.sockets.get(fd).map(|_| (1, libc::S_IFSOCK | 0o777))?,
         };

@@ -8,18 +8,20 @@ mod descriptors;
 mod epoll;
 mod files;
 mod options;
+mod ranges;
 mod real;
-mod refusal;
+pub(crate) mod refusal;
 mod scheduled;
 
 use std::io::{Error, ErrorKind, Result, SeekFrom};
-use std::net::{IpAddr, Ipv4Addr, Shutdown, SocketAddr};
+use std::net::{IpAddr, Shutdown, SocketAddr};
+use std::ops::Range;
 use std::os::fd::AsRawFd;
 use std::path::Path;
 use std::time::Duration;
 
 use orrery_seal::scheduler::Scheduler;
-use orrery_seal::system::{Place, RUNTIME, Refused, Status, System};
+use orrery_seal::system::{Place, RUNTIME, RangeLock, Refused, Status, System};
 
 use crate::failure;
 use crate::isolated::preemption::Point;
@@ -53,7 +55,18 @@ struct Posix;
 
 /// Makes a system call. It fails once the node has ended.
 fn call<T>(call: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
-    kernel::try_with(call).unwrap_or_else(|| Errno::BadDescriptor.fail())
+    let mut is_crash_point = false;
+    let result = kernel::try_with(|kernel| {
+        let before = kernel.rarity.rare_changes;
+        let result = call(kernel);
+        // A sync waits anyway.
+        is_crash_point = kernel.rarity.rare_changes > before && kernel.begun_sync.is_none();
+        result
+    });
+    if is_crash_point {
+        scheduler::preempt(Point::RareChange);
+    }
+    result.unwrap_or_else(|| Errno::BadDescriptor.fail())
 }
 
 /// A [`call`] with a descriptor, which must not be a real one.
@@ -66,6 +79,10 @@ fn on<T>(fd: Fd, with: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
 
 fn is_strict() -> bool {
     kernel::try_with(|kernel| kernel.is_like_linux).unwrap_or(false)
+}
+
+fn is_revised() -> bool {
+    kernel::try_with(|kernel| kernel.is_revised).unwrap_or(false)
 }
 
 impl System for Posix {
@@ -137,12 +154,7 @@ impl System for Posix {
             return Err(self.refuse("socketpair", Refused::Call));
         }
         call(|kernel| {
-            let [listener, near] = [(); 2].map(|()| kernel.socket(false, false));
-            kernel.listen(listener)?;
-            let port = kernel.address(listener, false)?.port();
-            kernel.connect(near, (Ipv4Addr::LOCALHOST, port).into())?;
-            let (far, _) = kernel.accept(listener)?;
-            kernel.close(listener);
+            let [near, far] = kernel.pair()?;
             Ok([set_flags(kernel, near, flags)?, set_flags(kernel, far, flags)?])
         })
     }
@@ -252,6 +264,9 @@ impl System for Posix {
     }
 
     fn rename(&self, from: Place<'_>, to: Place<'_>, flags: u32) -> Result<()> {
+        if flags == libc::RENAME_EXCHANGE && is_revised() {
+            return Err(self.refuse("renameat2(RENAME_EXCHANGE)", Refused::Call));
+        }
         let to = files::at(before_change(to)?, |_, at| Ok(at))?;
         files::at(before_change(from)?, |kernel, from| match flags {
             libc::RENAME_NOREPLACE if kernel.find_name(to)?.entry.is_some() => Errno::Exists.fail(),
@@ -270,6 +285,9 @@ impl System for Posix {
             libc::SEEK_SET => SeekFrom::Start(by.cast_unsigned()),
             libc::SEEK_CUR => SeekFrom::Current(by),
             libc::SEEK_END => SeekFrom::End(by),
+            libc::SEEK_DATA | libc::SEEK_HOLE => {
+                SeekFrom::Start(ranges::next_part(fd, by.cast_unsigned(), from == libc::SEEK_HOLE)?)
+            }
             _ => return Errno::Invalid.fail(),
         };
         scheduler::preempt(Point::OtherCall);
@@ -281,19 +299,25 @@ impl System for Posix {
         on(fd, |kernel| kernel.resize(fd, length))
     }
 
-    fn allocate(&self, fd: Fd, mode: i32, end: u64) -> Result<()> {
-        let length = self.status((fd, "".as_ref()), 0)?.length;
-        match mode {
-            0 if length < end => self.resize(fd, end),
-            0 | libc::FALLOC_FL_KEEP_SIZE => Ok(()),
-            _ => Err(Error::from_raw_os_error(libc::EOPNOTSUPP)),
-        }
+    fn allocate(&self, fd: Fd, mode: i32, range: Range<u64>) -> Result<()> {
+        ranges::allocate(fd, mode, range)
     }
 
     fn sync(&self, fd: Fd) -> Result<()> {
-        with_sync(|| {
+        let synced = with_sync(|| {
             call(|kernel| if fd < RUNTIME { real::sync(kernel, fd) } else { kernel.sync(fd) })
-        })
+        });
+        synced.and(call(|kernel| kernel.end_sync(fd)))
+    }
+
+    fn lock_range(
+        &self,
+        fd: Fd,
+        command: i32,
+        from: i32,
+        lock: RangeLock,
+    ) -> Result<Option<RangeLock>> {
+        ranges::lock(fd, command, from, lock)
     }
 
     fn lock(&self, fd: Fd, how: i32) -> Result<()> {
@@ -304,7 +328,7 @@ impl System for Posix {
             _ => None,
         };
         if how & libc::LOCK_NB == 0 {
-            blocking::lock(fd, lock)
+            blocking::lock(fd, |kernel| kernel.lock(fd, lock))
         } else {
             on(fd, |kernel| kernel.lock(fd, lock))
         }

@@ -1,12 +1,12 @@
 //! Fails a run whose program does what cannot be simulated, with the caller and a remedy.
 
-use std::backtrace::Backtrace;
 use std::io::{self, Write as _};
 
 use orrery_seal::system::Refused;
 
 use crate::failure;
 use crate::kernel::Errno;
+use crate::stack::Stack;
 
 pub(super) const REAL: &str =
     "Open sockets and files in `App::main`, where they are simulated, and use a channel for a pipe";
@@ -18,21 +18,9 @@ pub(super) const NAME: &str = "The names on a node's disk must be UTF-8";
 const THREAD: &str = "A node has one thread: use `tokio::spawn` or `spawn_blocking`. If a library starts the thread, switch that off in its settings, or replace the library in the test. With `sweep_processes` in place of `sweep`, a node can have threads";
 const PROCESS: &str = "A node has one process: run the other program's code as a task or as another node, or replace it in the test";
 const EXIT: &str = "That ends all tests: return an error from `main`, or call `Host::stop`";
+const UNSEEN: &str = "It would have reached the real machine. If rustix before 1.0 makes it, add `--cfg rustix_use_libc` to `rustflags`. Otherwise leave the call out in the test";
 const OTHER: &str = "That is not simulated: leave the call out in the test, or make it before the test and pass its result in the `Config`";
 
-/// The crates between a program and the seal.
-const BETWEEN: [&str; 10] = [
-    "alloc",
-    "core",
-    "libc",
-    "mio",
-    "orrery_seal",
-    "orrery_tokio",
-    "rustix",
-    "socket2",
-    "std",
-    "tokio",
-];
 /// How many of the calling functions are named.
 const CALLERS: usize = 2;
 
@@ -51,6 +39,11 @@ pub(super) fn of_function(function: &str, what: Refused) -> io::Error {
     }
 }
 
+/// Why a run fails whose system call the seccomp filter has refused.
+pub(crate) fn of_system_call(name: &str) -> String {
+    format!("it made the system call `{name}`{}. {UNSEEN}", callers())
+}
+
 /// The run fails even if the program handles the error.
 pub(super) fn refuse(deed: &str, remedy: &str) -> io::Error {
     if !failure::has_happened() {
@@ -61,15 +54,12 @@ pub(super) fn refuse(deed: &str, remedy: &str) -> io::Error {
 
 /// The innermost functions of the program and its libraries.
 fn callers() -> String {
-    let trace = Backtrace::force_capture().to_string();
-    let functions = trace.lines().filter_map(|line| Some(line.split_once(": ")?.1));
-    let is_own = |function: &&str| {
-        let path = function.split_once("::").map(|(first, _)| first);
-        path.and_then(|it| it.rsplit(['<', '&', ' ']).next())
-            .is_some_and(|it| !BETWEEN.contains(&it))
-    };
-    let mut names: Vec<_> =
-        functions.filter(is_own).map(|it| it.replace("::{{closure}}", "")).collect();
+    let stack = Stack::capture();
+    let mut names: Vec<_> = stack
+        .own()
+        .map(|frame| frame.function.as_str())
+        .filter(|name| name.contains("::"))
+        .collect();
     names.dedup();
     names.truncate(CALLERS);
     if names.is_empty() {

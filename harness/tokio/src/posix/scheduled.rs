@@ -1,5 +1,6 @@
 //! Answers the calls that only a node with its own process can make.
 
+use std::any::Any;
 use std::io::Result;
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +12,7 @@ use tokio::io::Ready;
 use super::epoll::{to_flags, wanted};
 use super::{Posix, call};
 use crate::isolated::preemption::{Point, draw_slice};
-use crate::isolated::{self, scheduler};
+use crate::isolated::{self, report, scheduler};
 use crate::kernel::polling::{Epoll, Interest, Kind, Trigger};
 use crate::kernel::{self, Cause, Fd, RESERVED};
 use crate::print;
@@ -155,6 +156,7 @@ impl Scheduler for Posix {
     }
 
     fn set_timer(&self, fd: Fd, first: Timeout, interval: Duration) -> Result<[Duration; 2]> {
+        let first = first.map(scheduler::after_lead);
         call(|kernel| kernel.set_timer(fd, first, interval))
     }
 
@@ -172,10 +174,14 @@ impl Scheduler for Posix {
 
     fn print(&self, bytes: &[u8]) {
         print::append(&String::from_utf8_lossy(bytes));
+        if bytes.ends_with(b"\n") {
+            scheduler::preempt(Point::LogLine);
+        }
     }
 
     fn exit(&self, status: i32) -> ! {
-        // Exiting is a right response to a failed sync.
+        report::check_panic_hook("exits");
+        // Exiting is a right response to an error of the disk.
         if status != 0 && kernel::try_with(|kernel| kernel.disk.has_failed) != Some(true) {
             fail_with_last_line(&format!("it exited with status {status}"));
         }
@@ -183,13 +189,24 @@ impl Scheduler for Posix {
     }
 
     fn abort(&self) -> ! {
+        report::check_panic_hook("aborts");
         fail_with_last_line("it aborted")
+    }
+
+    fn begin_unwinding(&self, is_resumed: bool) -> bool {
+        report::begin_unwinding(is_resumed)
+    }
+
+    fn panic(&self, payload: &(dyn Any + Send)) -> ! {
+        let text = payload.downcast_ref::<String>().map(String::as_str);
+        let message = text.or(payload.downcast_ref().copied());
+        report::panic(message.unwrap_or("a panic without a message").into())
     }
 }
 
 /// A program usually prints why it ends.
 fn fail_with_last_line(reason: &str) -> ! {
-    isolated::fail(match print::take().trim_end().lines().last() {
+    report::fail(match print::last_line() {
         Some(line) => format!("{reason}, after printing: {line}"),
         None => reason.into(),
     })

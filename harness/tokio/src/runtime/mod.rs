@@ -284,7 +284,7 @@ impl Worker {
         }
     }
 
-    fn end_turn(&self) -> Result<Turn, String> {
+    fn end_turn(&self) -> Reply {
         let show = VIEW.with_borrow(Clone::clone);
         let view = show.and_then(|show| catch_unwind(AssertUnwindSafe(&*show)).ok());
         let deadlines = kernel::with(|kernel| kernel.deadline()).into_iter().chain(self.jobs_due);

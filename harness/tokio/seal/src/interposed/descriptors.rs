@@ -3,7 +3,7 @@
 use libc::*;
 
 use super::convert::*;
-use crate::system::{IS_BUILDING, RUNTIME, Refused, SYSTEM};
+use crate::system::{IS_BUILDING, RUNTIME, Refused, SYSTEM, System};
 
 /// Whether the system decides about a write. The standard streams pass. So do pipes and Unix sockets, by which signal handlers
 /// wake other threads.
@@ -17,6 +17,32 @@ pub(super) fn is_guarded(fd: c_int) -> bool {
                 getsockopt(fd, SOL_SOCKET, SO_DOMAIN, (&raw mut domain).cast(), &raw mut size);
                 matches!(status.st_mode & S_IFMT, S_IFREG | S_IFBLK) || domain != AF_UNIX
             }
+}
+
+/// # Safety
+/// As for `fcntl` with a command for locks.
+unsafe fn lock_range(
+    system: &dyn System,
+    fd: c_int,
+    command: c_int,
+    lock: *mut flock,
+) -> std::io::Result<()> {
+    // SAFETY: These fields can be read. Only a query writes, and its argument can be written.
+    unsafe {
+        let wanted = ((*lock).l_type.into(), (*lock).l_start, (*lock).l_len);
+        if let Some((kind, start, length)) =
+            system.lock_range(fd, command, (*lock).l_whence.into(), wanted)?
+        {
+            (*lock).l_type = kind as c_short;
+            if kind != F_UNLCK {
+                (*lock).l_whence = SEEK_SET as c_short;
+                (*lock).l_start = start;
+                (*lock).l_len = length;
+                (*lock).l_pid = -1;
+            }
+        }
+    }
+    Ok(())
 }
 
 replace! {
@@ -36,9 +62,8 @@ replace! {
             if command == F_GETFD { FD_CLOEXEC } else { RUNTIME }
         },
         |system| is_simulated(fd) => {
-            if matches!(command, F_GETLK | F_OFD_GETLK) {
-                (*argument).l_type = F_UNLCK as c_short;
-                return Ok(0);
+            if matches!(command, F_GETLK | F_SETLK | F_SETLKW | F_OFD_GETLK | F_OFD_SETLK | F_OFD_SETLKW) {
+                return done(lock_range(system, fd, command, argument));
             }
             system.control(fd, command, argument.addr() as c_int)
         },

@@ -89,7 +89,7 @@ replace! {
         |system| true => done(system.resize(fd, length)),
     }
     fn fallocate | fallocate64(fd: c_int, mode: c_int, at: u64, count: u64) -> c_int {
-        |system| true => done(system.allocate(fd, mode, at.saturating_add(count))),
+        |system| true => done(system.allocate(fd, mode, at..at.saturating_add(count))),
     }
     fn posix_fallocate | posix_fallocate64(fd: c_int, at: u64, count: u64) -> c_int {
         when is_node() => if fallocate(fd, 0, at, count) == 0 { 0 } else { *__errno_location() },

@@ -92,6 +92,7 @@ mod sockets;
 mod space;
 mod spinning;
 pub(crate) mod threads;
+pub(crate) mod unwinding;
 mod waits;
 
 /// The address of a function of the C library, or null.

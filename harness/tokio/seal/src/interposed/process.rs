@@ -6,7 +6,11 @@ use super::convert::{Text, is_simulated, to_timespec};
 use super::threads::scheduler;
 use super::{descriptors, files, machine, polling, waits};
 use crate::system::{Refused, SYSTEM};
-use crate::{CLOCKS, random};
+use crate::template::signals;
+use crate::{CLOCKS, lead, random};
+
+/// How long a reading of the clock takes.
+const READING: std::time::Duration = std::time::Duration::from_nanos(25);
 
 fn is_sealed() -> bool {
     CLOCKS.get().is_some()
@@ -16,13 +20,14 @@ fn now(clock: clockid_t) -> timespec {
     // jemalloc reads this clock while it holds a lock, which the scheduler may need.
     if clock != CLOCK_MONOTONIC_COARSE {
         super::spinning::before_reading_the_clock();
+        lead::add(READING);
     }
     let clocks = CLOCKS.get().unwrap_or_default();
     let time = match clock {
         CLOCK_REALTIME | CLOCK_REALTIME_COARSE | CLOCK_TAI => clocks.wall,
         _ => clocks.monotonic,
     };
-    to_timespec(time)
+    to_timespec(time + lead::get())
 }
 
 /// The system calls that libraries make by number, and that are passed to the function of the same name.
@@ -97,6 +102,16 @@ replace! {
     fn sigaction(signal: c_int, new: *const c_void, old: *mut c_void) -> c_int {
         when SYSTEM.get().is_some() && !new.is_null() && !matches!(signal, SIGSEGV | SIGBUS | SIGILL) => {
             sigaction(signal, std::ptr::null(), old)
+        },
+    }
+    // With `SIGSYS` blocked, a refused call would kill the process before it has named that call.
+    fn pthread_sigmask | sigprocmask(how: c_int, new: *const sigset_t, old: *mut sigset_t) -> c_int {
+        scheduled |_scheduler| !new.is_null() && matches!(how, SIG_BLOCK | SIG_SETMASK) => {
+            let mut blocked = *new;
+            for signal in signals::HANDLED {
+                sigdelset(&raw mut blocked, signal);
+            }
+            Ok(pthread_sigmask(how, &raw const blocked, old))
         },
     }
     // Each system call has the contract of its function.

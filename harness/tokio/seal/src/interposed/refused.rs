@@ -1,4 +1,7 @@
 //! Functions that would reach the machine, and are not simulated.
+//!
+//! These lists guard a node on a thread of the test, which has no seccomp filter. They need no further entries for a node with its own
+//! process: its filter refuses whatever they lack.
 
 use libc::*;
 
@@ -43,7 +46,7 @@ refuse!(if |os, path| os.is_strict() && !os.is_real(place(AT_FDCWD, path.cast())
 
 // These would wait where the scheduler cannot see it.
 refuse!(if |os, first| os.scheduler().is_some(), Call -> c_int: pthread_cancel pthread_timedjoin_np pthread_clockjoin_np);
-refuse!(if |os, first| os.scheduler().is_some(), Call -> c_int: pthread_barrier_wait sigtimedwait timer_create timerfd_gettime);
+refuse!(if |os, first| os.scheduler().is_some(), Call -> c_int: pthread_barrier_wait);
 
 replace! {
     // These return their error.

@@ -1,4 +1,4 @@
-//! The size of a node's file system. It always has room: a full disk shows in a sync.
+//! The size of a node's file system. It always has room: a full disk shows in a write or a sync.
 
 use std::ptr::null;
 

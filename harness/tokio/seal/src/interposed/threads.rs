@@ -4,13 +4,14 @@ use std::cell::Cell;
 use std::io::Result;
 use std::ptr::{dangling, null};
 use std::sync::atomic::{AtomicI32, AtomicU32, Ordering::SeqCst};
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use libc::*;
 
 use super::convert::{Failure, failed};
 use crate::scheduler::{Gate, Scheduler};
 use crate::system::{Refused, SYSTEM, bypass};
+use crate::template::signals;
 
 /// How often the C library calls the destructors of keys: `PTHREAD_DESTRUCTOR_ITERATIONS`.
 const DESTRUCTOR_ROUNDS: u8 = 4;
@@ -49,7 +50,16 @@ pub(super) fn answer<T: Failure>(call: impl FnOnce() -> Result<T>) -> T {
     }
 }
 
-/// A gate that is open while its word is 1. `Thread::park` would take a token that belongs to the program.
+/// The states of a gate.
+const CLOSED: u32 = 0;
+const OPEN: u32 = 1;
+const VISITED: u32 = 2;
+
+/// The call of the present [visit](Gate::visit), and where the visitor waits for its end.
+static VISIT: Mutex<fn()> = Mutex::new(|| {});
+static VISITOR: Futex = Futex(AtomicU32::new(CLOSED));
+
+/// A gate. `Thread::park` would take a token that belongs to the program.
 #[derive(Default)]
 pub(crate) struct Futex(AtomicU32);
 
@@ -66,18 +76,41 @@ impl Futex {
             )
         };
     }
+
+    fn set(&self, state: u32) {
+        self.0.store(state, SeqCst);
+        self.call(FUTEX_WAKE, 1);
+    }
+
+    fn wait_until_open(&self) {
+        loop {
+            match self.0.swap(CLOSED, SeqCst) {
+                CLOSED => self.call(FUTEX_WAIT, CLOSED),
+                VISITED => {
+                    let call = *VISIT.lock().unwrap_or_else(PoisonError::into_inner);
+                    call();
+                    VISITOR.open();
+                }
+                _ => return,
+            }
+        }
+    }
 }
 
 impl Gate for Futex {
     fn open(&self) {
-        self.0.store(1, SeqCst);
-        self.call(FUTEX_WAKE, 1);
+        self.set(OPEN);
+    }
+
+    fn visit(&self, call: fn()) {
+        *VISIT.lock().unwrap_or_else(PoisonError::into_inner) = call;
+        self.set(VISITED);
+        VISITOR.wait_until_open();
     }
 
     fn pass(&self) {
-        while self.0.swap(0, SeqCst) == 0 {
-            self.call(FUTEX_WAIT, 0);
-        }
+        self.wait_until_open();
+        signals::note_running();
         // Addresses repeat only if no two threads use the allocator at once.
         let leaving = LEAVING.swap(0, SeqCst);
         // SAFETY: The signal 0 only asks whether the thread exists.
@@ -102,6 +135,7 @@ unsafe extern "C-unwind" fn begin(launch: *mut c_void) -> *mut c_void {
         // SAFETY: The caller promises this.
         let launch = unsafe { Box::from_raw(launch.cast::<Launch>()) };
         launch.gate.pass();
+        signals::use_shared_stack();
         arm_end();
         launch.scheduler.begin_thread();
         (launch.routine, launch.argument)

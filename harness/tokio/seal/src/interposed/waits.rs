@@ -28,7 +28,8 @@ pub(super) unsafe fn until(deadline: *const timespec) -> Timeout {
     let deadline = unsafe { relative(deadline) }?;
     let clocks = CLOCKS.get()?;
     let is_wall = deadline.abs_diff(clocks.wall) < deadline.abs_diff(clocks.monotonic);
-    Some(deadline.saturating_sub(if is_wall { clocks.wall } else { clocks.monotonic }))
+    let now = if is_wall { clocks.wall } else { clocks.monotonic };
+    Some(deadline.saturating_sub(now + crate::lead::get()))
 }
 
 pub(super) const fn is_simulated_futex(command: c_int) -> bool {

@@ -6,8 +6,10 @@
 //!
 //! The template ends when its socket is closed, also by the death of the test. Linux then kills its children.
 
+mod filter;
 mod request;
 mod server;
+pub(crate) mod signals;
 
 use std::io::{self, PipeReader, PipeWriter, Read};
 use std::net::Shutdown;
@@ -19,6 +21,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::scheduler::Gate;
 use request::{Kind, Request};
+
+pub use crate::interposed::unwinding::return_addresses;
+pub use filter::install_filter;
+pub use signals::{Signal, handle_signals};
 
 /// The first argument of a template, in place of the program's path. `ps` shows it.
 const NAME: &str = "orrery-node";
@@ -71,6 +77,12 @@ impl Template {
         Ok((Child { template: Arc::clone(self), id: Some(id) }, from_child, to_child))
     }
 
+    /// Asks the child with this [id](Child::id) where it is. It may overhear that, so ask until it answers.
+    pub fn interrupt(&self, child: i32) {
+        // The child or the template may have ended.
+        let _ = self.ask(Request::about(Kind::Interrupt, child), None);
+    }
+
     /// Ends the template and all its children.
     pub fn end(&self) {
         // It may have ended already.
@@ -104,9 +116,14 @@ pub struct Child {
 }
 
 impl Child {
+    /// Its process id, until it is killed.
+    pub const fn id(&self) -> Option<i32> {
+        self.id
+    }
+
     /// Kills it, unless it has ended by itself. Returns how it has ended, if the template can still tell.
     pub fn kill(&mut self) -> Option<ExitStatus> {
-        let request = Request::to_kill(self.id.take()?);
+        let request = Request::about(Kind::Kill, self.id.take()?);
         self.template.ask(request, None).ok().map(ExitStatus::from_raw)
     }
 }

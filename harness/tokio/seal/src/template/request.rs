@@ -17,6 +17,8 @@ pub(super) enum Kind {
     Fork,
     /// Kills a child, and returns its status.
     Kill,
+    /// Sends a child the signal that asks where it is.
+    Interrupt,
 }
 
 /// It has no padding, and is sent as it lies in memory.
@@ -59,8 +61,8 @@ impl Request {
         Ok(Self { kind, offset: function.addr().wrapping_sub(anchor.addr()), child: 0, processor })
     }
 
-    pub(super) const fn to_kill(child: i32) -> Self {
-        Self { kind: Kind::Kill, offset: 0, child, processor: -1 }
+    pub(super) const fn about(kind: Kind, child: i32) -> Self {
+        Self { kind, offset: 0, child, processor: -1 }
     }
 
     /// Where the function lies in this process.
@@ -114,7 +116,7 @@ fn message(body: &mut libc::iovec, rights: Option<&mut Rights>) -> libc::msghdr 
 }
 
 /// Where the program or shared library begins that has this address.
-fn file_of(address: *const ()) -> usize {
+pub(super) fn file_of(address: *const ()) -> usize {
     // SAFETY: The result consists of raw pointers, and `dladdr` does not read through the address.
     unsafe {
         let mut found: libc::Dl_info = zeroed();

@@ -9,7 +9,7 @@ use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 
 use super::request::{Kind, Request};
-use super::{Main, NAME, exit};
+use super::{Main, NAME, exit, filter, signals};
 use crate::interposed::threads::Futex;
 
 /// That of a main thread on Linux.
@@ -59,6 +59,7 @@ fn serve() -> io::Result<()> {
     // Threads take turns, so further arenas would only make their start slow.
     // SAFETY: It takes no pointer.
     unsafe { libc::mallopt(libc::M_ARENA_MAX, 1) };
+    filter::prepare();
     let template = std::process::id();
 
     // SAFETY: Only a `Template` starts its own program under this name, and it keeps its end of the socket private.
@@ -84,6 +85,7 @@ fn serve() -> io::Result<()> {
             },
             (Kind::Fork, None) => -libc::EMFILE,
             (Kind::Kill, _) => kill(request.child),
+            (Kind::Interrupt, _) => interrupt(request.child),
         };
         socket.write_all(&response.to_ne_bytes())?;
     }
@@ -98,6 +100,18 @@ fn kill(child: libc::pid_t) -> c_int {
         libc::waitpid(child, &raw mut status, 0);
     }
     status
+}
+
+fn interrupt(child: libc::pid_t) -> c_int {
+    let only_asks = libc::WEXITED | libc::WNOHANG | libc::WNOWAIT;
+    // SAFETY: The pointer is to a local that consists of integers. `waitid` fails unless the id is still that of a child.
+    unsafe {
+        let mut state = zeroed();
+        if libc::waitid(libc::P_PID, child.cast_unsigned(), &raw mut state, only_asks) == 0 {
+            libc::kill(child, signals::INTERRUPT);
+        }
+    }
+    0
 }
 
 fn die_with(parent: u32) {

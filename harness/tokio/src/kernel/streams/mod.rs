@@ -25,6 +25,8 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 const ROUND_TRIP: Duration = Duration::from_millis(20);
 /// One in so many reads returns only a part of what it could.
 const SHORT_READS: u64 = 4;
+/// A pipe takes so many bytes whole or not at all: `PIPE_BUF`.
+const ATOMIC_WRITE: usize = 4096;
 
 /// This node's end of a stream: the peer, and the flow to it.
 pub(super) type Key = (NodeId, Flow);
@@ -63,11 +65,14 @@ enum Phase {
     Failed,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Stream {
     /// The addresses of this end and of the other.
     pub(super) ends: [SocketAddr; 2],
     /// The error that the program has not been told yet.
     pub(super) error: Option<Errno>,
+    /// Whether it stands for a pipe or a pair of Unix sockets, whose bytes are not split into packets.
+    pub(super) is_pipe: bool,
     phase: Phase,
     incoming: Pipe,
     /// How many bytes were written, and how many of them the peer has read.
@@ -87,6 +92,7 @@ impl Stream {
         Self {
             ends,
             error: None,
+            is_pipe: false,
             phase,
             incoming: Pipe::default(),
             written: 0,
@@ -103,12 +109,17 @@ impl Stream {
         matches!(self.phase, Phase::Open | Phase::Lost)
     }
 
+    pub(super) fn has_failed(&self) -> bool {
+        self.phase == Phase::Failed
+    }
+
     pub(super) fn peer(&self) -> Option<SocketAddr> {
         self.is_established().then_some(self.ends[1])
     }
 
     const fn room(&self) -> usize {
-        if self.is_established() { (self.acknowledged + WINDOW - self.written) as usize } else { 0 }
+        let room = (self.acknowledged + WINDOW - self.written) as usize;
+        if !self.is_established() || self.is_pipe && room < ATOMIC_WRITE { 0 } else { room }
     }
 
     fn has_ended(&self) -> bool {
@@ -326,7 +337,7 @@ impl Streams {
             }
         }
         let mut count = unread.min(most);
-        if 1 < count && !peeks && one_in(SHORT_READS) {
+        if count > 1 && !peeks && !stream.is_pipe && one_in(SHORT_READS) {
             count = 1 + orrery_seal::random() as usize % count;
             // To the program, the rest arrives now.
             stream.waiters.wake();

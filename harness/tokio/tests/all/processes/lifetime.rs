@@ -83,7 +83,11 @@ fn soon(condition: impl Fn() -> bool) {
 
 #[test]
 fn a_test_leaves_no_process_even_if_it_hangs() {
-    for (program, words) in [("", "None"), ("idles", "Some(None)"), ("spins", "counted blocks")] {
+    for (program, words) in [
+        ("", "None"),
+        ("idles", "Some(None)"),
+        ("spins", "`main` runs, in `all::processes::lifetime::spins`"),
+    ] {
         let mut test = Watched(Watched::command(program).spawn().unwrap());
         assert_has(&test.result(), &[words]);
         soon(|| descendants(test.0.id()).is_empty());

@@ -1,6 +1,10 @@
 //! Nodes with a process for each start. A function cannot be sent there, so the configuration is the name of a program.
 
+mod calls;
+mod disks;
 mod lifetime;
+mod reports;
+mod saved;
 mod starts;
 mod threads;
 mod tools;
@@ -45,8 +49,15 @@ impl App for Named {
 
     async fn main(host: Host<Self>) -> Result {
         host.show(|| DIARY.lock().unwrap().join(" "));
-        let all =
-            [lifetime::PROGRAMS, starts::PROGRAMS, threads::PROGRAMS, waits::PROGRAMS].concat();
+        let all = [
+            calls::PROGRAMS,
+            lifetime::PROGRAMS,
+            reports::PROGRAMS,
+            starts::PROGRAMS,
+            threads::PROGRAMS,
+            waits::PROGRAMS,
+        ]
+        .concat();
         let (_, main) =
             all.iter().find(|(name, _)| name == host.config()).ok_or("no such program")?;
         main(host).await

@@ -7,9 +7,19 @@ use std::thread;
 use orrery_tokio::prelude::*;
 use tokio::task::{block_in_place, spawn_blocking};
 
-use super::{Named, millis, outcomes, programs, see};
+use super::{Named, calm, millis, outcomes, programs, see};
+use crate::support::assert_has;
 
-programs!(races, loses_updates, locks_updates, blocks_in_place, yields, has_thread_locals);
+programs!(
+    races,
+    loses_updates,
+    locks_updates,
+    blocks_in_place,
+    yields,
+    has_thread_locals,
+    logs_between_locks,
+    is_overtaken
+);
 
 async fn races(_: Host<Named>) -> Result {
     let barrier = Barrier::new(3);
@@ -128,4 +138,44 @@ async fn has_thread_locals(_: Host<Named>) -> Result {
 #[test]
 fn the_destructors_of_a_thread_are_simulated() {
     assert_eq!(outcomes("has_thread_locals", 3), ["1 30"]);
+}
+
+async fn logs_between_locks(_: Host<Named>) -> Result {
+    let count = Mutex::new(0);
+    let add = || {
+        let read = *count.lock().unwrap();
+        tracing::info!(read);
+        *count.lock().unwrap() = read + 1;
+    };
+    thread::scope(|scope| {
+        scope.spawn(add);
+        scope.spawn(add);
+    });
+    see(count.into_inner()?);
+    Ok(())
+}
+
+#[test]
+fn a_log_line_lets_another_thread_run() {
+    assert_eq!(outcomes("logs_between_locks", 30), ["1", "2"]);
+}
+
+async fn is_overtaken(_: Host<Named>) -> Result {
+    loop {
+        let start = std::time::Instant::now();
+        tracing::info!("the lease is valid");
+        assert!(start.elapsed() < millis(100), "it has expired meanwhile");
+        thread::sleep(millis(50));
+    }
+}
+
+#[test]
+fn only_a_test_with_pauses_has_long_preemptions() {
+    calm("is_overtaken").run(0..10);
+    // No whole node is paused.
+    let test = calm("is_overtaken").faults(faults::none().and(Pause).down_at_most(0));
+    assert_has(
+        &test.find(0..100).unwrap().unwrap().to_string(),
+        &["expired meanwhile", "is preempted for"],
+    );
 }

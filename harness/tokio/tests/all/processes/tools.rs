@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::Write;
 use std::sync::Mutex;
 
+use orrery::harness::property::kernel;
 use orrery_tokio::prelude::*;
 
 use crate::support::{assert_has, message};
@@ -48,8 +49,14 @@ fn tickets(syncs: bool) -> PropertyTest<Isolated<Tickets>> {
 }
 
 #[test]
-fn the_right_program_passes() {
-    tickets(true).run(0..5);
+fn the_right_program_passes_although_most_crashes_meet_unsynced_data() {
+    let probes = tickets(true).run(0..5).probes;
+    let unsynced =
+        probes[kernel::UNSYNCED_KILL].times + probes[kernel::UNSYNCED_POWER_FAILURE].times;
+    assert!(
+        unsynced > probes.get(kernel::SYNCED_CRASH).map_or(0, |crashes| crashes.times),
+        "{probes:?}"
+    );
 }
 
 #[test]
