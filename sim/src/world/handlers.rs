@@ -176,7 +176,10 @@ impl<N: Node> World<N> {
             let shared = std::mem::replace(&mut self.shared, before);
             let slot = &mut self.nodes[id.index()];
             slot.stream = Stream::new(StreamId::new(Domain::Node, id.0, slot.incarnation));
+            // The faults that affect the start count only once.
+            let ledger = self.ledger.clone();
             let second = self.watched(id, "on_start", construct);
+            self.ledger = ledger;
             let again = std::mem::replace(&mut self.effects, first);
             self.shared = shared;
             self.report_difference(id, || "on_start".into(), &second, &again, &node);
