@@ -17,12 +17,12 @@ use crate::run::kernel::{DISK_CHANGE, LONG_PREEMPTION, RARE_DISK_CHANGE};
 const SERIES: u64 = 6;
 /// The most crashes in a series.
 const CRASHES: u64 = 3;
-/// A crash lets up to two to the power of this many calls pass: in a start, and later.
-const START_BITS: u64 = 5;
-const LATER_BITS: u64 = 3;
+/// A crash comes within so many calls: in a start, and later.
+const IN_START: &[u64] = &[4, 8, 16, 32];
+const LATER: &[u64] = &[2, 4, 8];
 
 /// A call that changes the disk. Nobody knows how many calls a program makes, so each order of magnitude gets its share.
-fn disk_call(bits: u64, draw: &mut Draw<'_>) -> Predicate {
+fn disk_call(bounds: &[u64], draw: &mut Draw<'_>) -> Predicate {
     let probe = if draw.below(3) == 0 { DISK_CHANGE } else { RARE_DISK_CHANGE };
     let name = Some(probe.into());
     let mut call = Predicate::of_event(EventPattern {
@@ -32,7 +32,7 @@ fn disk_call(bits: u64, draw: &mut Draw<'_>) -> Predicate {
         to: None,
         on: None,
     });
-    let most = 2 << draw.below(bits);
+    let most = bounds[draw.below(bounds.len() as u64) as usize];
     call.occurrence = 1 + draw.below(most) as u32;
     call
 }
@@ -57,7 +57,7 @@ impl Faults<'_> {
             self.case.disk.reordered = self.case.disk.reordered.max(half);
         }
         // A store creates its files before the other faults begin.
-        if draw.below(2) == 0 {
+        if draw.below(4) != 0 {
             self.series(0, SimTime::ZERO, draw);
         }
         let count = 1 + draw.below(SERIES);
@@ -69,13 +69,13 @@ impl Faults<'_> {
     }
 
     fn series(&mut self, number: u64, from: SimTime, draw: &mut Draw<'_>) {
-        let mut call = disk_call(if from == SimTime::ZERO { START_BITS } else { LATER_BITS }, draw);
+        let mut call = disk_call(if from == SimTime::ZERO { IN_START } else { LATER }, draw);
         for place in 1..=CRASHES {
             let name = format!("disk-crash-{number}-{place}");
             if !self.crash_at(call, from, &name, draw) || draw.below(2) == 0 {
                 return;
             }
-            call = disk_call(START_BITS, draw).and(follows(name, true));
+            call = disk_call(IN_START, draw).and(follows(name, true));
         }
     }
 
