@@ -119,9 +119,15 @@ impl Assignment {
     }
 }
 
+/// Moves a file into `.replaced/`. Later copies of `handout.md` are `handout.md.2`, `handout.md.3` and so on.
 fn set_aside(folder: &Path, path: &str) -> Result<(), Error> {
     let from = folder.join(path);
-    let to = folder.join(REPLACED).join(path);
+    let mut to = folder.join(REPLACED).join(path);
+    let mut number = 1;
+    while to.symlink_metadata().is_ok() {
+        number += 1;
+        to = folder.join(REPLACED).join(format!("{path}.{number}"));
+    }
     fs::create_dir_all(to.parent().unwrap_or(folder))
         .and_then(|()| fs::rename(&from, &to))
         .map_err(|error| Error::io("move", &from, &error))

@@ -76,6 +76,13 @@ pub(super) fn is_signed(cell: &str) -> bool {
     !is_blank(cell) && (text.starts_with('+') || text.starts_with(MINUS))
 }
 
+/// Whether the cell looks like points: `3`, `-2,5`, `80%` or `7/10`.
+pub(super) fn is_number(cell: &str) -> bool {
+    let text = cell.trim_start_matches(['\'', '+']).trim_start_matches(MINUS);
+    text.contains(|letter: char| letter.is_ascii_digit())
+        && text.chars().all(|letter| letter.is_ascii_digit() || ".,%/ ".contains(letter))
+}
+
 /// The columns with a heading `mark:REQUIREMENT`, each with that name.
 fn requirement_columns(sheet: &Sheet) -> impl Iterator<Item = (usize, &str)> {
     sheet.header.iter().enumerate().filter_map(|(column, heading)| {

@@ -1,4 +1,5 @@
 //! The marks that Orrery has exported. When one comes back in a platform's file, it is no mark by hand.
+//! That is certain only for the last one: the lecturer may have entered an earlier one again, such as 0 for copying.
 //!
 //! They are kept beside the course file, because the folder of the marks may be deleted or have another name next time.
 
@@ -23,6 +24,18 @@ pub(super) struct Exported {
     /// By assignment, and by each name and ID of a student: the points of all exports.
     #[serde(default)]
     marks: BTreeMap<String, BTreeMap<String, BTreeSet<String>>>,
+    /// The points of the last export, with the same keys. The files of earlier releases lack them.
+    #[serde(default)]
+    last: BTreeMap<String, BTreeMap<String, String>>,
+}
+
+/// Where a mark in a platform's file comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Origin {
+    LastExport,
+    /// An earlier export had this mark, and a later one had another.
+    Unclear,
+    Hand,
 }
 
 fn path(course: &Course) -> PathBuf {
@@ -39,7 +52,7 @@ impl Exported {
         let path = path(course);
         let bytes = match fs::read(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                return Ok(Self { version: VERSION, marks: BTreeMap::new() });
+                return Ok(Self { version: VERSION, marks: BTreeMap::new(), last: BTreeMap::new() });
             }
             bytes => bytes.map_err(|error| Error::io("read", &path, &error))?,
         };
@@ -52,13 +65,23 @@ impl Exported {
         }
     }
 
-    /// Whether this mark was exported. An import may or may not scale it to the platform's maximum.
-    pub(super) fn has(&self, unit: &Unit, student: &Student, decision: &Decision) -> bool {
-        let Some(students) = self.marks.get(&unit.assignment.name) else { return false };
-        let exported: BTreeSet<_> =
-            keys(student).filter_map(|key| students.get(&key)).flatten().collect();
-        let mut forms = decision.points.into_iter().chain(decision.written);
-        forms.any(|points| exported.contains(&points.to_string()))
+    pub(super) fn origin(&self, unit: &Unit, student: &Student, decision: &Decision) -> Origin {
+        let name = &unit.assignment.name;
+        let all: BTreeSet<_> =
+            keys(student).filter_map(|key| self.marks.get(name)?.get(&key)).flatten().collect();
+        let last = keys(student).find_map(|key| self.last.get(name)?.get(&key));
+        // An import may or may not scale a mark to the platform's maximum.
+        let is_this = |exported: &String| {
+            let mut forms = decision.points.into_iter().chain(decision.written);
+            forms.any(|points| points.to_string() == *exported)
+        };
+        if !all.iter().copied().any(is_this) {
+            Origin::Hand
+        } else if all.len() == 1 || last.is_some_and(is_this) {
+            Origin::LastExport
+        } else {
+            Origin::Unclear
+        }
     }
 }
 
@@ -77,8 +100,11 @@ impl Marks<'_> {
                     Score::Missing => String::from("0"),
                     Score::Excused | Score::NotGraded => continue,
                 };
-                let students = exported.marks.entry(cell.unit.assignment.name.clone()).or_default();
+                let name = &cell.unit.assignment.name;
+                let students = exported.marks.entry(name.clone()).or_default();
+                let last = exported.last.entry(name.clone()).or_default();
                 for key in keys(student) {
+                    last.insert(key.clone(), points.clone());
                     students.entry(key).or_default().insert(points.clone());
                 }
             }

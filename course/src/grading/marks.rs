@@ -133,8 +133,16 @@ impl<'a> Marks<'a> {
         };
         self.graded.iter().all(|graded| {
             !graded.entry.standings.is_in_doubt
+                && !self.is_disputed(graded)
                 && (graded.entry.decision().is_some() || self.mark(graded).is_some_and(is_certain))
         })
+    }
+
+    /// Whether the tests contradict a mark that may be either an earlier export or a mark by hand.
+    pub(super) fn is_disputed(&self, graded: &'a Graded<'a>) -> bool {
+        let entered = graded.entry.decision().and_then(|decision| decision.points);
+        graded.entry.standing().is_some_and(|standing| standing.is_decision_unclear)
+            && self.mark(graded).map(|mark| mark.points) != entered
     }
 
     pub(super) fn standings(&self, unit: &Unit) -> Option<&'a Standings> {

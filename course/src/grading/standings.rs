@@ -6,10 +6,10 @@ use orrery_harness::text::one_line;
 
 use super::by_hand::{self, ByHand};
 use super::decisions::{self, Decision, is_blank};
-use super::exported::Exported;
+use super::exported::{Exported, Origin};
 use super::roster::Roster;
 use super::senders::{GROUP, GROUPS, is_worksheet};
-use super::sheet::{Row, Sheet};
+use super::sheet::{Row, Sheet, key};
 use super::student::{Student, is_personal};
 use super::time::Moment;
 use super::uploads::{Listing, name_of};
@@ -51,6 +51,8 @@ pub(super) struct Standing {
     pub by_hand: ByHand,
     /// A mark of the platform that the tests replace.
     pub replaced: Option<Decision>,
+    /// Whether the decision may be an earlier export, and no mark by hand.
+    pub is_decision_unclear: bool,
     /// Why the lack of an upload does not mean 0 points.
     pub pending: Option<&'static str>,
 }
@@ -100,6 +102,30 @@ pub(super) fn sheets(course: &Course, listing: &Listing) -> Result<Vec<Sheet>, E
     Ok(sheets)
 }
 
+/// A note for each column that has numbers and that nothing reads. The lecturer may have meant them as marks.
+fn unread_columns(sheet: &Sheet) -> Vec<String> {
+    /// What the platforms add to their files.
+    const OTHERS: [&str; 6] = ["alias", "section", "sections", "groups", "maximumgrade", "userid"];
+    let is_read = |column: usize| {
+        let key = key(&sheet.header[column]);
+        is_personal(&key)
+            || OTHERS.contains(&key.as_str())
+            || key.ends_with("groupid")
+            || [TIME, DUE, GROUP].iter().any(|keys| sheet.column(keys) == Some(column))
+            || by_hand::columns(sheet).any(|read| read == column)
+    };
+    let has_number = |column| sheet.rows.iter().any(|row| by_hand::is_number(row.cell(column)));
+    let unread = (0..sheet.header.len()).filter(|column| !is_read(*column) && has_number(*column));
+    let note = |column: usize| {
+        format!(
+            "the column `{}` of {} has numbers, but is not read: marks need one column `mark`, `adjustment` or `mark:REQUIREMENT`",
+            sheet.header[column],
+            sheet.path.display()
+        )
+    };
+    unread.map(note).collect()
+}
+
 impl Standings {
     /// Reads the facts about the assignment of these entries.
     pub(super) fn read(
@@ -114,16 +140,23 @@ impl Standings {
         standings.add_gradebook(course, unit, roster)?;
         for sheet in sheets {
             standings.add_sheet(sheet, unit, roster, &owners)?;
+            standings.notes.extend(unread_columns(sheet));
         }
         let exported = Exported::read(course)?;
         // Without a submission, no test gives a new mark.
         for student in roster.students.iter().filter(|student| owners.contains_key(&*student.name))
         {
             let Some(standing) = standings.students.get_mut(&student.name) else { continue };
-            standing.replaced = standing.decision.take_if(|decision| {
-                let is_replaceable = decision.is_from_platform && decision.points.is_some();
-                is_replaceable && (course.replaces_marks || exported.has(unit, student, decision))
-            });
+            let Some(decision) = &standing.decision else { continue };
+            if !decision.is_from_platform || decision.points.is_none() {
+                continue;
+            }
+            let origin = exported.origin(unit, student, decision);
+            if course.replaces_marks || origin == Origin::LastExport {
+                standing.replaced = standing.decision.take();
+            } else {
+                standing.is_decision_unclear = origin == Origin::Unclear;
+            }
         }
         standings.find_pending(entries, roster, &owners);
         Ok(standings)
@@ -293,6 +326,7 @@ impl Standing {
             decision,
             by_hand: ByHand::read(sheet, row, &unit.assignment)?,
             replaced: None,
+            is_decision_unclear: false,
             pending: None,
         })
     }

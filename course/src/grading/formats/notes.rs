@@ -55,7 +55,22 @@ impl Marks<'_> {
             let (assignment, student) = (&entry.unit.assignment.name, &entry.student);
             lines.extend(notes.iter().map(|note| format!("{assignment}/{student}: {note}\n")));
         }
+        // The questions come last, where a terminal shows them.
+        lines.extend(self.graded.iter().filter_map(|graded| self.question(graded)));
         lines.concat()
+    }
+
+    fn question(&self, graded: &Graded<'_>) -> Option<String> {
+        if !self.is_disputed(graded) {
+            return None;
+        }
+        let Entry { unit, student, .. } = &graded.entry;
+        let decision = graded.entry.decision()?;
+        Some(format!(
+            "{}/{student}: not final: did you enter the mark {} in {}? An earlier export had it too. \
+             If you did, write it into a column `mark` of {TIMES}. If not, empty that cell. Then grade again\n",
+            unit.assignment.name, decision.points?, decision.place
+        ))
     }
 
     /// The notes on the roster, on whole assignments, and on marks that no test has given.
@@ -136,18 +151,18 @@ impl Marks<'_> {
                 graded.fingerprint
             ));
         }
+        let replaced = graded.entry.standing().and_then(|standing| standing.replaced.as_ref());
+        if let Some(Decision { points: Some(points), place, .. }) = replaced
+            && *points != mark.points
+        {
+            notes.push(format!("the tests replace the mark {points} from {place}: to keep it, write it into {TIMES}"));
+        }
         if mark.record.public.points() == 0 {
             return notes;
         }
         let first = self.graded.iter().find(|other| other.fingerprint == graded.fingerprint);
         if let Some(other) = first.filter(|other| !other.entry.shares_upload(&graded.entry)) {
             notes.push(format!("the files are the same as those of {}", other.entry.student));
-        }
-        let replaced = graded.entry.standing().and_then(|standing| standing.replaced.as_ref());
-        if let Some(Decision { points: Some(points), place, .. }) = replaced
-            && *points != mark.points
-        {
-            notes.push(format!("the tests replace the mark {points} from {place}: to keep it, write it into {TIMES}"));
         }
         let Entry { lateness, uploads, .. } = &graded.entry;
         let is_from_canvas = uploads.iter().any(|upload| upload.is_from_canvas);

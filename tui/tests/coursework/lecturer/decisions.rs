@@ -86,7 +86,7 @@ fn a_file_inside_a_download_gives_times_but_no_marks() {
 }
 
 #[test]
-fn an_exported_mark_never_blocks_a_new_one() {
+fn the_last_export_gives_way_and_an_earlier_one_is_asked_about() {
     let class = Class::with_due_date();
     class.upload("ashann_11_900_node.py");
     class.write_gradebook("Mini (77)", ["7", "", ""]);
@@ -100,6 +100,14 @@ fn an_exported_mark_never_blocks_a_new_one() {
     class.shell("rm -r marks");
     assert_has(&class.grade(), "the tests replace the mark 0 from roster.csv:4");
     assert_eq!(class.canvas_marks(), ["7.00", "10", "3.00"]);
+
+    // The last export had 10, so this 0 may be for copying.
+    assert_has(&class.exits(3, "orrery grade in"), "did you enter the mark 0 in roster.csv:4?");
+    assert_eq!(class.canvas_marks()[1], "0.00");
+    class.write("in/mini/times.csv", "student,mark,bonus,comment\nbo,0,+2,copied");
+    let printed = class.grade();
+    assert_has(&printed, "the column `bonus`");
+    assert!(!printed.contains("`comment`"), "{printed}");
 }
 
 #[test]

@@ -84,3 +84,14 @@ fn a_hidden_scenario_uses_the_public_checker() {
     desk.edit("mine/solutions/wrong.py", "sync(self)", "append(self, record)");
     desk.says("new assignment mine --check --only restarts", 0, "never-syncs  fails `restarts`");
 }
+
+#[test]
+fn a_second_refresh_keeps_the_first_copy() {
+    let desk = Desk::new().start("echo");
+    for notes in ["first", "second"] {
+        desk.write("handout.md", notes);
+        desk.run("assignment start echo --out .", 0);
+    }
+    assert_eq!(desk.read(".replaced/handout.md"), "first");
+    assert_eq!(desk.read(".replaced/handout.md.2"), "second");
+}
