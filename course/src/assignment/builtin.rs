@@ -11,7 +11,7 @@ pub(super) const SOLUTIONS_FILE: &str = "share/orrery/solutions.zip";
 
 /// The solutions of a packaged program. The wheel for students has none.
 static SOLUTIONS: LazyLock<Files> = LazyLock::new(|| {
-    if FILES.iter().any(|(path, _)| path.contains("/solutions/")) {
+    if embeds_solutions() {
         return Files::new();
     }
     let program = env::current_exe().and_then(fs::canonicalize).unwrap_or_default();
@@ -42,6 +42,14 @@ const ORDER: [&str; 14] = [
     "stale-read",
     "invariants",
 ];
+
+fn embeds_solutions() -> bool {
+    FILES.iter().any(|(path, _)| path.contains("/solutions/"))
+}
+
+pub(super) fn has_solutions() -> bool {
+    embeds_solutions() || !SOLUTIONS.is_empty()
+}
 
 pub(super) fn names() -> Vec<&'static str> {
     let name =

@@ -64,6 +64,9 @@ pub struct Assignment {
     pub manual_requirements: Vec<ManualRequirement>,
     /// Whether nodes must report a role and an epoch.
     pub(crate) roles: Option<bool>,
+    /// The files that come from built-in assignments: for each path here, `ASSIGNMENT/PATH`.
+    #[serde(default)]
+    shared: BTreeMap<String, String>,
     #[serde(skip)]
     pub(crate) hunts: Hunts,
     /// The hidden scenarios, by requirement. They are not among its `scenarios`.
@@ -167,9 +170,20 @@ impl Assignment {
         let parsed =
             Self::from_manifest(&text).map_err(|error| Error::toml(&path, &text, &error))?;
         let mut assignment = Self { name: name.into(), files, ..parsed };
+        assignment.add_shared_files();
         validate::assignment(&assignment).map_err(|mistake| mistake.located(&path, &text))?;
         assignment.separate_hidden_scenarios();
         Ok(assignment)
+    }
+
+    /// A file in the folder takes precedence, so a copy of an assignment can change it.
+    fn add_shared_files(&mut self) {
+        for (path, source) in &self.shared {
+            let Some((name, file)) = source.split_once('/') else { continue };
+            if let Some(content) = builtin::files(name).remove(file) {
+                self.files.entry(path.clone()).or_insert(content);
+            }
+        }
     }
 
     /// The paths in the assignment's folder that are no part of it. Neither students nor tests get them.

@@ -5,7 +5,7 @@ use serde_json::Value as Json;
 use toml::de::{DeTable, DeValue};
 
 use super::{
-    Answer, Assignment, HANDOUT, HIDDEN, Hunt, Kind, Requirement, Spec, is_private, is_public,
+    Answer, Assignment, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, Spec, TESTS, builtin, is_private, is_public,
 };
 use crate::{Error, Language, Marker, files};
 
@@ -46,6 +46,7 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
     ensure(*format == 1, "format", "this version of Orrery reads `format = 1`")?;
     ensure(files.contains_key(HANDOUT), "title", "the task is missing: write it in handout.md")?;
     ensure(!requirements.is_empty(), "requirements", "write at least one requirement")?;
+    shared_files(assignment)?;
     if assignment.answer == Answer::Checker {
         let has_nodes =
             files.contains_key("tests/reference.py") && files.contains_key("tests/wrong.py");
@@ -217,6 +218,20 @@ fn points(requirement: &Requirement) -> Result<(), Mistake> {
             let message = format!("there is no statistic `{name}`: {hint}");
             return Err(Mistake { path: format!("bands.{at}.most.{name}"), message });
         }
+    }
+    Ok(())
+}
+
+fn shared_files(assignment: &Assignment) -> Result<(), Mistake> {
+    for (path, source) in &assignment.shared {
+        let is_inside = (path.starts_with(TESTS) || is_private(path))
+            && path.split(['/', '.']).all(is_name);
+        let message = format!("`{path}` must be a file in tests/, hidden/ or solutions/");
+        ensure(is_inside, "shared", &message)?;
+        // The program for students has no solutions.
+        let is_withheld = path.starts_with(SOLUTIONS) && !builtin::has_solutions();
+        let message = format!("`{source}` is no file of a built-in assignment, such as `raft/tests/votes.toml`");
+        ensure(assignment.files.contains_key(path) || is_withheld, "shared", &message)?;
     }
     Ok(())
 }

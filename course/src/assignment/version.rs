@@ -11,7 +11,9 @@ use crate::files::{self, Files};
 use crate::grading::fingerprint;
 
 /// The keys of `assignment.toml`, and of a requirement there, that change no run. Any other key counts.
-const IGNORED_KEYS: [&str; 10] = [
+const IGNORED_KEYS: [&str; 11] = [
+    // The files themselves count.
+    "shared",
     "title",
     "idea",
     "hours",

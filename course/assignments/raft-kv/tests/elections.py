@@ -1,1 +1,0 @@
-../../raft/tests/elections.py

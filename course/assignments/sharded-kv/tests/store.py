@@ -1,1 +1,0 @@
-../../raft-kv/tests/store.py
