@@ -1,5 +1,6 @@
 //! Finds the solution in a lab's folders.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -103,6 +104,39 @@ impl Layout {
         }
     }
 
+    /// The Raft on which this lab builds; `None` if it needs none.
+    ///
+    /// # Errors
+    /// If that Raft lacks the interface of its own lab.
+    pub fn raft(&self) -> Result<Option<Self>, String> {
+        if matches!(self.lab, Lab::Raft | Lab::Kvsrv | Lab::Kvsrv1) {
+            return Ok(None);
+        }
+        let name = if self.packages().contains_key("raft1") { "raft1" } else { "raft" };
+        Self::of(&self.source.join(name)).map(Some)
+    }
+
+    /// The files of the solution's folder and of all folders in `src` that it imports, by the names of these folders.
+    pub fn packages(&self) -> BTreeMap<String, Vec<(String, String)>> {
+        let entries = fs::read_dir(&self.source).into_iter().flatten().flatten();
+        let mut others: Vec<String> =
+            entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+        let mut packages = BTreeMap::new();
+        let mut pending = vec![self.package.clone()];
+        while let Some(name) = pending.pop() {
+            let files = go_files_below(&self.source.join(&name), 2);
+            let lines = files.iter().flat_map(|(_, text)| text.lines());
+            // Each import is a string at the end of its line. Any other such string only adds a folder.
+            let paths = lines.filter_map(|line| {
+                line.split("//").next()?.trim_end_matches([' ', '\t', ')']).strip_suffix('"')?.rsplit('"').next()
+            });
+            let imported: Vec<&str> = paths.flat_map(|path| path.split('/')).collect();
+            pending.extend(others.extract_if(.., |other| imported.contains(&other.as_str())));
+            packages.insert(name, files);
+        }
+        packages
+    }
+
     /// The text of the scenario with this seed.
     pub fn scenario(&self, part: Part, seed: u64) -> String {
         if part.is_of_raft() {
@@ -120,6 +154,8 @@ impl Layout {
             Part::Persistence if !self.has_snapshots => 100,
             Part::Elections => 30,
             Part::Log | Part::Persistence => 8,
+            // Two of these runs delay goroutines without any outage.
+            Part::Service | Part::Compaction => 9,
             _ => 4,
         };
         (runs >= fewest_runs && events >= part.budget()) || (runs >= 8 && events >= MOST_EVENTS)

@@ -46,6 +46,7 @@ impl Part {
         if self.is_of_raft() {
             monitors.push(Box::new(Progress::new(self)));
         } else {
+            monitors.insert(0, Box::new(kv::NoPanic::default()));
             monitors.extend(kv::monitors(self));
             monitors.push(Box::new(kv::Progress::new(self)));
         }
@@ -108,8 +109,21 @@ impl Trial {
     /// # Errors
     /// If the solution cannot be built.
     pub fn of(subject: &dyn Subject, part: Part, case: &Case) -> Result<Self, CaseError> {
+        Self::until(subject, part, case, &|_| false)
+    }
+
+    /// Like [`of`](Self::of). `is_due` gets the number of events before each one. If it ends the run, that has no verdict.
+    ///
+    /// # Errors
+    /// If the solution cannot be built.
+    pub fn until(
+        subject: &dyn Subject,
+        part: Part,
+        case: &Case,
+        is_due: &dyn Fn(u64) -> bool,
+    ) -> Result<Self, CaseError> {
         let mut runner = runner(subject, case)?;
-        let Reached { has_recovered, has_sent } = run_until_recovered(&mut runner, part);
+        let Reached { has_recovered, has_sent } = run_until_recovered(&mut runner, part, is_due);
         let mut report = runner.conclude();
         let goal = if part.is_of_raft() { rules::CATCH_UP } else { rules::CALLS_RETURN };
         let mut checklist = Checklist::default();
@@ -145,11 +159,11 @@ struct Reached {
     has_sent: bool,
 }
 
-fn run_until_recovered(runner: &mut Runner, part: Part) -> Reached {
+fn run_until_recovered(runner: &mut Runner, part: Part, is_due: &dyn Fn(u64) -> bool) -> Reached {
     let mut reached = Reached::default();
     let mut raft = Progress::new(part);
     let mut service = kv::Progress::new(part);
-    while !reached.has_recovered && runner.step() {
+    while !reached.has_recovered && !is_due(runner.world().events()) && runner.step() {
         let step = runner.world().last();
         let world = WorldRef::from(runner.world()).known();
         if part.is_of_raft() {

@@ -27,7 +27,8 @@ impl Rule {
     /// The hint for a failure in this part of a lab.
     pub fn hint_in(&self, part: Part) -> &'static str {
         if !matches!(part, Part::Server | Part::Lock) {
-            return self.hint;
+            let is_panic_of_service = self.name == NO_PANIC.name && !part.is_of_raft();
+            return if is_panic_of_service { SERVICE_PANIC_HINT } else { self.hint };
         }
         if part == Part::Lock && self.name == CALLS_RETURN.name {
             return STUCK_LOCK_HINT;
@@ -124,6 +125,9 @@ rules! {
         "ChangeConfigTo keeps trying while a group is unreachable. Its Put of a configuration can succeed and still return ErrMaybe. \
          InitController finishes the change of a failed controller.", None;
 }
+
+const SERVICE_PANIC_HINT: &str = "What does this line assume? The log also has the commands of other servers, \
+    and those from before a restart. So a command may have no waiting handler, and a handler may get the result of another command.";
 
 const STUCK_LOCK_HINT: &str = "After ErrMaybe, the Put may have taken effect or not. \
     Does Acquire notice that it already holds the lock? Does Release return only when the lock is no longer its own?";

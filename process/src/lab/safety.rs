@@ -43,14 +43,14 @@ const CHECKS: [(&Rule, Part, Check, &str); 14] = [
     (rules::COMMIT_IS_FINAL, Part::Log, commit_is_final, NO_LOG),
 ];
 
-/// The key/value labs get only the rules that hold for any server, because their commands are not unique numbers.
+/// The key/value labs get none of the rules of Raft, because their commands are not unique numbers. They have their own No Panic.
 pub(super) fn monitors(part: Part) -> Vec<Box<dyn Monitor<Member>>> {
     let places = (0..CHECKS.len()).filter(|place| {
         let (rule, first, ..) = CHECKS[*place];
         if part.is_of_raft() {
             part >= first
         } else {
-            [rules::NO_PANIC.name, rules::NO_DEADLOCK.name].contains(&rule.name)
+            rule.name == rules::NO_DEADLOCK.name
         }
     });
     places.map(|place| Box::new(Safety { place, memory: Memory::default() }) as _).collect()

@@ -146,6 +146,10 @@ pub(super) enum Note {
         request: u64,
         to: String,
     },
+    /// The handler or the clerk of this call panics.
+    Panicked {
+        call: u64,
+    },
     Replaced {
         client: u64,
     },
@@ -204,6 +208,7 @@ impl fmt::Display for Note {
             Self::Invoked(invocation) => invocation.fmt(f),
             Self::Returned(response) => write!(f, "a call {response}"),
             Self::Unanswered { to, .. } => write!(f, "a Call to {to} returns false"),
+            Self::Panicked { .. } => f.write_str("panics"),
             Self::Replaced { client } => {
                 write!(f, "the controller of client {client} fails, and a new one replaces it")
             }

@@ -143,11 +143,25 @@ func handle(src, kind string, body *value) {
 	}
 	this := handler{src, body.get("msg_id").number}
 	running = append(running, this)
+	hasReturned := false
+	defer func() {
+		if !hasReturned {
+			notePanic(body.get("call").number)
+		}
+	}()
 	method.Call([]reflect.Value{args, reply})
+	hasReturned = true
 	running = slices.DeleteFunc(running, func(it handler) bool { return it == this })
 	send(src, kind+"Reply", encode(reply)+field("in_reply_to", this.id))
 	if isVote && !isKV() && isGranted(reply.Elem()) {
 		noteVote(src, kind, term, args)
+	}
+}
+
+// notePanic names the client's call on which the panicking goroutine has worked. Requests between servers have none.
+func notePanic(call int) {
+	if call > 0 {
+		note("panicked", field("call", call))
 	}
 }
 

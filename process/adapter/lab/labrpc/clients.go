@@ -64,6 +64,8 @@ func clientOf(number int) *Client {
 }
 
 func (c *Client) work() {
+	// Only a panic ends this function.
+	defer func() { notePanic(c.call) }()
 	<-configured
 	for operation := range c.operations {
 		operation()
@@ -108,6 +110,8 @@ func planOperation(kind string, body *value) {
 
 // finish reads and writes all keys again and again, because a new leader need not commit anything without a new entry.
 func (c *Client) finish() {
+	// Only a panic ends this function.
+	defer func() { notePanic(c.call) }()
 	keys := config.get("keys").items
 	for round := 0; ; round++ {
 		if config.get("final_locks").kind == 't' {

@@ -9,12 +9,14 @@
 mod calls;
 mod diagnosis;
 mod model;
+mod panics;
 mod plans;
 mod progress;
 mod safety;
 mod story;
 
 pub(super) use calls::{Invocation, Response};
+pub(super) use panics::NoPanic;
 pub(super) use plans::scenario;
 pub(super) use progress::Progress;
 pub(super) use safety::monitors;

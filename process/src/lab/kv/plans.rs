@@ -13,12 +13,33 @@ const KEYS: [&str; 4] = ["a", "b", "c", "d"];
 const CLERKS: u64 = 4;
 const CONTROLLERS: [u64; 2] = [8, 9];
 
-/// Seed 0 has no faults. Every third seed after it is harsher than the lab's tester.
+/// The families of faults that a run has.
+///
+/// One family can hide what another shows: an election frees a handler that has missed its wake-up. So each is left out of
+/// some runs, whatever the others do (Groce et al., "Swarm Testing", 2012).
+struct Families {
+    outages: bool,
+    suspensions: bool,
+    late_requests: bool,
+}
+
+impl Families {
+    /// Coprime periods make the families independent. Unlike random draws, they give each its turn within a few seeds.
+    const fn of(seed: u64) -> Self {
+        Self {
+            outages: seed % 3 != 2,
+            suspensions: seed.is_multiple_of(2),
+            late_requests: matches!(seed % 5, 0 | 3),
+        }
+    }
+}
+
+/// Seed 0 has no faults.
 pub(in crate::lab) fn scenario(layout: &Layout, part: Part, seed: u64) -> String {
     let groups = match part {
         Part::Server | Part::Lock => vec![(0, 1)],
         _ if part.is_sharded() => vec![(1, 3), (2, 3), (0, 1)],
-        _ => vec![(0, if seed % 8 == 7 { 5 } else { 3 })],
+        _ => vec![(0, if seed % 7 == 6 { 5 } else { 3 })],
     };
     let servers: u64 = groups.iter().map(|(_, size)| size).sum();
     // The server that stores configurations has no disk, so it must not crash.
@@ -33,12 +54,13 @@ pub(in crate::lab) fn scenario(layout: &Layout, part: Part, seed: u64) -> String
     let mut run = Run { plan, keys, clients: format!("n{}", servers + 1), values: 0 };
     run.operations();
     if seed > 0 {
-        run.faults();
-    }
-    // The server of 2024 must forget old requests to save memory. A replaced controller is silent until the last part.
-    let bears_late_requests = layout.lab != Lab::Kvsrv && part != Part::Recovery;
-    if seed > 0 && seed.is_multiple_of(3) && bears_late_requests {
-        run.harsh_faults();
+        let mut families = Families::of(seed);
+        // The server of 2024 must forget old requests to save memory. A replaced controller is silent until the last part.
+        if layout.lab == Lab::Kvsrv || part == Part::Recovery {
+            families.suspensions = false;
+            families.late_requests = false;
+        }
+        run.faults(&families);
     }
     let groups: Vec<_> =
         groups.iter().map(|(gid, size)| format!("{{ gid = {gid}, servers = {size} }}")).collect();
@@ -46,6 +68,7 @@ pub(in crate::lab) fn scenario(layout: &Layout, part: Part, seed: u64) -> String
         format!("longest_call_ms = {longest_call}"),
         format!("groups = [{}]", groups.join(", ")),
         format!("keys = {}", json!(keys)),
+        String::from("cites_panics = true"),
     ];
     match part {
         Part::Server => {}
@@ -130,8 +153,23 @@ impl Run {
         }
     }
 
-    /// The faults of the lab's own tester. With the link's latency, a request takes at most its 27 ms.
-    fn faults(&mut self) {
+    fn faults(&mut self, families: &Families) {
+        self.unreliable_network();
+        if families.outages && self.plan.nodes > 1 {
+            for time in self.plan.times(self.plan.pace) {
+                self.outage(time);
+            }
+        }
+        if families.late_requests {
+            self.late_requests();
+        }
+        if families.suspensions {
+            self.suspensions(families.outages);
+        }
+    }
+
+    /// The network of the lab's own tester. With the link's latency, a request takes at most its 27 ms.
+    fn unreliable_network(&mut self) {
         if !self.plan.one_in(4) {
             self.plan.disturb(r#"delay = { uniform = "0ms..22ms" }"#);
         }
@@ -140,14 +178,9 @@ impl Run {
         } else if self.plan.one_in(2) {
             self.plan.disturb(&format!(r#"to = "{}", loss = "10%""#, self.clients));
         }
-        if self.plan.nodes > 1 {
-            for time in self.plan.times(self.plan.pace) {
-                self.outage(time);
-            }
-        }
     }
 
-    fn harsh_faults(&mut self) {
+    fn late_requests(&mut self) {
         let late = self.plan.pick(&[400, 2_500]);
         let delays = format!(r#"[{}"{late}ms"]"#, r#""0ms", "#.repeat(9));
         let senders = if self.plan.one_in(2) {
@@ -156,9 +189,15 @@ impl Run {
             String::new()
         };
         self.plan.disturb(&format!("{senders}delay = {{ empirical = {delays} }}"));
-        for trigger in self.plan.moments(self.plan.pace) {
+    }
+
+    /// A long suspension causes an election, as an outage does. A run without outages has many short ones instead.
+    fn suspensions(&mut self, has_outages: bool) {
+        let gap = if has_outages { self.plan.pace } else { 100 };
+        let lengths: &[u64] = if has_outages { &[20, 100, 100, 1_200] } else { &[50, 100, 200] };
+        for trigger in self.plan.moments(gap) {
             let node = if self.plan.nodes > 1 { self.plan.target() } else { self.plan.node() };
-            self.plan.suspend(&trigger, &node, &[20, 100, 100, 1_200]);
+            self.plan.suspend(&trigger, &node, lengths);
         }
     }
 
@@ -193,5 +232,18 @@ impl Run {
             }
         };
         plan.lasting(&trigger, &format!("cut = {{ {links} }}"), length);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::Families;
+
+    #[test]
+    fn every_combination_of_families_has_a_seed() {
+        let all = (1..=30).map(Families::of).map(|it| [it.outages, it.suspensions, it.late_requests]);
+        assert_eq!(all.collect::<BTreeSet<_>>().len(), 8);
     }
 }

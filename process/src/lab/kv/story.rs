@@ -8,6 +8,7 @@ use serde_json::Value as Json;
 
 use super::calls::{Call, Calls, Method};
 use crate::lab::moments::{Moment, Moments};
+use crate::lab::rules;
 use crate::lab::server::Note;
 use crate::lab::story::{MILESTONES, Selection};
 
@@ -66,6 +67,11 @@ pub(in crate::lab) fn select(moments: &Moments, failure: &Failure) -> Option<Sel
     story.add_delays(first);
     story.add_moves(first);
     story.add_milestones();
+    if failure.rule == rules::NO_PANIC.name
+        && let Some(last) = moments.get(&failure.event)
+    {
+        story.add(last, String::from("panics"));
+    }
     Some(story.selection)
 }
 

@@ -8,6 +8,7 @@ mod hint;
 mod lab;
 mod mutants;
 mod order;
+mod progress;
 mod report;
 mod test;
 

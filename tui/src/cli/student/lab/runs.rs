@@ -1,0 +1,193 @@
+//! Runs the seeds of a part, and shrinks the run that fails.
+#![expect(clippy::disallowed_types, reason = "a run has a limit of real time")]
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Instant;
+
+use orrery_harness::properties::Checklist;
+use orrery_harness::report::Failure;
+use orrery_harness::shrink::Deadline;
+use orrery_harness::text::shell_path;
+use orrery_harness::{Case, Verdict};
+use orrery_process::lab::{Explanation, Layout, Part, Trial};
+use orrery_scenarios::{Scenario, write_case};
+use orrery_sim::{Duration, SimTime};
+
+use super::Outcome;
+use super::state::{file_of, save};
+use crate::cli::output::Output;
+use crate::cli::resolve::{Resolved, complete};
+use crate::cli::student::args::Test;
+use crate::cli::student::progress::Progress;
+use crate::cli::{Cli, CliError};
+use crate::ui::text::grouped;
+
+/// A run that takes more real time has no verdict. Events alone are no bound, because their cost grows with the log.
+pub(super) const RUN_MINUTES: u64 = 5;
+/// Shrinking ends after this time, or after this many runs.
+const SHRINK_TIME: Duration = Duration::from_secs(25);
+const SHRINK_RUNS: u64 = 600;
+
+fn resolve(cli: &Cli, lab: &Layout, part: Part, seed: u64) -> Result<Resolved, CliError> {
+    complete(
+        cli,
+        Scenario::from_text(part.name(), &lab.scenario(part, seed))?,
+        None,
+        vec![],
+        vec![],
+    )
+}
+
+pub(super) fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome, CliError> {
+    if let Some(method) = lab.empty_method(part) {
+        return Ok(Outcome { not_begun: Some(method), ..Outcome::without_runs(part) });
+    }
+    let progress = Progress::new(arguments.json);
+    progress.show(format!("building your {}", lab.title()));
+    resolve(cli, lab, part, 0)?;
+    let trials = trials(cli, lab, part, arguments.seeds, &progress)?;
+    let last = trials.last().expect("a part has at least one run");
+    let failure = last.report.violation.clone().filter(|_| last.report.verdict != Verdict::Pass);
+    if trials.len() == 1 && last.is_idle {
+        return Err(CliError::Input(format!(
+            "the {} in {} does nothing yet: {}",
+            lab.title(),
+            shell_path(lab.folder()),
+            lab.first_step()
+        )));
+    }
+    let checklist = checklist(&trials);
+    Ok(Outcome {
+        verdict: checklist.verdict(),
+        runs: trials.len() as u64,
+        events: trials.iter().map(|trial| trial.report.events).sum(),
+        not_checked: checklist
+            .missing()
+            .filter_map(|it| Some((it.name.clone(), it.reason.clone()?)))
+            .collect(),
+        failure,
+        have_runs_passed: last.report.verdict == Verdict::Pass,
+        ..Outcome::without_runs(part)
+    })
+}
+
+/// A part passes if all its runs have passed, and each rule was checked in one of them.
+fn checklist(trials: &[Trial]) -> Checklist {
+    let mut checklist = Checklist::default();
+    for trial in trials {
+        for result in &trial.properties {
+            checklist.require(result.kind, &result.name, "no run has evaluated it");
+            checklist.record(result.clone());
+        }
+        match trial.report.verdict {
+            Verdict::Pass => {}
+            Verdict::Fail => checklist.record_failure(),
+            Verdict::Unknown | Verdict::Error => {
+                checklist.record_incomplete("a run has no verdict");
+            }
+        }
+    }
+    checklist
+}
+
+/// The runs of the seeds from 0, up to the first that does not pass. The result does not depend on the number of threads.
+fn trials(
+    cli: &Cli,
+    lab: &Layout,
+    part: Part,
+    seeds: Option<u64>,
+    progress: &Progress,
+) -> Result<Vec<Trial>, CliError> {
+    let (next, end) = (AtomicU64::new(0), AtomicU64::new(seeds.unwrap_or(u64::MAX)));
+    let done = Mutex::new(BTreeMap::new());
+    let work = || {
+        let claimed = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        for seed in claimed.take_while(|seed| *seed < end.load(Ordering::Relaxed)) {
+            let started = Instant::now();
+            let is_due = |events: u64| {
+                if events.is_multiple_of(100) {
+                    progress.show(format!("testing {}: seed {seed}, {} events", part.name(), grouped(events)));
+                }
+                // An earlier seed may have decided the part meanwhile.
+                seed >= end.load(Ordering::Relaxed)
+                    || started.elapsed().as_secs() > 60 * RUN_MINUTES
+            };
+            let trial = resolve(cli, lab, part, seed)
+                .and_then(|it| Ok(Trial::until(&*it.subject, part, &it.case, &is_due)?));
+            let (mut done, mut events) = (done.lock().expect("no run holds the lock"), 0);
+            done.insert(seed, trial);
+            let last = done.iter().find(|(seed, trial)| {
+                let Ok(Trial { report, .. }) = trial else { return true };
+                events += report.events;
+                report.verdict != Verdict::Pass
+                    || seeds.is_none() && lab.is_enough(part, **seed + 1, events)
+            });
+            end.fetch_min(last.map_or(u64::MAX, |(seed, _)| seed + 1), Ordering::Relaxed);
+        }
+    };
+    std::thread::scope(|scope| {
+        for _ in 1..std::thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(work);
+        }
+        work();
+    });
+    done.into_inner()
+        .expect("no run holds the lock")
+        .into_values()
+        .take(end.into_inner() as usize)
+        .collect()
+}
+
+/// Shrinks the last run of `outcome`, tells it, and saves it.
+pub(super) fn explain(
+    cli: &Cli,
+    lab: &Layout,
+    outcome: &mut Outcome,
+    is_silent: bool,
+) -> Result<(), CliError> {
+    let mut resolved = resolve(cli, lab, outcome.part, outcome.runs - 1)?;
+    let subject = &*resolved.subject;
+    let mut text = resolved.scenario.text().to_string();
+    let mut case = resolved.case.clone();
+    let path = file_of(&lab.folder(), outcome.part);
+    let name = path.clone().unwrap_or_default().display().to_string();
+    if outcome.verdict == Verdict::Fail
+        && let Some(failure) = &outcome.failure
+    {
+        end_after(&mut resolved.case, failure);
+        let deadline = Deadline::after(SHRINK_TIME);
+        outcome.is_shrinking_incomplete = true;
+        // A failure that cannot be shrunk is still told.
+        if let Ok(shrunk) =
+            crate::cli::shrink::search(&resolved, SHRINK_RUNS, &|| deadline.is_due(), is_silent)
+            && let Ok(written) = write_case(&shrunk.case, &name, &case.title, &[], &cli.registry)
+        {
+            outcome.is_shrinking_incomplete = shrunk.is_spent || deadline.is_due();
+            (text, case, outcome.failure) = (written, shrunk.case, shrunk.report.violation);
+        }
+    }
+    // A run without a verdict has reached a limit, and telling it would take as long again.
+    if outcome.verdict == Verdict::Fail
+ && let Some(failure) = &outcome.failure {
+        let explanation = Explanation::of(subject, &case, failure)?;
+        outcome.story = explanation.story;
+        outcome.counterexample = Some(explanation.counterexample);
+        outcome.beyond_the_lab = explanation.beyond_the_lab;
+    }
+    match save(path.as_deref(), &text) {
+        Ok(file) => outcome.file = Some(file),
+        Err(problem) => Output::aside(&format!("note: {problem}")),
+    }
+    Ok(())
+}
+
+/// Ends the case soon after its failure.
+///
+/// A trial ends once the servers have recovered, but an attempt to shrink does not. One that passes would go on to the
+/// scenario's end, with clients that fill the log. That can take a hundred times as long as the failing run.
+fn end_after(case: &mut Case, failure: &Failure) {
+    let end = SimTime::from_nanos(failure.time_ns).saturating_add(Duration::from_secs(1));
+    case.stop_at = case.stop_at.min(end);
+}

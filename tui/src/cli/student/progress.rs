@@ -1,0 +1,50 @@
+//! Shows on standard error what a test is doing.
+#![expect(clippy::disallowed_types, reason = "a person waits in real time")]
+
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use indicatif::ProgressBar;
+
+use crate::cli::output::{Output, bar};
+
+/// A pipe or a log gets a line after so long a silence.
+const SILENCE: Duration = Duration::from_secs(30);
+
+pub(super) struct Progress {
+    bar: ProgressBar,
+    is_silent: bool,
+    last_line: Mutex<Instant>,
+}
+
+impl Progress {
+    pub(super) fn new(is_silent: bool) -> Self {
+        let bar = bar(0, "{msg} ({elapsed})", is_silent);
+        if !bar.is_hidden() {
+            bar.enable_steady_tick(Duration::from_secs(1));
+        }
+        Self { bar, is_silent, last_line: Mutex::new(Instant::now()) }
+    }
+
+    pub(super) fn show(&self, activity: String) {
+        let mut last_line = self.last_line.lock().expect("printing does not panic");
+        if self.bar.is_hidden() && last_line.elapsed() > SILENCE {
+            self.say(&activity);
+            *last_line = Instant::now();
+        }
+        self.bar.set_message(activity);
+    }
+
+    /// Prints a line that stays.
+    pub(super) fn say(&self, line: &str) {
+        if !self.is_silent {
+            self.bar.suspend(|| Output::aside(line));
+        }
+    }
+}
+
+impl Drop for Progress {
+    fn drop(&mut self) {
+        self.bar.finish_and_clear();
+    }
+}
