@@ -16,7 +16,7 @@ use crate::run::definition::Definition;
 use crate::run::report::{Failure, Report};
 use crate::support::text::one_line;
 use crate::view::figure::Figure;
-use crate::view::story::{self, Entry, Extras, LONGEST_TRACE, Outline, Story};
+use crate::view::story::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
 
 pub use print::{Page, Style};
 pub(crate) use verdict::unmarked_verdict;
@@ -65,6 +65,30 @@ impl Counterexample {
         report: &Report,
         extras: Extras,
     ) -> Result<Self, CaseError> {
+        Self::told(subject, case, report, extras, None)
+    }
+
+    /// Like [`of`](Self::of), with values in this notation.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn in_notation(
+        subject: &dyn Subject,
+        case: &Case,
+        report: &Report,
+        notation: Option<Notation>,
+    ) -> Result<Self, CaseError> {
+        Self::told(subject, case, report, Extras::None, notation)
+    }
+
+    fn told(
+        subject: &dyn Subject,
+        case: &Case,
+        report: &Report,
+        extras: Extras,
+        notation: Option<Notation>,
+    ) -> Result<Self, CaseError> {
         let definition = subject.definition();
         let groups = subject.groups(case);
         let parameters = story::changed_parameters(definition.as_deref(), case);
@@ -90,7 +114,7 @@ impl Counterexample {
         };
         Ok(with_story(match &definition {
             Some(definition) if last <= LONGEST_TRACE => {
-                Story::of(&**definition, case, report, extras, &fits)?
+                Story::of(&**definition, case, report, extras, notation, &fits)?
             }
             _ => outline(subject, case, report)?,
         }))

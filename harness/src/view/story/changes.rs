@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::{NodeId, Value};
 
+use super::Notation;
 use crate::run::readable::readable;
 use crate::support::wrap::clipped;
 
@@ -74,9 +75,9 @@ impl Change {
 }
 
 /// The innermost parts in which two states differ.
-pub(super) fn between(before: &Value, after: &Value) -> Vec<Change> {
+pub(super) fn between(before: &Value, after: &Value, notation: Option<Notation>) -> Vec<Change> {
     let mut changes = vec![];
-    compare(&Place::default(), before, after, &mut changes);
+    compare(&Place { notation, ..Place::default() }, before, after, &mut changes);
     changes
 }
 
@@ -85,15 +86,24 @@ struct Place {
     path: String,
     field: String,
     keys: Scalars,
+    notation: Option<Notation>,
 }
 
 impl Place {
+    fn brief(&self, value: &Value) -> String {
+        match self.notation {
+            Some(notation) => clipped(&(notation.value)(value), VALUE_WIDTH),
+            None => brief(value),
+        }
+    }
+
     fn field(&self, name: &str) -> Self {
         let dot = if self.path.is_empty() { "" } else { "." };
         Self {
             path: format!("{}{dot}{name}", self.path),
             field: format!("{}{dot}{name}", self.field),
             keys: self.keys.clone(),
+            notation: self.notation,
         }
     }
 
@@ -109,7 +119,7 @@ impl Place {
     }
 
     fn change(&self, text: String, value: &Value) -> Change {
-        let Self { path, field, keys: mut scalars } = self.clone();
+        let Self { path, field, keys: mut scalars, .. } = self.clone();
         add_scalars(value, &mut scalars);
         let path = if path.is_empty() { String::from("state") } else { path };
         let kind =
@@ -128,7 +138,7 @@ impl Place {
     }
 
     fn replacement(&self, before: &Value, after: &Value) -> Change {
-        let [old, new] = [before, after].map(brief);
+        let [old, new] = [before, after].map(|value| self.brief(value));
         let mut change = self.change(format!("= {new}"), after);
         // The beginnings of two long values rarely show their difference.
         if old.len().min(new.len()) <= VALUE_WIDTH / 2 {
@@ -209,7 +219,7 @@ fn compare_maps(
         let place = place.entry(key);
         match gone.remove(&key.to_string()) {
             Some((_, before)) => compare(&place, before, value, changes),
-            None => changes.push(place.change(format!("= {}", brief(value)), value)),
+            None => changes.push(place.change(format!("= {}", place.brief(value)), value)),
         }
     }
     for (key, value) in gone.into_values() {
@@ -238,10 +248,10 @@ fn compare_lists(place: &Place, old: &[Value], new: &[Value], changes: &mut Vec<
         changes.push(place.replacement(&Value::List(old.to_vec()), &Value::List(new.to_vec())));
     }
     if !gone.is_empty() {
-        changes.push(place.removal(format!("-= {}", brief(&gone)), &gone));
+        changes.push(place.removal(format!("-= {}", place.brief(&gone)), &gone));
     }
     if !added.is_empty() {
-        let change = place.change(format!("+= {}", brief(&added)), &added);
+        let change = place.change(format!("+= {}", place.brief(&added)), &added);
         changes.push(Change { is_addition: true, ..change });
     }
 }

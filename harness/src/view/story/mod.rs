@@ -8,6 +8,7 @@ mod changes;
 mod entry;
 mod event;
 mod highlights;
+mod notation;
 mod outline;
 mod relevance;
 mod scenes;
@@ -36,6 +37,8 @@ use crate::view::session::{EffectKind::Answer, Row};
 pub use entry::Entry;
 use event::Input;
 pub use highlights::Highlights;
+#[doc(hidden)]
+pub use notation::Notation;
 pub(crate) use outline::Outline;
 use relevance::Relevance;
 use select::Selection;
@@ -82,6 +85,7 @@ impl Story {
         case: &Case,
         report: &Report,
         extras: Extras,
+        notation: Option<Notation>,
         fits: &dyn Fn(&[Entry]) -> bool,
     ) -> Result<Self, CaseError> {
         let start = || {
@@ -96,7 +100,7 @@ impl Story {
             _ => suspect::first(start()?, last),
         };
         let suspected = suspect.as_ref().map(|(event, _)| *event);
-        let trace = Trace::of(&mut start()?, last);
+        let trace = Trace::of(&mut start()?, last, notation);
         let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
         let is_episode = case.is_episode();
         let is_narrated = extras == Extras::Narration;
@@ -114,7 +118,7 @@ impl Story {
                 trace: &trace,
                 selection,
                 relevance: &relevance,
-                words: scenes::words(runner.world()),
+                words: scenes::words(runner.world(), notation),
                 is_episode,
                 is_narrated,
                 has_kernel,
@@ -127,7 +131,7 @@ impl Story {
         // A story that needs a second screen anyway keeps all its events.
         let entries =
             [whole.clone()].into_iter().chain(shorter).find(|it| fits(it)).unwrap_or(whole);
-        Ok(Self::new(entries, trace.last(), scenes::figure(runner.world(), &relevance)))
+        Ok(Self::new(entries, trace.last(), scenes::figure(runner.world(), &relevance, notation)))
     }
 
     /// The event in whose row `event` is shown.

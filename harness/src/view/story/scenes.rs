@@ -6,6 +6,7 @@ use std::rc::Rc;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::{Node, NodeId, Value, World};
 
+use super::Notation;
 use super::cells::{self, CellChange};
 use super::changes::as_label;
 use super::relevance::Relevance;
@@ -45,7 +46,7 @@ pub(super) fn of(runner: &mut Runner, trace: &Trace, shown: &BTreeSet<u64>) -> V
             sketches.insert(id, sketch);
         }
         if is_shown {
-            let row = row_in(world, told, &words(world));
+            let row = row_in(world, told, &words(world, trace.notation));
             scenes.push(Scene { row, cells, has_panicked: runner.has_panicked() });
         }
     }
@@ -53,20 +54,31 @@ pub(super) fn of(runner: &mut Runner, trace: &Trace, shown: &BTreeSet<u64>) -> V
 }
 
 /// The protocol's labels. Data without one is shorter than its debug text.
-pub(super) fn words(world: &World<AnyNode>) -> Words<'_, AnyProtocol> {
+pub(super) fn words(world: &World<AnyNode>, notation: Option<Notation>) -> Words<'_, AnyProtocol> {
+    if let Some(notation) = notation {
+        return Words::with(world.config(NodeId(1)), notation.label);
+    }
     Words::with(world.config(NodeId(1)), |config, data| {
         AnyNode::label_with(config, data).or_else(|| as_label(&data.value()))
     })
 }
 
 /// The figure of `world`. A node that draws none has the fields that matter first, because the last ones may find no room.
-pub(super) fn figure(world: &World<AnyNode>, relevance: &Relevance<'_>) -> Figure {
+pub(super) fn figure(
+    world: &World<AnyNode>,
+    relevance: &Relevance<'_>,
+    notation: Option<Notation>,
+) -> Figure {
     let mut figure = Figure::of(world);
     for node in &mut figure.nodes {
         let Some(state) = world.last_state(node.id).filter(|it| declared(*it).is_none()) else {
             continue;
         };
-        let mut sketch = derived::sketch(&readable(Value::brief(state, SHOWN)), state.epoch());
+        let mut fields = Value::brief(state, SHOWN);
+        if let Some(notation) = notation {
+            fields = notation.fields(fields);
+        }
+        let mut sketch = derived::sketch(&readable(fields), state.epoch());
         sketch.columns.sort_by_key(|(name, _)| relevance.of_column(name));
         let node = Rc::make_mut(node);
         node.sketch = sketch;

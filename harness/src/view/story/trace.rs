@@ -11,6 +11,7 @@ use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{self, Arrival, Outcome};
 use orrery_sim::{Node, NodeId, OperationId, Value, World};
 
+use super::Notation;
 use super::changes::{self, ChangeKind, add_scalars};
 use super::event::{Event, Input, Sent};
 use crate::run::panics;
@@ -26,6 +27,7 @@ const COMPARED_ELEMENTS: usize = 200;
 #[derive(Default)]
 pub(super) struct Trace {
     pub events: Vec<Event>,
+    pub notation: Option<Notation>,
     nodes: BTreeMap<NodeId, NodeTrace>,
     /// The event that sent each message, and its place among that event's messages.
     senders: BTreeMap<MessageAddress, (u64, usize)>,
@@ -52,8 +54,8 @@ struct NodeTrace {
 
 impl Trace {
     /// The events up to `last`. `runner` is tracing, and has not begun.
-    pub(super) fn of(runner: &mut Runner, last: u64) -> Self {
-        let mut trace = Self::default();
+    pub(super) fn of(runner: &mut Runner, last: u64, notation: Option<Notation>) -> Self {
+        let mut trace = Self { notation, ..Self::default() };
         let mut describer = Describer::of(runner);
         while runner.world().events() < last && runner.step() {
             let world = runner.world();
@@ -243,7 +245,7 @@ impl Trace {
             node.state = panics::catch(|| Value::brief(now, COMPARED_ELEMENTS)).ok();
         }
         if let (Some(before), Some(after)) = (before, &node.state) {
-            event.changes = changes::between(&before, after);
+            event.changes = changes::between(&before, after, self.notation);
         }
         // A node that counts its writes and syncs says nothing new by that.
         if event.input == Input::Sync || event.is_fault() || !event.writes.is_empty() {
