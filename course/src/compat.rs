@@ -62,7 +62,9 @@ impl Assignment {
 }
 
 /// A [`Failure`] lists each slip among its facts, after these words.
-const SLIP: &str = "a usual slip: ";
+const SLIP: &str = "a common mistake: ";
+/// The same in the saved results of earlier releases.
+const RELEASED_SLIP: &str = "a usual slip: ";
 
 impl From<Evaluation> for Results {
     fn from(Evaluation { assignment, requirements, .. }: Evaluation) -> Self {
@@ -92,9 +94,13 @@ impl From<Evaluation> for DetailedResults {
 }
 
 impl Failure {
-    /// Whether the program crashed, reached a limit or made a usual slip. The requirement's hints are not about these.
+    /// Whether the program crashed, reached a limit or made a common mistake. The requirement's hints are not about these.
     pub fn is_slip(&self) -> bool {
-        self.is_cut_short() || self.facts.iter().any(|fact| fact.starts_with(SLIP))
+        self.is_cut_short()
+            || self
+                .facts
+                .iter()
+                .any(|fact| fact.starts_with(SLIP) || fact.starts_with(RELEASED_SLIP))
     }
 }
 

@@ -36,7 +36,7 @@ pub use assignment::{Assignment, Requirement};
 pub use build::Built;
 pub use calibrate::{Calibration, Rejection, calibrate};
 pub use error::Error;
-pub use evaluate::{Options, evaluate, evaluate_in_detail, evaluate_with_remarks};
+pub use evaluate::{Observer, Options, evaluate, evaluate_in_detail, evaluate_with_remarks};
 pub use language::Language;
 pub use mutants::{Fate, Measurement, Mutant, Sample, measure};
 pub use refresh::FileChange;

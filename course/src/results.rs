@@ -8,6 +8,7 @@ use orrery_harness::counterexample::Counterexample;
 use serde::{Deserialize, Serialize};
 
 use crate::Requirement;
+use crate::evaluate::FailedRun;
 
 /// All that an evaluation finds. [`Results`] is its public form.
 pub(crate) struct Evaluation {
@@ -37,8 +38,10 @@ impl Evaluation {
 /// All that an evaluation finds for one requirement.
 pub(crate) struct Judged {
     pub outcome: Outcome,
-    /// The usual slips that the failing run shows.
+    /// The common mistakes that the failing run shows.
     pub slips: Vec<String>,
+    /// The failing run, until it is explained.
+    pub run: Option<FailedRun>,
     pub counterexample: Option<Counterexample>,
     /// Whether the time limit of the submission ended before this test did.
     pub is_out_of_time: bool,
@@ -46,7 +49,7 @@ pub(crate) struct Judged {
 
 impl From<Outcome> for Judged {
     fn from(outcome: Outcome) -> Self {
-        Self { outcome, slips: Vec::new(), counterexample: None, is_out_of_time: false }
+        Self { outcome, slips: Vec::new(), run: None, counterexample: None, is_out_of_time: false }
     }
 }
 
@@ -240,7 +243,7 @@ pub struct Failure {
 impl Failure {
     /// Whether the program crashed or reached a limit.
     pub(crate) fn is_cut_short(&self) -> bool {
-        self.mishap.is_some() || self.rule.as_deref() == Some(orrery_process::NODE_PROTOCOL)
+        self.mishap.is_some() || self.rule.as_deref().is_some_and(orrery_process::is_breach)
     }
 
     /// A failure with the first line of `text` as its sentence, and the others as its facts.

@@ -5,6 +5,8 @@ use std::fmt::Display;
 use orrery_sandbox::{Process, Silence};
 use orrery_sim::Duration;
 
+use crate::wire::Line;
+
 /// The largest number of characters of a line that a verdict quotes.
 const QUOTED: usize = 300;
 /// The label of an unfinished line.
@@ -19,11 +21,38 @@ pub(crate) struct Breach {
     pub facts: Vec<String>,
     /// Whether it used up its time or its memory.
     pub is_at_limit: bool,
+    pub cause: Cause,
+}
+
+/// What is needed to word a breach for the user of a library.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Cause {
+    /// The process has ended.
+    End,
+    /// `calls` says where the handler stood, if that is known.
+    Timeout {
+        limit: Duration,
+        calls: Vec<String>,
+    },
+    /// This line could not be carried out.
+    Line(Box<Line>),
+    /// Standard output had other text than JSON.
+    Text,
+    Other,
 }
 
 impl Breach {
     pub(crate) fn new(what: impl Into<String>, expected: impl Display) -> Self {
-        Self { what: what.into(), facts: vec![format!("expected {expected}")], is_at_limit: false }
+        Self {
+            what: what.into(),
+            facts: vec![format!("expected {expected}")],
+            is_at_limit: false,
+            cause: Cause::Other,
+        }
+    }
+
+    pub(crate) fn caused_by(self, cause: Cause) -> Self {
+        Self { cause, ..self }
     }
 
     /// Quotes a line before the other facts, unless it is empty.
@@ -40,7 +69,7 @@ impl Breach {
     }
 
     pub(crate) fn ended(how: String) -> Self {
-        Self::new(how, "a node that runs until the run ends")
+        Self::new(how, "a node that runs until the run ends").caused_by(Cause::End)
     }
 
     pub(crate) fn not_text(lossy: &str) -> Self {
@@ -68,13 +97,9 @@ impl Breach {
         let breach = match silence {
             Silence::Timeout { partial } => Self::new(
                 format!("did not answer within {limit} of real time"),
-                // In a page, only the library writes the answer.
-                if cfg!(target_family = "wasm") {
-                    String::from("a handler that returns")
-                } else {
-                    format!("`{awaited}` with a line break, and standard output flushed")
-                },
+                format!("`{awaited}` with a line break, and standard output flushed"),
             )
+            .caused_by(Cause::Timeout { limit, calls: vec![] })
             .quoting(PARTIAL, partial),
             Silence::Ended { how, partial } => Self::ended(how).quoting(PARTIAL, partial),
             Silence::TooLong { start } => {

@@ -16,6 +16,7 @@ use orrery_sim::Digest;
 
 use crate::body::Raw;
 use crate::breach::Breach;
+use crate::libraries::Library;
 use crate::program::{Mode, Program, RUN_BYTES, TakeTurn};
 use crate::wire::{self, Line, ORRERY, Output, SETUP, Stamp, TurnEnd};
 
@@ -46,9 +47,9 @@ struct Turn {
 }
 
 impl Turn {
-    fn compare(&self, again: &Output) -> Result<(), Breach> {
+    fn compare(&self, again: &Output, program: &Program) -> Result<(), Breach> {
         let is_same = again.breach.is_none() && again.lines == self.output.lines;
-        if is_same { Ok(()) } else { Err(difference(self, again)) }
+        if is_same { Ok(()) } else { Err(difference(self, again, program.command.library())) }
     }
 }
 
@@ -246,7 +247,7 @@ impl Conversation {
         process.send(&inputs.join("\n"));
         for at in turns {
             let again = command.read(&mut process, "turn_ok", command.turn_limit, Line::ends_turn);
-            self.turns[at.0].compare(&again)?;
+            self.turns[at.0].compare(&again, &self.program)?;
         }
         (self.process, self.at) = (Some(process), turns.last().copied());
         Ok(())
@@ -257,7 +258,7 @@ impl Conversation {
         let Turn { input, before, .. } = &self.turns[position.0];
         let again = self.exchange(&input.clone(), before.is_none(), position);
         self.turns[position.0]
-            .compare(&again)
+            .compare(&again, &self.program)
             .inspect_err(|_| (self.process, self.at) = (None, None))
     }
 
@@ -305,20 +306,24 @@ fn feed(digest: &mut Digest, text: &str) {
 }
 
 /// The first line in which a repeated turn differs.
-fn difference(turn: &Turn, again: &Output) -> Breach {
+fn difference(turn: &Turn, again: &Output, library: Option<Library>) -> Breach {
     let same = turn.output.lines.iter().zip(&again.lines).take_while(|(a, b)| a == b).count();
     let shown = |output: &Output| match (output.lines.get(same), &output.breach) {
-        (Some(line), _) => line.to_string(),
+        (Some(line), _) => library.map_or_else(|| line.to_string(), |it| it.line(line)),
         (None, Some(breach)) => format!("it {}", breach.what),
         (None, None) => String::from("nothing"),
     };
     let handler = Line::parse(&turn.input).map(|line| handler(&line)).unwrap_or_default();
     let expected = "the same output for the same input; look for a global variable, a thread, the system's clock \
                     or random numbers, or the order of a hash table";
+    let input = match library {
+        Some(library) => library.input(&turn.input).unwrap_or_default(),
+        None => turn.input.clone(),
+    };
     Breach::new(format!("is not deterministic in {handler}"), expected)
         .quoting("again", shown(again))
         .quoting("first", shown(&turn.output))
-        .quoting("input", &turn.input)
+        .quoting("input", input)
 }
 
 /// The handler that the libraries call for a line.

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use crate::body::{Body, Raw, Reply, intern};
-use crate::breach::Breach;
+use crate::breach::{Breach, Cause};
 use crate::member::{Ctx, Message, Timer};
 use crate::names::Address;
 use crate::node::{ProcessNode, Request, Stage};
@@ -62,7 +62,8 @@ impl ProcessNode {
             if self.run.program.command.is_lenient && self.stage == Stage::Ready && is_known {
                 let _ = writeln!(self.printed, "ignored: the node {}: {line}", breach.what);
             } else {
-                self.breach = Some(breach.quoting("it wrote", line));
+                let cause = Cause::Line(Box::new(line.clone()));
+                self.breach = Some(breach.quoting("it wrote", line).caused_by(cause));
                 return;
             }
         }

@@ -20,6 +20,7 @@ use crate::breach::Breach;
 use crate::checker::Checker;
 use crate::conversation::Conversation;
 use crate::definition::Processes;
+use crate::libraries::failure;
 use crate::member::{Member, Run};
 use crate::monitors::{ELECTION_SAFETY, NODE_PROTOCOL, violation};
 use crate::names::Names;
@@ -68,7 +69,17 @@ impl Processes {
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
         });
-        Ok(Run { program, names, test, checker, configs, conversations, lag: OnceLock::new() })
+        let replies = parameters.replies.clone().unwrap_or_default();
+        Ok(Run {
+            program,
+            names,
+            test,
+            checker,
+            replies,
+            configs,
+            conversations,
+            lag: OnceLock::new(),
+        })
     }
 
     fn limited(&self, command: Command) -> Command {
@@ -353,6 +364,10 @@ fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
     let greeting = node.greeting().filter(|_| node.stage == Stage::Greeted && !node.is_starting);
     let kind = greeting.as_ref().and_then(|body| body["type"].as_str()).unwrap_or("init");
     let breach = Breach::new(format!("has still not answered `{kind}`"), format!("`{kind}_ok`"));
-    let violation = violation(node.id, world.now(), breach, "");
+    let mut violation = violation(node.id, world.now(), breach, "");
+    if node.run.program.command.library().is_some() {
+        violation.rule = failure::VALID_REPLIES;
+        violation.source = failure::SOURCE;
+    }
     Some(Failure::of_violation(violation, world.events(), world.now().as_nanos()))
 }

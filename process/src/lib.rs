@@ -47,12 +47,15 @@ mod pool;
 mod probe;
 mod program;
 mod real_time;
+mod replies;
 mod silence;
 mod slips;
 #[doc(hidden)]
 pub mod starter;
 #[doc(hidden)]
 pub mod traces;
+#[doc(hidden)]
+pub mod traffic;
 mod transfer;
 #[cfg(not(target_family = "wasm"))]
 mod wasm;
@@ -62,7 +65,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use orrery_harness::Subject;
 
-pub use monitors::NODE_PROTOCOL;
+pub use monitors::{NODE_PROTOCOL, is_breach};
 #[doc(hidden)]
 pub use orrery_maelstrom as maelstrom;
 pub use pool::Pool;

@@ -20,6 +20,7 @@ use crate::figure;
 use crate::names::Names;
 use crate::node::ProcessNode;
 use crate::program::Program;
+use crate::replies::Replies;
 use crate::wire::{ORRERY, Output};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,6 +45,7 @@ pub(crate) struct Run {
     /// The workload, if there is one.
     pub test: Option<Test>,
     pub checker: Option<Checker>,
+    pub replies: Replies,
     /// The `config` of `init`, for each node that runs the program.
     pub configs: Vec<Json>,
     /// One for each node that runs the program.

@@ -3,19 +3,26 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use orrery_maelstrom::Test;
+use orrery_harness::report::is_same_rule;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{EventTime, Monitor, Node, NodeId, Step, Violation, WorldRef};
 use serde::Serialize;
 
+use crate::body::Body;
 use crate::breach::{Breach, shortened};
 use crate::clients::request_before;
-use crate::member::{Lines, Member};
-use crate::traces;
+use crate::libraries::failure;
+use crate::member::{Lines, Member, Run};
+use crate::{replies, traces};
 
 /// The name of the invariant that no scenario can switch off.
 pub const NODE_PROTOCOL: &str = "Node Protocol";
 pub(crate) const ELECTION_SAFETY: &str = "Election Safety";
+
+/// Whether a failure of this rule is one of [`NODE_PROTOCOL`]. For the user of a library, these have other names.
+pub fn is_breach(rule: &str) -> bool {
+    is_same_rule(NODE_PROTOCOL, rule)
+}
 
 /// Programs keep the protocol, and their replies have the form that the workload requires.
 #[derive(Clone, Default, Serialize)]
@@ -25,16 +32,26 @@ pub(crate) struct NodeProtocol {
 }
 
 impl NodeProtocol {
-    fn malformed_reply(&mut self, test: &Test, world: WorldRef<'_, Member>) -> Option<Breach> {
+    fn malformed_reply(&mut self, run: &Run, world: WorldRef<'_, Member>) -> Option<Breach> {
+        // Under Maelstrom's rules, a malformed reply only makes the outcome of its operation unknown.
+        let test = run.test.as_ref().filter(|test| !test.as_maelstrom);
+        if test.is_none() && run.replies.is_empty() {
+            return None;
+        }
         let history = world.history();
         let new = std::mem::replace(&mut self.checked, history.len())..history.len();
         new.clone().zip(history.range(new)).find_map(|(place, entry)| {
             let HistoryKind::Ok(reply) = entry.what else { return None };
             let request = request_before(history, place, entry.operation)?;
             let reply = Some(reply.0).filter(|reply| reply.kind != "error")?;
-            let expected = test.check_reply(request.json(), reply.json()).err()?;
-            let breach = Breach::new("gave a malformed reply", expected);
-            Some(breach.quoting("reply", reply.text()).quoting("request", request.text()))
+            let breach = replies::check(&run.replies, request, &reply).or_else(|| {
+                let expected = test?.check_reply(request.json(), reply.json()).err()?;
+                Some(Breach::new("gave a malformed reply", expected))
+            })?;
+            let library = run.program.command.library();
+            let shown =
+                |body: &Body| library.map_or_else(|| body.text().into(), |it| it.body(body));
+            Some(breach.quoting("reply", shown(&reply)).quoting("request", shown(request)))
         })
     }
 }
@@ -48,11 +65,27 @@ impl Monitor<Member> for NodeProtocol {
         let Some(node) = step.handled_by.and_then(|id| world.node(id)?.process()) else {
             return Ok(());
         };
-        let breach = node.breach.clone().map(|breach| breach.quoting("last input", &node.input));
-        // Under Maelstrom's rules, a malformed reply only makes the outcome of its operation unknown.
-        let test = node.run.test.as_ref().filter(|test| !test.as_maelstrom);
-        let breach = breach.or_else(|| self.malformed_reply(test?, world));
-        breach.map_or(Ok(()), |breach| Err(violation(node.id, step.when(), breach, &node.printed)))
+        let Some(mut breach) =
+            node.breach.clone().or_else(|| self.malformed_reply(&node.run, world))
+        else {
+            return Ok(());
+        };
+        let Some(library) = node.run.program.command.library() else {
+            if node.breach.is_some() {
+                breach = breach.quoting("last input", &node.input);
+            }
+            return Err(violation(node.id, step.when(), breach, &node.printed));
+        };
+        let found = |rule, source, breach| Violation {
+            rule,
+            source,
+            ..violation(node.id, step.when(), breach, "")
+        };
+        if node.breach.is_none() {
+            return Err(found(failure::VALID_REPLIES, "the task", breach));
+        }
+        let (rule, breach) = library.explain(node, breach);
+        Err(found(rule, failure::SOURCE, breach))
     }
 }
 

@@ -91,6 +91,9 @@ pub(crate) struct Parameters {
     /// For types in the clients' `mix`: the keys of such a request, each with the values that it is drawn from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_values: Option<RequestValues>,
+    /// For types of requests: the types that a reply may have, each with the fields that it needs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replies: Option<crate::replies::Replies>,
     /// For types of requests: the keys whose values a client takes from its earlier replies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_replies: Option<FromReplies>,

@@ -9,7 +9,7 @@ use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Duration, NodeId};
 
 use crate::definition::Processes;
-use crate::slips;
+use crate::{slips, traffic};
 
 /// The processes of some runs. They end when the pool and its subjects are dropped.
 #[derive(Clone, Default)]
@@ -24,16 +24,39 @@ impl Pool {
         pool
     }
 
-    /// Describes the usual slips that a run shows: a timer that is longer than the whole run, a reply that reaches no
+    /// Describes the common mistakes that a run shows: a timer that is longer than the whole run, a reply that reaches no
     /// handler, and a missing role or epoch if the run `needs_roles`.
     ///
     /// # Errors
     /// If the case cannot be run.
     pub fn slips(&self, case: &Case, needs_roles: bool) -> Result<Vec<String>, CaseError> {
+        let mut runner = self.tracing(case)?;
+        Ok(slips::of(&mut runner, Duration::from_nanos(case.stop_at.as_nanos()), needs_roles))
+    }
+
+    /// The forms of the replies in a run.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn replies(&self, case: &Case) -> Result<traffic::ReplyFields, CaseError> {
+        Ok(traffic::replies(&mut self.tracing(case)?))
+    }
+
+    /// The kinds of messages and timers that arrive in the beginning of a run.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn inputs(&self, case: &Case) -> Result<Vec<traffic::Input>, CaseError> {
+        Ok(traffic::inputs(&mut self.tracing(case)?))
+    }
+
+    fn tracing(&self, case: &Case) -> Result<Runner, CaseError> {
         let definition = erased(Arc::<Processes>::clone(&self.0));
         let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
         runner.trace();
-        Ok(slips::of(&mut runner, Duration::from_nanos(case.stop_at.as_nanos()), needs_roles))
+        Ok(runner)
     }
 
     /// The protocol `process`, with the processes of this pool.
@@ -46,9 +69,7 @@ impl Pool {
     /// # Errors
     /// If the case cannot be run.
     pub fn disk_events(&self, case: &Case) -> Result<Vec<(u64, NodeId)>, CaseError> {
-        let definition = erased(Arc::<Processes>::clone(&self.0));
-        let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
-        runner.trace();
+        let mut runner = self.tracing(case)?;
         let mut events = Vec::new();
         while runner.step() {
             let step = runner.world().last();

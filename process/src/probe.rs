@@ -22,7 +22,8 @@ pub(crate) fn program(command: Command, names: &Names, config: &Json) -> Program
     let mut answer = offer_turns(&command, names, config);
     // Some programs for Maelstrom exit, complain or stay silent at a key that they do not know. Unlike an accident, that
     // happens every time. Silence takes too long to be tried twice.
-    if answer.is_refusal && starts_without_offer(&command, names) {
+    // A library knows the keys, so its failure is the user's own.
+    if answer.is_refusal && command.library().is_none() && starts_without_offer(&command, names) {
         if !answer.has_timed_out() {
             answer = offer_turns(&command, names, config);
         }

@@ -7,7 +7,8 @@ use std::sync::{Arc, Mutex};
 use orrery_sandbox::{Instant, Launch, Process, Silence};
 use orrery_sim::Duration;
 
-use crate::breach::Breach;
+use crate::breach::{Breach, Cause};
+use crate::libraries::Library;
 use crate::lock;
 use crate::wire::{Line, Output};
 
@@ -35,6 +36,10 @@ pub(crate) struct Command {
 impl Command {
     pub(crate) fn start(&self) -> Result<Process, Breach> {
         Process::start(&self.launch).map_err(|reason| Breach::not_started(&reason))
+    }
+
+    pub(crate) fn library(&self) -> Option<Library> {
+        Library::of(&self.launch.command)
     }
 
     /// The real time that the answer to `init` may take.
@@ -86,6 +91,12 @@ impl Command {
             }
         }
         output.stderr.push_str(&process.take_stderr());
+        if let Some(Breach { cause: Cause::Timeout { calls, .. }, .. }) = &mut output.breach
+            && self.overdue().is_none()
+            && let Some(library) = self.library()
+        {
+            *calls = library.calls_of(process);
+        }
         output
     }
 

@@ -1,4 +1,4 @@
-//! Finds the usual slips of a first solution in a run.
+//! Finds the common mistakes of a first solution in a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use crate::body::{Body, Raw};
-use crate::breach::Breach;
+use crate::breach::{Breach, Cause};
 use crate::figure::text;
 
 /// The address of timers, the journal and the end of a turn.
@@ -52,7 +52,8 @@ impl Line {
             Breach::new("wrote a line that is not a message", expected).quoting("it wrote", text)
         };
         if !text.starts_with('{') {
-            return Err(breach("one JSON object per line; other text belongs on standard error"));
+            return Err(breach("one JSON object per line; other text belongs on standard error")
+                .caused_by(Cause::Text));
         }
         let Envelope { src, dest, body } = serde_json::from_str(text).map_err(|error| {
             breach(&format!("one JSON object with `src`, `dest` and `body` ({})", problem(&error)))

@@ -4,6 +4,7 @@ mod builtin;
 mod handed_out;
 mod hidden;
 mod requirement;
+mod rules;
 mod validate;
 mod version;
 
@@ -64,6 +65,9 @@ pub struct Assignment {
     pub manual_requirements: Vec<ManualRequirement>,
     /// Whether nodes must report a role and an epoch.
     pub(crate) roles: Option<bool>,
+    /// Titles and hints, by the names of rules.
+    #[serde(default)]
+    rules: BTreeMap<String, rules::Rule>,
     /// The files that come from built-in assignments: for each path here, `ASSIGNMENT/PATH`.
     #[serde(default)]
     shared: BTreeMap<String, String>,

@@ -5,7 +5,8 @@ use serde_json::Value as Json;
 use toml::de::{DeTable, DeValue};
 
 use super::{
-    Answer, Assignment, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, Spec, TESTS, builtin, is_private, is_public,
+    Answer, Assignment, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, Spec, TESTS, builtin,
+    is_private, is_public,
 };
 use crate::{Error, Language, Marker, files};
 
@@ -78,6 +79,14 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
                 path: format!("requirements.{at}.{}", mistake.path),
                 ..mistake
             })?;
+    }
+    for (name, rule) in &assignment.rules {
+        if let Some(error) = rule.except.iter().find_map(|it| assignment.requirement(it).err()) {
+            return Err(Mistake {
+                path: format!("rules.{name}.except"),
+                message: error.to_string(),
+            });
+        }
     }
     manual_requirements(assignment)?;
     starter_files(assignment)
@@ -224,13 +233,15 @@ fn points(requirement: &Requirement) -> Result<(), Mistake> {
 
 fn shared_files(assignment: &Assignment) -> Result<(), Mistake> {
     for (path, source) in &assignment.shared {
-        let is_inside = (path.starts_with(TESTS) || is_private(path))
-            && path.split(['/', '.']).all(is_name);
+        let is_inside =
+            (path.starts_with(TESTS) || is_private(path)) && path.split(['/', '.']).all(is_name);
         let message = format!("`{path}` must be a file in tests/, hidden/ or solutions/");
         ensure(is_inside, "shared", &message)?;
         // The program for students has no solutions.
         let is_withheld = path.starts_with(SOLUTIONS) && !builtin::has_solutions();
-        let message = format!("`{source}` is no file of a built-in assignment, such as `raft/tests/votes.toml`");
+        let message = format!(
+            "`{source}` is no file of a built-in assignment, such as `raft/tests/votes.toml`"
+        );
         ensure(assignment.files.contains_key(path) || is_withheld, "shared", &message)?;
     }
     Ok(())

@@ -11,7 +11,7 @@ use crate::files::{self, Files};
 use crate::grading::fingerprint;
 
 /// The keys of `assignment.toml`, and of a requirement there, that change no run. Any other key counts.
-const IGNORED_KEYS: [&str; 11] = [
+const IGNORED_KEYS: [&str; 12] = [
     // The files themselves count.
     "shared",
     "title",
@@ -22,6 +22,7 @@ const IGNORED_KEYS: [&str; 11] = [
     "manual_requirements",
     "part",
     "hints",
+    "rules",
     "rejects",
     "needs",
 ];

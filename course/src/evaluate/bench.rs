@@ -7,7 +7,8 @@ use orrery_harness::{Case, Registry, Subject};
 use orrery_process::{Pool, traces};
 use orrery_scenarios::{Override, Scenario, Token};
 
-use super::Options;
+use super::source::Source;
+use super::{Observer, Options};
 use crate::assignment::Answer;
 use crate::build::relative;
 use crate::{Assignment, Built, Error, Failure, Requirement};
@@ -19,9 +20,11 @@ pub(super) struct Bench<'a> {
     pub pool: Pool,
     pub assignment: &'a Assignment,
     pub built: &'a Built,
+    pub source: Option<&'a Source>,
     /// The folder with the public files of the assignment.
     pub tests: &'a Path,
     pub options: Options<'a>,
+    pub observer: &'a dyn Observer,
     /// The end of the time limit, if there is one.
     pub end: Option<orrery_sandbox::Instant>,
 }
@@ -50,6 +53,10 @@ impl Bench<'_> {
     pub(super) fn with_new_processes(&self) -> Self {
         let pool = self.end.map_or_else(Pool::default, Pool::until);
         Self { registry: self.registry.clone().with(pool.subject()), pool, ..*self }
+    }
+
+    pub(super) fn is_in_time(&self) -> bool {
+        self.end.is_none_or(|end| orrery_sandbox::Instant::now() < end)
     }
 
     pub(super) fn scenarios(&self, requirement: &Requirement) -> Result<Vec<Scenario>, Error> {

@@ -4,19 +4,27 @@ use orrery_harness::report::FailureKind;
 use orrery_scenarios::Scenario;
 
 use super::bench::Bench;
+use super::explain::{self, Lost};
+use super::share;
 use super::trials::{self, Trial};
-use super::{explain, share};
+use crate::results::Judged;
 use crate::{Error, Failure, Outcome, Requirement};
 
 pub(super) fn judge(bench: &Bench<'_>, requirement: &Requirement) -> Result<Outcome, Error> {
     let scenarios = bench.scenarios(requirement)?;
     let mut all = try_node(bench, requirement, &scenarios, "reference.py")?;
     if let Some(worst) = trials::worst(&all) {
-        let mut failure = explain::failure(bench, requirement, worst)?.failure;
-        failure.sentence.insert_str(0, "the checker does not accept the correct node: ");
+        let Lost { failure, run } = Lost::of_trial(bench, worst)?;
         let next =
             String::from("The checker earns points only if every run of the correct node passes.");
-        return Ok(Outcome::lost(requirement, trials::count(&all), 0, failure, next));
+        let outcome = Outcome::lost(requirement, trials::count(&all), 0, failure, next);
+        // The mistake is in the checker, so the sentence must say more than the run's verdict.
+        let mut judged = Judged { run, ..outcome.into() };
+        explain::complete(bench, &mut judged)?;
+        if let Some(failure) = &mut judged.outcome.failure {
+            failure.sentence.insert_str(0, "the checker does not accept the correct node: ");
+        }
+        return Ok(judged.outcome);
     }
     let (mut missed, mut first) = (Vec::new(), None);
     for name in &requirement.detects {

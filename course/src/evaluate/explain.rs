@@ -1,74 +1,157 @@
 //! Turns a run that did not pass into a sentence, a short story and a token.
+//!
+//! A verdict needs only the sentence. The story comes after all verdicts, so its time costs no requirement its points.
+
+use std::time::Duration;
 
 use orrery_harness::counterexample::Counterexample;
-use orrery_harness::shrink::{self, ShrinkOptions, Shrunk};
+use orrery_harness::hunt::Found;
+use orrery_harness::shrink::{self, ShrinkOptions};
 use orrery_harness::{Case, Report, Verdict};
+use orrery_process::is_breach;
+use orrery_sandbox::Instant;
 use orrery_scenarios::{Scenario, Token, write_case};
 
 use super::bench::Bench;
+use super::source::Source;
 use super::trials::Trial;
+use crate::assignment::Answer;
+use crate::results::Judged;
 use crate::submission::FAILURES;
 use crate::{Error, Failure, Requirement, SavedRun};
 
 /// A run with more events gets a smaller share of the budget for shrinking.
 const USUAL_EVENTS: u64 = 2_000;
+/// No attempt to shrink a failure begins after this time. The budget of runs usually ends first.
+const SHRINK_TIME: Duration = Duration::from_secs(30);
 /// The parameter that repeats each run to check its determinism.
 pub(super) const VERIFY: &str = "verify";
 
-/// A failure, with its counterexample if it has a story.
-pub(super) struct Explained {
+/// A failure, with its run if that can be repeated.
+pub(super) struct Lost {
     pub failure: Failure,
-    pub counterexample: Option<Counterexample>,
+    pub run: Option<FailedRun>,
 }
 
-impl From<Failure> for Explained {
+impl From<Failure> for Lost {
     fn from(failure: Failure) -> Self {
-        Self { failure, counterexample: None }
+        Self { failure, run: None }
     }
 }
 
-impl Explained {
-    /// Gives `failure` the story of its counterexample.
-    pub(super) fn new(bench: &Bench<'_>, failure: Failure, mut found: Counterexample) -> Self {
-        // This precedes the layout, which depends on the length of each path.
-        found.rewrite(&|text| bench.stable(text));
-        Self { failure: Failure { story: found.story(), ..failure }, counterexample: Some(found) }
+/// A run that waits for its explanation.
+pub(crate) struct FailedRun {
+    pub(super) case: Case,
+    pub(super) report: Report,
+    pub(super) origin: Origin,
+    /// A fact to add to those of the violation.
+    pub(super) remark: Option<String>,
+}
+
+pub(super) enum Origin {
+    /// A seed or an exploration.
+    Run,
+    Hunt(Box<Found>),
+    /// A file in `failures/`. It is shrunk already.
+    File,
+}
+
+impl Lost {
+    pub(super) fn new(failure: Failure, mut case: Case, report: Report, origin: Origin) -> Self {
+        case.parameters[VERIFY] = false.into();
+        Self { failure, run: Some(FailedRun { case, report, origin, remark: None }) }
+    }
+
+    pub(super) fn of_trial(bench: &Bench<'_>, trial: &Trial<'_>) -> Result<Self, Error> {
+        let mut failure = match (&trial.report.violation, trial.why_unknown()) {
+            // A run can pass by itself, while no run of its scenario has checked a property.
+            (None, Some(reason)) => Failure { is_unknown: true, ..Failure::saying(&reason) },
+            _ => of_report(&for_student(bench, &trial.report)),
+        };
+        failure.mishap = trial.mishap;
+        failure.seed = Some(trial.recipe.seed);
+        failure.token = Some(trial.recipe.token());
+        if trial.ends_test() {
+            return Ok(failure.into());
+        }
+        Ok(Self::new(failure, bench.case(&trial.recipe)?, trial.report.clone(), Origin::Run))
+    }
+
+    pub(super) fn with_remark(mut self, remark: String) -> Self {
+        self.failure.facts.push(remark.clone());
+        if let Some(run) = &mut self.run {
+            run.remark = Some(remark);
+        }
+        self
     }
 }
 
-pub(super) fn failure(
-    bench: &Bench<'_>,
-    requirement: &Requirement,
-    trial: &Trial<'_>,
-) -> Result<Explained, Error> {
-    let (seed, token) = (Some(trial.recipe.seed), Some(trial.recipe.token()));
-    let mishap = trial.mishap;
-    // A run can pass by itself, while no run of its scenario has checked a property.
-    if let (None, Some(reason)) = (&trial.report.violation, trial.why_unknown()) {
-        return Ok(Failure { is_unknown: true, seed, token, ..Failure::saying(&reason) }.into());
-    }
-    if bench.options.stories == 0 || !trial.fails() || trial.ends_test() {
-        return Ok(Failure { mishap, seed, token, ..of_report(&trial.report) }.into());
-    }
-    let mut explained = shrunk(bench, requirement, bench.case(&trial.recipe)?, &trial.report)?;
-    explained.failure = Failure { mishap, seed, token, ..explained.failure };
-    Ok(explained)
-}
-
-/// Shrinks, saves and tells the failing run of `case`.
-pub(super) fn shrunk(
-    bench: &Bench<'_>,
-    requirement: &Requirement,
-    mut case: Case,
-    report: &Report,
-) -> Result<Explained, Error> {
-    case.parameters[VERIFY] = false.into();
-    let (case, report, saved) = match smallest(bench, requirement, &case, report) {
-        Some((shrunk, saved)) => (shrunk.case, shrunk.report, Some(saved)),
-        None => (case, report.clone(), None),
+/// Adds the common mistakes of the run, and its story if that is wanted. What the time limit cuts short is left out.
+pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Error> {
+    let (Some(run), Some(failure)) = (judged.run.take(), &mut judged.outcome.failure) else {
+        return Ok(());
     };
-    let found = Counterexample::of(bench.subject(&case), &case, &report)?;
-    Ok(Explained::new(bench, Failure { saved, ..of_report(&report) }, found))
+    let mut slips = bench.source.map(Source::misspelt_handlers).unwrap_or_default();
+    let mut ignored = None;
+    if !failure.is_cut_short() && bench.assignment.answer == Answer::Node {
+        if let Some(source) = bench.source {
+            let inputs = bench.pool.inputs(&run.case)?;
+            slips.extend(source.unhandled(&inputs));
+            ignored = source.ignored(&inputs);
+        }
+        // A short run may end before any node has a role, and before ordinary timers.
+        if !matches!(run.origin, Origin::Hunt(_)) && run.case.interventions.is_empty() {
+            slips.extend(bench.pool.slips(&run.case, bench.assignment.needs_roles())?);
+        }
+    }
+    if !bench.is_in_time() {
+        return Ok(());
+    }
+    // A mistake says more than a doubt.
+    if !slips.is_empty() {
+        ignored = None;
+    }
+    judged.slips = slips;
+    failure.facts.extend(ignored.clone());
+    if bench.options.stories == 0 || run.report.verdict != Verdict::Fail {
+        return Ok(());
+    }
+    let remarks: Vec<_> = run.remark.iter().cloned().chain(ignored).collect();
+    let (case, report, saved) =
+        smallest(bench, bench.assignment.requirement(&judged.outcome.name)?, run);
+    let report = for_student(bench, &report);
+    let notation = bench.source.map(|source| source.library.notation());
+    let mut found = Counterexample::in_notation(bench.subject(&case), &case, &report, notation)?;
+    if !bench.is_in_time() {
+        return Ok(());
+    }
+    // This precedes the layout, which depends on the length of each path.
+    found.rewrite(&|text| bench.stable(text));
+    for remark in &remarks {
+        found.add_fact(remark);
+    }
+    let told = of_report(&report);
+    failure.sentence = told.sentence;
+    failure.facts = [told.facts, remarks].concat();
+    failure.story = found.story();
+    failure.saved = saved.or(failure.saved.take());
+    judged.counterexample = Some(found);
+    Ok(())
+}
+
+/// The report with the student's code beside each call, and with values in their language.
+pub(super) fn for_student(bench: &Bench<'_>, report: &Report) -> Report {
+    let mut report = report.clone();
+    if let (Some(source), Some(violation)) = (bench.source, &mut report.violation) {
+        for fact in &mut violation.facts {
+            *fact = if is_breach(&violation.rule) {
+                source.with_code(&bench.relative(fact))
+            } else {
+                source.library.respelled(fact)
+            };
+        }
+    }
+    report
 }
 
 /// The violation of `rule`. The first of the facts completes the sentence.
@@ -95,21 +178,36 @@ pub(super) fn of_report(report: &Report) -> Failure {
     }
 }
 
-/// The shrunk run with its file. `None` if the run cannot be shrunk or written: the whole run is then reported.
+/// The shrunk run with its file, or the whole run if it cannot be shrunk or written.
 fn smallest(
     bench: &Bench<'_>,
     requirement: &Requirement,
-    case: &Case,
-    report: &Report,
-) -> Option<(Shrunk, SavedRun)> {
+    FailedRun { case, report, origin, .. }: FailedRun,
+) -> (Case, Report, Option<SavedRun>) {
+    let started = Instant::now();
+    // The story and the other failures need some of the submission's time too.
+    let share = bench.end.map(|end| end.saturating_duration_since(started) / 4);
+    let is_due = || started.elapsed() > share.unwrap_or(SHRINK_TIME).min(SHRINK_TIME);
+    let subject = bench.subject(&case);
     let runs = bench.options.shrink.saturating_mul(USUAL_EVENTS) / report.events.max(USUAL_EVENTS);
-    if runs == 0 || report.sim_ns == 0 && case.interventions.is_empty() {
-        return None;
+    let shrunk = match origin {
+        Origin::Hunt(found) if bench.options.shrink > 0 => {
+            let finding = found.shrink_until(subject, &is_due).ok();
+            finding.map(|it| (it.case, it.report, String::from(super::hunt::ORIGIN)))
+        }
+        Origin::Run if runs > 0 && (report.sim_ns > 0 || !case.interventions.is_empty()) => {
+            let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
+            let shrunk = shrink::shrink_until(subject, &case, &options, &is_due).ok();
+            shrunk.map(|it| (it.case, it.report, format!("Shrunk from {}", case.token)))
+        }
+        _ => None,
+    };
+    if let Some((case, report, about)) = shrunk
+        && let Some(saved) = save(bench, requirement, &case, about)
+    {
+        return (case, report, Some(saved));
     }
-    let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-    let shrunk = shrink::shrink(bench.subject(case), case, &options).ok()?;
-    let saved = save(bench, requirement, &shrunk.case, format!("Shrunk from {}", case.token))?;
-    Some((shrunk, saved))
+    (case, report, None)
 }
 
 /// The run as a scenario file of the working folder.

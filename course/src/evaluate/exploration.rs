@@ -1,11 +1,11 @@
 //! Explores the first scenario of a requirement.
 
 use orrery_harness::explore::{ExploreOptions, Faults, explore_steps};
-use orrery_harness::{Case, CaseError, Verdict};
+use orrery_harness::{Case, CaseError, Report, Verdict};
 use orrery_scenarios::PlanFile;
 
 use super::bench::{Bench, Recipe};
-use super::explain::{self, Explained};
+use super::explain::{self, Lost, Origin};
 use crate::submission::FAILURES;
 use crate::{Counts, Error, Failure, Requirement, SavedRun};
 
@@ -18,7 +18,7 @@ pub(super) fn search(
     requirement: &Requirement,
     recipe: &Recipe<'_>,
     counts: &mut Counts,
-) -> Result<Option<Explained>, Error> {
+) -> Result<Option<Lost>, Error> {
     let Some(bounds) = requirement.explore else { return Ok(None) };
     let options = ExploreOptions {
         depth: bounds.depth,
@@ -49,20 +49,18 @@ pub(super) fn search(
         Err(error) => (None, Some(error.0)),
     };
     if let Some(found) = found {
-        let mut explained = match &found.run {
-            Ok((case, report)) if bench.options.stories > 0 => {
-                explain::shrunk(bench, requirement, Case::clone(case), report)?
+        let mut lost = match &found.run {
+            Ok((case, report)) => {
+                let mut failure = explain::of_report(&explain::for_student(bench, report));
+                failure.saved = save(requirement, recipe, case);
+                Lost::new(failure, Case::clone(case), Report::clone(report), Origin::Run)
             }
-            Ok((_, report)) => explain::of_report(report).into(),
             Err(_) => {
                 Failure { story: found.steps, ..explain::of_rule(&found.rule, &found.facts) }.into()
             }
         };
-        explained.failure.seed = Some(recipe.seed);
-        if let (None, Ok((case, _))) = (&explained.failure.saved, &found.run) {
-            explained.failure.saved = save(requirement, recipe, case);
-        }
-        return Ok(Some(explained));
+        lost.failure.seed = Some(recipe.seed);
+        return Ok(Some(lost));
     }
     let Some(doubt) = doubt else { return Ok(None) };
     counts.unknown += 1;

@@ -4,10 +4,9 @@
 use std::ops::ControlFlow;
 
 use orrery_harness::hunt::{Found, Method, Oracle, Search};
-use orrery_harness::{Case, Report};
 
 use super::bench::{Bench, Recipe};
-use super::explain::{self, Explained};
+use super::explain::{self, Lost, Origin};
 use super::trials;
 use crate::assignment::Spec;
 use crate::{Counts, Error, Failure, Mishap, Remark, Requirement};
@@ -17,6 +16,9 @@ use crate::{Counts, Error, Failure, Mishap, Remark, Requirement};
 const DEFAULT_METHODS: &[Method] =
     &[Method::Episodes, Method::Rounds, Method::Runs, Method::Exhaustive];
 
+/// What the file of a failure says about itself.
+pub(super) const ORIGIN: &str = "Found by a hunt.";
+
 /// Searches with the seed of the requirement's `first` run. More seeds than the public ones raise the budget in
 /// proportion. New kinds of suspects join the `remarks`.
 pub(super) fn search(
@@ -25,7 +27,7 @@ pub(super) fn search(
     first: &Recipe<'_>,
     counts: &mut Counts,
     remarks: &mut Vec<Remark>,
-) -> Result<Option<Explained>, Error> {
+) -> Result<Option<Lost>, Error> {
     let Spec { requirement, hunt: Some(hunt) } = spec else { return Ok(None) };
     let named = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
     let (scenario, worlds) = (named.as_ref().unwrap_or(first.scenario), hunt.worlds());
@@ -48,12 +50,15 @@ pub(super) fn search(
             .methods(if hunt.methods.is_empty() { DEFAULT_METHODS } else { &hunt.methods })
             .strict_oracles(hunt.oracles)
             .jobs(bench.options.jobs.max(1))
-            .run(&mut |_| ControlFlow::Continue(()))?;
+            .run(&mut |_| {
+                bench.observer.hunt_continues();
+                ControlFlow::Continue(())
+            })?;
         counts.states += coverage.events();
         if let Some(found) = found {
-            let mut explained = explained(bench, requirement, found);
-            explained.failure.seed = Some(first.seed);
-            return Ok(Some(explained));
+            let mut lost = lost(bench, requirement, found);
+            lost.failure.seed = Some(first.seed);
+            return Ok(Some(lost));
         }
         for suspect in coverage.suspects() {
             // Right designs also lose a value in a restart, and learn it again.
@@ -71,12 +76,7 @@ pub(super) fn search(
     Ok(None)
 }
 
-fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Explained {
-    let of_run = |case: &Case, report: &Report| Failure {
-        mishap: trials::mishap(case, report),
-        saved: explain::save(bench, requirement, case, String::from("Found by a hunt.")),
-        ..explain::of_report(report)
-    };
+fn lost(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Lost {
     let Ok((case, report)) = found.run() else {
         let seen = found.failure().map(|failure| explain::of_rule(&failure.rule, &failure.facts));
         let mut failure = seen.unwrap_or_default();
@@ -85,11 +85,14 @@ fn explained(bench: &Bench<'_>, requirement: &Requirement, found: Found) -> Expl
             .push(String::from("the run is not reproducible: the node is not deterministic"));
         return Failure { mishap: Some(Mishap::NotDeterministic), ..failure }.into();
     };
-    let whole = of_run(&case, &report);
+    let failure = Failure {
+        mishap: trials::mishap(&case, &report),
+        saved: explain::save(bench, requirement, &case, String::from(ORIGIN)),
+        ..explain::of_report(&explain::for_student(bench, &report))
+    };
     // Each attempt to shrink would reach the same limit.
-    if bench.options.stories == 0 || bench.options.shrink == 0 || whole.mishap.is_some() {
-        return whole.into();
+    if failure.mishap.is_some() {
+        return failure.into();
     }
-    let Ok(finding) = found.shrink(bench.subject(&case)) else { return whole.into() };
-    Explained::new(bench, of_run(&finding.case, &finding.report), finding.counterexample().clone())
+    Lost::new(failure, case, report, Origin::Hunt(Box::new(found)))
 }

@@ -8,7 +8,9 @@ mod explain;
 mod exploration;
 mod hunt;
 mod node;
+mod replies;
 mod saved;
+mod source;
 mod task;
 mod trials;
 
@@ -28,6 +30,8 @@ use crate::{
 };
 
 use bench::Bench;
+pub(crate) use explain::FailedRun;
+use source::Source;
 
 /// Why a requirement earns nothing if the time limit ends before its test does.
 const OUT_OF_TIME: &str = "the time limit of the whole submission ended before this test did";
@@ -71,6 +75,18 @@ impl Default for Options<'_> {
     }
 }
 
+/// Is told how an evaluation proceeds within a requirement. `()` ignores it.
+pub trait Observer: Sync {
+    /// A run begins, after so many of `all` others.
+    fn run_begins(&self, _earlier: usize, _all: usize) {}
+    /// A hunt has found nothing so far.
+    fn hunt_continues(&self) {}
+    /// A requirement has lost points, and its failure is about to be shrunk and told.
+    fn explanation_begins(&self, _outcome: &Outcome) {}
+}
+
+impl Observer for () {}
+
 /// Tests a submission with a fresh copy of the assignment's tests. It starts its own processes, and ends them.
 ///
 /// # Errors
@@ -82,7 +98,7 @@ pub fn evaluate(
     built: &Built,
     options: &Options<'_>,
 ) -> Result<Results, Error> {
-    evaluate_until(registry, assignment, built, options, None, &[]).map(Results::from)
+    evaluate_until(registry, assignment, built, options, None, &[], &()).map(Results::from)
 }
 
 /// Like [`evaluate()`], and also returns a remark for each kind of suspect step that its hunts have seen.
@@ -95,7 +111,7 @@ pub fn evaluate_with_remarks(
     built: &Built,
     options: &Options<'_>,
 ) -> Result<(Results, Vec<Remark>), Error> {
-    let detailed = evaluate_in_detail(registry, assignment, built, options)?;
+    let detailed = evaluate_in_detail(registry, assignment, built, options, &())?;
     Ok((detailed.results, detailed.remarks))
 }
 
@@ -108,8 +124,10 @@ pub fn evaluate_in_detail(
     assignment: &Assignment,
     built: &Built,
     options: &Options<'_>,
+    observer: &dyn Observer,
 ) -> Result<DetailedResults, Error> {
-    evaluate_until(registry, assignment, built, options, None, &[]).map(DetailedResults::from)
+    evaluate_until(registry, assignment, built, options, None, &[], observer)
+        .map(DetailedResults::from)
 }
 
 /// Like [`evaluate()`]. The requirements that are not decided before the `end` earn nothing. Those with a `known`
@@ -121,16 +139,20 @@ pub(crate) fn evaluate_until(
     options: &Options<'_>,
     end: Option<Instant>,
     known: &[Outcome],
+    observer: &dyn Observer,
 ) -> Result<Evaluation, Error> {
     for name in options.only {
         assignment.requirement(name)?;
     }
     let tests = Scratch::for_processes(&assignment.test_files())?;
+    let source = Source::of(assignment, built);
     let bench = Bench {
         registry: registry.clone(),
         pool: Pool::default(),
         assignment,
         built,
+        source: source.as_ref(),
+        observer,
         tests: tests.path(),
         options: *options,
         end,
@@ -155,21 +177,37 @@ pub(crate) fn evaluate_until(
             continue;
         }
         (options.progress)(requirement);
-        let is_in_time = || end.is_none_or(|end| Instant::now() < end);
-        let judged = is_in_time().then(|| match assignment.answer {
-            Answer::Node => node::judge(&bench, &spec, &mut remarks),
-            Answer::Run => task::judge(&bench, requirement).map(Judged::from),
-            Answer::Checker => detection::judge(&bench, requirement).map(Judged::from),
-        });
-        let mut judged =
-            judged.filter(|_| is_in_time()).unwrap_or_else(|| Ok(out_of_time(requirement)))?;
+        requirements.push(judge(&bench, &spec, &mut remarks)?);
+    }
+    for judged in &mut requirements {
+        if judged.run.is_some() && bench.is_in_time() {
+            if bench.options.stories > 0 {
+                observer.explanation_begins(&judged.outcome);
+            }
+            explain::complete(&bench, judged)?;
+        }
         if let Some(failure) = &mut judged.outcome.failure {
             bench.make_relative(failure, &mut judged.slips);
+            if bench.options.stories == 0 {
+                failure.story.clear();
+            }
             bench.options.stories = bench.options.stories.saturating_sub(1);
         }
-        requirements.push(judged);
     }
     Ok(Evaluation { assignment: assignment.name.clone(), requirements, remarks })
+}
+
+fn judge(bench: &Bench<'_>, spec: &Spec, remarks: &mut Vec<Remark>) -> Result<Judged, Error> {
+    let requirement = &spec.requirement;
+    if !bench.is_in_time() {
+        return Ok(out_of_time(requirement));
+    }
+    let judged = match bench.assignment.answer {
+        Answer::Node => node::judge(bench, spec, remarks),
+        Answer::Run => task::judge(bench, requirement).map(Judged::from),
+        Answer::Checker => detection::judge(bench, requirement).map(Judged::from),
+    };
+    if bench.is_in_time() { judged } else { Ok(out_of_time(requirement)) }
 }
 
 fn out_of_time(requirement: &Requirement) -> Judged {

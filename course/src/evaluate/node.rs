@@ -1,9 +1,9 @@
 //! Judges a student's node.
 
 use super::bench::Bench;
-use super::explain::{self, Explained};
+use super::explain::Lost;
 use super::trials::{self, Trial};
-use super::{budget, exploration, hunt, saved, share};
+use super::{budget, exploration, hunt, replies, saved, share};
 use crate::assignment::{Kind, Spec};
 use crate::results::Judged;
 use crate::{Counts, Error, Failure, Mishap, Outcome, Remark, Requirement};
@@ -19,16 +19,16 @@ pub(super) fn judge(
     let is_liveness = requirement.kind == Kind::Liveness;
     let is_last =
         if is_liveness { |_: &Trial<'_>| false } else { |trial: &Trial<'_>| trial.fails() };
-    let nothing = |counts, Explained { failure, counterexample }| {
+    let nothing = |counts, Lost { failure, run }| {
         let next = format!(
             "Every run must pass for the {} points of `{}`.",
             requirement.points, requirement.name
         );
-        Judged { counterexample, ..Outcome::lost(requirement, counts, 0, failure, next).into() }
+        Judged { run, ..Outcome::lost(requirement, counts, 0, failure, next).into() }
     };
-    if let Some((failure, slips)) = saved::replay(bench, spec) {
+    if let Some(failure) = saved::replay(bench, spec) {
         let counts = Counts { seeds: 1, runs: 1, schedules: 1, ..Counts::default() };
-        return Ok(Judged { slips, ..nothing(counts, failure) });
+        return Ok(nothing(counts, failure));
     }
     let trials = match trials::run(bench, &recipes, requirement.crash_points, is_last) {
         Err(Error::Submission(why)) => {
@@ -38,18 +38,24 @@ pub(super) fn judge(
     };
     let mut counts = trials::count(&trials);
     if let Some(worst) = trials::worst(&trials) {
-        let explained = explain::failure(bench, requirement, worst)?;
-        let slips = if explained.failure.is_cut_short() {
-            Vec::new()
-        } else {
-            bench.pool.slips(&bench.case(&worst.recipe)?, bench.assignment.needs_roles())?
-        };
+        let mut lost = Lost::of_trial(bench, worst)?;
+        if let Some(wrong) = replies::first_wrong(bench, worst)? {
+            let rule = lost.failure.rule.filter(|rule| !orrery_process::is_breach(rule));
+            lost = Lost::of_trial(bench, &wrong)?;
+            match rule {
+                Some(rule) => {
+                    lost = lost.with_remark(format!("the whole run also violates {rule}"))
+                }
+                // The runs had no verdict because the checker could not read their replies.
+                None => counts.unknown = 0,
+            }
+        }
         if !is_liveness || worst.mishap == Some(Mishap::NotDeterministic) {
-            return Ok(Judged { slips, ..nothing(counts, explained) });
+            return Ok(nothing(counts, lost));
         }
         let (points, next) = in_proportion(requirement, &trials, recipes.len());
-        let outcome = Outcome::lost(requirement, counts, points, explained.failure, next);
-        return Ok(Judged { slips, counterexample: explained.counterexample, ..outcome.into() });
+        let outcome = Outcome::lost(requirement, counts, points, lost.failure, next);
+        return Ok(Judged { run: lost.run, ..outcome.into() });
     }
     if let Some(failure) = exploration::search(bench, requirement, &recipes[0], &mut counts)? {
         return Ok(nothing(counts, failure));

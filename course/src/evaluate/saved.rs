@@ -1,18 +1,18 @@
 //! Replays the run that failed in a working folder last time. After an edit, the seeds may miss a bug that is still there.
 
-use orrery_harness::counterexample::Counterexample;
 use orrery_harness::report::FailureKind;
 use orrery_scenarios::{Scenario, read_text};
 
 use super::bench::{Bench, Recipe};
-use super::explain::{self, Explained};
+use super::explain::{self, Lost, Origin};
+use super::replies::{self, REPLIES};
 use super::trials;
 use crate::SavedRun;
 use crate::assignment::{Kind, Spec};
 use crate::submission::FAILURES;
 
 /// The failure, if the saved run still violates its rule of safety. Otherwise the requirement's own runs decide.
-pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<(Explained, Vec<String>)> {
+pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
     let requirement = &spec.requirement;
     let folder = bench.built.working_folder().filter(|_| requirement.kind == Kind::Safety)?;
     let path = format!("{FAILURES}{}.toml", requirement.name);
@@ -20,7 +20,8 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<(Explained, Vec<S
     let scenario = Scenario::from_text(&path, &text).ok()?;
     let recipe = Recipe { scenario: &scenario, seed: scenario.default_seed(), overrides: vec![] };
     let (saved, mut case) = (scenario.saved_failure()?, bench.case(&recipe).ok()?);
-    if case.parameters["command"] != bench.built.command {
+    // The form of a reply alone costs no points.
+    if case.parameters["command"] != bench.built.command || !case.parameters[REPLIES].is_null() {
         return None;
     }
     case.parameters[explain::VERIFY] = false.into();
@@ -32,17 +33,14 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<(Explained, Vec<S
     });
     if !(is_same && replay.violates_safety(bench.subject(case)))
         || trials::mishap(case, report).is_some()
+        || !replies::violated(bench, case).ok()?.is_empty()
     {
         return None;
     }
-    let mut failure = explain::of_report(report);
-    let mut found = Counterexample::of(bench.subject(case), case, report).ok()?;
-    let origin = format!("this is the run that failed before, from {path}");
-    found.add_fact(&origin);
-    failure.facts.push(origin);
+    let mut failure = explain::of_report(&explain::for_student(bench, report));
+    let remark = format!("this is the run that failed before, from {path}");
     failure.saved = Some(SavedRun { token: recipe.token(), path, text });
-    let slips = bench.pool.slips(case, bench.assignment.needs_roles()).ok()?;
-    Some((Explained::new(bench, failure, found), slips))
+    Some(Lost::new(failure, case.clone(), report.clone(), Origin::File).with_remark(remark))
 }
 
 /// A rule of a checker program may rely on the plans of its scenarios, unless it judges a hunt too.

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use orrery_harness::properties::Checklist;
 use orrery_harness::report::FailureKind;
 use orrery_harness::{Case, Report, RunOptions, Verdict};
-use orrery_process::{AT_LIMIT, NODE_PROTOCOL};
+use orrery_process::{AT_LIMIT, is_breach};
 
 use super::bench::{Bench, Recipe};
 use crate::{Counts, Error, Mishap};
@@ -29,7 +29,11 @@ pub(super) struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
-    fn make(bench: &Bench<'_>, recipe: &Recipe<'a>, has_crash_points: bool) -> Result<Self, Error> {
+    pub(super) fn make(
+        bench: &Bench<'_>,
+        recipe: &Recipe<'a>,
+        has_crash_points: bool,
+    ) -> Result<Self, Error> {
         let case = bench.case(recipe)?;
         if bench.subject(&case).hosting(&case)?.is_some_and(|hosting| hosting.is_real_time) {
             return Err(Error::Submission(String::from(
@@ -90,7 +94,7 @@ pub(super) fn mishap(case: &Case, report: &Report) -> Option<Mishap> {
     } else if case.event_budget <= report.events {
         Some(Mishap::EventBudget)
     } else {
-        (failure.found_by == NODE_PROTOCOL && failure.time_ns == 0).then_some(Mishap::NoStart)
+        (is_breach(&failure.found_by) && failure.time_ns == 0).then_some(Mishap::NoStart)
     }
 }
 
@@ -123,6 +127,7 @@ pub(super) fn run<'a>(
         if end.load(Ordering::Relaxed) <= at {
             break;
         }
+        bench.observer.run_begins(at, recipes.len());
         let trial = slots[at].get_or_init(|| Trial::make(bench, &recipes[at], has_crash_points));
         if trial.as_ref().map_or(true, |trial| trial.ends_test() || is_last(trial)) {
             end.fetch_min(at + 1, Ordering::Relaxed);

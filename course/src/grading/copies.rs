@@ -220,7 +220,9 @@ fn references(assignment: &Assignment) -> Vec<(String, Files)> {
 /// Whether nine tenths of a file are in the skeleton, as with the library of another release.
 fn is_mostly_given(path: &str, content: &[u8], skeleton: &BTreeSet<u64>) -> bool {
     let code = Code::of(&[(path.into(), content.into())].into(), skeleton);
-    10 * code.runs.len() < code.places.len()
+    // A token is new if none of its runs is given. A line that only the newer library has thus costs nothing.
+    let new = code.runs.windows(RUN).filter(|runs| runs[RUN - 1].0 - runs[0].0 == RUN - 1);
+    10 * new.count() < code.places.len()
 }
 
 /// Compares the submissions to one assignment.

@@ -52,7 +52,11 @@ impl Exported {
         let path = path(course);
         let bytes = match fs::read(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                return Ok(Self { version: VERSION, marks: BTreeMap::new(), last: BTreeMap::new() });
+                return Ok(Self {
+                    version: VERSION,
+                    marks: BTreeMap::new(),
+                    last: BTreeMap::new(),
+                });
             }
             bytes => bytes.map_err(|error| Error::io("read", &path, &error))?,
         };

@@ -290,6 +290,7 @@ impl<'c> Grader<'c> {
             &options,
             Some(public_end),
             &known.public,
+            &(),
         )?;
         let (mut is_out_of_time, mut public) = (public.is_out_of_time(), Results::from(public));
         let earning = public.requirements.iter().filter(|outcome| 0 < outcome.points);
@@ -308,6 +309,7 @@ impl<'c> Grader<'c> {
                 &options,
                 Some(end),
                 &known.hidden,
+                &(),
             )?;
             is_out_of_time |= evaluation.is_out_of_time();
             hidden = Results::from(evaluation).requirements;

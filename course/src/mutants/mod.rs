@@ -244,7 +244,8 @@ impl<'a> Trial<'a> {
         let is_brief = reason.is_some() && end.is_some();
         let mut fate = Fate::Survived;
         for stage in &self.stages[..if is_brief { 1 } else { self.stages.len() }] {
-            let evaluation = evaluate_until(self.registry, stage, &built, &options(), end, &[])?;
+            let evaluation =
+                evaluate_until(self.registry, stage, &built, &options(), end, &[], &())?;
             let (is_out_of_time, results) =
                 (evaluation.is_out_of_time(), Results::from(evaluation));
             let Some(outcome) = results.first_failing() else { continue };

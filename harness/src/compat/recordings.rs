@@ -3,7 +3,7 @@
 
 use serde_json::Value as Json;
 
-use super::rules::RENAMED;
+use super::rules::{LIBRARY_RULES, NODE_PROTOCOL_TITLE, RENAMED};
 
 /// The start of such a posting, and whether it refuses the work.
 const POSTINGS: [(&str, bool); 2] = [
@@ -16,7 +16,7 @@ pub fn is_same_event(recorded: &Json, now: &Json) -> bool {
     if recorded == now {
         return true;
     }
-    let recorded = &with_current_rule(recorded);
+    let recorded = &with_current_rule(recorded, now);
     let text = now.to_string();
     if text.contains(r#""restarts""#) || text.contains(r#""is_refused""#) {
         return with_restarts(without_queues(recorded)) == without_queues(now);
@@ -25,11 +25,15 @@ pub fn is_same_event(recorded: &Json, now: &Json) -> bool {
 }
 
 /// The line with the current name of the rule that its event violates.
-fn with_current_rule(line: &Json) -> Json {
+fn with_current_rule(line: &Json, now: &Json) -> Json {
     let mut line = line.clone();
     if let Some(Json::String(title)) = line.get_mut("violation") {
         for (released, current) in RENAMED {
             *title = title.replace(released, current);
+        }
+        let current = now["violation"].as_str().unwrap_or_default();
+        if title == NODE_PROTOCOL_TITLE && LIBRARY_RULES.iter().any(|it| current.starts_with(it)) {
+            *title = current.into();
         }
     }
     line

@@ -15,6 +15,7 @@ public abstract class Node {
         public final Map<String, Object> body;
         Message(String src, Map<String, Object> body) { this.src = src; this.body = body; this.type = get("type"); }
         public <T> T get(String key) { return field(body, key); }
+        @Override public String toString() { return body + " from " + src; }
     }
 
     private static final PrintStream OUT = new PrintStream(new FileOutputStream(FileDescriptor.out));
@@ -29,6 +30,7 @@ public abstract class Node {
     private final StringBuilder lines = new StringBuilder();
     private final Map<String, Consumer<Message>> calls = new HashMap<>();
     private final Map<String, Long> deadlines = new HashMap<>();
+    private List<String> names; // A copy of nodeIds, which a subclass may change.
     private String reportedRole = "";
     private long reportedEpoch, lastId;
     private boolean turns;
@@ -54,11 +56,13 @@ public abstract class Node {
 
     public final void send(String dest, Map<String, ?> body) {
         if (!turns && dest.equals("orrery")) return;
+        if (turns && !"orrery".equals(dest)) checkMessage(dest, body);
         Json.quote(id, lines.append("{\"src\":"));
         Json.quote(dest, lines.append(",\"dest\":"));
         Json.write(body, lines.append(",\"body\":"), new ArrayList<>()).append("}\n");
     }
     public final void reply(Message request, Map<String, ?> body) {
+        Objects.requireNonNull(request, "reply needs the Message that it answers, not null");
         send(request.src, request.get("msg_id") == null ? body : with(body, "in_reply_to", request.get("msg_id")));
     }
     public final void replyError(Message request, int code, String text) {
@@ -76,6 +80,7 @@ public abstract class Node {
     }
     /** Sets a timer that fires once, or moves it. Names that start with "rpc:" are reserved. */
     public final void setTimer(String name, Duration after) {
+        Objects.requireNonNull(name, "the name of a timer must be a string, not null");
         if (turns) send("orrery", body("set_timer", "name", name, "after", Math.max(0, after.toNanos())));
         else deadlines.put(name, now.plus(after).toNanos());
     }
@@ -91,7 +96,12 @@ public abstract class Node {
 
     /** Runs the node until its input ends. */
     public static void run(Supplier<? extends Node> create) {
-        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> { error.printStackTrace(); System.exit(1); });
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            // Orrery keeps only the end of a long output, which would lose the name of a StackOverflowError.
+            error.setStackTrace(Stream.of(error.getStackTrace()).limit(50).toArray(StackTraceElement[]::new));
+            error.printStackTrace();
+            System.exit(1);
+        });
         var inputs = new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().iterator();
         var inbox = new LinkedBlockingQueue<Optional<Object>>();
         Node node = null;
@@ -104,6 +114,19 @@ public abstract class Node {
         }
         if (node != null && !node.turns) node.runInRealTime(inputs, inbox);
         System.exit(0);
+    }
+
+    private void checkMessage(String dest, Map<String, ?> body) {
+        Objects.requireNonNull(body, "a message needs a body, not null");
+        if (names.contains(dest)) {
+            if (body.get("type") == null) {
+                String text = Json.text(body, new ArrayList<>());
+                throw new IllegalArgumentException("a body needs a string as its \"type\", but this one is " + text);
+            }
+        } else if (dest == null || !dest.matches("c\\d+|\\w+-kv|lin-tso")) {
+            String text = Json.text(dest, new ArrayList<>());
+            throw new IllegalArgumentException("the destination must be one of " + names + ", not " + text);
+        }
     }
 
     private void runInRealTime(Iterator<String> inputs, BlockingQueue<Optional<Object>> inbox) {
@@ -126,6 +149,7 @@ public abstract class Node {
         turns = init.body.containsKey("turns");
         id = init.get("node_id");
         nodeIds = init.get("node_ids");
+        names = new ArrayList<>(nodeIds);
         peers = nodeIds.stream().filter(other -> !other.equals(id)).collect(Collectors.toList());
         config = init.body.getOrDefault("config", Map.of());
         restarts = (Long) init.body.getOrDefault("restarts", 0L);
@@ -194,7 +218,13 @@ public abstract class Node {
 
     private static Map<String, Object> with(Map<String, ?> map, Object... pairs) {
         var result = new TreeMap<String, Object>(map);
-        for (int i = 0; i < pairs.length; i += 2) result.put((String) pairs[i], pairs[i + 1]);
+        for (int i = 0; i < pairs.length; i += 2) {
+            if (!(pairs[i] instanceof String) || i + 1 == pairs.length) {
+                String text = Json.text(pairs, new ArrayList<>());
+                throw new IllegalArgumentException("after the type, write a key before each value, not " + text);
+            }
+            result.put((String) pairs[i], pairs[i + 1]);
+        }
         return result;
     }
 

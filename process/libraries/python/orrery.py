@@ -7,13 +7,15 @@ import math
 import os
 import queue
 import random
+import re
+import signal
 import sys
 import threading
 import time
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from enum import Enum
 from functools import partial
-from typing import Any, Callable, Dict
+from typing import Any, Callable, Dict, cast
 
 __all__ = ["Body", "Message", "Node", "run"]
 Body = Dict[str, Any]
@@ -33,11 +35,29 @@ class Message:
     def get(self, key: str, default: Any = None) -> Any:
         return self.body.get(key, default)
 
+    def __contains__(self, key: object) -> bool:
+        return key in self.body
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.body)
+
+    def __repr__(self) -> str:
+        return f"Message({self.src!r}, {self.body!r})"
+
+
+class _Id:
+    """Guards `Node.id`. It has no `__get__`, so reading that field costs no call."""
+
+    def __set__(self, node: Node, value: object) -> None:
+        if value is not None and not isinstance(value, str):
+            raise AttributeError("`id` belongs to the library and is the node's name: rename your own field")
+        vars(node)["id"] = value
+
 
 class Node:
     """Every start creates a new object. Keep all state in it, because global variables outlive a run."""
 
-    id: str
+    id: str = cast(str, _Id())
     node_ids: list[str]
     peers: list[str]  # All nodes but this one.
     config: Any
@@ -75,10 +95,14 @@ class Node:
         """Continues from a result of `save`. It runs after `on_start`."""
 
     def send(self, dest: str, body: Body) -> None:
+        if dest != "orrery":
+            self._runtime.check_message(dest, body)
         if dest != "orrery" or self._runtime.turns:
             self._runtime.lines.append(_encode({"src": self.id, "dest": dest, "body": body}) + "\n")
 
     def reply(self, request: Message, body: Body) -> None:
+        if not hasattr(request, "src"):
+            raise TypeError(f"`reply` needs the Message that it answers, not {request!r}")
         msg_id = request.body.get("msg_id")
         self.send(request.src, body if msg_id is None else {**body, "in_reply_to": msg_id})
 
@@ -87,6 +111,8 @@ class Node:
 
     def rpc(self, dest: str, body: Body, callback: Callable[[Message], None], timeout: float = 0) -> None:
         """Sends a request. `callback` gets the first reply, or error 0 after a `timeout` other than 0."""
+        if not callable(callback):
+            callback = _failing_callback(callback)
         msg_id = self._runtime.last_id = self._runtime.last_id + 1
         self._runtime.calls[msg_id] = (dest, callback, timeout)
         self.send(dest, {**body, "msg_id": msg_id})
@@ -95,6 +121,8 @@ class Node:
 
     def set_timer(self, name: str, after: float) -> None:
         """Sets a timer that fires once, or moves it. Names that start with `rpc:` are reserved."""
+        if not isinstance(name, str):
+            raise TypeError(f"the name of a timer must be a string, not {name!r}")
         self._runtime.deadlines[name] = self.now + after
         self.send("orrery", {"type": "set_timer", "name": name, "after": max(0, round(after * 1e9))})
 
@@ -108,6 +136,8 @@ class Node:
 
     def checkpoint(self, records: list[Any]) -> None:
         """Replaces the whole journal, atomically."""
+        if self._runtime.turns and not isinstance(records, (list, tuple)):
+            raise TypeError(f"`checkpoint` needs a list of records, not a {type(records).__name__}")
         self.send("orrery", {"type": "checkpoint", "records": records})
 
     def sync(self) -> None:
@@ -116,11 +146,15 @@ class Node:
 
     def note(self, name: str, **facts: Any) -> None:
         """Reports a fact to goals, triggers and people."""
+        if self._runtime.turns and not isinstance(name, str):
+            raise TypeError(f'`note` needs a name and keywords, as in note("elected", term=3), not {name!r}')
         self.send("orrery", {**facts, "type": "note", "name": name})
 
 
 def run(node_class: type[Node]) -> None:
     """Runs the node until its input ends."""
+    if not isinstance(node_class, type):
+        raise TypeError("`run` needs your class, not an object: leave out the `()` after its name")
     inputs = (_decode(line.decode())[0] for line in os.fdopen(0, "rb", closefd=False))
     runtime = None
     inbox: queue.SimpleQueue[Body | BaseException] = queue.SimpleQueue()
@@ -128,6 +162,7 @@ def run(node_class: type[Node]) -> None:
         if line["body"]["type"] == "init" and line["src"].startswith("c"):
             if runtime is None and line["body"].get("turns"):
                 _replace_clock_and_random()
+                _allow_interrupts()
             runtime = _Runtime(node_class, line)
             if not runtime.turns:
                 return runtime.run_in_real_time(inbox, inputs)
@@ -147,6 +182,7 @@ class _Runtime:
         self.calls: dict[int, tuple[str, Callable[[Message], None], float]] = {}
         self.deadlines: dict[str, float] = {}
         self.reported = ("", 0)
+        self.names: tuple[str, ...] = tuple(init["node_ids"])
         node = self.node = node_class.__new__(node_class)
         node._runtime, node.random, node.id, node.node_ids = self, _source, init["node_id"], init["node_ids"]
         node.peers = [other for other in node.node_ids if other != node.id]
@@ -161,6 +197,15 @@ class _Runtime:
         node.on_start(init.get("journal", []))
         saves = node_class.save is not Node.save and node_class.load is not Node.load
         self.end(line["src"], {**done, "turns": 1, "features": ["reuse", "show", "batch"] + ["save"] * saves})
+
+    def check_message(self, dest: object, body: object) -> None:
+        if not isinstance(body, dict):
+            raise TypeError(f'a body must be a dict, such as {{"type": "ack"}}, not {body!r}')
+        if dest in self.names:
+            if not isinstance(body.get("type"), str):
+                raise ValueError(f'a body needs a string as its "type", but this one is {body!r}')
+        elif not isinstance(dest, str) or (self.turns and not _CLIENT_OR_SERVICE.fullmatch(dest)):
+            raise ValueError(f"the destination must be the name of one node, such as {self.names[0]!r}, not {dest!r}")
 
     def begin(self, line: Body) -> None:
         if self.turns:
@@ -261,6 +306,23 @@ class _Source(random.Random):
         return super().getrandbits(k)
 
 
+def _failing_callback(value: object) -> Callable[[Message], None]:
+    """A call that gets no reply needs no callback. So the error waits for the reply, and names the line of the call."""
+    caller = sys._getframe(2)
+    place = f"{os.path.basename(caller.f_code.co_filename)}:{caller.f_lineno}"
+
+    def fail(_: Message) -> None:
+        raise TypeError(f"the callback of `rpc` at {place} must be a function, not {value!r}")
+
+    return fail
+
+
+def _allow_interrupts() -> None:
+    """Orrery interrupts a handler that does not return, to see its line. A background job would ignore that."""
+    if threading.current_thread() is threading.main_thread():
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
 def _replace_clock_and_random() -> None:
     """Replaces the functions in every module that has imported them. `uuid4` and `secrets` use `os.urandom`."""
     new = {id(getattr(random, name)): getattr(_source, name) for name in random.__all__ if hasattr(_source, name)}
@@ -294,6 +356,7 @@ def _plain(value: Any, parents: tuple[int, ...]) -> Any:
     return {name: _plain(getattr(value, name, None), parents) for name in names} or f"<{type(value).__name__}>"
 
 
+_CLIENT_OR_SERVICE = re.compile(r"c\d+|\w+-kv|lin-tso")
 _source = _Source()
 _decode = json.JSONDecoder().raw_decode
 _encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode

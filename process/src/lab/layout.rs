@@ -128,7 +128,12 @@ impl Layout {
             let lines = files.iter().flat_map(|(_, text)| text.lines());
             // Each import is a string at the end of its line. Any other such string only adds a folder.
             let paths = lines.filter_map(|line| {
-                line.split("//").next()?.trim_end_matches([' ', '\t', ')']).strip_suffix('"')?.rsplit('"').next()
+                line.split("//")
+                    .next()?
+                    .trim_end_matches([' ', '\t', ')'])
+                    .strip_suffix('"')?
+                    .rsplit('"')
+                    .next()
             });
             let imported: Vec<&str> = paths.flat_map(|path| path.split('/')).collect();
             pending.extend(others.extract_if(.., |other| imported.contains(&other.as_str())));

@@ -47,11 +47,7 @@ const CHECKS: [(&Rule, Part, Check, &str); 14] = [
 pub(super) fn monitors(part: Part) -> Vec<Box<dyn Monitor<Member>>> {
     let places = (0..CHECKS.len()).filter(|place| {
         let (rule, first, ..) = CHECKS[*place];
-        if part.is_of_raft() {
-            part >= first
-        } else {
-            rule.name == rules::NO_DEADLOCK.name
-        }
+        if part.is_of_raft() { part >= first } else { rule.name == rules::NO_DEADLOCK.name }
     });
     places.map(|place| Box::new(Safety { place, memory: Memory::default() }) as _).collect()
 }

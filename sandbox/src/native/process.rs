@@ -143,6 +143,39 @@ impl Process {
         text.replace(&self.java_notice, "")
     }
 
+    /// Sends `SIGINT`, at which Python prints its stack. Returns what the process then writes to both outputs.
+    #[cfg(unix)]
+    pub fn interrupt(&mut self) -> String {
+        self.output_after(rustix::process::Signal::INT)
+    }
+
+    /// The same with `SIGQUIT`, at which Go and Java print their stacks.
+    #[cfg(unix)]
+    pub fn quit(&mut self) -> String {
+        self.output_after(rustix::process::Signal::QUIT)
+    }
+
+    #[cfg(unix)]
+    fn output_after(&mut self, signal: rustix::process::Signal) -> String {
+        const WAIT: Duration = Duration::from_secs(1);
+        const MOST_BYTES: usize = 1 << 20;
+        self.enclosure.signal(signal);
+        let end = Instant::now() + WAIT;
+        let Pipes { output, error, .. } = &mut self.pipes;
+        let mut written = [Vec::new(), Vec::new()];
+        while !error.is_closed() && Instant::now() < end {
+            let interests = output.interest().into_iter().chain(error.interest()).collect();
+            drop(pipes::wait(interests, EXIT_CHECK));
+            for (bytes, pipe) in written.iter_mut().zip([&mut *error, &mut *output]) {
+                let new = pipe.read();
+                if bytes.len() < MOST_BYTES {
+                    bytes.extend_from_slice(new);
+                }
+            }
+        }
+        String::from_utf8_lossy(&written.join(&b'\n')).into_owned()
+    }
+
     /// Whether the process has exited with code 0.
     pub fn has_succeeded(&mut self) -> bool {
         matches!(self.child.try_wait(), Ok(Some(status)) if status.success())

@@ -54,7 +54,7 @@ impl Enclosure {
     pub(crate) fn new(files: &[(&str, &str)]) -> io::Result<Self> {
         spawn::allow_many_pipes();
         let folder = Folder::within(&std::env::temp_dir().canonicalize()?);
-        let founder = Helper::start(&mut shell("read -r _"))?;
+        let founder = Helper::start(&mut shell("trap '' INT QUIT; read -r _"))?;
         // As an argument, the folder's name would expose the watchdog to `pkill -f orrery`.
         let watchdog = Helper::start(
             shell(WATCHDOG).arg(founder.0.id().to_string()).env("FOLDER", folder.root()),
@@ -84,7 +84,11 @@ impl Enclosure {
     }
 
     pub(crate) fn kill(&mut self) {
-        let _ = kill_process_group(self.group(), Signal::KILL);
+        self.signal(Signal::KILL);
+    }
+
+    pub(crate) fn signal(&self, signal: Signal) {
+        let _ = kill_process_group(self.group(), signal);
     }
 
     /// Empties the folder and renews the CPU time.

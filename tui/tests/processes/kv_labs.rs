@@ -73,6 +73,7 @@ impl Lab {
             [parameters.config]
             calm_ms = 1000
             keep_alive = true
+            cites_panics = true
             silent_get_state = true
             groups = [{groups}]
             keys = ["{key}"]
@@ -133,7 +134,9 @@ fn each_rule_holds_for_the_service_and_fails_for_its_twin() {
     lab.fails("forgets", &[&put, RESTART], "Linearizable", &lost);
     lab.fails("gives-up", &plan, "Clerks Retry", &["returns ErrWrongLeader"]);
     lab.fails("hangs", &[&put], "Every Call Returns", &["(*Server).Do at toy/server.go:"]);
-    lab.fails("panics", &[&put], "No Panic", &["(*Server).apply at toy/server.go:"]);
+    let cited =
+        ["(*Server).apply at toy/server.go:", "client 1 calls", "the panic is in this call"];
+    lab.fails("panics", &[&put], "No Panic", &cited);
     lab.fails("storms", &[&put], "No Storm", &["times n1 -> n3 Ping"]);
     lab.fails("grows", &[&put], "The Log Is Bounded", &["its state has 8001 bytes"]);
 }
@@ -223,4 +226,38 @@ fn one_command_tells_why_a_write_was_applied_twice() {
     let text = folder.run(test, 1, &["a write was applied twice", "another copy of the Put"]);
     let again = text.lines().find_map(|line| line.strip_prefix("  reproduce:")).unwrap();
     folder.run(again, 1, &["ErrVersion Is Definite"]);
+}
+
+#[test]
+#[ignore = "`.ci/release` runs it"]
+fn a_lost_wake_up_is_found_and_told() {
+    if !is_installed("go version") {
+        return;
+    }
+    let folder = Folder::new("kv-wake-up", FIXTURE);
+    folder.run(r#"sed -i.old 's/case "oversleeps"/default/' toy/server.go"#, 0, &[]);
+    let test = "export XDG_STATE_HOME=$PWD/state; cd kvraft1; orrery test service --seeds 45";
+    folder.run(test, 1, &["seed 2: Every Call Returns", "awaitWakeUp at toy/server.go:"]);
+}
+
+#[test]
+#[ignore = "`.ci/release` runs it"]
+fn raft_is_tested_first_and_again_only_after_a_change() {
+    if !is_installed("go version") {
+        return;
+    }
+    let folder = Folder::new("kv-raft", "tui/tests/processes/go/lab");
+    // This service does not compile, so each test ends after Raft.
+    folder.run("mkdir kvraft; echo 'package kvraft; func MakeClerk(' >kvraft/client.go", 0, &[]);
+    let test = "export XDG_STATE_HOME=$PWD/state; cd kvraft; orrery test --seeds 1";
+    for (edited, is_remembered) in
+        [("raft/raft.go", false), ("kvraft/client.go", true), ("raft/raft.go", false)]
+    {
+        let text = folder.run(
+            &format!("echo >>{edited}; {test}"),
+            2,
+            &["Testing your Raft", "persistence"],
+        );
+        assert_eq!(text.contains("unchanged since that test"), is_remembered, "{text}");
+    }
 }

@@ -31,7 +31,7 @@ function explain({ outcome, isSlip, printed }: Requirement, failure: Failure, ac
     whole.append(html("p", {}, "Printed in this run:"), html("pre", { tabindex: 0 }, printed.join("\n")));
   if (outcome.next) whole.append(html("p", {}, outcome.next));
   if (failure.saved || failure.token) buttons.append(button("Show the run", () => actions.debug(failure)));
-  // The hints are about other mistakes than a crash or a usual slip.
+  // The hints are about other mistakes than a crash or a common mistake.
   if (isSlip) return whole;
   const list = html("ol", {});
   const more = button("", () => {

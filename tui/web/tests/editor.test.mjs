@@ -47,7 +47,7 @@ test("a student fails, debugs, earns the points of echo, and hands in", async (t
 test("mistakes in Python are shown at their line", async (t) => {
   const page = await visit(t, "#assignment=echo");
   await tested(page, node("1", "1 / 0"));
-  await shows(page, ".failure", /ZeroDivisionError.*"node.py", line 6/s);
+  await shows(page, ".failure", /ZeroDivisionError.*node.py:6/s);
   await tested(page, "def unfinished(");
   await shows(page, ".failure", "SyntaxError");
 });
@@ -55,7 +55,7 @@ test("mistakes in Python are shown at their line", async (t) => {
 test("a handler that loops fails, and one that resists can be stopped", async (t) => {
   const page = await visit(t, "#assignment=echo");
   await tested(page, node("1", "while True: pass"));
-  await shows(page, ".failure", /did not answer within.*a handler that returns.*"node.py", line 6/s);
+  await shows(page, ".failure", /still in a handler.*node.py:6/s);
   await enter(page, node("1", "sum(__import__('itertools').repeat(0))"));
   await page.click("#test");
   await shows(page, "#status", "Testing echo");

@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"runtime/debug"
 	"sort"
+	"strings"
 	"time"
 )
 
@@ -23,7 +24,7 @@ type Message struct {
 // Node is the library's part of a node. Every start creates a new one. Global variables outlive a run, so avoid them.
 type Node struct {
 	ID, Role, reportedRole                 string
-	NodeIDs, Peers                         []string
+	NodeIDs, Peers, names                  []string
 	Config, user                           any
 	Restarts, Epoch, reportedEpoch, lastID int
 	Now                                    time.Time // The node's clock at the start of this turn.
@@ -68,8 +69,31 @@ func (n *Node) Checkpoint(records []any) {
 	n.Send("orrery", Body{"type": "checkpoint", "records": append([]any{}, records...)})
 }
 func (n *Node) Send(dest string, body Body) {
+	if n.turns && dest != "orrery" {
+		n.checkMessage(dest, body)
+	}
 	if n.turns || dest != "orrery" {
 		n.lines = fmt.Appendf(n.lines, `{"src":%q,"dest":%q,"body":%s}`+"\n", n.ID, dest, must(json.Marshal(body)))
+	}
+}
+func (n *Node) checkMessage(dest string, body Body) {
+	if body == nil {
+		panic("a message needs a body, not nil")
+	}
+	if kind, isSet := body["type"]; isSet {
+		if _, isText := kind.(string); !isText && must(json.Marshal(kind))[0] != '"' {
+			panic(fmt.Sprintf(`a body needs a string as its "type", not %v`, kind))
+		}
+	}
+	if len(n.lines) > 64<<20 { // Orrery accepts less.
+		panic("this handler has sent more than 64 MiB: does its loop end?")
+	}
+	isKnown := strings.HasPrefix(dest, "c") || strings.HasSuffix(dest, "-kv") || dest == "lin-tso"
+	for _, name := range n.names {
+		isKnown = isKnown || name == dest
+	}
+	if !isKnown {
+		panic(fmt.Sprintf("the destination must be one of %q, not %q", n.names, dest))
 	}
 }
 func (n *Node) Reply(to Message, b Body) { n.Send(to.Src, with(b, "in_reply_to", to.Body["msg_id"])) }
@@ -156,6 +180,7 @@ func (n *Node) start(h Handlers, m Message) {
 	n.ID, n.NodeIDs, n.Config = As[string](m.Body["node_id"]), As[[]string](m.Body["node_ids"]), m.Body["config"]
 	n.Restarts, n.turns, n.Random = As[int](m.Body["restarts"]), m.Body["turns"] != nil, rand.New(new(splitMix64))
 	n.user, n.calls, n.deadlines = h, map[string]func(Message){}, map[string]time.Time{}
+	n.names = append(n.names, n.NodeIDs...) // The node may change NodeIDs.
 	for _, id := range n.NodeIDs {
 		if id != n.ID {
 			n.Peers = append(n.Peers, id)

@@ -87,6 +87,8 @@ pub struct Context<N> {
     pub role: String,
     /// The term of the role.
     pub epoch: i64,
+    /// A copy of `node_ids`, which the node may change.
+    names: Vec<String>,
     reported: (String, i64),
     draw: u64,
     last_id: i64,
@@ -103,11 +105,28 @@ struct Call<N> {
 }
 
 impl<N> Context<N> {
+    #[track_caller]
+    fn check_message(&self, dest: &str, body: &Json) {
+        // Orrery accepts less.
+        assert!(self.output.len() < 64 << 20, "this handler has sent 64 MiB: does its loop end?");
+        if self.names.iter().any(|name| name == dest) {
+            let has_type = matches!(body["type"], Json::Text(_));
+            assert!(has_type, "a body needs a string as its \"type\", but this one is {body}");
+        } else {
+            let is_service = dest.ends_with("-kv") || ["lin-tso", "orrery"].contains(&dest);
+            let is_known = is_service || dest.starts_with('c');
+            assert!(is_known, "the destination must be one of {:?}, not {dest:?}", self.names);
+        }
+    }
+
+    #[track_caller]
     pub fn send(&mut self, dest: &str, body: Json) {
+        self.check_message(dest, &body);
         let line = Json::object().with("src", &self.id).with("dest", dest).with("body", body);
         writeln!(self.output, "{line}").expect("a string accepts any text");
     }
 
+    #[track_caller]
     pub fn reply(&mut self, request: &Message, body: Json) {
         match &request["msg_id"] {
             Json::Null => self.send(&request.src, body),
@@ -115,11 +134,13 @@ impl<N> Context<N> {
         }
     }
 
+    #[track_caller]
     pub fn reply_error(&mut self, request: &Message, code: i64, text: &str) {
         self.reply(request, error(code, text));
     }
 
     /// Sends a request. `callback` gets the first reply, or error 0 after a `timeout` other than zero.
+    #[track_caller]
     pub fn rpc(
         &mut self,
         dest: &str,
@@ -161,11 +182,13 @@ impl<N> Context<N> {
     }
 
     /// Reports a fact to goals, triggers and people. `facts` is an object.
+    #[track_caller]
     pub fn note(&mut self, name: &str, facts: Json) {
         self.send("orrery", facts.with("type", "note").with("name", name));
     }
 
     /// A random number that repeats with the run's seed. The generator is SplitMix64.
+    #[track_caller]
     pub fn random(&mut self, range: Range<u64>) -> u64 {
         assert!(!range.is_empty(), "the range {range:?} is empty");
         self.draw = self.draw.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -211,6 +234,7 @@ impl<N: Node> Context<N> {
         Self {
             id: id.into(),
             node_ids: node_ids.clone().collect(),
+            names: node_ids.clone().collect(),
             peers: node_ids.filter(|other| other != id).collect(),
             config: init["config"].clone(),
             restarts: init["restarts"].int(),
@@ -333,6 +357,7 @@ impl Json {
 
     /// This object with one more key.
     #[must_use]
+    #[track_caller]
     pub fn with(mut self, key: &str, value: impl Into<Self>) -> Self {
         self[key] = value.into();
         self
@@ -400,6 +425,7 @@ impl Index<&str> for Json {
 }
 
 impl IndexMut<&str> for Json {
+    #[track_caller]
     fn index_mut(&mut self, key: &str) -> &mut Self {
         let Self::Object(entries) = self else { panic!("{self} is not an object") };
         entries.entry(key.into()).or_default()

@@ -37,7 +37,8 @@ impl NoPanic {
                 Some(call) => {
                     facts.push(format!("{}; it was applied just before the panic", call.fact()));
                 }
-                None => facts.push(format!("index {index} was applied just before the panic: {command}")),
+                None => facts
+                    .push(format!("index {index} was applied just before the panic: {command}")),
             }
         }
         facts

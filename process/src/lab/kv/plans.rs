@@ -243,7 +243,8 @@ mod tests {
 
     #[test]
     fn every_combination_of_families_has_a_seed() {
-        let all = (1..=30).map(Families::of).map(|it| [it.outages, it.suspensions, it.late_requests]);
+        let all =
+            (1..=30).map(Families::of).map(|it| [it.outages, it.suspensions, it.late_requests]);
         assert_eq!(all.collect::<BTreeSet<_>>().len(), 8);
     }
 }

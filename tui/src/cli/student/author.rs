@@ -85,11 +85,11 @@ fn check(
 ) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
     let assignment = load(&arguments.name)?;
     note_unused_files(&assignment);
-    let calibration = with_progress(arguments.seeds, |usual| {
+    let calibration = with_progress(arguments.seeds, arguments.json, |usual, _| {
         calibrate(&cli.registry, &assignment, &Options { only: &arguments.only, ..usual })
     })?;
     if let Some(outcome) = calibration.reference.first_failing() {
-        report::failure(outcome, output)?;
+        report::failure(&assignment, outcome, output)?;
         if let Some(token) = outcome.failure.as_ref().and_then(|failure| failure.token.as_ref()) {
             output.line(format!("  whole run:  {token}\n"))?;
         }

@@ -1,6 +1,6 @@
 //! `orrery hint`: gives the hints of a requirement one by one, and records their use.
 
-use orrery_course::{DetailedResults, Options, Outcome, WorkingFolder};
+use orrery_course::{DetailedResults, Failure, Options, Outcome, WorkingFolder};
 
 use super::args::Hint;
 use super::{order, report, with_progress};
@@ -22,10 +22,19 @@ pub(super) fn hint(
             output.line(format!("{what} passes, so you need no hint."))?;
             return Ok(Exit::AsExpected);
         };
-        report::failure(&outcome, output)?;
-        if !arguments.again && outcome.failure.is_some_and(|failure| failure.is_slip()) {
-            output
-                .line("Mend this first. The hints are about other mistakes, so none was used.")?;
+        report::failure(&folder.assignment, &outcome, output)?;
+        if !arguments.again && outcome.failure.as_ref().is_some_and(Failure::is_slip) {
+            output.line("Fix this first. The hints are about other mistakes, so none was used.")?;
+            return Ok(Exit::AsExpected);
+        }
+        if !arguments.again
+            && let Some(hint) = folder.assignment.hint_of_rule(&outcome)
+        {
+            output.prose(hint, 0)?;
+            output.line(format!(
+                "The hints of `{}` are about another rule, so none was used.",
+                outcome.name
+            ))?;
             return Ok(Exit::AsExpected);
         }
         outcome.name
@@ -60,11 +69,12 @@ fn first_failing(
     folder: &WorkingFolder,
     only: &[String],
 ) -> Result<Option<Outcome>, CliError> {
-    let DetailedResults { results, .. } = with_progress(None, |usual| {
+    let DetailedResults { results, .. } = with_progress(None, false, |usual, progress| {
         order::last_failing_first(
             cli,
             folder,
             &Options { only, stop_at_first: true, stories: 0, ..usual },
+            progress,
         )
     })?;
     Ok(results.first_failing().cloned())

@@ -18,9 +18,10 @@ use orrery_course::{Error, Language, Marker, Options, Requirement, WorkingFolder
 use orrery_harness::Case;
 use orrery_process::lab::Layout;
 
-use super::output::{Output, bar};
+use super::output::Output;
 use super::{Cli, CliError, Exit};
 use args::Command;
+use progress::Progress;
 
 impl From<Error> for CliError {
     fn from(error: Error) -> Self {
@@ -69,14 +70,17 @@ fn here() -> Result<WorkingFolder, Error> {
 }
 
 /// Calls `work` with options that try this many `seeds`, and that show the current requirement on standard error.
-fn with_progress<T>(seeds: Option<u64>, work: impl FnOnce(Options<'_>) -> T) -> T {
-    let bar = bar(0, "testing {msg}", false);
-    let result = work(Options {
+fn with_progress<T>(
+    seeds: Option<u64>,
+    is_silent: bool,
+    work: impl FnOnce(Options<'_>, &Progress) -> T,
+) -> T {
+    let progress = Progress::new(is_silent);
+    let options = Options {
         seeds: &|requirement: &Requirement| (0..seeds.unwrap_or(requirement.seeds)).collect(),
-        progress: &|requirement| bar.set_message(requirement.name.clone()),
+        progress: &|requirement| progress.begin(&requirement.name),
         stories: 1,
         ..Options::default()
-    });
-    bar.finish_and_clear();
-    result
+    };
+    work(options, &progress)
 }

@@ -4,6 +4,7 @@ use orrery_course::{
     DetailedResults, Error, Options, Outcome, Verdict, WorkingFolder, evaluate_in_detail,
 };
 
+use super::progress::Progress;
 use crate::cli::Cli;
 
 /// Tests in the order of the assignment.
@@ -11,8 +12,9 @@ pub(super) fn as_listed(
     cli: &Cli,
     folder: &WorkingFolder,
     options: &Options<'_>,
+    progress: &Progress,
 ) -> Result<DetailedResults, Error> {
-    evaluate_in_detail(&cli.registry, &folder.assignment, &folder.build()?, options)
+    evaluate_in_detail(&cli.registry, &folder.assignment, &folder.build()?, options, progress)
 }
 
 /// Begins with the requirement that failed last. If it still fails, it is the only one in the results.
@@ -20,6 +22,7 @@ pub(super) fn last_failing_first(
     cli: &Cli,
     folder: &WorkingFolder,
     options: &Options<'_>,
+    progress: &Progress,
 ) -> Result<DetailedResults, Error> {
     let requirements = &folder.assignment.requirements;
     let mut names: Vec<_> =
@@ -28,13 +31,14 @@ pub(super) fn last_failing_first(
         folder.last_failing().and_then(|last| names.iter().position(|name| *name == last.name));
     let place = last.unwrap_or(0);
     if place == 0 || !options.only.is_empty() {
-        return as_listed(cli, folder, options);
+        return as_listed(cli, folder, options, progress);
     }
-    let mut first = as_listed(cli, folder, &Options { only: &[names.remove(place)], ..*options })?;
+    let mut first =
+        as_listed(cli, folder, &Options { only: &[names.remove(place)], ..*options }, progress)?;
     if first.results.first_failing().is_some() {
         return Ok(first);
     }
-    let mut all = as_listed(cli, folder, &Options { only: &names, ..*options })?;
+    let mut all = as_listed(cli, folder, &Options { only: &names, ..*options }, progress)?;
     let DetailedResults { results, remarks, .. } = &mut all;
     // Its points may depend on an earlier requirement that fails.
     let counts =

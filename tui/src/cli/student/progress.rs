@@ -5,6 +5,7 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use indicatif::ProgressBar;
+use orrery_course::{Observer, Outcome};
 
 use crate::cli::output::{Output, bar};
 
@@ -19,26 +20,49 @@ pub(super) struct Progress {
 
 impl Progress {
     pub(super) fn new(is_silent: bool) -> Self {
-        let bar = bar(0, "{msg} ({elapsed})", is_silent);
+        let bar = bar(0, "{prefix}{msg} ({elapsed})", is_silent);
         if !bar.is_hidden() {
             bar.enable_steady_tick(Duration::from_secs(1));
         }
         Self { bar, is_silent, last_line: Mutex::new(Instant::now()) }
     }
 
+    pub(super) fn begin(&self, requirement: &str) {
+        self.bar.set_prefix(format!("testing {requirement}"));
+        self.show(String::new());
+    }
+
     pub(super) fn show(&self, activity: String) {
         let mut last_line = self.last_line.lock().expect("printing does not panic");
         if self.bar.is_hidden() && last_line.elapsed() > SILENCE {
-            self.say(&activity);
+            self.say(&(self.bar.prefix() + &activity));
             *last_line = Instant::now();
         }
         self.bar.set_message(activity);
     }
 
     /// Prints a line that stays.
-    pub(super) fn say(&self, line: &str) {
+    fn say(&self, line: &str) {
         if !self.is_silent {
             self.bar.suspend(|| Output::aside(line));
+        }
+    }
+}
+
+impl Observer for Progress {
+    fn run_begins(&self, earlier: usize, all: usize) {
+        self.show(format!(": run {} of {all}", earlier + 1));
+    }
+
+    fn hunt_continues(&self) {
+        self.show(String::from(": hunting"));
+    }
+
+    fn explanation_begins(&self, outcome: &Outcome) {
+        if let Some(rule) = outcome.failure.as_ref().and_then(|failure| failure.rule.as_ref()) {
+            self.say(&format!("`{}` fails: {rule}", outcome.name));
+            self.bar.set_prefix("");
+            self.show(String::from("looking for a shorter run"));
         }
     }
 }

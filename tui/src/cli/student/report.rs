@@ -2,7 +2,7 @@
 
 use std::io;
 
-use orrery_course::{Outcome, Remark, Verdict};
+use orrery_course::{Assignment, Outcome, Remark, Verdict};
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::text::one_line;
 
@@ -19,9 +19,13 @@ const fn tone(verdict: Verdict) -> Tone {
 }
 
 /// The sentence, the facts and the story.
-pub(super) fn failure(outcome: &Outcome, output: &mut Output) -> io::Result<()> {
+pub(super) fn failure(
+    assignment: &Assignment,
+    outcome: &Outcome,
+    output: &mut Output,
+) -> io::Result<()> {
     let Some(failure) = &outcome.failure else { return Ok(()) };
-    heading(outcome, output)?;
+    heading(assignment, outcome, output)?;
     output.line(format!("  {}", output.paint(Tone::Strong, &failure.sentence)))?;
     for fact in &failure.facts {
         output.line(format!("    {fact}"))?;
@@ -34,15 +38,16 @@ pub(super) fn failure(outcome: &Outcome, output: &mut Output) -> io::Result<()> 
 
 /// The counterexample, or else the [`failure`], and then what to do next.
 pub(super) fn failure_with_commands(
+    assignment: &Assignment,
     outcome: &Outcome,
     found: Option<&Counterexample>,
     output: &mut Output,
 ) -> io::Result<()> {
     let (Some(found), Some(lost)) = (found, &outcome.failure) else {
-        failure(outcome, output)?;
+        failure(assignment, outcome, output)?;
         return commands(outcome, output);
     };
-    heading(outcome, output)?;
+    heading(assignment, outcome, output)?;
     counterexample::print(found, COMMAND_ROWS + 1, output)?;
     if output.screen().is_none() {
         output.line("")?;
@@ -54,9 +59,12 @@ pub(super) fn failure_with_commands(
     output.line(format!("  a hint:   {} hint {}", environment::command(), outcome.name))
 }
 
-fn heading(outcome: &Outcome, output: &mut Output) -> io::Result<()> {
+fn heading(assignment: &Assignment, outcome: &Outcome, output: &mut Output) -> io::Result<()> {
     let word = output.paint(tone(outcome.verdict), &outcome.verdict.to_string());
-    output.line(format!("{word}  {}: {}", outcome.name, outcome.title))
+    match assignment.title_of(outcome) {
+        Some(title) => output.line(format!("{word}  {}: {title}", outcome.name)),
+        None => output.line(format!("{word}  {}", outcome.name)),
+    }
 }
 
 /// The suspect steps that hunts have seen.
@@ -87,16 +95,15 @@ fn commands(outcome: &Outcome, output: &mut Output) -> io::Result<()> {
 pub(super) fn table(outcomes: &[Outcome], output: &mut Output) -> io::Result<()> {
     let width = outcomes.iter().map(|outcome| outcome.name.len()).max().unwrap_or(0);
     let (mut heading, mut has_failed) = (None, false);
-    for Outcome { name, part, points, possible, verdict, counts, failure, next, .. } in outcomes {
+    for Outcome { name, part, points, possible, verdict, failure, next, .. } in outcomes {
         if let Some(part) = part.as_ref().filter(|part| heading != Some(*part)) {
             output.line(part)?;
             heading = Some(part);
         }
         let word = output.paint(tone(*verdict), &format!("{verdict:<7}"));
         let detail = match verdict {
-            Verdict::Pass => String::new(),
             Verdict::Skipped => next.clone().unwrap_or_default(),
-            _ => counts.to_string(),
+            _ => String::new(),
         };
         let line = format!("  {word}  {name:width$}  {points:>3}/{possible:<3}  {detail}");
         output.line(line.trim_end())?;

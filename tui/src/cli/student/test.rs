@@ -111,13 +111,13 @@ fn once(
     }
     let only = arguments.requirement.as_slice();
     let DetailedResults { results, remarks, counterexamples, .. } =
-        with_progress(arguments.seeds, |usual| {
+        with_progress(arguments.seeds, arguments.json, |usual, progress| {
             let options = Options { only, stop_at_first: !arguments.all, ..usual };
             // What a script reads must not depend on an earlier test.
             if arguments.all || arguments.json {
-                order::as_listed(cli, folder, &options)
+                order::as_listed(cli, folder, &options, progress)
             } else {
-                order::last_failing_first(cli, folder, &options)
+                order::last_failing_first(cli, folder, &options, progress)
             }
         })?;
     if only.is_empty() {
@@ -142,7 +142,7 @@ fn once(
             output.line("")?;
         }
         if let Some(outcome) = first {
-            report::failure_with_commands(outcome, found, output)?;
+            report::failure_with_commands(&folder.assignment, outcome, found, output)?;
         }
         if !is_last {
             tell_points(&folder.assignment, &results, arguments, output)?;

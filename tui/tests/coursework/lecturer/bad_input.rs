@@ -39,7 +39,7 @@ with ZipFile("bomb.zip", "w", ZIP_DEFLATED) as bomb: bomb.writestr("node.py", by
         ("link", "symbolic link"),
         ("links", "no source files"),
         ("skeleton", "unchanged skeleton"),
-        ("writes", "Node Protocol"),
+        ("writes", "Valid Calls"),
         ("loops", "of real time"),
     ] {
         class.assert_nothing_for(student, reason);

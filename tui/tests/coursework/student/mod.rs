@@ -1,6 +1,7 @@
 //! The commands for students and authors, each test in an empty folder.
 
 mod authoring;
+mod beginners;
 mod files;
 mod kinds;
 mod pages;

@@ -66,17 +66,20 @@ fn usual_slips_are_named_and_cost_no_hint() {
     }
     desk.edit("node.py", "150)", "0.15); self.role = 'follower'");
     let printed = desk.run("hint", 0);
-    assert!(printed.contains("1 of 4") && !printed.contains("slip"), "{printed}");
+    assert!(printed.contains("1 of 4") && !printed.contains("a common mistake"), "{printed}");
 }
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn a_traceback_is_whole_and_begins_with_its_exception() {
+fn a_failure_begins_with_its_exception_and_the_own_line() {
     let desk = Desk::new().start("echo");
     desk.edit("node.py", ECHO, "(lambda: (lambda: (lambda: request['absent'])())())()");
     let failure = &desk.failing("echo")["failure"];
-    assert_eq!(failure["facts"][2], "stderr: KeyError: 'absent'");
-    assert_eq!(failure["facts"][3], "stderr: Traceback (most recent call last):");
+    assert!(
+        failure["sentence"].as_str().unwrap().ends_with("raised KeyError: 'absent'"),
+        "{failure}"
+    );
+    assert!(failure["facts"][0].as_str().unwrap().starts_with("at node.py:"), "{failure}");
     let screen = format!("export screen {} --to violation", failure["token"].as_str().unwrap());
     desk.says(&screen, 0, "raised  KeyError: 'absent'");
 }

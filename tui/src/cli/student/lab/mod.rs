@@ -81,7 +81,11 @@ pub(super) fn once(
     let memories: Vec<_> = parts.iter().map(|(layout, part)| Memory::of(layout, *part)).collect();
     for ((layout, part), memory) in parts.iter().zip(&memories) {
         if folder.replace(layout.folder()) != Some(layout.folder()) {
-            text.line(format!("Testing your {} in {}", layout.title(), shell_path(layout.folder())))?;
+            text.line(format!(
+                "Testing your {} in {}",
+                layout.title(),
+                shell_path(layout.folder())
+            ))?;
             text.flush()?;
         }
         let remembered =
@@ -149,18 +153,18 @@ fn tell_limits(
     output: &mut Output,
 ) -> std::io::Result<()> {
     let command = environment::command();
-        let more = outcomes.iter().map(|it| it.runs * 5).max().unwrap_or(0);
-        output.line("")?;
-        output.prose(
+    let more = outcomes.iter().map(|it| it.runs * 5).max().unwrap_or(0);
+    output.line("")?;
+    output.prose(
             &format!("These runs found no bug. `{command} test --seeds {more}` searches longer. Run `go test -race` too."),
             0,
         )?;
-        match raft {
-            Err(why) => output.prose(&format!("Your Raft was not tested: {why}."), 0)?,
-            Ok(Some(_)) if arguments.requirement.is_some() => {
-                output.line(format!("Your Raft was not tested: `{command} test` tests it too."))?;
-            }
-            Ok(_) => {}
+    match raft {
+        Err(why) => output.prose(&format!("Your Raft was not tested: {why}."), 0)?,
+        Ok(Some(_)) if arguments.requirement.is_some() => {
+            output.line(format!("Your Raft was not tested: `{command} test` tests it too."))?;
         }
+        Ok(_) => {}
+    }
     Ok(())
 }

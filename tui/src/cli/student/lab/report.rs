@@ -22,8 +22,10 @@ pub(super) fn verdict(outcome: &Outcome, output: &mut Output) -> std::io::Result
         let (word, plural) =
             (output.paint(tone, verdict.word()), if *runs == 1 { "" } else { "s" });
         let origin = if outcome.is_remembered { "; unchanged since that test" } else { "" };
-        output
-            .line(format!("{word}  {name:<12} {runs} run{plural}, {} events{origin}", grouped(*events)))?;
+        output.line(format!(
+            "{word}  {name:<12} {runs} run{plural}, {} events{origin}",
+            grouped(*events)
+        ))?;
         return (not_checked.iter()).try_for_each(|(rule, why)| {
             output.prose(&format!("      not checked: {rule}: {why}"), 8)
         });
@@ -31,7 +33,9 @@ pub(super) fn verdict(outcome: &Outcome, output: &mut Output) -> std::io::Result
     let tone = if *verdict == Verdict::Fail { Tone::Bad } else { Tone::Doubtful };
     let reason = match &outcome.failure {
         Some(failure) if *verdict == Verdict::Fail => failure.rule.clone(),
-        _ => format!("the servers had not recovered when the run reached its end, its limit of events, or {RUN_MINUTES} minutes of real time"),
+        _ => format!(
+            "the servers had not recovered when the run reached its end, its limit of events, or {RUN_MINUTES} minutes of real time"
+        ),
     };
     let word = output.paint(tone, verdict.word());
     output.line(format!("{word}  {name:<12} seed {}: {reason}\n", runs - 1))

@@ -40,7 +40,12 @@ fn resolve(cli: &Cli, lab: &Layout, part: Part, seed: u64) -> Result<Resolved, C
     )
 }
 
-pub(super) fn test(cli: &Cli, lab: &Layout, part: Part, arguments: &Test) -> Result<Outcome, CliError> {
+pub(super) fn test(
+    cli: &Cli,
+    lab: &Layout,
+    part: Part,
+    arguments: &Test,
+) -> Result<Outcome, CliError> {
     if let Some(method) = lab.empty_method(part) {
         return Ok(Outcome { not_begun: Some(method), ..Outcome::without_runs(part) });
     }
@@ -108,7 +113,11 @@ fn trials(
             let started = Instant::now();
             let is_due = |events: u64| {
                 if events.is_multiple_of(100) {
-                    progress.show(format!("testing {}: seed {seed}, {} events", part.name(), grouped(events)));
+                    progress.show(format!(
+                        "testing {}: seed {seed}, {} events",
+                        part.name(),
+                        grouped(events)
+                    ));
                 }
                 // An earlier seed may have decided the part meanwhile.
                 seed >= end.load(Ordering::Relaxed)
@@ -170,7 +179,8 @@ pub(super) fn explain(
     }
     // A run without a verdict has reached a limit, and telling it would take as long again.
     if outcome.verdict == Verdict::Fail
- && let Some(failure) = &outcome.failure {
+        && let Some(failure) = &outcome.failure
+    {
         let explanation = Explanation::of(subject, &case, failure)?;
         outcome.story = explanation.story;
         outcome.counterexample = Some(explanation.counterexample);

@@ -61,6 +61,8 @@ func (s *Server) Do(request Request, reply *Cell) {
 	switch request.Key {
 	case "hangs":
 		select {}
+	case "oversleeps":
+		s.awaitWakeUp()
 	case "slow":
 		time.Sleep(700 * time.Millisecond)
 	case "panics":
@@ -75,6 +77,20 @@ func (s *Server) Do(request Request, reply *Cell) {
 	if request.Action != (Read{}) {
 		s.save(request.Key)
 	}
+}
+
+// awaitWakeUp waits for ever if its goroutine is delayed before the lock.
+func (s *Server) awaitWakeUp() {
+	wakeUp := make(chan bool)
+	time.AfterFunc(5*time.Millisecond, func() {
+		select {
+		case wakeUp <- true:
+		default:
+		}
+	})
+	s.mu.Lock()
+	s.mu.Unlock()
+	<-wakeUp
 }
 
 func (s *Server) ping(key string) {

@@ -1,0 +1,41 @@
+//! Titles and hints that follow the violated rule. Each run checks all rules, not only the one that its requirement is about.
+
+use serde::Deserialize;
+
+use super::Assignment;
+use crate::Outcome;
+
+/// An entry of `rules` in `assignment.toml`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rule {
+    title: String,
+    hint: String,
+    /// The requirements whose own title and hints are about this rule.
+    #[serde(default)]
+    pub except: Vec<String>,
+}
+
+impl Assignment {
+    /// The title for a failure: that of its rule or of its requirement. `None` if neither says what is wrong.
+    pub fn title_of<'a>(&'a self, outcome: &'a Outcome) -> Option<&'a str> {
+        let failure = outcome.failure.as_ref()?;
+        let rule = failure.rule.as_ref().and_then(|name| self.rules.get(name));
+        // A search can find any mistake, and its failures have no token.
+        let is_of_search = failure.token.is_none()
+            && self
+                .specs()
+                .any(|spec| spec.requirement.name == outcome.name && spec.hunt.is_some());
+        match rule {
+            Some(rule) if is_of_search || !rule.except.contains(&outcome.name) => Some(&rule.title),
+            _ if is_of_search || failure.is_cut_short() => None,
+            _ => Some(&outcome.title),
+        }
+    }
+
+    /// The hint of the violated rule, if the requirement's own hints are about another one.
+    pub fn hint_of_rule(&self, outcome: &Outcome) -> Option<&str> {
+        let rule = self.rules.get(outcome.failure.as_ref()?.rule.as_ref()?)?;
+        if rule.except.contains(&outcome.name) { None } else { Some(&rule.hint) }
+    }
+}
