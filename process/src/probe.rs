@@ -5,6 +5,7 @@ use orrery_sandbox::{Process, Silence};
 use orrery_sim::{Duration, NodeId};
 use serde_json::Value as Json;
 
+use crate::breach::Cause;
 use crate::member::serve;
 use crate::names::Names;
 use crate::program::{Command, Mode, Program, deadline, stray_line};
@@ -73,10 +74,14 @@ fn mode(process: &mut Process, mut output: Output, has_served: bool) -> Mode {
     if output.lines.last().is_some_and(Line::repeats_offer) {
         return Mode::RealTime;
     }
-    let features = match output.lines.last().map(Line::read::<TurnEnd>) {
-        Some(Ok(TurnEnd { turns: Some(1..), features, .. })) => features,
-        Some(Err(breach)) => return Mode::Broken(Output::of_breach(breach)),
-        _ => return Mode::RealTime,
+    let Some(line) = output.lines.last() else { return Mode::RealTime };
+    let features = match line.read() {
+        Ok(TurnEnd { turns: Some(1..), features, .. }) => features,
+        Ok(_) => return Mode::RealTime,
+        Err(breach) => {
+            let cause = Cause::Line(Box::new(line.clone()));
+            return Mode::Broken(Output::of_breach(breach.caused_by(cause)));
+        }
     };
     // The reply of a service begins another turn, whose lines are not stray.
     output.breach = stray_line(process, STRAY).filter(|_| !has_served);

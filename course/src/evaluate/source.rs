@@ -33,7 +33,9 @@ struct Name<'a> {
 impl Source {
     /// `None` unless the answer is a student's node.
     pub(super) fn of(assignment: &Assignment, built: &Built) -> Option<Self> {
-        let language = Language::ALL.into_iter().find(|it| it.command() == built.command)?;
+        let language = Language::ALL
+            .into_iter()
+            .find(|it| it.command() == built.command && built.files.contains_key(it.main_file()))?;
         let given = assignment.library(Some(language));
         let extension = language.main_file().rsplit('.').next()?;
         let mut lines = vec![];

@@ -33,6 +33,10 @@ impl Library {
                         "the program must call `{}` with its node, and must not exit",
                         self.name("run")
                     ));
+                } else if breach.is_at_limit {
+                    breach
+                        .facts
+                        .push(String::from("look for a loop or a recursion without an end"));
                 } else if breach.facts.is_empty() {
                     let lines = traces::excerpt(&node.printed).filter(|line| !line.is_empty());
                     breach

@@ -125,8 +125,17 @@ func (c *Client) finish() {
 		}
 		lastFinalValue++
 		c.ownClerk().put(c, keys[round%len(keys)].text, "<"+strconv.Itoa(lastFinalValue)+">")
-		time.Sleep(finalPause)
+		time.Sleep(pauseAfter((lastFinalValue - firstFinalValue) * (len(keys) + 1)))
 	}
+}
+
+// pauseAfter slows the final clients down after so many calls. A run with a stuck call lasts long, and without snapshots each
+// entry makes all later saves slower.
+func pauseAfter(calls int) time.Duration {
+	if quick := config.get("quick_final_calls").number; quick > 0 && calls > quick {
+		return time.Second
+	}
+	return finalPause
 }
 
 // invoke reports that a call into the solution begins.

@@ -136,7 +136,7 @@ fn once(
         let first = results.first_failing();
         let found = first.and_then(|outcome| counterexamples.get(&outcome.name));
         // A screen ends with the failure, which would otherwise scroll away.
-        let is_last = found.is_some() && output.screen().is_some();
+        let is_last = first.is_some() && output.screen().is_some();
         if is_last {
             tell_points(&folder.assignment, &results, arguments, output)?;
             output.line("")?;
