@@ -52,6 +52,15 @@ impl Pool {
         Ok(traffic::inputs(&mut self.tracing(case)?))
     }
 
+    /// Says what fills a run that has used up its events.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn flood(&self, case: &Case) -> Result<Option<String>, CaseError> {
+        Ok(traffic::flood(&mut self.tracing(case)?))
+    }
+
     fn tracing(&self, case: &Case) -> Result<Runner, CaseError> {
         let definition = erased(Arc::<Processes>::clone(&self.0));
         let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;

@@ -4,14 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::Runner;
 use orrery_maelstrom::Outcome;
-use orrery_sim::step::Event;
-use orrery_sim::{Node, Value, WorldRef};
+use orrery_sim::erased::AnyProtocol;
+use orrery_sim::step::{self, Event, Step};
+use orrery_sim::{Duration, Node, Value, WorldRef};
 
 use crate::clients;
 use crate::member::{Member, Message, Timer};
 
 /// Inputs are counted in so many events. Each needs the whole state of its node.
 const COMPARED_EVENTS: u64 = 1_000;
+/// A flood is looked for in so many.
+const FLOOD_EVENTS: u64 = 10_000;
 
 /// For each type of request and type of its replies: the fields that any such reply had.
 pub type ReplyFields = BTreeMap<(String, String), BTreeSet<String>>;
@@ -26,6 +29,8 @@ pub struct Input {
     pub is_timer: bool,
     /// Whether any of them has changed its node, or had another effect.
     pub has_effect: bool,
+    /// Whether it is a timer that only `on_start` has set.
+    pub is_set_once: bool,
 }
 
 pub(crate) fn replies(runner: &mut Runner) -> ReplyFields {
@@ -46,10 +51,14 @@ pub(crate) fn replies(runner: &mut Runner) -> ReplyFields {
 pub(crate) fn inputs(runner: &mut Runner) -> Vec<Input> {
     let mut inputs: Vec<Input> = vec![];
     let mut states = BTreeMap::new();
+    let mut set_later = BTreeSet::new();
     while runner.world().events() < COMPARED_EVENTS && runner.step() {
         let step = runner.world().last();
         let Some(node) = step.handled_by.and_then(|id| runner.world().node(id)) else { continue };
         let before = states.insert(step.handled_by, (Value::of(node), node.role(), node.epoch()));
+        if !matches!(step.event, Event::Start { .. } | Event::Deed(_)) {
+            set_later.extend(timers_set(step).map(|(name, _)| name));
+        }
         let name = match &step.event {
             Event::Arrive { payload: Some(payload), .. } => match payload.get() {
                 Message::Peer(body) if body.json()["in_reply_to"].is_null() => {
@@ -69,8 +78,40 @@ pub(crate) fn inputs(runner: &mut Runner) -> Vec<Input> {
             || !step.notes.is_empty();
         match inputs.iter_mut().find(|it| it.name == name && it.is_timer == is_timer) {
             Some(known) => known.has_effect |= has_effect,
-            None => inputs.push(Input { name, is_timer, has_effect }),
+            None => inputs.push(Input { name, is_timer, has_effect, is_set_once: false }),
         }
     }
+    for input in inputs.iter_mut().filter(|it| it.is_timer) {
+        input.is_set_once = input.name.as_ref().is_some_and(|name| !set_later.contains(name));
+    }
     inputs
+}
+
+/// Names the timer or the message with the most events in the beginning of a run that has too many. `runner` is tracing.
+pub(crate) fn flood(runner: &mut Runner) -> Option<String> {
+    let mut counts: BTreeMap<String, u64> = BTreeMap::new();
+    while runner.world().events() < FLOOD_EVENTS && runner.step() {
+        let step = runner.world().last();
+        let Some(node) = step.handled_by else { continue };
+        let what = match &step.event {
+            Event::Arrive { kind, .. } => format!("{node} got the message {:?}", kind.name),
+            Event::Timer { .. } => match timers_set(step).next() {
+                Some((name, delay)) => format!("{node} set the timer {name:?} to {delay}"),
+                None => continue,
+            },
+            _ => continue,
+        };
+        *counts.entry(what).or_default() += 1;
+    }
+    let (what, count) = counts.into_iter().max_by_key(|(_, count)| *count)?;
+    Some(format!("{what}, {count} times in the first {}", runner.world().now()))
+}
+
+/// The name and the delay of each timer that an event has set.
+fn timers_set(step: &Step<AnyProtocol>) -> impl Iterator<Item = (String, Duration)> {
+    step.outcomes.iter().filter_map(|outcome| {
+        let step::Outcome::TimerSet { timer, due: Some(due) } = outcome else { return None };
+        let Timer::Named(name) = timer.get() else { return None };
+        Some((name.clone(), due.since(step.time)))
+    })
 }

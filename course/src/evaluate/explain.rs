@@ -7,18 +7,17 @@ use std::time::Duration;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::hunt::Found;
 use orrery_harness::shrink::{self, ShrinkOptions};
-use orrery_harness::{Case, Report, Verdict};
+use orrery_harness::{Case, Report, RunOptions, Verdict};
 use orrery_process::is_breach;
 use orrery_sandbox::Instant;
 use orrery_scenarios::{Scenario, Token, write_case};
 
 use super::bench::Bench;
-use super::source::Source;
 use super::trials::Trial;
 use crate::assignment::Answer;
 use crate::results::Judged;
 use crate::submission::FAILURES;
-use crate::{Error, Failure, Requirement, SavedRun};
+use crate::{Error, Failure, Mishap, Requirement, SavedRun};
 
 /// A run with more events gets a smaller share of the budget for shrinking.
 const USUAL_EVENTS: u64 = 2_000;
@@ -71,6 +70,9 @@ impl Lost {
         failure.mishap = trial.mishap;
         failure.seed = Some(trial.recipe.seed);
         failure.token = Some(trial.recipe.token());
+        if trial.mishap == Some(Mishap::EventBudget) {
+            failure.facts.extend(bench.pool.flood(&bench.case(&trial.recipe)?)?);
+        }
         if trial.ends_test() {
             return Ok(failure.into());
         }
@@ -91,13 +93,15 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
     let (Some(run), Some(failure)) = (judged.run.take(), &mut judged.outcome.failure) else {
         return Ok(());
     };
-    let mut slips = bench.source.map(Source::misspelt_handlers).unwrap_or_default();
-    let mut ignored = None;
+    let mut slips = bench.source.map(|it| it.mistakes(bench.assignment)).unwrap_or_default();
+    let mut doubt = None;
     if !failure.is_cut_short() && bench.assignment.answer == Answer::Node {
-        if let Some(source) = bench.source {
+        if let Some(source) = bench.source
+            && slips.is_empty()
+        {
             let inputs = bench.pool.inputs(&run.case)?;
             slips.extend(source.unhandled(&inputs));
-            ignored = source.ignored(&inputs);
+            doubt = source.doubt(&inputs);
         }
         // A short run may end before any node has a role, and before ordinary timers.
         if !matches!(run.origin, Origin::Hunt(_)) && run.case.interventions.is_empty() {
@@ -109,14 +113,14 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
     }
     // A mistake says more than a doubt.
     if !slips.is_empty() {
-        ignored = None;
+        doubt = None;
     }
     judged.slips = slips;
-    failure.facts.extend(ignored.clone());
+    failure.facts.extend(doubt.clone());
     if bench.options.stories == 0 || run.report.verdict != Verdict::Fail {
         return Ok(());
     }
-    let remarks: Vec<_> = run.remark.iter().cloned().chain(ignored).collect();
+    let remarks: Vec<_> = run.remark.iter().cloned().chain(doubt).collect();
     let (case, report, saved) =
         smallest(bench, bench.assignment.requirement(&judged.outcome.name)?, run);
     let report = for_student(bench, &report);
@@ -149,6 +153,13 @@ pub(super) fn for_student(bench: &Bench<'_>, report: &Report) -> Report {
             } else {
                 source.library.respelled(fact)
             };
+        }
+        // A handler with the wrong parameters fails before its first line.
+        if is_breach(&violation.rule)
+            && !violation.facts.iter().skip(1).any(|it| it.starts_with("at "))
+        {
+            let definition = violation.facts.first().and_then(|it| source.definition_in(it));
+            violation.facts.extend(definition);
         }
     }
     report
@@ -202,12 +213,29 @@ fn smallest(
         }
         _ => None,
     };
-    if let Some((case, report, about)) = shrunk
+    if let Some((small, report, about)) = shrunk
+        && let Some((case, report)) = with_all_nodes(bench, small, report, case.nodes)
         && let Some(saved) = save(bench, requirement, &case, about)
     {
         return (case, report, Some(saved));
     }
     (case, report, None)
+}
+
+/// Gives a shrunk crash its nodes back. With fewer nodes than the handout promises, a right program can crash too.
+fn with_all_nodes(
+    bench: &Bench<'_>,
+    mut case: Case,
+    report: Report,
+    nodes: u32,
+) -> Option<(Case, Report)> {
+    let rule = &report.violation.as_ref()?.rule;
+    if case.nodes == nodes || !is_breach(rule) {
+        return Some((case, report));
+    }
+    case.nodes = nodes;
+    let again = bench.subject(&case).run(&case, &RunOptions::default()).ok()?;
+    if again.violation.as_ref()?.rule == *rule { Some((case, again)) } else { None }
 }
 
 /// The run as a scenario file of the working folder.

@@ -71,8 +71,50 @@ impl Source {
         }
     }
 
+    /// The definition of the function that an error of Python names, as in `on_timer() takes 1 positional argument`.
+    pub(super) fn definition_in(&self, error: &str) -> Option<String> {
+        let name = error.split_once("() ")?.0.rsplit([' ', '.']).next()?;
+        let place = self.functions().find(|it| it.text == name)?.place;
+        Some(self.with_code(&format!("at {place}")))
+    }
+
+    /// The common mistakes that the text alone shows.
+    pub(super) fn mistakes(&self, assignment: &Assignment) -> Vec<String> {
+        let mut all = self.misspelt_handlers();
+        let notes = assignment.notes.iter().filter_map(|note| note.example["type"].as_str());
+        all.extend(notes.filter_map(|name| self.misspelt_note(name)));
+        all.extend(self.lines.iter().find_map(|(place, line)| self.pitfall(place, line)));
+        all
+    }
+
+    fn misspelt_note(&self, name: &str) -> Option<String> {
+        let nearest = closest(name, self.strings().map(|it| it.text)).filter(|it| *it != name)?;
+        let call = format!("{}(\"{nearest}\"", self.library.name("note"));
+        let (place, _) =
+            self.lines.iter().find(|(_, line)| line.replace('\'', "\"").contains(&call))?;
+        Some(format!("the note at {place} has the name {nearest:?}. Expected: {name:?}."))
+    }
+
+    /// A line that compiles, but cannot work with the library.
+    fn pitfall(&self, place: &str, line: &str) -> Option<String> {
+        if self.library == Library::Java && line.replace(' ', "").contains(".type==\"") {
+            return Some(format!("{place} compares strings with `==`. Write `equals`."));
+        }
+        let (receiver, method) = line.strip_prefix("func (")?.split_once(") ")?;
+        let handlers = HANDLERS.map(|name| self.library.name(name) + "(");
+        let is_handler =
+            handlers.iter().any(|it| method.starts_with(it)) || method.starts_with("handle");
+        if !is_handler || receiver.contains('*') || line.ends_with("{}") {
+            return None;
+        }
+        let pointer = receiver.replace(' ', " *");
+        Some(format!(
+            "the method at {place} gets a copy of the node, so its messages are lost. Write `({pointer})`."
+        ))
+    }
+
     /// A sentence for each function that nothing calls, and whose name is nearly that of a handler.
-    pub(super) fn misspelt_handlers(&self) -> Vec<String> {
+    fn misspelt_handlers(&self) -> Vec<String> {
         let handlers = HANDLERS.map(|name| self.library.name(name));
         let sentence = |Name { text, place, .. }| {
             let handler = closest(text, &handlers)?;
@@ -142,8 +184,20 @@ impl Source {
         None
     }
 
-    /// A sentence on the first type of message that has no effect, and that only its sender names. It may be harmless.
-    pub(super) fn ignored(&self, inputs: &[Input]) -> Option<String> {
+    /// A sentence on something that is often a mistake, but that a design may intend.
+    pub(super) fn doubt(&self, inputs: &[Input]) -> Option<String> {
+        self.ignored(inputs).or_else(|| {
+            let name = inputs.iter().find(|it| it.is_set_once)?.name.as_ref()?;
+            let handler = self.library.name("on_timer");
+            let place = self.functions().find(|it| it.text == handler)?.place;
+            Some(format!(
+                "the timer {name:?} fires only once. Should `{handler}` at {place} set it again?"
+            ))
+        })
+    }
+
+    /// A sentence on the first type of message that has no effect, and that only its sender names.
+    fn ignored(&self, inputs: &[Input]) -> Option<String> {
         let idle = inputs.iter().filter(|it| !it.has_effect && !it.is_timer);
         let name = idle.filter_map(|it| it.name.as_deref()).find(|name| {
             !self.strings().any(|it| it.is_case && it.text == *name)

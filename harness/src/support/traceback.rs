@@ -16,5 +16,12 @@ pub fn start(lines: &[&str]) -> Option<usize> {
     };
     // Node.js begins with the place, the source line and a mark below it.
     let mark = lines.iter().rposition(|line| line.trim_start().starts_with('^'));
-    lines.iter().position(is_start).or_else(|| mark?.checked_sub(2))
+    // Java's `printStackTrace` has no heading.
+    let call =
+        lines.iter().position(|it| it.trim_start().starts_with("at ") && it.contains(".java:"));
+    lines
+        .iter()
+        .position(is_start)
+        .or_else(|| call?.checked_sub(1))
+        .or_else(|| mark?.checked_sub(2))
 }

@@ -38,7 +38,7 @@ pub(crate) fn describe(operation: &Operation) -> String {
         }
         Outcome::Ok(reply) => (format!("answered {asked} with {}", fields(reply)), operation.end()),
         Outcome::Fail => (format!("refused {asked}"), operation.end()),
-        Outcome::Unknown => (format!("gave no definite answer to {asked}, sent"), *invoked),
+        Outcome::Unknown => (format!("gave no definite answer after it got {asked}"), *invoked),
     };
     format!("{} {what} at {} (#{})", operation.server(), time(at.time), at.event)
 }

@@ -114,7 +114,7 @@ rules! {
     CLERKS_RETRY: "Clerks Retry", "the lab's interface",
         "Get returns OK or ErrNoKey. Put can also return ErrVersion or ErrMaybe. After anything else, the clerk keeps trying.", None;
     CALLS_RETURN: "Every Call Returns", "the lab's tests",
-        "A Call waits as long as its handler runs. What wakes a handler whose entry is overwritten, or is covered by a snapshot? \
+        "A Call waits as long as its handler runs. What wakes a handler whose entry is overwritten, covered by a snapshot, or applied before it waits? \
          If requests repeat: does the clerk try each server, with a fresh reply? Can the answer ever change?", None;
     LOG_BOUNDED: "The Log Is Bounded", "the lab's tests",
         "Each server, leader or not, compares the size of Raft's state with maxraftstate, and takes a snapshot when it gets close.", None;

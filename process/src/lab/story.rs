@@ -194,7 +194,10 @@ fn input(row: &Row) -> String {
         RowKind::Timer => String::from("timer"),
         RowKind::Fault { word: "disturb", .. } => {
             let (title, fate) = row.title.split_once(" (").unwrap_or(("disturb", "disturbed"));
-            let whose = title.strip_prefix("disturb ").map(|node| format!(" of {node}"));
+            let whose = title
+                .strip_prefix("disturb ")
+                .filter(|whose| *whose != "all messages")
+                .map(|node| format!(" of {node}"));
             let fate = fate.trim_end_matches(')');
             format!("from now on, some messages{} are {fate}", whose.unwrap_or_default())
         }

@@ -114,6 +114,16 @@ impl Library {
             }
             Value::List(items) => format!("[{}]", listed(items.iter().map(|it| self.state(it)))),
             Value::Map(pairs) => {
+                let field = |name: &str| {
+                    pairs
+                        .iter()
+                        .find(|(key, _)| key.to_string().eq_ignore_ascii_case(name))
+                        .map(|(_, it)| it)
+                };
+                // A stored `Message` would fill its row with what the story has shown already.
+                if let [Some(kind), Some(src), Some(_)] = ["type", "src", "body"].map(field) {
+                    return one_line(&format!("<{kind} from {src}>"));
+                }
                 let entries =
                     pairs.iter().map(|(name, it)| format!("{}: {}", key(name), self.state(it)));
                 format!("{{{}}}", listed(entries))

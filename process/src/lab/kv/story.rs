@@ -230,12 +230,17 @@ impl<'a> Story<'a> {
     }
 
     fn add_delays(&mut self, first: &Call) {
-        let delays = self.notes().rev().filter(|(moment, note)| {
+        let delays = self.notes().filter(|(moment, note)| {
             matches!(note, Note::Preempted { .. } | Note::Resumed { .. })
                 && moment.time >= first.invoked.time
                 && self.is_on_asked_server(moment)
         });
-        for (moment, note) in delays.take(2 * ATTEMPTS).collect::<Vec<_>>() {
+        let mut delays: Vec<_> = delays.collect();
+        // A call gets stuck at its beginning, but a wrong result is made at its end.
+        if first.returned.is_some() {
+            delays.reverse();
+        }
+        for (moment, note) in delays.into_iter().take(2 * ATTEMPTS) {
             self.add(moment, note.to_string());
         }
     }

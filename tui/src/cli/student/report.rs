@@ -26,9 +26,9 @@ pub(super) fn failure(
 ) -> io::Result<()> {
     let Some(failure) = &outcome.failure else { return Ok(()) };
     heading(assignment, outcome, output)?;
-    output.line(format!("  {}", output.paint(Tone::Strong, &failure.sentence)))?;
+    output.prose(&format!("  {}", output.paint(Tone::Strong, &failure.sentence)), 2)?;
     for fact in &failure.facts {
-        output.line(format!("    {fact}"))?;
+        output.prose(&format!("    {fact}"), 6)?;
     }
     if !failure.story.is_empty() {
         output.line(format!("\n{}", failure.story.join("\n")))?;
@@ -62,7 +62,7 @@ pub(super) fn failure_with_commands(
 fn heading(assignment: &Assignment, outcome: &Outcome, output: &mut Output) -> io::Result<()> {
     let word = output.paint(tone(outcome.verdict), &outcome.verdict.to_string());
     match assignment.title_of(outcome) {
-        Some(title) => output.line(format!("{word}  {}: {title}", outcome.name)),
+        Some(title) => output.prose(&format!("{word}  {}: {title}", outcome.name), 6),
         None => output.line(format!("{word}  {}", outcome.name)),
     }
 }

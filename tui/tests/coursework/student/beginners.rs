@@ -33,6 +33,7 @@ fn each_mistake_is_named_without_the_protocol() {
     for (old, new, expected) in [
         (r#"{"type": "ready"}"#, "{}", "at node.py:7, in on_request: self.send(self.id, {})"),
         ("self.store = {}", "self.id = 0", "`id` belongs to the library"),
+        ("self, journal: list", "self", "at node.py:3: def on_start(self)"),
         ("else:", "else", "at node.py:15: else"),
         ("self.reply(request,", "self.send(request.src,", "call `reply`"),
         ("put_ok", "ok", "with the type `ok`. Expected: `put_ok`."),
@@ -100,4 +101,12 @@ fn each_language_shows_the_line_of_a_wrong_call_and_of_a_loop() {
             desk.says("hint echo", 0, statement);
         }
     }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_shrunk_crash_keeps_the_nodes_that_the_handout_promises() {
+    let desk = Desk::new().start("delivery");
+    desk.edit("node.py", "self.reply_error(", "self.peers[1]; self.reply_error(");
+    desk.says("test --seeds 1", 1, "2 nodes;");
 }
