@@ -159,7 +159,7 @@ impl Output {
         self.line(text.replacen(label, &self.paint(tone, label), 1))
     }
 
-    fn wrapped(&self, text: &str, indent: usize) -> String {
+    pub(super) fn wrapped(&self, text: &str, indent: usize) -> String {
         let Some((width, _)) = self.screen else { return text.into() };
         wrap(text, width, indent)
     }

@@ -26,7 +26,8 @@ pub(super) fn failure(
 ) -> io::Result<()> {
     let Some(failure) = &outcome.failure else { return Ok(()) };
     heading(assignment, outcome, output)?;
-    output.prose(&format!("  {}", output.paint(Tone::Strong, &failure.sentence)), 2)?;
+    let sentence = output.wrapped(&format!("  {}", failure.sentence), 2);
+    output.line(output.paint(Tone::Strong, &sentence))?;
     for fact in &failure.facts {
         output.prose(&format!("    {fact}"), 6)?;
     }
@@ -60,11 +61,10 @@ pub(super) fn failure_with_commands(
 }
 
 fn heading(assignment: &Assignment, outcome: &Outcome, output: &mut Output) -> io::Result<()> {
-    let word = output.paint(tone(outcome.verdict), &outcome.verdict.to_string());
-    match assignment.title_of(outcome) {
-        Some(title) => output.prose(&format!("{word}  {}: {title}", outcome.name), 6),
-        None => output.line(format!("{word}  {}", outcome.name)),
-    }
+    let word = outcome.verdict.to_string();
+    let title = assignment.title_of(outcome).map(|title| format!(": {title}")).unwrap_or_default();
+    let text = output.wrapped(&format!("{word}  {}{title}", outcome.name), 6);
+    output.line(text.replacen(&word, &output.paint(tone(outcome.verdict), &word), 1))
 }
 
 /// The suspect steps that hunts have seen.

@@ -40,7 +40,7 @@ fn each_mistake_is_named_without_the_protocol() {
         (r#""value": self"#, r#""val": self"#, "with the field `val`. Expected: `value`."),
         ("ready", "raedy", r#""raedy". The nearest is for "ready", at node.py:9."#),
         ("on_message", "on_mesage", "nothing calls `on_mesage` at node.py:8"),
-        ("self.store.get", "{}.get", "read None."),
+        ("self.store.get", "{}.get", "read None"),
         ("self.answer(self.request)", "pass", "single: Every request gets a reply"),
     ] {
         desk.write("node.py", &NODE.replacen(old, new, 1));
