@@ -160,7 +160,7 @@ func handle(src, kind string, body *value) {
 
 // notePanic names the client's call on which the panicking goroutine has worked. Requests between servers have none.
 func notePanic(call int) {
-	if call > 0 {
+	if call > 0 && config.get("cites_panics").kind == 't' {
 		note("panicked", field("call", call))
 	}
 }

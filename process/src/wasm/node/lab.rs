@@ -48,7 +48,6 @@ impl Node {
             let line = if self.is_first_turn {
                 let mut init = input.body.parse();
                 self.is_get_state_silent = init["config"]["silent_get_state"] == true;
-                self.cites_panics = init["config"]["cites_panics"] == true;
                 init["now"] = input.now.into();
                 input.without_stamp(&init.to_string())
             } else {
@@ -73,14 +72,6 @@ impl Node {
         let timer = self.move_timer(input.now, if is_polling { POLL } else { TICK });
         output.lines.extend(timer.map(|effect| self.line(ORRERY, effect)));
         Ok(())
-    }
-
-    /// The notes that the node wrote just before it ended.
-    pub(super) fn last_notes(&mut self) -> Vec<Line> {
-        let written = self.instance.take_lines();
-        let text = String::from_utf8_lossy(&written);
-        let lines = text.lines().filter_map(|line| Line::parse(line).ok());
-        lines.filter(|line| line.dest == ORRERY && line.body.kind == "note").collect()
     }
 
     fn reach(&mut self, time: i64) {

@@ -51,8 +51,6 @@ pub(super) struct Node {
     reached: i64,
     /// In a Go lab: whether to drop what the adapter's calls of `GetState` print.
     is_get_state_silent: bool,
-    /// Whether the notes of a turn that panics are kept. Earlier releases dropped them, and their saved runs must repeat.
-    cites_panics: bool,
     steps_of_run: u64,
 }
 
@@ -66,7 +64,6 @@ impl Node {
             name: input.dest,
             reached: input.now,
             is_get_state_silent: false,
-            cites_panics: false,
             is_first_turn: true,
             held: Some(String::new()),
             timer: None,
@@ -85,9 +82,6 @@ impl Node {
             self.instance.set_clock(input.now);
             self.adapt(shared, &input, &mut output)
         };
-        if self.cites_panics && result.as_ref().is_err_and(|breach| !breach.is_at_limit) {
-            output.lines.extend(self.last_notes());
-        }
         self.is_first_turn = false;
         Output { breach: result.err(), ..output }
     }

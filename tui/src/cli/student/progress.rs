@@ -60,7 +60,7 @@ impl Observer for Progress {
 
     fn explanation_begins(&self, outcome: &Outcome) {
         if let Some(rule) = outcome.failure.as_ref().and_then(|failure| failure.rule.as_ref()) {
-            self.say(&format!("`{}` fails: {rule}", outcome.name));
+            self.say(&format!("`{}` fails the rule {rule}.", outcome.name));
             self.bar.set_prefix("");
             self.show(String::from("looking for a shorter run"));
         }

@@ -32,7 +32,7 @@ pub(super) fn verdict(outcome: &Outcome, output: &mut Output) -> std::io::Result
     }
     let tone = if *verdict == Verdict::Fail { Tone::Bad } else { Tone::Doubtful };
     let reason = match &outcome.failure {
-        Some(failure) if *verdict == Verdict::Fail => failure.rule.clone(),
+        Some(failure) if *verdict == Verdict::Fail => format!("{} is violated", failure.rule),
         _ => format!(
             "the servers had not recovered when the run reached its end, its limit of events, or {RUN_MINUTES} minutes of real time"
         ),
