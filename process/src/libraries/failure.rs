@@ -157,6 +157,10 @@ impl Library {
             (SETUP, "init") => return None,
             (ORRERY, "timer") => format!("the timer {}", self.literal(&body.json()["name"])),
             (ORRERY, _) => format!("`{content}`"),
+            // An older library lets its sender pass.
+            _ if body.json()["type"].is_null() => {
+                format!("`{content}` from {src}, which has no \"type\"")
+            }
             _ => format!("`{content}` from {src}"),
         })
     }
