@@ -11,6 +11,7 @@ use super::SLACK;
 use super::dice::Dice;
 use super::final_state::{self, is_final};
 use super::majorities::Majorities;
+use super::odds;
 use super::operations::Operations;
 use crate::run::case::{Case, CaseError, Goal, Swarm};
 use crate::run::definition::Definition;
@@ -105,7 +106,7 @@ impl Arena {
         let horizon = case.swarm.as_ref().map_or(half, |swarm| swarm.until);
         let busy_until = Some(case.clients.until).filter(|until| *until < case.stop_at);
         let mut base = base_case(case);
-        if !(families.contains(&Family::TornWrite) && dice.percent(50)) {
+        if !(families.contains(&Family::TornWrite) && dice.percent(odds::world::TORN_WRITES)) {
             base.disk.torn = case.disk.torn;
         }
 
@@ -120,7 +121,11 @@ impl Arena {
         // The claims of a property test find the core in the plan of a swarm.
         let heals_core =
             case.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
-        let end_shares: &[u64] = if runs_programs { &[6, 16] } else { &[2, 4, 8, 16] };
+        let end_shares: &[u64] = if runs_programs {
+            odds::world::END_SHARES_OF_PROGRAMS
+        } else {
+            odds::world::END_SHARES
+        };
         let end_share = if has_one_entry { None } else { Some(dice.pick(end_shares)) };
         Ok(Some(Self {
             operations,
@@ -263,19 +268,22 @@ fn draw_clients(
     if clients.count == 0 {
         return false;
     }
-    let count = dice.pick(&[3, 5, 8]);
+    let count = dice.pick(odds::world::CLIENTS);
     if !definition.is_property_test() {
         clients.count = count;
     }
     let retries = !definition.test_settings().never_retries;
-    // A client that asks again soon gives each leader the same operation, which hides their conflict.
-    if dice.percent(50) && retries && clients.timeout < Duration::from_secs(1) {
+    if dice.percent(odds::world::LONG_TIMEOUTS)
+        && retries
+        && clients.timeout < Duration::from_secs(1)
+    {
         let longer = |time: Duration| Duration::from_nanos(time.as_nanos().saturating_mul(6));
         clients.timeout = longer(clients.timeout);
         clients.patience = longer(clients.patience);
     }
     // A client that knows only one node repeats an operation there. It need not make progress.
-    let has_one_entry = clients.entries.is_none() && entries.len() > 1 && dice.percent(15);
+    let has_one_entry =
+        clients.entries.is_none() && entries.len() > 1 && dice.percent(odds::world::ONE_ENTRY);
     if has_one_entry {
         clients.entries = Some(vec![dice.pick(entries)]);
         case.checks.goals.clear();

@@ -5,6 +5,7 @@ use orrery_sim::NodeId;
 use super::dice::Dice;
 use super::episode::Game;
 use super::messages::SentMessage;
+use super::odds;
 
 /// A filter takes its parts from one of so many of the latest messages.
 const RECENT: usize = 200;
@@ -24,10 +25,9 @@ impl Filter {
         let from = Some(message.address.from);
         let to = Some(message.address.to);
         let actor = Some(actor);
-        // A declared kind can be one that has not been sent yet.
         let declared = game.arena.definition.vocabulary().map_or(&[][..], |names| names.messages);
         let kind = match dice.any(declared) {
-            Some(kind) if dice.percent(50) => Some(*kind),
+            Some(kind) if dice.percent(odds::network::BLOCKS_DECLARED_KIND) => Some(*kind),
             _ => Some(message.kind),
         };
         let (from, to, kind) = dice.pick(&[
@@ -104,8 +104,7 @@ impl Connectivity {
         let mut others: Vec<NodeId> =
             NodeId::all(nodes as u32).filter(|other| *other != actor).collect();
         dice.shuffle(&mut others);
-        // Nodes that have missed the latest events are the most likely to contradict them.
-        if dice.percent(35) {
+        if dice.percent(odds::network::PREFERS_IDLE_PEERS) {
             others.sort_by_key(|other| game.episode.summaries.event(*other));
         }
         others.insert(0, actor);
@@ -115,17 +114,24 @@ impl Connectivity {
         let half = game.arena.majorities.size() - 1;
         let any = dice.below(nodes);
         let peers = dice.pick(&[half, half, nodes, nodes, nodes, nodes.saturating_sub(2), 0, any]);
-        let is_rest_together = peers == 0 || dice.percent(50);
+        let is_rest_together = peers == 0 || dice.percent(odds::network::REST_IS_TOGETHER);
         self.sides.fill(0);
         for other in others.into_iter().skip(peers).map(NodeId::index) {
             self.sides[other] = if is_rest_together { 1 } else { 1 + other };
         }
         // Without a partition, only a filter disturbs the exchange, so it is more likely then.
-        let is_filtered = dice.percent(if peers == nodes { 50 } else { 10 });
+        let is_filtered = dice.percent(if peers == nodes {
+            odds::network::FILTER_WITHOUT_PARTITION
+        } else {
+            odds::network::FILTER_IN_PARTITION
+        });
         self.blocked = if is_filtered { Filter::draw(game, actor, dice) } else { None };
-        if dice.percent(15) {
-            self.blocked_longer =
-                if dice.percent(50) { Filter::draw(game, actor, dice) } else { None };
+        if dice.percent(odds::network::ENDS_LONG_FILTER) {
+            self.blocked_longer = if dice.percent(odds::network::LONG_FILTER) {
+                Filter::draw(game, actor, dice)
+            } else {
+                None
+            };
         }
     }
 }

@@ -53,6 +53,11 @@ impl Dice {
         floor + self.below(floor + 1)
     }
 
+    /// A number of `scale`.
+    pub(super) fn on_scale(&mut self, scale: Scale) -> usize {
+        self.scaled(scale.least, scale.doublings)
+    }
+
     /// One of `choices`, each as often as its weight says. Some weight must be positive.
     pub(in crate::find) fn weighted<T: Copy>(&mut self, choices: &[(T, usize)]) -> T {
         let mut left = self.below(choices.iter().map(|(_, weight)| weight).sum());
@@ -70,5 +75,23 @@ impl Dice {
         for index in (1..items.len()).rev() {
             items.swap(index, self.below(index + 1));
         }
+    }
+}
+
+/// A range of numbers in which each doubling is equally likely.
+#[derive(Clone, Copy)]
+pub(crate) struct Scale {
+    least: usize,
+    doublings: usize,
+}
+
+impl Scale {
+    /// `most` is `least` times a power of two.
+    pub(super) const fn new(least: usize, most: usize) -> Self {
+        Self { least, doublings: (most / least).ilog2() as usize }
+    }
+
+    pub(super) const fn times(self, factor: usize) -> Self {
+        Self { least: self.least * factor, ..self }
     }
 }

@@ -15,6 +15,7 @@ use super::dice::Dice;
 use super::episode::Game;
 use super::faults::Fault;
 use super::final_state::{RESTED, is_final};
+use super::odds;
 use crate::run::case::Swarm;
 
 /// One client invokes the operations, so that none conflicts with another. They come in batches, which are spread over the
@@ -45,13 +46,24 @@ impl Game<'_> {
         let arena = self.arena;
         // Without such goals, only the state after the rest can be judged.
         let must_rest = !self.has_goals_before_rest() && !arena.runs_programs;
-        let is_brief = !must_rest && !arena.has_lasting_goal && dice.percent(85);
+        let is_brief =
+            !must_rest && !arena.has_lasting_goal && dice.percent(odds::ending::IS_BRIEF);
         let has_final_goals = self.time_of_final_goals().is_some();
         Ending {
-            operations: if is_brief { dice.pick(&[1, 3]) } else { dice.pick(&[0, 4, 4]) },
-            outside: if dice.percent(70) { self.draw_outside(dice) } else { vec![] },
+            operations: if is_brief {
+                dice.pick(odds::ending::BRIEF_OPERATIONS)
+            } else {
+                dice.pick(odds::ending::OPERATIONS)
+            },
+            outside: if dice.percent(odds::ending::LEAVES_NODES_DOWN) {
+                self.draw_outside(dice)
+            } else {
+                vec![]
+            },
             rests: !is_brief
-                && (!self.has_goals_before_rest() || has_final_goals || dice.percent(40)),
+                && (!self.has_goals_before_rest()
+                    || has_final_goals
+                    || dice.percent(odds::ending::RESTS)),
             is_brief,
             seed: dice.0.bits(),
             drawn: (self.episode.drawn.clone(), self.episode.next_request),
@@ -82,11 +94,11 @@ impl Game<'_> {
         let mut order: Vec<NodeId> = self.nodes().collect();
         dice.shuffle(&mut order);
         // Nodes that have missed something stay up, because they are the likely obstacles.
-        if dice.percent(50) {
+        if dice.percent(odds::ending::STALE_NODES_STAY_UP) {
             order.sort_by_key(|id| self.episode.knowledge.is_stale(*id));
         }
         // Nodes that are down or paused come first, because the moves have prepared their absence.
-        if dice.percent(70) {
+        if dice.percent(odds::ending::ABSENT_NODES_STAY_DOWN) {
             order
                 .sort_by_key(|id| self.world().node(*id).is_some() && !self.world().is_paused(*id));
         }

@@ -15,6 +15,7 @@ use super::decision::{Decision, Due};
 use super::dice::Dice;
 use super::episode::Game;
 use super::faults::Fault;
+use super::odds;
 use super::script::Script;
 use crate::explore::focus::{Bounds, search};
 use crate::explore::{Event, Faults};
@@ -84,7 +85,11 @@ impl Game<'_> {
     /// Plays without faults for a drawn number of steps, often none. One client works, and messages arrive at once.
     fn play_without_faults(&mut self, dice: &mut Dice) {
         let client = ClientId(1);
-        let steps = if dice.percent(25) { 0 } else { dice.scaled(8, 4) };
+        let steps = if dice.percent(odds::exhaustive::BEGINS_AT_START) {
+            0
+        } else {
+            dice.on_scale(odds::exhaustive::FIRST_STEPS)
+        };
         self.play(Decision::Reseed(dice.0.word().into()));
         // The second half only finishes what is under way.
         for step in 0..2 * steps {
@@ -98,7 +103,7 @@ impl Game<'_> {
             } else if step >= steps {
                 break;
             } else if is_idle
-                && dice.percent(30)
+                && dice.percent(odds::exhaustive::REQUESTS)
                 && let Some((operation, to)) = self.draw_operation(client, dice)
             {
                 self.play(Decision::Request { client, operation, to });
@@ -113,10 +118,10 @@ impl Game<'_> {
         let arena = self.arena;
         let mut focus: Vec<NodeId> = self.nodes().collect();
         dice.shuffle(&mut focus);
-        focus.truncate(dice.pick(&[1, 1, 1, 2]));
+        focus.truncate(dice.pick(odds::exhaustive::NODES));
         let mut faults = Faults::default();
         let mut timers = 0;
-        for _ in 0..dice.pick(&[1, 2, 2, 2, 3]) {
+        for _ in 0..dice.pick(odds::exhaustive::FAULTS) {
             match dice.below(3) {
                 0 if arena.allows(Family::Restart) && arena.down_at_most > 0 => faults.crashes += 1,
                 // On other links, a message that waits for ever is as good as lost.
@@ -126,7 +131,14 @@ impl Game<'_> {
             }
         }
         let operations = self.draw_requests(dice);
-        Bounds { focus, has_slow_disks: dice.percent(25), faults, timers, operations, events }
+        Bounds {
+            focus,
+            has_slow_disks: dice.percent(odds::exhaustive::SLOW_DISKS),
+            faults,
+            timers,
+            operations,
+            events,
+        }
     }
 
     /// One or two requests, often at a leader. They differ in kind if possible, because it takes a read to see a wrong write.
@@ -135,9 +147,13 @@ impl Game<'_> {
         let mut requests = vec![];
         let mut last_kind = None;
         let kind = |operation: &AnyData| Some(AnyProtocol::kind(operation).name);
-        for client in (1..=case.clients.count).rev().take(dice.pick(&[1, 2, 2, 2])).map(ClientId) {
+        for client in (1..=case.clients.count)
+            .rev()
+            .take(dice.pick(odds::exhaustive::OPERATIONS))
+            .map(ClientId)
+        {
             let operation = match dice.any(&operations.administrative) {
-                Some(change) if dice.percent(30) => Some(change.clone()),
+                Some(change) if dice.percent(odds::exhaustive::ADMINISTERS) => Some(change.clone()),
                 _ => {
                     let drawn = (0..4).filter_map(|_| Some(self.draw_operation(client, dice)?.0));
                     drawn.min_by_key(|operation| kind(operation) == last_kind)
@@ -146,7 +162,7 @@ impl Game<'_> {
             let leads =
                 |id: &&NodeId| self.world().node(**id).is_some_and(|it| it.role() == LEADER);
             let to = match entries.iter().find(leads) {
-                Some(leader) if dice.percent(70) => Some(leader),
+                Some(leader) if dice.percent(odds::exhaustive::ASKS_LEADER) => Some(leader),
                 _ => dice.any(entries),
             };
             if let Some(operation) = operation

@@ -11,6 +11,7 @@ use super::decision::{Decision, Due};
 use super::dice::Dice;
 use super::episode::Game;
 use super::moves::Adversary;
+use super::odds;
 use super::operations::Access;
 use super::work::Work;
 
@@ -55,7 +56,7 @@ impl Adversary {
     /// Plays one follow-up of a step of `suspect`.
     pub(super) fn follow_up(&mut self, game: &mut Game<'_>, how: FollowUp, suspect: NodeId) {
         // The suspect often has to act on what it believes first.
-        if self.dice.percent(50) {
+        if self.dice.percent(odds::network::SUSPECT_ACTS_FIRST) {
             let rounds = self.dice.pick(&[1, 2, ROUNDS]);
             self.deliver_rounds(game, rounds);
         }
@@ -68,7 +69,7 @@ impl Adversary {
                 game.restart(node);
                 self.actor = node;
                 self.strategy.connectivity.redraw(game, node, &mut self.dice);
-                if self.dice.percent(50) {
+                if self.dice.percent(odds::network::REPLAYS_IN_FOLLOW_UP) {
                     self.replay(game);
                 }
             }

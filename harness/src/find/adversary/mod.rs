@@ -10,7 +10,7 @@
 //! | | `arena` | its world, and the faults that are allowed there |
 //! | | `operations` | what its clients can invoke |
 //! | | `evidence` | what its runs have checked |
-//! | | `dice` | random draws |
+//! | | `dice`, `odds` | random draws, and the odds of each with its reason |
 //! | an episode | `episode` | the run, and how time passes in it |
 //! | | `decision` | what the adversary can decide |
 //! | | `messages`, `faults`, `upgrades` | how each decision is carried out |
@@ -54,6 +54,7 @@ mod majorities;
 mod messages;
 mod moves;
 pub(super) mod novelty;
+mod odds;
 mod old_messages;
 mod operations;
 mod phases;
@@ -90,8 +91,6 @@ pub(super) use transcript::transcribe;
 
 /// Goals get this many times their bound, because a hunt leaves more to repair than the scenario does.
 pub(super) const SLACK: u64 = 3;
-/// The share of the episodes that continue from a kept state, in percent.
-const ARCHIVE_PERCENT: u32 = 90;
 /// An episode whose moves have made so many events may leave out its other moves.
 const LONG_EPISODE_EVENTS: u64 = 150;
 
@@ -131,15 +130,16 @@ fn failing_episode(
         let mut dice = Dice::new(arena.case.seed, campaign.episodes);
 
         // Most episodes continue from a rare state, so that several rare steps can add up.
-        let archived = if dice.percent(ARCHIVE_PERCENT) { archive.take(&mut dice) } else { None };
+        let archived =
+            if dice.percent(odds::episode::CONTINUES) { archive.take(&mut dice) } else { None };
         let is_new = archived.is_none();
         // A fair end is long, so an episode has one only while the ends are within their share of the events.
         let has_end = arena.end_share.is_some_and(|share| end_events * share <= campaign.events);
-        let moves = match (is_new, has_end && dice.percent(50)) {
-            (true, _) => dice.scaled(4, 3),
+        let moves = match (is_new, has_end && dice.percent(odds::episode::ENDS_AT_ONCE)) {
+            (true, _) => dice.on_scale(odds::episode::FIRST_MOVES),
             // The end tests the rare state itself, before any move can repair it.
             (false, true) => 0,
-            (false, false) => dice.scaled(2 * length_factor, 3),
+            (false, false) => dice.on_scale(odds::episode::FURTHER_MOVES.times(length_factor)),
         };
 
         let (episode, strategy) = archived.unzip();
@@ -154,8 +154,7 @@ fn failing_episode(
         }
         let strategy = Strategy::after(strategy, &game, &mut dice);
         let mut adversary = Adversary::new(&game, strategy, dice);
-        // Many bugs need a leader and an acknowledged operation, which random moves reach only slowly.
-        if is_new && adversary.dice.percent(70) {
+        if is_new && adversary.dice.percent(odds::episode::WARMS_UP) {
             adversary.warm_up(&mut game);
         }
 
@@ -164,7 +163,7 @@ fn failing_episode(
             archive.consider(&game, &adversary.strategy, &mut adversary.dice);
             let is_long =
                 game.world().events() - before >= LONG_EPISODE_EVENTS * length_factor as u64;
-            if is_long && adversary.dice.percent(50) {
+            if is_long && adversary.dice.percent(odds::episode::STOPS_WHEN_LONG) {
                 break;
             }
         }

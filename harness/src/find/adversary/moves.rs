@@ -10,6 +10,7 @@ use super::decision::{Decision, Due};
 use super::dice::Dice;
 use super::episode::Game;
 use super::faults::Fault;
+use super::odds;
 use super::strategy::{MoveKind, Strategy};
 use super::work::Work;
 
@@ -38,15 +39,20 @@ impl Adversary {
 
     /// Lets all nodes work without faults for a while.
     pub(super) fn warm_up(&mut self, game: &mut Game<'_>) {
-        let work =
-            Work { successes: self.dice.pick(&[1, 1, 2]), ..Work::of(self.dice.scaled(30, 3)) };
+        let work = Work {
+            successes: self.dice.pick(odds::episode::WARM_UP_SUCCESSES),
+            ..Work::of(self.dice.on_scale(odds::episode::WORK_EVENTS))
+        };
         self.work(game, work);
     }
 
     /// Makes one move.
     pub(super) fn play(&mut self, game: &mut Game<'_>) {
-        // A move that stopped early has left its actor in the middle of something, so the next one mostly stays there.
-        let share = if std::mem::take(&mut self.has_stopped) { 25 } else { 65 };
+        let share = if std::mem::take(&mut self.has_stopped) {
+            odds::moves::NEW_ACTOR_AFTER_STOP
+        } else {
+            odds::moves::NEW_ACTOR
+        };
         // The node of the services comes after the others, and no move begins there.
         let is_service = self.actor.0 > game.arena.case.nodes;
         if is_service || self.dice.percent(share) {
@@ -77,7 +83,7 @@ impl Adversary {
         }
 
         // What this move has not delivered mostly becomes old. Otherwise the next move would complete the exchange.
-        if self.dice.percent(70) {
+        if self.dice.percent(odds::moves::LEAVES_MESSAGES) {
             game.episode.fresh.clear();
         }
     }
@@ -108,7 +114,7 @@ impl Adversary {
                 game.play(Decision::Fault(Fault::Disconnect(peer), actor));
             }
             MoveKind::CrashInside => {
-                self.crash_in = Some(self.dice.scaled(1, 3) - 1);
+                self.crash_in = Some(self.dice.on_scale(odds::moves::INPUT_OF_CRASH) - 1);
                 self.invoke_or_retry(game, None, Some(actor));
                 // The exchange must be long enough to reach the input with the crash.
                 return 8;
@@ -117,7 +123,7 @@ impl Adversary {
             MoveKind::Crash | MoveKind::Wipe => {
                 let fault = if kind == MoveKind::Wipe { Fault::Wipe } else { Fault::Crash };
                 game.play(Decision::Fault(fault, actor));
-                if self.dice.percent(70) {
+                if self.dice.percent(odds::moves::RESTARTS_AT_ONCE) {
                     game.play(Decision::Fault(Fault::Restart, actor));
                 }
             }
@@ -125,9 +131,9 @@ impl Adversary {
             MoveKind::Pause => game.play(Decision::Fault(Fault::Pause, actor)),
             MoveKind::Stall => game.play(Decision::Fault(Fault::Stall, actor)),
             MoveKind::Repair => self.repair_some_node(game),
-            MoveKind::Work => return self.dice.scaled(6, 5),
+            MoveKind::Work => return self.dice.on_scale(odds::moves::ROUNDS_OF_WORK),
         }
-        self.dice.pick(&[0, 1, 1, 2, 2, 3, 4, 4, 6, 8, 12])
+        self.dice.pick(odds::moves::ROUNDS)
     }
 
     /// Makes an administrative request, mostly at a leader, because other nodes would only redirect it.
@@ -135,7 +141,7 @@ impl Adversary {
         let operation = self.dice.any(&game.arena.operations.administrative).cloned();
         let leads = |id: &NodeId| game.world().node(*id).is_some_and(|node| node.role() == LEADER);
         let to = match game.nodes().find(leads) {
-            Some(leader) if self.dice.percent(70) => leader,
+            Some(leader) if self.dice.percent(odds::moves::ADMINISTERS_AT_LEADER) => leader,
             _ => self.actor,
         };
         self.invoke_or_retry(game, operation, Some(to));
@@ -164,12 +170,14 @@ impl Adversary {
             game.play(Decision::Fault(Fault::HoldRequests(AnyProtocol::kind(&operation).name), to));
             game.play(Decision::Request { client, operation, to: Some(to) });
             // Later operations overtake the held request.
-            let work =
-                Work { successes: self.dice.pick(&[1, 3, 9]), ..Work::of(self.dice.scaled(30, 3)) };
+            let work = Work {
+                successes: self.dice.pick(odds::moves::OVERTAKING_SUCCESSES),
+                ..Work::of(self.dice.on_scale(odds::episode::WORK_EVENTS))
+            };
             self.work(game, work);
         }
         if let Some((node, _)) = game.episode.faults.hold
-            && self.dice.percent(70)
+            && self.dice.percent(odds::moves::RELEASES_REQUEST)
         {
             self.actor = node;
             game.play(Decision::Fault(Fault::ReleaseRequests, node));
@@ -188,10 +196,13 @@ impl Adversary {
         if !crashes {
             return game.play(input);
         }
-        game.play(Decision::CrashInside(input.into(), self.dice.scaled(1, 3) as u32));
+        game.play(Decision::CrashInside(
+            input.into(),
+            self.dice.on_scale(odds::moves::EFFECTS_BEFORE_CRASH) as u32,
+        ));
         // After an immediate restart, the rest of the exchange meets what the node has recovered.
         if let Some(node) = game.world().last().event.node()
-            && self.dice.percent(60)
+            && self.dice.percent(odds::moves::RESTARTS_IN_EXCHANGE)
         {
             game.play(Decision::Fault(Fault::Restart, node));
         }
@@ -212,8 +223,7 @@ impl Adversary {
             game.wait_for_any();
             return;
         };
-        if self.dice.percent(50) {
-            // Waiting for a later timer would fire those of the other nodes first.
+        if self.dice.percent(odds::moves::EARLIEST_TIMER) {
             let due =
                 |id| game.timers(id).filter(|(_, armed)| *armed == kind).min().map(|due| (due, id));
             self.actor = game.nodes().filter_map(due).min().map_or(self.actor, |(_, id)| id);
@@ -228,7 +238,10 @@ impl Adversary {
         operation: Option<AnyData>,
         to: Option<NodeId>,
     ) {
-        if !self.invoke(game, operation, to) && to.is_some() && self.dice.percent(50) {
+        if !self.invoke(game, operation, to)
+            && to.is_some()
+            && self.dice.percent(odds::moves::RETRIES_IF_BUSY)
+        {
             self.await_retry(game);
         }
     }
@@ -275,7 +288,7 @@ impl Adversary {
 
     /// Delivers `rounds` rounds of messages. If no message is left, time passes if `waits`; otherwise the exchange ends.
     fn exchange(&mut self, game: &mut Game<'_>, rounds: usize, waits: bool) {
-        let request_share = self.dice.pick(&[0, 10, 30]);
+        let request_share = self.dice.pick(odds::moves::REQUESTS_WHILE_WAITING);
         for _ in 0..rounds {
             // A message that follows a sync is sent only when the disk has answered.
             if self.await_syncs(game) {
@@ -310,7 +323,7 @@ impl Adversary {
             }
         }
         // Half of the exchanges leave their last syncs open, so that a crash can lose those writes.
-        if self.dice.percent(50) {
+        if self.dice.percent(odds::moves::AWAITS_LAST_SYNCS) {
             self.await_syncs(game);
         }
     }
@@ -330,7 +343,7 @@ impl Adversary {
     /// The messages of the next round, in the order of their arrival.
     pub(super) fn take_round(&mut self, game: &mut Game<'_>) -> Vec<usize> {
         let mut round = self.deliverable_fresh(game);
-        if !game.arena.is_fifo && self.dice.percent(50) {
+        if !game.arena.is_fifo && self.dice.percent(odds::moves::SHUFFLES) {
             self.dice.shuffle(&mut round);
         }
         round
@@ -358,7 +371,7 @@ impl Adversary {
             _ => false,
         };
         let is_milestone = !step.notes.is_empty() || matches!(step.event, Event::GiveUp { .. });
-        let stops = (is_new && self.dice.percent(30))
+        let stops = (is_new && self.dice.percent(odds::moves::STOPS_AT_NEW_STEP))
             || (is_milestone && self.dice.percent(self.strategy.stops_at_milestone));
         if stops {
             self.actor = step.event.node().unwrap_or(self.actor);

@@ -4,6 +4,7 @@ use orrery_sim::NodeId;
 
 use super::episode::Game;
 use super::moves::Adversary;
+use super::odds;
 
 /// Old messages are mostly chosen among so many of the latest.
 const RECENT: usize = 200;
@@ -13,7 +14,8 @@ const BURST: usize = 24;
 impl Adversary {
     /// Delivers many old messages in order, as after a congestion.
     pub(super) fn deliver_burst(&mut self, game: &mut Game<'_>) {
-        let to = if self.dice.percent(60) { Some(self.actor) } else { None };
+        let to =
+            if self.dice.percent(odds::network::OLD_TO_ACTOR) { Some(self.actor) } else { None };
         let old = deliverable(game, RECENT, to, true);
         for index in &old[old.len().saturating_sub(BURST)..] {
             self.deliver(game, *index);
@@ -23,8 +25,9 @@ impl Adversary {
     /// Delivers a few old messages of one kind to one node, mostly to the actor.
     pub(super) fn deliver_old(&mut self, game: &mut Game<'_>) {
         let window = self.dice.pick(&[RECENT / 8, RECENT, 8 * RECENT]);
-        let to = if self.dice.percent(60) { Some(self.actor) } else { None };
-        let only_undelivered = self.dice.percent(40);
+        let to =
+            if self.dice.percent(odds::network::OLD_TO_ACTOR) { Some(self.actor) } else { None };
+        let only_undelivered = self.dice.percent(odds::network::ONLY_UNDELIVERED);
         let mut old = deliverable(game, window, to, only_undelivered);
         // The kind is drawn first, so that frequent messages such as heartbeats do not crowd out the others.
         let Some(kind) = self.dice.any(kinds(game, &old)) else { return };
@@ -33,7 +36,7 @@ impl Adversary {
         self.actor = messages[self.dice.pick(&old)].address.to;
         old.retain(|index| messages[*index].address.to == self.actor);
         let first_response = messages.len();
-        for _ in 0..self.dice.pick(&[1, 1, 2, 3]) {
+        for _ in 0..self.dice.pick(odds::network::OLD_MESSAGES) {
             let index = self.dice.pick(&old);
             self.deliver(game, index);
         }
@@ -46,8 +49,7 @@ impl Adversary {
         let mut old = deliverable(game, 8 * RECENT, Some(self.actor), false);
         let messages = &game.episode.messages;
         let epoch = game.episode.summaries.epoch(self.actor);
-        // A message of a later epoch would tell the actor that it is behind.
-        if self.dice.percent(75) {
+        if self.dice.percent(odds::network::HIDES_LATER_EPOCHS) {
             old.retain(|index| messages[*index].epoch <= epoch);
         }
         // The first message of each class is taken below: the newest, a random one, or the oldest.
@@ -57,7 +59,7 @@ impl Adversary {
             _ => {}
         }
         let mut classes = vec![];
-        let delivered_share = self.dice.pick(&[100, 100, 60]);
+        let delivered_share = self.dice.pick(odds::network::REPLAYED_CLASSES);
         old.retain(|index| {
             let message = &messages[*index];
             let class = (message.kind_hash, message.address.from, message.epoch < epoch);
@@ -78,7 +80,7 @@ impl Adversary {
 
     /// Mostly delivers the answers to old messages, whatever the group is.
     fn deliver_responses(&mut self, game: &mut Game<'_>, mut first_response: usize) {
-        for _ in 0..self.dice.pick(&[0, 1, 1, 2]) {
+        for _ in 0..self.dice.pick(odds::network::ROUNDS_OF_RESPONSES) {
             self.await_syncs(game);
             let answers = first_response..game.episode.messages.len().min(first_response + BURST);
             first_response = game.episode.messages.len();

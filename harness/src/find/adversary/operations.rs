@@ -10,6 +10,7 @@ use orrery_sim::{ClientId, NodeId};
 
 use super::dice::Dice;
 use super::episode::Game;
+use super::odds;
 use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
 
@@ -42,11 +43,10 @@ impl Operations {
         dice: &mut Dice,
     ) -> Result<Self, CaseError> {
         let mut workload = case.clients.workload.clone();
-        // Operations on different keys show nothing about each other.
         if let Some(workload) = &mut workload
-            && dice.percent(90)
+            && dice.percent(odds::world::FEW_KEYS)
         {
-            let few = workload.keys.min(dice.pick(&[1, 1, 1, 2]));
+            let few = workload.keys.min(dice.pick(odds::world::KEYS));
             let with = |keys| Workload { keys, ..workload.clone() };
             // Some workloads need more than one key.
             let mut fewer = (few..workload.keys.min(few + 2)).map(with);
@@ -139,7 +139,7 @@ impl Game<'_> {
             return Some((dice.any(scripted)?.0.clone(), None));
         }
         // A program may rely on the plan: that requests come in its order, at most once, and at their nodes.
-        let skipped = dice.pick(&[0, 0, 0, 0, 0, 1]);
+        let skipped = dice.pick(odds::world::SKIPPED_REQUESTS);
         let index = self.episode.next_request + skipped;
         self.episode.next_request = index + 1;
         scripted.get(index).cloned()

@@ -13,11 +13,12 @@ use super::campaign::Campaign;
 use super::decision::{Decision, Due};
 use super::dice::Dice;
 use super::episode::Game;
+use super::judge;
 use super::moves::Adversary;
+use super::odds;
 use super::old_messages::old_responses;
 use super::script::Script;
 use super::strategy::Strategy;
-use super::{ARCHIVE_PERCENT, judge};
 use crate::run::case::CaseError;
 
 /// The most rounds of one node in a row.
@@ -38,7 +39,8 @@ pub(in crate::find) fn play_rounds(
     while campaign.goes_on() {
         campaign.episodes += 1;
         let mut dice = Dice::new(arena.case.seed, campaign.episodes);
-        let archived = if dice.percent(ARCHIVE_PERCENT) { archive.take(&mut dice) } else { None };
+        let archived =
+            if dice.percent(odds::episode::CONTINUES) { archive.take(&mut dice) } else { None };
         let is_new = archived.is_none();
         let episode = archived.map_or_else(|| start.clone(), |(episode, _)| episode);
         let mut game = Game::resume(&arena, episode, Some(campaign.observer_of_steps()));
@@ -86,12 +88,12 @@ impl<'a> Rounds<'a> {
             last_round,
             silent: vec![],
             has_succeeded: false,
-            reaches_all: dice.percent(15),
-            has_old_responses: dice.percent(75),
-            completions: dice.pick(&[5, 5, 30]),
-            old_requests: dice.pick(&[0, 10, 40]),
-            restarts: dice.pick(&[0, 20, 50]) * u32::from(game.arena.allows_restarts()),
-            operations: dice.pick(&[10, 10, 40]),
+            reaches_all: dice.percent(odds::rounds::REACHES_ALL),
+            has_old_responses: dice.percent(odds::rounds::OLD_RESPONSES),
+            completions: dice.pick(odds::rounds::COMPLETIONS),
+            old_requests: dice.pick(odds::rounds::OLD_REQUESTS),
+            restarts: dice.pick(odds::rounds::RESTARTS) * u32::from(game.arena.allows_restarts()),
+            operations: dice.pick(odds::rounds::OPERATIONS),
             adversary: Adversary::new(game, Strategy::after(None, game, &mut dice), dice),
         }
     }
@@ -99,10 +101,14 @@ impl<'a> Rounds<'a> {
     /// Lets nodes act until an operation succeeds. Those that have not heard of the success then go on alone.
     fn play(&mut self, game: &mut Game<'_>, is_new: bool, archive: &mut Archive) {
         // A warm-up would use up the few requests of a plan.
-        if is_new && !game.arena.operations.is_scripted() && self.adversary.dice.percent(40) {
+        if is_new
+            && !game.arena.operations.is_scripted()
+            && self.adversary.dice.percent(odds::rounds::WARMS_UP)
+        {
             self.adversary.warm_up(game);
         }
-        for _ in 0..self.adversary.dice.scaled(if is_new { 4 } else { 2 }, 3) {
+        let actors = if is_new { odds::episode::FIRST_MOVES } else { odds::episode::FURTHER_MOVES };
+        for _ in 0..self.adversary.dice.on_scale(actors) {
             self.has_succeeded = self.play_actor(game);
             if self.has_succeeded {
                 break;
@@ -172,8 +178,7 @@ impl<'a> Rounds<'a> {
             !waiting.is_empty() && waiting.iter().all(|it| !messages[*it].has_arrived);
         let first_message = messages.len();
         game.repair(actor);
-        // A short timer mostly repeats requests, and a long one begins anew.
-        let timer = if adversary.dice.percent(70) {
+        let timer = if adversary.dice.percent(odds::rounds::LONGEST_TIMER) {
             game.timers(actor).max()
         } else {
             adversary.dice.any(game.timers(actor))
@@ -181,8 +186,7 @@ impl<'a> Rounds<'a> {
         if let Some((_, kind)) = timer
             && !adversary.dice.percent(self.operations)
         {
-            // Requests that nobody has received yet serve as well as new ones.
-            if is_undelivered && adversary.dice.percent(70) {
+            if is_undelivered && adversary.dice.percent(odds::rounds::REUSES_REQUESTS) {
                 return 0;
             }
             game.play(Decision::Await(Due::Timer(actor, kind)));
@@ -231,10 +235,11 @@ impl<'a> Rounds<'a> {
         let enough = if self.reaches_all { group.len() } else { majority };
         let is_last = *self.last_round == Some(messages[requests[0]].kind_hash);
         // Earlier rounds mostly succeed and the last one mostly fails, which leaves an operation half done.
-        let success_share = if is_last { self.completions } else { 90 };
+        let success_share =
+            if is_last { self.completions } else { odds::rounds::EARLIER_ROUND_SUCCEEDS };
         let size = if self.has_succeeded || dice.percent(success_share) {
             enough
-        } else if dice.percent(70) {
+        } else if dice.percent(odds::rounds::LACKS_ONE_RESPONSE) {
             majority - 1
         } else {
             dice.below(majority)

@@ -3,6 +3,7 @@
 use super::connectivity::Connectivity;
 use super::dice::Dice;
 use super::episode::Game;
+use super::odds;
 
 /// How a move begins.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,49 +65,65 @@ impl Strategy {
     /// episodes keep it.
     pub(super) fn after(before: Option<Self>, game: &Game<'_>, dice: &mut Dice) -> Self {
         match before {
-            Some(before) if dice.percent(30) => before,
+            Some(before) if dice.percent(odds::strategy::IS_KEPT) => before,
             Some(Self { connectivity, .. }) => Self::draw(game, connectivity, dice),
             None => Self::draw(game, Connectivity::everything(game.arena.case.nodes), dice),
         }
     }
 
     fn draw(game: &Game<'_>, connectivity: Connectivity, dice: &mut Dice) -> Self {
-        // A quarter of the strategies lack a given kind of move altogether.
         let mut weight =
-            |least, doublings| if dice.percent(25) { 0 } else { dice.scaled(least, doublings) };
+            |scale| if dice.percent(odds::strategy::LACKS_MOVE) { 0 } else { dice.on_scale(scale) };
         let is_administered = !game.arena.operations.administrative.is_empty();
         let mut weights = [
             (MoveKind::Timer, 0),
-            (MoveKind::Request, weight(10, 3)),
-            (MoveKind::Administer, weight(5, 3) * usize::from(is_administered)),
-            (MoveKind::Old, weight(4, 4)),
-            (MoveKind::Retry, weight(2, 3)),
-            (MoveKind::Disconnect, weight(3, 4) * usize::from(game.arena.allows_disconnects())),
-            (MoveKind::Crash, weight(3, 4)),
-            (MoveKind::CrashInside, weight(1, 3) * usize::from(game.arena.crashes_inside)),
-            (MoveKind::Wipe, weight(2, 4) * usize::from(game.arena.wipes > 0)),
-            (MoveKind::LateRequest, weight(1, 3) * usize::from(game.arena.allows_late_requests())),
-            (MoveKind::Pause, weight(1, 2)),
-            (MoveKind::Stall, weight(1, 3)),
-            (MoveKind::Repair, 8),
-            (MoveKind::Work, weight(4, 3)),
+            (MoveKind::Request, weight(odds::strategy::REQUEST)),
+            (
+                MoveKind::Administer,
+                weight(odds::strategy::ADMINISTER) * usize::from(is_administered),
+            ),
+            (MoveKind::Old, weight(odds::strategy::OLD)),
+            (MoveKind::Retry, weight(odds::strategy::RETRY)),
+            (
+                MoveKind::Disconnect,
+                weight(odds::strategy::DISCONNECT) * usize::from(game.arena.allows_disconnects()),
+            ),
+            (MoveKind::Crash, weight(odds::strategy::CRASH)),
+            (
+                MoveKind::CrashInside,
+                weight(odds::strategy::CRASH_INSIDE) * usize::from(game.arena.crashes_inside),
+            ),
+            (MoveKind::Wipe, weight(odds::strategy::WIPE) * usize::from(game.arena.wipes > 0)),
+            (
+                MoveKind::LateRequest,
+                weight(odds::strategy::LATE_REQUEST)
+                    * usize::from(game.arena.allows_late_requests()),
+            ),
+            (MoveKind::Pause, weight(odds::strategy::PAUSE)),
+            (MoveKind::Stall, weight(odds::strategy::STALL)),
+            (MoveKind::Repair, odds::strategy::REPAIR),
+            (MoveKind::Work, weight(odds::strategy::WORK)),
             // Other worlds draw nothing here, so they keep their episodes.
             (
                 MoveKind::Upgrade,
-                if game.arena.installable.is_empty() { 0 } else { 4 + weight(4, 3) },
+                if game.arena.installable.is_empty() {
+                    0
+                } else {
+                    odds::strategy::LEAST_UPGRADE + weight(odds::strategy::UPGRADE)
+                },
             ),
         ];
         // Every strategy has timers, because they let time pass.
-        weights[0].1 = dice.scaled(20, 2);
+        weights[0].1 = dice.on_scale(odds::strategy::TIMER);
         Self {
             weights,
-            loss: dice.pick(&[0, 0, 3, 15]),
-            old_messages: dice.pick(&[0, 0, 5, 30]),
-            copies: dice.pick(&[0, 30, 100]),
-            stops_at_milestone: dice.pick(&[0, 5, 25]),
-            same_group: dice.pick(&[0, 40, 80]),
-            further_requests: dice.pick(&[0, 40, 70]),
-            restarts: dice.pick(&[0, 0, 0, 30]) * u32::from(game.arena.allows_restarts()),
+            loss: dice.pick(odds::strategy::LOSS),
+            old_messages: dice.pick(odds::strategy::OLD_MESSAGES),
+            copies: dice.pick(odds::strategy::COPIES),
+            stops_at_milestone: dice.pick(odds::strategy::STOPS_AT_MILESTONE),
+            same_group: dice.pick(odds::strategy::SAME_GROUP),
+            further_requests: dice.pick(odds::strategy::FURTHER_REQUESTS),
+            restarts: dice.pick(odds::strategy::RESTARTS) * u32::from(game.arena.allows_restarts()),
             connectivity,
         }
     }

@@ -7,6 +7,7 @@ use super::decision::Decision;
 use super::dice::Dice;
 use super::episode::Game;
 use super::faults::Fault;
+use super::odds;
 
 impl Game<'_> {
     fn other_version(&self, id: NodeId) -> Version {
@@ -15,7 +16,7 @@ impl Game<'_> {
 
     /// Upgrades all nodes at the start of some episodes. Otherwise the new version would rarely write what is written only once.
     pub(super) fn draw_first_version(&mut self, dice: &mut Dice) {
-        if !self.arena.installable.is_empty() && dice.percent(30) {
+        if !self.arena.installable.is_empty() && dice.percent(odds::world::STARTS_UPGRADED) {
             for id in self.nodes() {
                 self.play(Decision::Fault(Fault::Install(Version::New), id));
             }
@@ -25,7 +26,7 @@ impl Game<'_> {
     /// Upgrades the actor, or rolls it back. Some other nodes may follow.
     pub(super) fn change_version(&mut self, actor: NodeId, dice: &mut Dice) {
         let version = self.other_version(actor);
-        let share = dice.pick(&[0, 0, 50, 100]);
+        let share = dice.pick(odds::world::FURTHER_UPGRADES);
         for id in self.nodes() {
             if id == actor || dice.percent(share) {
                 self.play(Decision::Fault(Fault::Install(version), id));

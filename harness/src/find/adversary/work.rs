@@ -5,6 +5,7 @@ use orrery_sim::NodeId;
 use super::decision::Decision;
 use super::episode::Game;
 use super::moves::Adversary;
+use super::odds;
 
 /// Clients invoke at most one operation in so many events, unless all are idle.
 const EVENTS_PER_REQUEST: u64 = 40;
@@ -33,10 +34,10 @@ impl Adversary {
         let start = game.world().events();
         let first_entry = game.world().history().len();
         let mut next_request = start;
-        let administrative_share = self.dice.pick(&[0, 30, 60]);
+        let administrative_share = self.dice.pick(odds::episode::ADMINISTRATIVE_REQUESTS);
         let mut was_refused = false;
         // Mostly the messages that follow the last answer still arrive.
-        let drains = self.dice.percent(70);
+        let drains = self.dice.percent(odds::episode::DRAINS);
         let mut round = vec![];
         while game.world().events() < start + work.events
             && !game.has_ended()

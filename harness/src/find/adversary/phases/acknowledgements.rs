@@ -6,15 +6,17 @@ use orrery_sim::NodeId;
 use super::phase::{Cut, Phase};
 use super::walk::Walk;
 use crate::find::adversary::episode::Episode;
+use crate::find::adversary::odds;
 
 impl Walk<'_> {
     /// Tests the operation that `group` has just completed.
     pub(super) fn test_acknowledgement(&mut self, group: &[NodeId]) {
-        // The operation must survive the restart of all who took part.
-        if self.dice().percent(30) {
+        if self.dice().percent(odds::phases::READS_AFTER_SUCCESS) {
             self.on_copy(self.game.episode.clone(), |walk| {
                 let other = walk.other_majority(group);
-                if walk.game.arena.allows_restarts() && walk.dice().percent(70) {
+                if walk.game.arena.allows_restarts()
+                    && walk.dice().percent(odds::phases::RESTARTS_PARTICIPANTS)
+                {
                     for node in group {
                         walk.game.restart(*node);
                     }
@@ -25,9 +27,9 @@ impl Walk<'_> {
         }
         // Those who took no part, such as a deposed leader, must not answer from their old state.
         let outsiders: Vec<NodeId> = self.game.nodes().filter(|id| !group.contains(id)).collect();
-        if !outsiders.is_empty() && self.dice().percent(40) {
+        if !outsiders.is_empty() && self.dice().percent(odds::phases::READS_AT_OUTSIDERS) {
             self.on_copy(self.game.episode.clone(), |walk| {
-                let old_responses = walk.dice().pick(&[0, 100]);
+                let old_responses = walk.dice().pick(odds::phases::OLD_RESPONSES_FOR_OUTSIDERS);
                 walk.isolate(&outsiders);
                 walk.work(&Phase {
                     old_responses,
@@ -42,7 +44,7 @@ impl Walk<'_> {
     pub(super) fn should_read_first(&mut self, group: &[NodeId]) -> bool {
         group.len() >= self.majority()
             && self.game.successes_since(0) > 0
-            && self.dice().percent(50)
+            && self.dice().percent(odds::phases::READS_BEFORE_WRITE)
     }
 
     /// Lets `group` read in `before`, the state in which it has just been asked to write.

@@ -13,13 +13,12 @@ use crate::find::adversary::episode::Game;
 use crate::find::adversary::faults::Fault;
 use crate::find::adversary::messages::SentMessage;
 use crate::find::adversary::novelty::{hash, mix};
+use crate::find::adversary::odds;
 
 /// The most holds at once.
 const MAX_HOLDS: usize = 3;
 /// The end of a hold delivers at most so many of its messages.
 const MAX_MESSAGES: usize = 6;
-/// Even the rarest kind passes sometimes, so that the messages behind it can be held too.
-const MAX_PERCENT: u64 = 70;
 
 /// What a hold takes besides its first message.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -88,7 +87,10 @@ impl HeldKinds {
     fn chance(&self, kind: u64, usual: u32) -> u32 {
         let total: u64 = self.0.values().sum();
         let scaled = |count: &u64| u64::from(usual) * total / (count * self.0.len() as u64);
-        self.0.get(&kind).map_or(MAX_PERCENT, scaled).min(MAX_PERCENT) as u32
+        self.0
+            .get(&kind)
+            .map_or(odds::races::LIKELIEST_HOLD, scaled)
+            .min(odds::races::LIKELIEST_HOLD) as u32
     }
 }
 
@@ -141,7 +143,7 @@ impl Walk<'_> {
         let new = game.episode.fresh.iter().copied().filter(|index| *index >= first_message);
         let sent = dice.any(new.filter(is_to_node));
         if let Some(kind) = unsynced_kind(game, from)
-            && (sent.is_none() || dice.percent(30))
+            && (sent.is_none() || dice.percent(odds::races::HOLDS_DISK))
         {
             return Some(Hold { from, to: from, kind, scope: Scope::Disk, messages: vec![] });
         }

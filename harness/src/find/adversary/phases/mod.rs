@@ -39,6 +39,7 @@ use super::campaign::Campaign;
 use super::dice::Dice;
 use super::episode::Game;
 use super::judge;
+use super::odds;
 use super::script::Script;
 use crate::run::case::CaseError;
 
@@ -64,10 +65,14 @@ pub(in crate::find) fn play_phases(
     mut arena: Arena,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Script>, CaseError> {
-    set_up_clients(&mut arena, 60);
+    set_up_clients(&mut arena, odds::phases::PATIENT_CLIENTS);
     let start = Game::start(&arena, Some(campaign.observer_of_steps()))?;
     // The share of the events for walks that continue from a kept state.
-    let archive_percent = if are_copies_dear(&start) { 30 } else { 50 };
+    let archive_percent = if are_copies_dear(&start) {
+        odds::phases::CONTINUED_EVENTS_IF_DEAR
+    } else {
+        odds::phases::CONTINUED_EVENTS
+    };
     let start = start.episode;
     let mut shared = Shared::default();
     let first_event = campaign.events;

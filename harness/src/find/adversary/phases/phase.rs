@@ -6,6 +6,7 @@ use orrery_sim::{Effect, Node, NodeId, SimTime};
 use super::requests::Clients;
 use super::walk::Walk;
 use crate::find::adversary::episode::Game;
+use crate::find::adversary::odds;
 use crate::find::adversary::old_messages::old_responses;
 
 /// The operations of a phase.
@@ -220,7 +221,8 @@ impl Walk<'_> {
             // A group without timers would wait until the clients give up, which uses up the time of the walk.
             Timers::UntilRequest | Timers::Always => {
                 let has_timer = |id: &NodeId| self.game.timers(*id).next().is_some();
-                phase.group.iter().any(has_timer) || self.dice().percent(10)
+                phase.group.iter().any(has_timer)
+                    || self.dice().percent(odds::phases::WAITS_WITHOUT_TIMER)
             }
         }
     }
@@ -230,7 +232,7 @@ impl Walk<'_> {
         let usual = self.shared.requests.usual_length(self.game.arena.case.nodes);
         if let Some(steps) = phase.steps {
             steps
-        } else if self.dice().percent(3) {
+        } else if self.dice().percent(odds::phases::IS_LONG) {
             4 * usual
         } else if phase.group.len() < self.majority() || phase.task == Task::Finish {
             phase.delay + 2 + self.dice().below(usual / 4 + 1)
@@ -246,7 +248,8 @@ impl Walk<'_> {
         let before = game.world().events();
         let mut round = adversary.deliverable_fresh(game);
         round.retain(|index| !game.world().is_paused(game.episode.messages[*index].address.to));
-        let syncs_first = round.is_empty() || (is_shuffled && adversary.dice.percent(30));
+        let syncs_first =
+            round.is_empty() || (is_shuffled && adversary.dice.percent(odds::phases::SYNCS_FIRST));
         if syncs_first && game.pending_sync().is_some() {
             return game.wait_for_any();
         }

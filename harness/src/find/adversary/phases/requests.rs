@@ -15,6 +15,7 @@ use super::walk::Walk;
 use crate::find::adversary::decision::{Decision, Due};
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::episode::Game;
+use crate::find::adversary::odds;
 use crate::run::reads::Reads;
 
 /// Reads and writes are chosen among so many drawn operations.
@@ -192,7 +193,8 @@ impl Walk<'_> {
         let responses = self.shared.requests.responses.get(&(role, task));
         let (refused, accepted) = responses.copied().unwrap_or_default();
         self.game.arena.entries.contains(&node)
-            && (refused <= MAX_REFUSALS * (1 + accepted) || self.dice().percent(2))
+            && (refused <= MAX_REFUSALS * (1 + accepted)
+                || self.dice().percent(odds::phases::ASKS_REFUSING_ROLE))
     }
 
     /// Makes a request, and takes it back if the node refuses it. With `readers`, a copy of the run reads there in its place.

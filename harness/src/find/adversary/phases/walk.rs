@@ -15,6 +15,7 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::episode::{Episode, Game};
 use crate::find::adversary::faults::Fault;
 use crate::find::adversary::moves::Adversary;
+use crate::find::adversary::odds;
 use crate::find::adversary::old_messages::latest_undelivered;
 use crate::find::adversary::strategy::Strategy;
 
@@ -42,7 +43,7 @@ pub(super) struct Walk<'a> {
 
 impl<'a> Walk<'a> {
     pub(super) fn new(game: Game<'a>, mut dice: Dice, shared: &'a mut Shared) -> Self {
-        let is_plain = dice.percent(55);
+        let is_plain = dice.percent(odds::phases::IS_PLAIN);
         Self::begin(game, dice, shared, is_plain)
     }
 
@@ -95,9 +96,9 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn play_from_start(&mut self) {
-        self.fields = self.dice().percent(50).then(Fields::default);
+        self.fields = self.dice().percent(odds::phases::COMPARES_FIELDS).then(Fields::default);
         self.game.draw_first_version(&mut self.adversary.dice);
-        for _ in 0..2 + self.dice().below(6) {
+        for _ in 0..self.dice().pick(odds::phases::FIRST_PHASES) {
             self.play_phase();
         }
     }
@@ -106,7 +107,7 @@ impl<'a> Walk<'a> {
         self.fields = Some(Fields::default());
         let cut_node = self.game.world().last().event.node();
         self.adversary.actor = cut_node.unwrap_or(self.adversary.actor);
-        for _ in 0..self.dice().pick(&[0, 1, 1, 1, 2, 2]) {
+        for _ in 0..self.dice().pick(odds::phases::FURTHER_PHASES) {
             self.play_phase();
         }
     }
@@ -120,14 +121,13 @@ impl<'a> Walk<'a> {
     pub(super) fn end_with_reads(&mut self) {
         self.fields = None;
         let mut group = self.draw_group(self.majority());
-        // The nodes that have been left out are the most likely to have missed something.
-        if self.dice().percent(70) {
+        if self.dice().percent(odds::phases::READS_AT_IDLE_NODES) {
             let mut latest: Vec<NodeId> = self.game.nodes().collect();
             latest.sort_by_key(|id| Reverse(self.game.episode.summaries.event(*id)));
             group = self.other_majority(&latest[..self.majority()]);
         }
-        for _ in 0..self.dice().pick(&[1, 2]) {
-            if self.dice().percent(40) {
+        for _ in 0..self.dice().pick(odds::phases::LAST_READS) {
+            if self.dice().percent(odds::phases::RESTARTS_BEFORE_READ) {
                 self.restart_some();
             }
             self.isolate(&group);
@@ -144,17 +144,16 @@ impl<'a> Walk<'a> {
         // Walks that continue from the same state get different timeouts.
         self.game.play(Decision::Reseed(seed));
         self.restart_some();
-        // Moves have the rarer faults, such as lost disks, upgrades, and crashes inside a handler.
-        if self.disturbs(10) {
+        if self.disturbs(odds::phases::MOVE) {
             self.adversary.play(&mut self.game);
         }
         let phase = self.draw_phase();
         self.isolate(&phase.group);
-        if self.disturbs(15) {
+        if self.disturbs(odds::phases::STALL) {
             let node = self.dice().pick(&phase.group);
             self.game.play(Decision::Fault(Fault::Stall, node));
         }
-        if self.disturbs(20) {
+        if self.disturbs(odds::phases::FILTER) {
             let node = self.dice().pick(&phase.group);
             self.adversary.strategy.connectivity.block_some(
                 &self.game,
@@ -172,34 +171,58 @@ impl<'a> Walk<'a> {
         let majority = self.majority();
         let is_administered = !self.game.arena.operations.administrative.is_empty();
         let any = 1 + self.dice().below(nodes);
-        let size = self.dice().weighted(&[(majority, 90), (nodes, 5), (any, 30)]);
+        let size = self.dice().weighted(&[
+            (majority, odds::phases::MAJORITY),
+            (nodes, odds::phases::ALL_NODES),
+            (any, odds::phases::ANY_GROUP),
+        ]);
         let group = self.draw_group(size);
-        let has_old_responses = self.disturbs(if size < majority { 90 } else { 35 });
-        let has_old_messages = self.disturbs(30);
+        let has_old_responses = self.disturbs(if size < majority {
+            odds::phases::OLD_RESPONSES_IN_MINORITY
+        } else {
+            odds::phases::OLD_RESPONSES_IN_MAJORITY
+        });
+        let has_old_messages = self.disturbs(odds::phases::HAS_OLD_MESSAGES);
         let dice = self.dice();
         let task = dice.weighted(&[
-            (Task::Write, 10),
-            (Task::Read, 3),
-            (Task::Any, 1),
-            (Task::Finish, 2),
-            (Task::Administer, 6 * usize::from(is_administered)),
+            (Task::Write, odds::phases::WRITE),
+            (Task::Read, odds::phases::READ),
+            (Task::Any, odds::phases::ANY_OPERATION),
+            (Task::Finish, odds::phases::FINISH),
+            (Task::Administer, odds::phases::ADMINISTER * usize::from(is_administered)),
         ]);
-        let steps = dice.scaled(1, 3) + dice.below(size) - 1;
+        let steps = dice.on_scale(odds::phases::CUT_POINTS) + dice.below(size) - 1;
         let cut = dice.weighted(&[
-            (Cut::Never, 35),
-            (Cut::AfterRequest(steps), 40),
-            (Cut::AfterStart(2 * steps + 1), 25),
+            (Cut::Never, odds::phases::UNCUT),
+            (Cut::AfterRequest(steps), odds::phases::CUT_AFTER_REQUEST),
+            (Cut::AfterStart(2 * steps + 1), odds::phases::CUT_AFTER_START),
         ]);
         Phase {
             task,
             cut,
-            operations: if dice.percent(8) { dice.scaled(2, 2) } else { 1 },
-            concurrency: if dice.percent(20) { dice.pick(&[2, 2, 3]) } else { 1 },
-            delay: if dice.percent(25) { dice.below(8 * size) } else { 0 },
-            is_shuffled: dice.percent(50),
-            drains: dice.percent(25),
-            old_responses: if has_old_responses { dice.pick(&[30, 100]) } else { 0 },
-            old_messages: if has_old_messages { 20 } else { 0 },
+            operations: if dice.percent(odds::phases::HAS_MANY_OPERATIONS) {
+                dice.on_scale(odds::phases::MANY_OPERATIONS)
+            } else {
+                1
+            },
+            concurrency: if dice.percent(odds::phases::IS_CONCURRENT) {
+                dice.pick(odds::phases::CONCURRENCY)
+            } else {
+                1
+            },
+            delay: if dice.percent(odds::phases::DELAYS_REQUEST) {
+                dice.below(8 * size)
+            } else {
+                0
+            },
+            is_shuffled: dice.percent(odds::phases::SHUFFLES),
+            drains: dice.percent(odds::phases::DRAINS),
+            old_responses: if has_old_responses {
+                dice.pick(odds::phases::OLD_RESPONSES)
+            } else {
+                0
+            },
+            old_messages: if has_old_messages { odds::phases::OLD_MESSAGES } else { 0 },
             may_read_first: true,
             ..Phase::reading(&group)
         }
@@ -220,8 +243,7 @@ impl<'a> Walk<'a> {
     /// A bare majority that has as few nodes of `group` as possible.
     pub(super) fn other_majority(&mut self, group: &[NodeId]) -> Vec<NodeId> {
         let mut other = self.draw_group(usize::MAX);
-        // The node that has answered knows the most.
-        if self.dice().percent(70) {
+        if self.dice().percent(odds::phases::AVOIDS_LAST_ACTOR) {
             other.sort_by_key(|id| *id == self.adversary.actor);
         }
         other.sort_by_key(|id| group.contains(id));
@@ -240,15 +262,15 @@ impl<'a> Walk<'a> {
         for node in self.game.nodes() {
             let has_unsynced = self.game.world().journal(node).unsynced().len() > 0;
             let share = if node == cut_node {
-                35
+                odds::phases::RESTARTS_CUT_NODE
             } else if has_unsynced {
-                25
+                odds::phases::RESTARTS_UNSYNCED_NODE
             } else {
-                10
+                odds::phases::RESTARTS_OTHER_NODE
             };
             if self.dice().percent(share) {
                 self.game.restart(node);
-                if self.disturbs(25) {
+                if self.disturbs(odds::phases::REPLAYS) {
                     self.adversary.actor = node;
                     self.adversary.replay(&mut self.game);
                 }
@@ -268,14 +290,13 @@ impl<'a> Walk<'a> {
         self.connect(group);
         let Self { game, adversary: Adversary { dice, .. }, .. } = self;
         // The group either continues what was interrupted, or has lost those messages.
-        if dice.percent(40) {
+        if dice.percent(odds::phases::KEEPS_MESSAGES) {
             game.episode.fresh = latest_undelivered(game);
         } else {
             game.episode.fresh.clear();
             game.disconnect_backlogs(group);
         }
-        // A paused node makes no events, and its epoch does not run ahead.
-        let pauses = dice.percent(80);
+        let pauses = dice.percent(odds::phases::PAUSES_OTHERS);
         for node in game.nodes() {
             if group.contains(&node) {
                 game.repair(node);
@@ -301,7 +322,8 @@ impl<'a> Walk<'a> {
         let is_new = self.offer_state(node);
         // What a crash between two writes leaves does not show in the fields.
         let is_between_writes = is_sync || open_writes > 1;
-        let restarts = is_new || (is_between_writes && self.dice().percent(50));
+        let restarts = is_new
+            || (is_between_writes && self.dice().percent(odds::phases::RESTARTS_BETWEEN_WRITES));
         if restarts && self.game.arena.allows_restarts() && !self.are_copies_dear {
             let original = self.game.episode.clone();
             self.game.restart(node);

@@ -30,14 +30,13 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::episode::Game;
 use crate::find::adversary::judge;
 use crate::find::adversary::novelty::mix;
+use crate::find::adversary::odds;
 use crate::find::adversary::script::Script;
 use crate::run::case::CaseError;
 
 use moves::Outcome;
 use tree::{Position, State, Tree};
 
-/// The share of the races that continue from a kept state, in percent.
-const TREE_PERCENT: u32 = 88;
 const MAX_MOVES: usize = 5;
 
 /// What the races of a campaign have learned.
@@ -67,7 +66,7 @@ pub(in crate::find) fn play_races(
     mut arena: Arena,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Script>, CaseError> {
-    set_up_clients(&mut arena, 35);
+    set_up_clients(&mut arena, odds::races::PATIENT_CLIENTS);
     let game = Game::start(&arena, Some(campaign.observer_of_steps()))?;
     let start = State {
         group: game.nodes().collect(),
@@ -80,7 +79,7 @@ pub(in crate::find) fn play_races(
     while campaign.goes_on() {
         campaign.episodes += 1;
         let mut dice = Dice::new(arena.case.seed, campaign.episodes);
-        let kept = if dice.percent(TREE_PERCENT) {
+        let kept = if dice.percent(odds::races::CONTINUES) {
             learned.tree.take(&campaign.novelty, &mut dice)
         } else {
             None
@@ -127,8 +126,9 @@ impl Race<'_, '_> {
             let holds = self.walk.holds.len();
             let outcome = self.play_move();
             let has_new_hold = self.walk.holds.len() > holds;
-            // Nothing has overtaken the holds, so further moves would mostly repeat other races.
-            let stops = !outcome.is_progress && !has_new_hold && self.dice().percent(70);
+            let stops = !outcome.is_progress
+                && !has_new_hold
+                && self.dice().percent(odds::races::STOPS_WITHOUT_PROGRESS);
             self.position = self.position.after(outcome, &self.walk.holds);
             let is_root = has_new_hold && self.keep_as_root(outcome);
             if !is_root && !stops {
@@ -142,7 +142,7 @@ impl Race<'_, '_> {
             }
         }
         // The held messages may also never arrive.
-        if self.dice().percent(50) {
+        if self.dice().percent(odds::races::NEVER_RELEASES) {
             self.look_for_harm(false);
         }
     }

@@ -6,10 +6,9 @@ use super::Race;
 use crate::find::adversary::decision::Decision;
 use crate::find::adversary::faults::Fault;
 use crate::find::adversary::novelty::{hash, mix};
+use crate::find::adversary::odds;
 use crate::find::adversary::phases::phase::{Cut, Phase, Task, Timers};
 
-/// The chance of each kind of message in a move that may begin a hold, in percent.
-const HOLD_PERCENT: u32 = 36;
 /// A class of group that has failed so often for each success is hardly tried again. It lacks a coordinator, for example.
 const MAX_FAILURES: u64 = 5;
 
@@ -47,13 +46,13 @@ impl Race<'_, '_> {
     /// Lets all nodes work from their start, mostly until something is held.
     pub(super) fn begin(&mut self) -> Outcome {
         self.walk.game.draw_first_version(&mut self.walk.adversary.dice);
-        if self.dice().percent(60) {
+        if self.dice().percent(odds::races::WARMS_UP) {
             self.operate(Cut::Never, Timers::Always);
         }
-        let (outcome, _) = self.operate(Cut::AtHold(HOLD_PERCENT), Timers::Always);
+        let (outcome, _) = self.operate(Cut::AtHold(odds::races::HOLD), Timers::Always);
         // Some nodes respond at once, and tell the others later.
         if self.walk.holds.is_empty() {
-            self.wait(Cut::AtHold(2 * HOLD_PERCENT));
+            self.wait(Cut::AtHold(2 * odds::races::HOLD));
         }
         outcome
     }
@@ -61,20 +60,19 @@ impl Race<'_, '_> {
     pub(super) fn play_move(&mut self) -> Outcome {
         let arena = self.walk.game.arena;
         let nodes = arena.case.nodes as usize;
-        // A hold that stays open would mostly block the operations that should overtake it.
         for hold in &mut self.walk.holds {
-            if self.walk.adversary.dice.percent(75) {
+            if self.walk.adversary.dice.percent(odds::races::CLOSES_HOLD) {
                 hold.close();
             }
         }
-        let may_hold = self.walk.holds.is_empty() || self.dice().percent(50);
-        let cut = if may_hold { Cut::AtHold(HOLD_PERCENT) } else { Cut::Never };
+        let may_hold = self.walk.holds.is_empty() || self.dice().percent(odds::races::FURTHER_HOLD);
+        let cut = if may_hold { Cut::AtHold(odds::races::HOLD) } else { Cut::Never };
         let weights = [
-            (Move::Operate, 10 * usize::from(arena.operations.has_workload())),
-            (Move::Restart, 7 * usize::from(arena.allows_restarts())),
-            (Move::LeaveOut, 5 * usize::from(nodes > 1)),
-            (Move::Heal, 4 * usize::from(self.group.len() < nodes)),
-            (Move::Wait, 6),
+            (Move::Operate, odds::races::OPERATE * usize::from(arena.operations.has_workload())),
+            (Move::Restart, odds::races::RESTART * usize::from(arena.allows_restarts())),
+            (Move::LeaveOut, odds::races::LEAVE_OUT * usize::from(nodes > 1)),
+            (Move::Heal, odds::races::HEAL * usize::from(self.group.len() < nodes)),
+            (Move::Wait, odds::races::WAIT),
             (Move::Release, self.walk.holds.len()),
         ];
         match self.dice().weighted(&weights) {
@@ -100,7 +98,7 @@ impl Race<'_, '_> {
     fn draw_target(&mut self) -> (NodeId, &'static str) {
         let adversary = &mut self.walk.adversary;
         match self.walk.holds.last() {
-            Some(hold) if adversary.dice.percent(80) => {
+            Some(hold) if adversary.dice.percent(odds::races::AIMS_AT_HOLD) => {
                 adversary.dice.pick(&[(hold.from, "sender"), (hold.to, "receiver")])
             }
             _ => (adversary.choose_node(&self.walk.game), "other"),
@@ -109,7 +107,11 @@ impl Race<'_, '_> {
 
     /// Mostly no timer fires after the request, because a timeout would also end the operation that is held.
     fn operate_at_once(&mut self, cut: Cut) -> Outcome {
-        let timers = if self.dice().percent(90) { Timers::UntilRequest } else { Timers::Always };
+        let timers = if self.dice().percent(odds::races::STOPS_TIMERS) {
+            Timers::UntilRequest
+        } else {
+            Timers::Always
+        };
         self.operate(cut, timers).0
     }
 
@@ -118,11 +120,11 @@ impl Race<'_, '_> {
         let is_administered = !self.walk.game.arena.operations.administrative.is_empty();
         let dice = self.walk.dice();
         let task = dice.weighted(&[
-            (Task::Write, 10),
+            (Task::Write, odds::races::WRITE),
             // A read matters only if it is overtaken itself.
-            (Task::Read, if matches!(cut, Cut::AtHold(_)) { 8 } else { 1 }),
+            (Task::Read, if matches!(cut, Cut::AtHold(_)) { odds::races::HELD_READ } else { 1 }),
             (Task::Any, 1),
-            (Task::Administer, 10 * usize::from(is_administered)),
+            (Task::Administer, odds::races::ADMINISTER * usize::from(is_administered)),
         ]);
         let is_patient = matches!(timers, Timers::Always);
         let phase = Phase {
@@ -131,14 +133,15 @@ impl Race<'_, '_> {
             timers,
             steps: Some(dice.scaled(12 * self.group.len(), if is_patient { 2 } else { 1 })),
             spare_requests: usize::from(is_patient),
-            is_shuffled: dice.percent(30),
+            is_shuffled: dice.percent(odds::races::SHUFFLES),
             ..Phase::reading(&self.group)
         };
         let has_succeeded = self.walk.work(&phase);
-        if self.dice().percent(90) {
+        if self.dice().percent(odds::races::DRAINS) {
             self.walk.drain();
         }
-        if has_succeeded && self.checks_history() && self.dice().percent(40) {
+        if has_succeeded && self.checks_history() && self.dice().percent(odds::races::TESTS_SUCCESS)
+        {
             self.walk.test_acknowledgement(&self.group);
         }
         let is_progress = has_succeeded && task != Task::Read;
@@ -149,12 +152,12 @@ impl Race<'_, '_> {
         let (target, part) = self.draw_target();
         let mut nodes = vec![target];
         let mut outcome = Outcome::of("restart").aimed_at(part);
-        if self.dice().percent(25) {
+        if self.dice().percent(odds::races::RESTARTS_SEVERAL) {
             nodes.clone_from(&self.group);
             self.dice().shuffle(&mut nodes);
             nodes.truncate(2 + self.dice().below(nodes.len()));
             outcome = Outcome::of("restart");
-        } else if self.walk.game.arena.wipes > 0 && self.dice().percent(50) {
+        } else if self.walk.game.arena.wipes > 0 && self.dice().percent(odds::races::WIPES) {
             self.walk.game.play(Decision::Fault(Fault::Wipe, target));
             outcome = Outcome::of("wipe").aimed_at(part);
         }
@@ -169,17 +172,19 @@ impl Race<'_, '_> {
 
     fn leave_out(&mut self, may_hold: bool) -> Outcome {
         // An election has many kinds of messages, and some races should get past them.
-        let cut = if may_hold { Cut::AtHold(HOLD_PERCENT / 2) } else { Cut::Never };
+        let cut = if may_hold { Cut::AtHold(odds::races::HOLD / 2) } else { Cut::Never };
         let (target, part) = self.draw_target();
         let mut group: Vec<NodeId> = self.walk.game.nodes().filter(|id| *id != target).collect();
-        if self.dice().percent(35) {
+        if self.dice().percent(odds::races::BARE_MAJORITY) {
             self.dice().shuffle(&mut group);
             self.walk.game.arena.majorities.put_first(&mut group);
             group.truncate(self.walk.majority());
         }
         let class = mix(self.walk.game.episode.summaries.role(target), group.len() as u64);
         let (tries, successes) = self.learned.groups.get(&class).copied().unwrap_or_default();
-        if tries > MAX_FAILURES * (1 + successes) && self.dice().percent(90) {
+        if tries > MAX_FAILURES * (1 + successes)
+            && self.dice().percent(odds::races::AVOIDS_FAILING_GROUP)
+        {
             return self.operate_at_once(cut);
         }
 
@@ -192,7 +197,7 @@ impl Race<'_, '_> {
                 self.end_copy_fairly();
             }
         }
-        if self.dice().percent(40) {
+        if self.dice().percent(odds::races::HEALS_AT_ONCE) {
             self.heal();
         }
         outcome.aimed_at(part)
@@ -224,8 +229,7 @@ impl Race<'_, '_> {
         let Some((due, name)) = self.dice().any(deadlines) else {
             return self.operate_at_once(cut);
         };
-        // Some timeouts count many ticks of one timer.
-        let is_long = self.dice().percent(15);
+        let is_long = self.dice().percent(odds::races::WAITS_LONG);
         let phase = Phase {
             task: Task::Wait,
             cut,

@@ -5,6 +5,7 @@ use orrery_sim::{NodeId, SimTime, Value};
 use super::Race;
 use super::tree::Position;
 use crate::find::adversary::novelty::{hash, mix};
+use crate::find::adversary::odds;
 use crate::find::adversary::phases::holds::Hold;
 use crate::find::adversary::phases::phase::{Phase, Task, Timers};
 use crate::find::adversary::phases::walk::Walk;
@@ -31,7 +32,7 @@ impl Race<'_, '_> {
         self.walk.game.rarest = None;
         self.prepare_receiver(&hold);
         let Some(effect) = self.release(&hold) else { return };
-        if self.dice().percent(85) {
+        if self.dice().percent(odds::races::DRAINS_AFTER_RELEASE) {
             self.walk.drain();
         }
 
@@ -40,7 +41,13 @@ impl Race<'_, '_> {
         *count += 1;
         let count = *count;
         let is_unusual = self.dice().below(count) < ALWAYS_EXAMINED;
-        if is_unusual || self.dice().percent(if has_success { 40 } else { 10 }) {
+        if is_unusual
+            || self.dice().percent(if has_success {
+                odds::races::EXAMINES_SUCCESS
+            } else {
+                odds::races::EXAMINES_USUAL_EFFECT
+            })
+        {
             self.keep(Position { depth: 1, key: effect });
             self.look_for_harm(is_unusual);
         }
@@ -49,13 +56,15 @@ impl Race<'_, '_> {
     /// A node is most easily misled right after a restart, and while it waits for responses.
     fn prepare_receiver(&mut self, hold: &Hold) {
         let is_in_group = self.group.contains(&hold.from) && self.group.contains(&hold.to);
-        if !is_in_group && self.dice().percent(50) {
+        if !is_in_group && self.dice().percent(odds::races::HEALS_BEFORE_RELEASE) {
             self.heal();
         }
-        if self.walk.game.arena.allows_restarts() && self.dice().percent(20) {
+        if self.walk.game.arena.allows_restarts()
+            && self.dice().percent(odds::races::RESTARTS_RECEIVER)
+        {
             self.walk.game.restart(hold.to);
         }
-        if self.dice().percent(20) {
+        if self.dice().percent(odds::races::ASKS_RECEIVER) {
             self.walk.game.wake(hold.to);
             let task = self.dice().pick(&[Task::Read, Task::Read, Task::Write]);
             if self.walk.may_accept(hold.to, task) {
@@ -67,7 +76,9 @@ impl Race<'_, '_> {
     /// Delivers the messages of a hold, or ends its stall. Returns a hash of the effect, if there was any.
     pub(super) fn release(&mut self, hold: &Hold) -> Option<u64> {
         let changes = if hold.is_of_disk() {
-            if self.walk.game.arena.allows_restarts() && self.dice().percent(70) {
+            if self.walk.game.arena.allows_restarts()
+                && self.dice().percent(odds::races::CRASHES_STALLED_NODE)
+            {
                 self.walk.game.restart(hold.to);
             }
             self.walk.game.repair(hold.to);
@@ -97,10 +108,10 @@ impl Race<'_, '_> {
     /// The first or all messages of a hold, often after duplicates of those before them.
     fn draw_late_messages(&mut self, hold: &Hold) -> Vec<usize> {
         let mut indices = hold.messages.clone();
-        if self.dice().percent(35) {
+        if self.dice().percent(odds::races::RELEASES_ONLY_FIRST) {
             indices.truncate(1);
         }
-        let duplicates = self.dice().weighted(&[(0, 5), (1, 3), (3, 1)]);
+        let duplicates = self.dice().weighted(odds::races::DUPLICATES);
         let is_on_link = |index: &usize| {
             let address = self.walk.game.episode.messages[*index].address;
             address.from == hold.from && address.to == hold.to
@@ -119,7 +130,11 @@ impl Race<'_, '_> {
     pub(super) fn look_for_harm(&mut self, is_unusual: bool) {
         self.walk.holds.clear();
         let is_client_waiting = !self.walk.game.world().are_clients_idle();
-        let majorities_percent = if self.checks_history() { 50 } else { 15 };
+        let majorities_percent = if self.checks_history() {
+            odds::races::READS_BY_MAJORITIES
+        } else {
+            odds::races::READS_BY_MAJORITIES_UNJUDGED
+        };
         if self.can_afford_end(is_unusual || is_client_waiting) {
             self.end_fairly();
         } else if self.dice().percent(majorities_percent) {
@@ -133,8 +148,8 @@ impl Race<'_, '_> {
     fn read_at_once(&mut self) {
         let outsiders: Vec<NodeId> =
             self.walk.game.nodes().filter(|id| !self.group.contains(id)).collect();
-        if !outsiders.is_empty() && self.dice().percent(50) {
-            self.group = if self.dice().percent(50) {
+        if !outsiders.is_empty() && self.dice().percent(odds::races::READS_ELSEWHERE) {
+            self.group = if self.dice().percent(odds::races::READS_IN_MINORITY) {
                 outsiders
             } else {
                 self.walk.other_majority(&self.group)

@@ -7,11 +7,10 @@ use super::moves::Outcome;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::episode::Episode;
 use crate::find::adversary::novelty::{Feature, Novelty, mix};
+use crate::find::adversary::odds;
 use crate::find::adversary::phases::holds::Hold;
 use crate::find::adversary::phases::walk::Walk;
 
-/// Each depth with its weight. The last one also has all deeper states.
-const DEPTHS: [(usize, usize); 4] = [(0, 8), (1, 7), (2, 3), (3, 1)];
 /// The most states of one depth. This limits the memory of a campaign.
 const CAPACITY: usize = 300;
 /// A tournament compares so many drawn states.
@@ -29,7 +28,7 @@ impl Position {
     pub(super) fn after(self, outcome: Outcome, holds: &[Hold]) -> Self {
         let key = mix(mix(self.key, outcome.class), outcome.is_progress.into());
         Self {
-            depth: (self.depth + 1).min(DEPTHS.len() - 1),
+            depth: (self.depth + 1).min(odds::races::DEPTHS.len() - 1),
             key: holds.iter().map(|hold| hold.kind).fold(key, mix),
         }
     }
@@ -68,13 +67,13 @@ impl Entry {
     fn chance_of_replacement(&self, walk: &Walk<'_>) -> u32 {
         let is_simpler = walk.game.world().events() <= self.events()
             && walk.holds.len() <= self.state.holds.len();
-        if is_simpler { 70 } else { 12 }
+        if is_simpler { odds::races::SIMPLER_RUN_REPLACES } else { odds::races::OTHER_RUN_REPLACES }
     }
 }
 
 /// The kept states of a campaign, by their depth.
 #[derive(Default)]
-pub(super) struct Tree([Vec<Entry>; DEPTHS.len()]);
+pub(super) struct Tree([Vec<Entry>; odds::races::DEPTHS.len()]);
 
 impl Tree {
     /// Returns whether the state of `walk` was kept.
@@ -93,8 +92,7 @@ impl Tree {
             }
             uses = entries.swap_remove(index).uses;
         } else if entries.len() == CAPACITY {
-            // Most of the deep states are never used, and a copy costs as much as several events.
-            if !walk.dice().percent(30) {
+            if !walk.dice().percent(odds::races::EVICTS) {
                 return false;
             }
             entries.swap_remove(walk.dice().below(CAPACITY));
@@ -111,7 +109,7 @@ impl Tree {
 
     /// A copy of the winner of a tournament. `None` if the drawn depth has no state.
     pub(super) fn take(&mut self, novelty: &Novelty, dice: &mut Dice) -> Option<State> {
-        let entries = &mut self.0[dice.weighted(&DEPTHS)];
+        let entries = &mut self.0[dice.weighted(odds::races::DEPTHS)];
         let count = entries.len();
         let drawn = (0..count.min(TOURNAMENT_SIZE)).map(|_| dice.below(count));
         let index = drawn.min_by_key(|index| entries[*index].cost(novelty))?;
