@@ -34,6 +34,10 @@ impl Method {
     pub const ALL: &[Self] =
         &[Self::Episodes, Self::Phases, Self::Races, Self::Rounds, Self::Runs, Self::Exhaustive];
 
+    /// The methods of a hunt that names none. In the benchmarks, [`Exhaustive`](Self::Exhaustive) finds no bug that these miss.
+    pub const DEFAULT: &[Self] =
+        &[Self::Episodes, Self::Phases, Self::Races, Self::Rounds, Self::Runs];
+
     /// Its name on the command line and in JSON.
     pub const fn word(self) -> &'static str {
         match self {
@@ -111,7 +115,7 @@ pub(super) fn search(
 
 fn possible(chosen: &[Method], arena: Option<&Arena>) -> Result<Vec<Method>, CaseError> {
     let Some(arena) = arena else { return Ok(vec![Method::Runs]) };
-    let can_explore = arena.can_be_explored()?;
+    let can_explore = chosen.contains(&Method::Exhaustive) && arena.can_be_explored()?;
     let mut methods = Method::ALL.to_vec();
     methods.retain(|it| chosen.contains(it) && (can_explore || *it != Method::Exhaustive));
     Ok(if methods.is_empty() { vec![Method::Runs] } else { methods })

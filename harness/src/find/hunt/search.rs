@@ -57,7 +57,7 @@ impl<'a> Search<'a> {
             events: u64::MAX,
             jobs: 0,
             shard: Shard::WHOLE,
-            methods: Method::ALL.to_vec(),
+            methods: Method::DEFAULT.to_vec(),
             has_strict_oracles: false,
             coverage,
             survey: Survey::default(),

@@ -9,7 +9,7 @@ Usage: unseen [OPTIONS]
 
   --events N        The events of each hunt [default: 2000000]
   --seeds A,B,..    Hunt once with each of these seeds [default: 1]
-  --method A,B,..   Search only with these methods [default: all]
+  --method A,B,..   Search only with these methods [default: all but exhaustive]
   --only TEXT       Only versions whose name contains this text
   --correct         Also hunt in the correct versions";
 
@@ -26,7 +26,7 @@ impl Options {
         let mut options = Self {
             events: 2_000_000,
             seeds: vec![1],
-            methods: Method::ALL.to_vec(),
+            methods: Method::DEFAULT.to_vec(),
             only: String::new(),
             correct: false,
         };

@@ -58,7 +58,7 @@ pub(in crate::cli) struct Hunt {
     /// Give each world one of these values, such as nodes=3,4,5 (repeatable)
     #[arg(long, value_name = "KEY=A,B,..")]
     pub vary: Vec<Override>,
-    /// Search only with these methods; a world in which none of them works gets whole runs [default: all]
+    /// Search only with these methods; a world in which none of them works gets whole runs [default: all but exhaustive]
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
     pub method: Vec<Method>,
     /// Also list stale replies and late duplicates, which most correct protocols have
