@@ -23,6 +23,7 @@ mod explore;
 mod failing;
 mod groups;
 mod hunt;
+mod invariants;
 mod kept;
 mod monitors;
 mod progress;
@@ -67,6 +68,7 @@ pub use seen::{Answered, Answers, Held, Seen};
 pub mod prelude {
     pub use super::faults::{self, Group::*};
     pub use super::{Bounds, PropertyTest, Seen, model, ms, ppm, secs, strategies};
+    pub use crate::run::case::LogFields;
     pub use crate::run::upgrade::Versioned;
     pub use orrery_sim::Member;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof};

@@ -7,6 +7,7 @@ mod explored_cases;
 mod fault_models;
 mod groups;
 mod hunt;
+mod invariants;
 mod layers;
 mod long_logs;
 mod messages;

@@ -46,6 +46,9 @@ struct Register {
     has_restarted: bool,
     has_answered: bool,
     value: Option<u8>,
+    /// It has one entry from the first write on.
+    log: Vec<bool>,
+    committed: usize,
 }
 
 impl Protocol for Register {
@@ -65,11 +68,14 @@ impl Node for Register {
     fn on_start(start: Start<'_, Self>, _: &mut Context<'_, Self>) -> Self {
         assert_ne!(*start.config, NeverStarting);
         let last = start.journal.records().next_back();
+        let committed = usize::from(matches!(last, Some(Some(_))));
         Self {
             behaviour: *start.config,
             has_restarted: start.incarnation > 0,
             has_answered: last.is_some(),
             value: last.copied().flatten(),
+            log: vec![true; committed],
+            committed,
         }
     }
 
@@ -89,6 +95,8 @@ impl Node for Register {
         }
         if let Operation::Write(value) = operation {
             self.value = Some(value);
+            self.log = vec![true];
+            self.committed = 1;
         }
         self.has_answered = true;
         ctx.append(self.value);
@@ -99,6 +107,14 @@ impl Node for Register {
     fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {}
 
     fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+
+    fn role(&self) -> &'static str {
+        if self.has_answered { "leader" } else { "" }
+    }
+
+    fn epoch(&self) -> u64 {
+        self.has_restarted.into()
+    }
 }
 
 /// An invariant that has nothing to check until a value is written.
@@ -152,7 +168,7 @@ type Property = (&'static str, fn(Behaviour) -> Test, &'static [Behaviour]);
 const NEVER_SERVING: [Behaviour; 3] = [Silent, Refusing, NeverStarting];
 const DYING: &[Behaviour] = &[AnsweringOnce, DeadAfterRestart];
 
-const PROPERTIES: [Property; 10] = [
+const PROPERTIES: [Property; 14] = [
     (
         "agreed value",
         |node| test(node).agrees_on_value("written", |it| it.value.map(drop)),
@@ -166,6 +182,14 @@ const PROPERTIES: [Property; 10] = [
         &[RefusingWrites],
     ),
     ("durable field", |node| test(node).durable(["value"]), &[RefusingWrites]),
+    ("agreed state", |node| test(node).agrees_on_state("log", "committed"), &[RefusingWrites]),
+    ("one leader", |node| test(node).one_per_epoch("leader"), &[]),
+    (
+        "complete leader",
+        |node| test(node).leader_has_committed(LogFields::new("log", "committed")),
+        &[RefusingWrites],
+    ),
+    ("rising field", |node| test(node).never_decreases(["committed"]), &[RefusingWrites]),
     ("invariant", |node| test(node).monitor(Written), &[RefusingWrites]),
     (
         "history",
@@ -254,8 +278,9 @@ fn every_correct_node_passes() {
 
 #[test]
 fn an_exploration_passes_only_the_correct_node() {
-    // The others are goals and upgrades, which are left to runs. The invariant judges the end of a run.
-    let explored = ["agreed value", "agreed log", "durable field", "history"];
+    // The others are goals and upgrades, which are left to runs, or need the restart of the plan. The invariant judges the end of a run.
+    let explored =
+        ["agreed value", "agreed log", "durable field", "one leader", "rising field", "history"];
     for (property, test, noticed) in PROPERTIES.into_iter().filter(|it| explored.contains(&it.0)) {
         for node in [Correct].iter().chain(&NEVER_SERVING).chain(noticed) {
             let passes = returns(|| test(*node).explore(Bounds::new()));

@@ -118,8 +118,10 @@ pub(super) fn inherit(case: &mut Case, check: Option<&Tree>, test: &Checks) {
     if lacks("history") {
         checks.linearizable.clone_from(&test.linearizable);
     }
-    if lacks("durable") {
-        test.state_checks().into_iter().for_each(|check| checks.add_state_check(check));
+    for check in test.state_checks() {
+        if lacks(super::state_checks::key(&check)) {
+            checks.add_state_check(check);
+        }
     }
     if lacks("oracles") && test.has_oracles() {
         checks.add_oracles();

@@ -355,17 +355,50 @@ fn swarm() -> Json {
     table(about, &[], Json::Object(keys))
 }
 
+fn log_fields() -> Json {
+    json!({
+        "log": text("A list, or a map from positions to entries."),
+        "committed": text("The last committed position of the log. Without it, `agree` compares all entries."),
+        "compacted": text("The number of entries that were removed from the front of the list."),
+        "first_index": whole("The position of the first element of the list. By default 1, or 0 if the list starts with a dummy entry."),
+    })
+}
+
+fn agreement() -> Json {
+    let mut keys = log_fields();
+    keys["value"] = text("A decision. It is null while the node knows none.");
+    keys["state"] = text("A state machine. It is equal wherever `applied` is.");
+    keys["applied"] = text("The last position that was applied to the `state`.");
+    table(
+        "A `log`, a `value` or a `state`. Each text names a field of the nodes' state.",
+        &[],
+        keys,
+    )
+}
+
 fn check_definitions(models: &[String]) -> Map<String, Json> {
     let names = list(json!({ "type": "string" }), "");
     map(json!({
         "check": table("The properties that are checked.", &[], json!({
             "always": { "description": "The invariants that are checked; `all` by default.", "anyOf": [{ "const": "all" }, names] },
             "agree": {
-                "description": "The logs and values on which the nodes must agree, at all times and across restarts.",
+                "description": "The logs, values and states on which the nodes must agree, at all times and across restarts.",
                 "anyOf": [reference("agreement"), list(reference("agreement"), "")],
             },
             "durable": {
                 "description": "The fields of a node that a restart must restore, except while writes wait for a sync.",
+                "anyOf": [{ "type": "string" }, names],
+            },
+            "one_per_epoch": {
+                "description": "The roles, such as `leader`, that at most one node ever has in an epoch.",
+                "anyOf": [{ "type": "string" }, names],
+            },
+            "leader_has_committed": {
+                "description": "The logs of which a leader must have all entries that were committed in earlier epochs.",
+                "anyOf": [reference("committed_log"), list(reference("committed_log"), "")],
+            },
+            "never_decreases": {
+                "description": "The fields that a running node must never lower.",
                 "anyOf": [{ "type": "string" }, names],
             },
             "never": {
@@ -390,13 +423,8 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
             "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "Families of faults that may change nothing in any run of a sweep."),
             "stats": list(json!({ "type": "string" }), "The statistics that are shown; all by default."),
         })),
-        "agreement": table("A `log` or a `value`. Each text names a field of the nodes' state.", &[], json!({
-            "value": text("A decision. It is null while the node knows none."),
-            "log": text("A list, or a map from positions to entries."),
-            "committed": text("The last committed position of the log. By default all entries are committed."),
-            "compacted": text("The number of entries that were removed from the front of the list."),
-            "first_index": whole("The position of the first element of the list. By default 1, or 0 if the list starts with a dummy entry."),
-        })),
+        "agreement": agreement(),
+        "committed_log": table("Each text names a field of the nodes' state.", &["log", "committed"], log_fields()),
         "goal": table("Something that must happen in every run. Only a goal of a property test needs no `when`.", &["name"], json!({
             "name": text("Its name in reports."),
             "when": reference("predicate"),

@@ -1,7 +1,7 @@
 //! Writes a case as a scenario file that people can read.
 
 use orrery_harness::Case;
-use orrery_harness::case::{Checks, Clients, Goal, HistoryCheck, StateCheck};
+use orrery_harness::case::{Checks, Clients, Goal, HistoryCheck, LogFields, StateCheck};
 use orrery_harness::never::Never;
 use orrery_harness::report::Verdict;
 use orrery_harness::shrink::draws;
@@ -343,24 +343,40 @@ fn checks(case: &Case) -> String {
 fn state_checks(checks: &Checks, lines: &mut Vec<String>) {
     let mut agreements = vec![];
     let mut durable = vec![];
+    let mut roles = vec![];
+    let mut complete_logs = vec![];
+    let mut monotonic = vec![];
     for check in checks.state_checks() {
         match check {
             StateCheck::Durable(field) => durable.push(quoted(&field)),
             StateCheck::AgreedValue(field) => agreements.push(table(&[("value", quoted(&field))])),
-            StateCheck::AgreedLog(log) => {
-                let mut entries = vec![("log", quoted(&log.entries))];
-                entries.extend(log.committed.map(|field| ("committed", quoted(&field))));
-                entries.extend(log.compacted.map(|field| ("compacted", quoted(&field))));
-                entries.extend(log.first_index.map(|index| ("first_index", index.to_string())));
-                agreements.push(table(&entries));
+            StateCheck::AgreedLog(log) => agreements.push(log_fields(log)),
+            StateCheck::AgreedState { state, applied } => {
+                agreements.push(table(&[("state", quoted(&state)), ("applied", quoted(&applied))]));
             }
+            StateCheck::OnePerEpoch(role) => roles.push(quoted(&role)),
+            StateCheck::LeaderHasCommitted(log) => complete_logs.push(log_fields(log)),
+            StateCheck::NeverDecreases(field) => monotonic.push(quoted(&field)),
             _ => {}
         }
     }
     rows("agree", &agreements, lines);
-    if !durable.is_empty() {
-        lines.push(format!("durable = {}", list(durable)));
+    rows("leader_has_committed", &complete_logs, lines);
+    for (key, names) in
+        [("durable", durable), ("one_per_epoch", roles), ("never_decreases", monotonic)]
+    {
+        if !names.is_empty() {
+            lines.push(format!("{key} = {}", list(names)));
+        }
     }
+}
+
+fn log_fields(log: LogFields) -> String {
+    let mut entries = vec![("log", quoted(&log.entries))];
+    entries.extend(log.committed.map(|field| ("committed", quoted(&field))));
+    entries.extend(log.compacted.map(|field| ("compacted", quoted(&field))));
+    entries.extend(log.first_index.map(|index| ("first_index", index.to_string())));
+    table(&entries)
 }
 
 fn goal(goal: &Goal, checks: &Checks) -> String {

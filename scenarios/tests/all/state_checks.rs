@@ -1,4 +1,4 @@
-//! `check.agree` and `check.durable`, on the built-in protocols.
+//! The invariants that take one line, on the built-in protocols.
 
 use orrery_harness::{RunOptions, Runner, Verdict};
 use orrery_scenarios::{registry, write_case};
@@ -11,10 +11,19 @@ const DURABLE: &str = r#"check.durable=["current_term","voted_for","log"]"#;
 const PAXOS: [&str; 3] =
     [NO_OTHERS, r#"check.agree={value="learner.learned.value"}"#, "check.durable=acceptor"];
 
+const PAPER: [&str; 5] = [
+    NO_OTHERS,
+    r#"check.agree={state="state_machine",applied="last_applied"}"#,
+    "check.one_per_epoch=leader",
+    r#"check.leader_has_committed={log="log.entries",committed="commit_index",compacted="log.base_index"}"#,
+    r#"check.never_decreases=["current_term","commit_index"]"#,
+];
+
 #[test]
 fn correct_protocols_pass() {
     for case in [
         case("raft/figure-8-e", &[LOG, DURABLE]),
+        case("raft/figure-8-e", &PAPER),
         case("raft/snapshot-conflict", &[LOG, DURABLE]),
         case("paxos/forgotten-promise", &PAXOS),
     ] {
@@ -26,7 +35,11 @@ fn correct_protocols_pass() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn random_faults_give_no_false_alarm() {
-    for case in [case("raft/snapshot-chaos", &[LOG, DURABLE]), case("paxos/synod-chaos", &PAXOS)] {
+    for case in [
+        case("raft/snapshot-chaos", &[LOG, DURABLE]),
+        case("raft/snapshot-chaos", &PAPER),
+        case("paxos/synod-chaos", &PAXOS),
+    ] {
         let report = sweep(&case, 0..10);
         assert_eq!(report.failed, 0, "{:?}", report.failures);
     }
@@ -34,11 +47,13 @@ fn random_faults_give_no_false_alarm() {
 
 #[test]
 fn planted_bugs_fail_and_their_files_keep_the_checks() {
-    for (scenario, bug, rule) in [
-        ("raft/figure-8", "R1", "agreement (log.entries up to commit_index)"),
-        ("raft/election", "R2", "durable (voted_for)"),
+    let logs = &[NO_OTHERS, LOG, DURABLE][..];
+    for (scenario, bug, checks, rule) in [
+        ("raft/figure-8", "R1", &PAPER[..], "leader completeness (log.entries)"),
+        ("raft/figure-8", "R1", logs, "agreement (log.entries up to commit_index)"),
+        ("raft/election", "R2", logs, "durable (voted_for)"),
     ] {
-        let case = case_with(scenario, None, &[NO_OTHERS, LOG, DURABLE], &[bug]);
+        let case = case_with(scenario, None, checks, &[bug]);
         let file = write_case(&case, "x.toml", "A failure", &[], &registry()).unwrap();
         let read = case_of(&file).unwrap();
         assert_eq!(read.checks.state_checks(), case.checks.state_checks());

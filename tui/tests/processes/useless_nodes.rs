@@ -15,6 +15,7 @@ class Store(Node):
         self.value = journal[-1] if journal else None
         self.has_answered = self.has_restarted = bool(journal)
         self.log = list(journal)
+        self.applied = len(self.log)
 
     def on_request(self, request: Message) -> None:
         if behaviour == "silent":
@@ -27,11 +28,12 @@ class Store(Node):
         }
         if refuses.get(behaviour):
             return self.reply_error(request, 10, "not supported")
-        self.role, self.epoch, self.has_answered = "leader", 1, True
+        self.role, self.epoch, self.has_answered = "leader", 1 + self.has_restarted, True
         if request.type == "put":
             self.value = request["value"]
         self.append(self.value)
         self.log.append(self.value)
+        self.applied += 1
         self.sync()
         self.note("served")
         self.reply(request, {"type": request.type + "_ok", "value": self.value})
@@ -80,7 +82,7 @@ struct Property {
 const NEVER_SERVING: [&str; 3] = ["refusing", "silent", "never starting"];
 const DYING: &[&str] = &["answering once", "dead after a restart"];
 
-const PROPERTIES: [Property; 7] = [
+const PROPERTIES: [Property; 11] = [
     Property {
         name: "Election Safety",
         lines: [RESTART, r#"check.always = ["Election Safety"]"#],
@@ -131,6 +133,30 @@ const PROPERTIES: [Property; 7] = [
         lines: [RESTART, r#"check.durable = ["log"]"#],
         notices: &[],
         ways: &[HUNT, "orrery explore s.toml --operations 1 --crashes 1"],
+    },
+    Property {
+        name: "agreement (value at applied)",
+        lines: [RESTART, r#"check.agree = { state = "value", applied = "applied" }"#],
+        notices: &[],
+        ways: &[HUNT],
+    },
+    Property {
+        name: "one leader per epoch",
+        lines: [RESTART, r#"check.one_per_epoch = "leader""#],
+        notices: &[],
+        ways: &[HUNT],
+    },
+    Property {
+        name: "leader completeness (log)",
+        lines: [RESTART, r#"check.leader_has_committed = { log = "log", committed = "applied" }"#],
+        notices: &[],
+        ways: &[HUNT],
+    },
+    Property {
+        name: "never decreases (applied)",
+        lines: [RESTART, r#"check.never_decreases = "applied""#],
+        notices: &[],
+        ways: &[HUNT],
     },
 ];
 

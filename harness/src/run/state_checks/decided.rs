@@ -1,11 +1,13 @@
 //! Reads the decisions of a node from the fields that a scenario names.
 
+use std::collections::BTreeMap;
+
 use orrery_sim::erased::AnyNode;
 use orrery_sim::field::Query;
 use orrery_sim::{Value, Violation};
 
 use super::agreement::{Decisions, Known, Scope};
-use super::fields::{self, quoted, sorted};
+use super::fields::{self, Shown, quoted, sorted};
 use super::hashes::Prefix;
 use super::{LogFields, StateCheck};
 
@@ -92,15 +94,67 @@ fn is_dummy(entry: &Value) -> bool {
 
 /// The positions of a node's log.
 #[derive(Clone, Copy)]
-struct Span {
+pub(super) struct Span {
     /// That of the first element, if the log is a list.
     first: i128,
     /// The last committed one. `None` if all are.
     last: Option<i128>,
+    has_snapshot: bool,
     begins_with_snapshot: bool,
 }
 
 impl Span {
+    pub(super) fn of(log: &LogFields, origin: Origin, field: Fields<'_>) -> Result<Self, String> {
+        let number = |path: &str, if_null| {
+            fields::number(path, &field(path)?).map(|it| it.unwrap_or(if_null))
+        };
+        let compacted = log.compacted.as_deref().map_or(Ok(0), |path| number(path, 0))?;
+        let first_index = log.first_index.unwrap_or(u64::from(!origin.counts_from_zero));
+        Ok(Self {
+            first: compacted.saturating_add(first_index.into()),
+            last: log.committed.as_deref().map(|path| number(path, i128::MIN)).transpose()?,
+            has_snapshot: compacted > 0,
+            begins_with_snapshot: origin.has_dummy && first_index == 0 && compacted > 0,
+        })
+    }
+
+    pub(super) const fn with_uncommitted(self) -> Self {
+        Self { last: None, ..self }
+    }
+
+    /// Whether a snapshot has replaced the entry at `position`.
+    pub(super) const fn is_compacted(self, position: i128) -> bool {
+        (self.has_snapshot && position < self.first)
+            || (self.begins_with_snapshot && position == self.first)
+    }
+
+    /// The committed entries of the log at `path`, from the position `start` on.
+    pub(super) fn entries_from(
+        self,
+        start: i128,
+        path: &str,
+        shown: &Shown<'_>,
+    ) -> Result<BTreeMap<i128, Value>, String> {
+        let mut found = BTreeMap::new();
+        if self.last.is_some_and(|last| last < start) {
+            return Ok(found);
+        }
+        let skipped = usize::try_from(start.saturating_sub(self.first)).unwrap_or(0);
+        let (entries, _) = match shown.elements(path, skipped..self.committed()) {
+            Some(elements) => self.entries(path, elements, skipped)?,
+            None => self.entries(path, shown.value(path)?, 0)?,
+        };
+        for (slot, entry) in entries {
+            if let Slot::Position(position) | Slot::Id(_, position) = slot
+                && position >= start
+                && entry != Value::Null
+            {
+                found.insert(position, sorted(entry));
+            }
+        }
+        Ok(found)
+    }
+
     /// The number of committed elements of a list.
     fn committed(self) -> usize {
         let Some(last) = self.last else { return usize::MAX };
@@ -187,7 +241,7 @@ impl Decided {
         else {
             return Ok(());
         };
-        let span = self.span(log, field)?;
+        let span = Span::of(log, self.origin, field)?;
         match (field(entries)?, span.last) {
             (Value::Map(_), _) => {
                 Err(format!("the keys of `{entries}` are its positions: leave `first_index` out"))
@@ -203,7 +257,7 @@ impl Decided {
         let StateCheck::AgreedLog(log) = &self.check else {
             return Ok(vec![(Slot::Single, field(self.check.paths()[0])?)]);
         };
-        let mut span = self.span(log, field)?;
+        let mut span = Span::of(log, self.origin, field)?;
         if scope == Scope::Initial {
             span.last = None;
         }
@@ -216,7 +270,7 @@ impl Decided {
         if scope == Scope::Initial {
             return None;
         }
-        let span = self.span(log, &|path| fields::value(node, path)).ok()?;
+        let span = Span::of(log, self.origin, &|path| fields::value(node, path)).ok()?;
         if std::mem::replace(&mut known.first, span.first) != span.first {
             known.prefix = Prefix::default();
         }
@@ -246,20 +300,5 @@ impl Decided {
         let (entries, leading) = span.entries(&log.entries, tree, window.start).ok()?;
         known.prefix = known.prefix.extended(new.get(..leading)?);
         Some(entries)
-    }
-
-    fn span(&self, log: &LogFields, field: Fields<'_>) -> Result<Span, String> {
-        let number = |path: &str, if_null| match field(path)? {
-            Value::Null => Ok(if_null),
-            Value::Int(number) | Value::Id(_, number) => Ok(number),
-            other => Err(format!("`{path}` must be a number, but is {}", quoted(&other))),
-        };
-        let compacted = log.compacted.as_deref().map_or(Ok(0), |path| number(path, 0))?;
-        let first_index = log.first_index.unwrap_or(u64::from(!self.origin.counts_from_zero));
-        Ok(Span {
-            first: compacted.saturating_add(first_index.into()),
-            last: log.committed.as_deref().map(|path| number(path, i128::MIN)).transpose()?,
-            begins_with_snapshot: self.origin.has_dummy && first_index == 0 && compacted > 0,
-        })
     }
 }

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::field::Query;
@@ -77,6 +78,70 @@ pub(super) fn value(node: &AnyNode, path: &str) -> Result<Value, String> {
 /// The same for a state that is a tree already.
 pub(super) fn value_in(state: &Value, path: &str) -> Result<Value, String> {
     Ok(at(state, path)?.cloned().unwrap_or(Value::Null))
+}
+
+/// The fields of a node after one event.
+pub(super) enum Shown<'a> {
+    /// Each field is read by itself.
+    Node(&'a AnyNode),
+    /// A program shows its whole state at once.
+    Program(Value),
+}
+
+impl<'a> Shown<'a> {
+    /// `None` if a program has shown nothing yet.
+    pub(super) fn of(node: &'a AnyNode, is_program: bool) -> Option<Self> {
+        if !is_program {
+            return Some(Self::Node(node));
+        }
+        let state = whole_state(node);
+        if is_unshown(&state) { None } else { Some(Self::Program(state)) }
+    }
+
+    /// Like [`value`], and also cheap for a kind of node that lacks the field.
+    pub(super) fn value(&self, path: &str) -> Result<Value, String> {
+        match self {
+            Self::Program(state) => value_in(state, path),
+            Self::Node(node) => match node.read(Query::tree(path)) {
+                Some(reading) => Ok(reading.tree),
+                None if lacks(node, path) => Err(format!(
+                    "a node has no field `{path}`, and no other one had anything to check"
+                )),
+                None => value(node, path),
+            },
+        }
+    }
+
+    /// The elements of a list within `window`. `None` if only the whole field can be read.
+    pub(super) fn elements(&self, path: &str, window: Range<usize>) -> Option<Value> {
+        let Self::Node(node) = self else { return None };
+        let reading = node.read(Query::tree(path).within(&[window]))?;
+        match &reading.collections[..] {
+            [only] if only.is_list => Some(reading.tree),
+            _ => None,
+        }
+    }
+}
+
+/// Whether the node is a struct in which `path` cannot begin.
+fn lacks(node: &AnyNode, path: &str) -> bool {
+    let first = path.split('.').next();
+    let part = Value::of_declared_fields(node, &|field| first == Some(field));
+    path != "epoch" && matches!(part, Value::Struct(_, fields) if fields.is_empty())
+}
+
+/// Whether the way to a field is missing for now. A field that is null itself is not absent.
+pub(super) fn is_absent(node: &AnyNode, path: &str) -> bool {
+    at(&state(node, &[path]), path) == Ok(None)
+}
+
+/// The number that the field at `path` has as its `value`. `None` for null.
+pub(super) fn number(path: &str, value: &Value) -> Result<Option<i128>, String> {
+    match value {
+        Value::Null => Ok(None),
+        Value::Int(number) | Value::Id(_, number) => Ok(Some(*number)),
+        other => Err(format!("`{path}` must be a number, but is {}", quoted(other))),
+    }
 }
 
 /// Whether a program has shown nothing yet. In real time, it does so some events after its start.

@@ -1,12 +1,17 @@
-//! Invariants that a user states in one line: nodes agree on a log or a value, and fields survive a restart.
+//! Invariants that a user states in one line, such as that nodes agree on a log, or that a field survives a restart.
 //!
 //! They become ordinary monitors beside those of the protocol, so every search checks them.
 
 pub(crate) mod agreement;
+mod applied;
+mod completeness;
 mod decided;
 mod durable;
+mod election;
 mod fields;
 mod hashes;
+mod invariant;
+mod monotonic;
 mod panel;
 
 use std::sync::Arc;
@@ -21,8 +26,13 @@ use crate::run::panics;
 use crate::support::names::constant;
 
 use agreement::{Agreement, Decisions};
+use applied::EqualStates;
+use completeness::Completeness;
 use decided::{Decided, Origin, Slot};
 use durable::{Copies, Restarts};
+use election::OnePerEpoch;
+use invariant::Invariant;
+use monotonic::Monotonic;
 pub(super) use panel::Joined;
 
 /// An invariant over fields of the state that nodes show. A dot leads to an inner field: `acceptor.promised`.
@@ -35,6 +45,19 @@ pub enum StateCheck {
     AgreedValue(String),
     /// Each position of this log has at most one committed entry, at all nodes and times.
     AgreedLog(LogFields),
+    /// Nodes with the same applied position have the same state, at all times.
+    AgreedState {
+        /// The state machine.
+        state: String,
+        /// The last position that was applied to it.
+        applied: String,
+    },
+    /// At most one node ever has this [role](orrery_sim::Node::role) in an [epoch](orrery_sim::Node::epoch).
+    OnePerEpoch(String),
+    /// A node with the role `leader` or `primary` has all entries of this log that were committed in earlier epochs.
+    LeaderHasCommitted(LogFields),
+    /// This field never decreases between two starts of its node.
+    NeverDecreases(String),
 }
 
 /// The fields that make up a node's log.
@@ -53,6 +76,23 @@ pub struct LogFields {
     pub first_index: Option<u64>,
 }
 
+impl LogFields {
+    /// Names the field with the entries, and the one with the last committed position.
+    pub fn new(entries: &str, committed: &str) -> Self {
+        Self { entries: entries.into(), committed: Some(committed.into()), ..Self::default() }
+    }
+
+    /// Names the field with the number of entries that snapshots have replaced.
+    pub fn compacted(self, field: &str) -> Self {
+        Self { compacted: Some(field.into()), ..self }
+    }
+
+    /// States the position of the first element of the list, before any compaction.
+    pub fn first_index(self, position: u64) -> Self {
+        Self { first_index: Some(position), ..self }
+    }
+}
+
 impl StateCheck {
     /// Its name in reports, such as `durable (term)`.
     pub fn name(&self) -> String {
@@ -65,16 +105,24 @@ impl StateCheck {
             Self::AgreedLog(LogFields { entries, committed: Some(last), .. }) => {
                 format!("agreement ({entries} up to {last})")
             }
+            Self::AgreedState { state, applied } => format!("agreement ({state} at {applied})"),
+            Self::OnePerEpoch(role) => format!("one {role} per epoch"),
+            Self::LeaderHasCommitted(log) => format!("leader completeness ({})", log.entries),
+            Self::NeverDecreases(field) => format!("never decreases ({field})"),
         }
     }
 
     fn paths(&self) -> Vec<&str> {
         match self {
-            Self::Durable(field) | Self::AgreedValue(field) => vec![field],
-            Self::AgreedLog(LogFields { entries, committed, compacted, .. }) => [entries]
+            Self::OnePerEpoch(_) => vec![],
+            Self::Durable(field) | Self::AgreedValue(field) | Self::NeverDecreases(field) => {
+                vec![field]
+            }
+            Self::AgreedState { state, applied } => vec![state, applied],
+            Self::AgreedLog(log) | Self::LeaderHasCommitted(log) => [&log.entries]
                 .into_iter()
-                .chain(committed)
-                .chain(compacted)
+                .chain(&log.committed)
+                .chain(&log.compacted)
                 .map(String::as_str)
                 .collect(),
         }
@@ -87,29 +135,68 @@ impl StateCheck {
         runs_programs: bool,
     ) -> Result<Box<dyn Monitor<AnyNode>>, String> {
         let name = constant(&self.name())?;
-        let origin = match &self {
-            Self::Durable(field) if runs_programs => {
-                return Ok(Box::new(Restarts::new(name, constant(field)?)));
-            }
-            Self::Durable(field) => return Ok(Box::new(Copies::new(name, constant(field)?))),
-            Self::AgreedValue(_) => None,
-            Self::AgreedLog(log) => started.iter().find_map(|node| Origin::of(log, node)),
+        let origin = |log: &LogFields| {
+            started.iter().find_map(|node| Origin::of(log, node)).unwrap_or_default()
         };
-        let decided = Decided { check: self, runs_programs, origin: origin.unwrap_or_default() };
+        Ok(match &self {
+            Self::Durable(field) if runs_programs => {
+                Box::new(Restarts::new(name, constant(field)?))
+            }
+            Self::Durable(field) => Box::new(Copies::new(name, constant(field)?)),
+            Self::AgreedValue(_) => self.agreement(name, Origin::default(), runs_programs),
+            Self::AgreedLog(log) => self.agreement(name, origin(log), runs_programs),
+            Self::AgreedState { state, applied } => {
+                EqualStates::new(constant(state)?, constant(applied)?, runs_programs).named(name)
+            }
+            Self::OnePerEpoch(role) => OnePerEpoch::new(constant(role)?).named(name),
+            Self::LeaderHasCommitted(log) => {
+                Completeness::new(log.clone(), origin(log), runs_programs).named(name)
+            }
+            Self::NeverDecreases(field) => {
+                Monotonic::new(constant(field)?, runs_programs).named(name)
+            }
+        })
+    }
+
+    fn agreement(
+        &self,
+        name: &'static str,
+        origin: Origin,
+        runs_programs: bool,
+    ) -> Box<dyn Monitor<AnyNode>> {
+        let decided = Decided { check: self.clone(), runs_programs, origin };
         let read =
             move |node: &AnyNode, decisions: &mut Decisions<_, _>| decided.compare(node, decisions);
-        Ok(Box::new(Agreement::new(name, Arc::new(read), Slot::tree, Value::clone)))
+        Box::new(Agreement::new(name, Arc::new(read), Slot::tree, Value::clone))
     }
 
     /// Refuses a check that fits the state of none of these nodes. Nodes with different roles may have different fields.
     fn validate(&self, started: &[&AnyNode], runs_programs: bool) -> Result<(), String> {
-        let decided = Decided { check: self.clone(), runs_programs, origin: Origin::default() };
         let mut first_problem = None;
         for node in started {
-            let Err(problem) = decided.validate(node) else { return Ok(()) };
+            let Err(problem) = self.validate_node(node, runs_programs) else { return Ok(()) };
             first_problem.get_or_insert(problem);
         }
         first_problem.map_or(Ok(()), Err)
+    }
+
+    fn validate_node(&self, node: &AnyNode, runs_programs: bool) -> Result<(), String> {
+        let decided = |check| Decided { check, runs_programs, origin: Origin::default() };
+        match self {
+            Self::Durable(_) | Self::AgreedValue(_) | Self::AgreedLog(_) => {
+                decided(self.clone()).validate(node)
+            }
+            Self::LeaderHasCommitted(log) => decided(Self::AgreedLog(log.clone())).validate(node),
+            Self::AgreedState { state, applied } => {
+                fields::value(node, state)?;
+                fields::number(applied, &fields::value(node, applied)?).map(drop)
+            }
+            Self::OnePerEpoch(role) if role.is_empty() => {
+                Err("name a role, such as `leader`".into())
+            }
+            Self::OnePerEpoch(_) => Ok(()),
+            Self::NeverDecreases(field) => monotonic::validate(field, &fields::value(node, field)?),
+        }
     }
 }
 

@@ -266,6 +266,30 @@ pub(super) const ROWS: &[Row] = &[
         uses: [Effect, Effect, Effect],
     },
     Row {
+        method: "agrees_on_state",
+        test: two_writers,
+        set: |test| test.agrees_on_state("id", "value"),
+        uses: [Effect, Effect, Effect],
+    },
+    Row {
+        method: "one_per_epoch",
+        test: two_writers,
+        set: |test| test.one_per_epoch("leader"),
+        uses: [Effect, Effect, Effect],
+    },
+    Row {
+        method: "leader_has_committed",
+        test: two_writers,
+        set: |test| test.leader_has_committed(LogFields::new("id", "committed")),
+        uses: [Effect, Effect, Effect],
+    },
+    Row {
+        method: "never_decreases",
+        test: two_writers,
+        set: |test| test.never_decreases(["epoch"]),
+        uses: [Effect, Effect, Effect],
+    },
+    Row {
         method: "durable",
         test: base,
         set: |test| test.durable(["value"]),

@@ -23,6 +23,8 @@ pub(super) struct Witness {
     pub seen: BTreeSet<&'static str>,
     pub id: [u32; 1],
     pub value: Option<u8>,
+    /// The second write commits `id`.
+    pub committed: u8,
 }
 
 impl Witness {
@@ -48,7 +50,7 @@ impl Node for Witness {
     type Protocol = Self;
 
     fn on_start(start: Start<'_, Self>, ctx: &mut Context<'_, Self>) -> Self {
-        let mut node = Self { seen: BTreeSet::new(), id: [ctx.id().0], value: None };
+        let mut node = Self { seen: BTreeSet::new(), id: [ctx.id().0], value: None, committed: 0 };
         let is_new = *start.config;
         node.see("new version", is_new);
         node.see("rollback", !is_new && start.journal.records().any(|was_new| *was_new));
@@ -70,6 +72,7 @@ impl Node for Witness {
             Operation::Read => self.see("read", true),
             Operation::Write(value) => {
                 self.see("second write", self.value.is_some());
+                self.committed = self.value.is_some().into();
                 self.value = Some(value);
             }
             Operation::Ignored => return,
@@ -88,6 +91,10 @@ impl Node for Witness {
 
     fn on_disconnected(&mut self, _: NodeId, _: &mut Context<'_, Self>) {
         self.see("broken connection", true);
+    }
+
+    fn role(&self) -> &'static str {
+        if self.value.is_some() || self.seen.contains("message") { "leader" } else { "" }
     }
 
     /// It falls at the second write.
