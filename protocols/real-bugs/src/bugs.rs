@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use serde::Deserialize;
 
@@ -41,7 +42,7 @@ const ASSERTIONS_SWITCH: &str = r#"
             }
         }"#;
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Bug {
     pub(crate) name: String,
@@ -56,6 +57,9 @@ pub(crate) struct Bug {
     /// The assignment in whose reference solution a student's mistake is made.
     pub(crate) assignment: Option<String>,
     edits: Vec<Edit>,
+    /// Whether `name` is the id of a planted bug, which `--bug` switches on.
+    #[serde(skip)]
+    pub(crate) is_planted: bool,
 }
 
 impl Bug {
@@ -89,6 +93,50 @@ pub(crate) fn load(root: &Path) -> Result<Vec<Bug>> {
         bug: Vec<Bug>,
     }
     Ok(toml::from_str::<File>(&read(root, "protocols/real-bugs/bugs.toml")?)?.bug)
+}
+
+/// The planted bugs of these protocols that break a safety property.
+pub(crate) fn planted(program: &Path, protocols: &[String]) -> Result<Vec<Bug>> {
+    #[derive(Deserialize)]
+    struct Listed {
+        id: String,
+        protocol: String,
+        summary: String,
+        breaks: Vec<String>,
+    }
+    let output = Command::new(program)
+        .args(["bugs", "--json"])
+        .output()
+        .map_err(|error| format!("{}: {error}", program.display()))?;
+    let mut listed: Vec<Listed> = serde_json::from_slice(&output.stdout)?;
+    listed.retain(|bug| protocols.contains(&bug.protocol) && bug.breaks != ["liveness"]);
+    if let Some(name) =
+        protocols.iter().find(|name| listed.iter().all(|bug| bug.protocol != **name))
+    {
+        return Err(format!(
+            "`{name}` has no planted safety bug: `orrery bugs` lists the protocols"
+        )
+        .into());
+    }
+    let bug = |it: Listed| Bug {
+        name: it.id,
+        protocol: it.protocol,
+        wrong: it.summary,
+        is_planted: true,
+        ..Bug::default()
+    };
+    Ok(listed.into_iter().map(bug).collect())
+}
+
+/// The values of `--set` that leave a protocol only the checks of its history, and those of `one-line.toml`.
+pub(crate) fn one_line_settings(root: &Path, protocol: &str) -> Result<Vec<String>> {
+    let file: BTreeMap<String, toml::Table> =
+        toml::from_str(&read(root, "protocols/real-bugs/one-line.toml")?)?;
+    let mut settings = vec!["check.always=[]".into(), "check.goals=[]".into()];
+    for (key, value) in file.get(protocol).into_iter().flatten() {
+        settings.push(format!("check.{key}={value}"));
+    }
+    Ok(settings)
 }
 
 /// The new text of each file of a checkout that the edits or the switches change. The error lists all edits that do not apply.

@@ -19,7 +19,7 @@ use clap::{Parser, ValueEnum};
 
 use bugs::Bug;
 use table::Row;
-use trial::{Assertions, Trial};
+use trial::{Checks, Trial};
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
@@ -30,9 +30,12 @@ struct Options {
     /// Only bugs whose name or protocol contains this text
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     only: String,
+    /// Measure the planted safety bugs of these protocols, in place of the real bugs
+    #[arg(long, value_name = "A,B,..", value_delimiter = ',', conflicts_with = "stories")]
+    planted: Vec<String>,
     /// The columns to measure
     #[arg(long, value_name = "A,B,..", value_delimiter = ',')]
-    #[arg(default_value = "without-assertions,with-assertions")]
+    #[arg(default_value = "one-line,without-assertions,with-assertions")]
     column: Vec<Column>,
     /// The events of each hunt without assertions
     #[arg(long, value_name = "N", default_value_t = 5_000_000)]
@@ -43,7 +46,7 @@ struct Options {
     /// The seed of the hunts
     #[arg(long)]
     seed: Option<u64>,
-    /// Hunt only with these methods, which `orrery hunt --help` lists [default: all]
+    /// Hunt only with these methods, which `orrery hunt --help` lists
     #[arg(long, value_name = "A,B,..")]
     method: Option<String>,
     /// Also sweep the protocol's chaos scenarios for this time
@@ -65,7 +68,9 @@ struct Options {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 enum Column {
-    /// A hunt as in a user's protocol, limited by --events
+    /// A hunt with only the history and the checks of one-line.toml, limited by --events
+    OneLine,
+    /// A hunt with the protocol's own invariants and goals, limited by --events
     WithoutAssertions,
     /// A hunt with all checks, limited by --time
     WithAssertions,
@@ -78,6 +83,10 @@ impl Options {
         let mut columns: BTreeSet<_> = self.column.iter().copied().collect();
         if self.sweep.is_some() {
             columns.insert(Column::Sweep);
+        }
+        // A run with a planted bug checks no assertions.
+        if !self.planted.is_empty() && columns.remove(&Column::WithAssertions) {
+            columns.insert(Column::WithoutAssertions);
         }
         columns
     }
@@ -115,13 +124,22 @@ fn run(options: &Options) -> Result<ExitCode> {
     duration(&options.time).ok_or("--time needs a value such as 30s or 5min")?;
     let sweep_limit =
         duration(options.sweep_time()).ok_or("--sweep needs a value such as 30s or 5min")?;
-    let is_chosen =
-        |bug: &&Bug| bug.name.contains(&options.only) || bug.protocol.contains(&options.only);
+    if options.planted.is_empty() {
+        let chosen = choose(&bugs, &options.only)?;
+        return print_table(&program(options, &bugs)?, &chosen, options, sweep_limit);
+    }
+    let program = program(options, &bugs)?;
+    let planted = bugs::planted(&program, &options.planted)?;
+    print_table(&program, &choose(&planted, &options.only)?, options, sweep_limit)
+}
+
+fn choose<'a>(bugs: &'a [Bug], only: &str) -> Result<Vec<&'a Bug>> {
+    let is_chosen = |bug: &&Bug| bug.name.contains(only) || bug.protocol.contains(only);
     let chosen: Vec<&Bug> = bugs.iter().filter(is_chosen).collect();
     if chosen.is_empty() {
-        return Err(format!("no bug's name or protocol contains `{}`", options.only).into());
+        return Err(format!("no bug's name or protocol contains `{only}`").into());
     }
-    print_table(&program(options, &bugs)?, &chosen, options, sweep_limit)
+    Ok(chosen)
 }
 
 /// The program with the switches. It is built, unless the options name it.
@@ -185,14 +203,20 @@ fn measure(program: &Path, bug: &Bug, options: &Options, sweep_limit: Duration) 
         fs::remove_dir_all(&folder)?;
     }
     fs::create_dir_all(&folder)?;
-    let trial = Trial { program, bug, folder: &folder, assertions: Assertions::On };
+    let trial = Trial { program, bug, folder: &folder, checks: Checks::All };
     trial.copy_assignment()?;
     trial.check_scripts(root())?;
-    let mut row = Row::default();
+    let mut row = Row { needs: trial.needs(root())?, ..Row::default() };
     for column in options.columns() {
         match column {
+            // The checker program of an assignment has invariants of its own.
+            Column::OneLine if bug.assignment.is_some() => {}
+            Column::OneLine => {
+                let trial = Trial { checks: Checks::OneLine, ..trial };
+                row.one_line = Some(trial.hunt(options)?);
+            }
             Column::WithoutAssertions => {
-                let trial = Trial { assertions: Assertions::Off, ..trial };
+                let trial = Trial { checks: Checks::WithoutAssertions, ..trial };
                 row.without_assertions = Some(trial.hunt(options)?);
             }
             Column::WithAssertions => row.with_assertions = Some(trial.hunt(options)?),

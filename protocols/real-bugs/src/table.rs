@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use crate::trial::{Assertions, Find, Outcome};
+use crate::trial::{Find, Need, Outcome};
 use crate::{Column, Options};
 
 /// The results for one bug. A column that was not selected has none.
 #[derive(Default)]
 pub(crate) struct Row {
+    pub(crate) needs: Option<Need>,
+    pub(crate) one_line: Option<Outcome>,
     pub(crate) without_assertions: Option<Outcome>,
     pub(crate) with_assertions: Option<Outcome>,
     /// The time in which sweeps found the bug.
@@ -16,6 +18,7 @@ pub(crate) struct Row {
 
 pub(crate) fn headings(column: Column) -> &'static [&'static str] {
     match column {
+        Column::OneLine => &["one-line checks", "rule"],
         Column::WithoutAssertions => &["without assertions", "rule"],
         Column::WithAssertions => &["with assertions", "rule", "lines of the story", "suspects"],
         Column::Sweep => &["sweep"],
@@ -23,16 +26,42 @@ pub(crate) fn headings(column: Column) -> &'static [&'static str] {
 }
 
 impl Row {
+    const fn hunt(&self, column: Column) -> Option<&Outcome> {
+        match column {
+            Column::OneLine => self.one_line.as_ref(),
+            Column::WithoutAssertions => self.without_assertions.as_ref(),
+            Column::WithAssertions => self.with_assertions.as_ref(),
+            Column::Sweep => None,
+        }
+    }
+
+    fn is_found(&self, column: Column) -> bool {
+        self.hunt(column).and_then(Outcome::find).is_some()
+    }
+
+    /// Why the column counts the bug apart. A hunt can find another harm than the scripts show, and then the bug counts.
+    fn why_apart(&self, column: Column) -> Option<&'static str> {
+        if !matches!(self.hunt(column), None | Some(Outcome::Nothing(_))) {
+            return None;
+        }
+        match (self.needs?, column) {
+            (Need::Assertion, Column::OneLine | Column::WithoutAssertions) => {
+                Some("needs an assertion")
+            }
+            (Need::Goal, Column::OneLine) => Some("needs a goal"),
+            (Need::Checker, Column::OneLine) => Some("needs its checker"),
+            _ => None,
+        }
+    }
+
     /// One cell for each heading of the column.
     pub(crate) fn cells(&self, column: Column) -> Vec<String> {
-        let cells = match column {
-            Column::WithoutAssertions => {
-                self.without_assertions.as_ref().map(|hunt| hunt_cells(hunt, Assertions::Off))
-            }
-            Column::WithAssertions => {
-                self.with_assertions.as_ref().map(|hunt| hunt_cells(hunt, Assertions::On))
-            }
-            Column::Sweep => self.sweep.map(|time| vec![seconds(time)]),
+        let cells = if let Some(reason) = self.why_apart(column) {
+            Some(vec![reason.into()])
+        } else if column == Column::Sweep {
+            self.sweep.map(|time| vec![seconds(time)])
+        } else {
+            self.hunt(column).map(|hunt| hunt_cells(hunt, column))
         };
         let mut cells = cells.unwrap_or_else(|| vec!["not found".into()]);
         cells.resize(headings(column).len(), String::new());
@@ -40,7 +69,7 @@ impl Row {
     }
 }
 
-fn hunt_cells(outcome: &Outcome, assertions: Assertions) -> Vec<String> {
+fn hunt_cells(outcome: &Outcome, column: Column) -> Vec<String> {
     let cells = |result: String, find: &Find| {
         vec![result, find.rule.replace('|', "\\|"), find.lines.to_string()]
     };
@@ -48,7 +77,7 @@ fn hunt_cells(outcome: &Outcome, assertions: Assertions) -> Vec<String> {
         Outcome::Nothing(suspects) => {
             vec!["not found".into(), String::new(), String::new(), suspects.join(", ")]
         }
-        Outcome::Found(find) if assertions == Assertions::On => cells(seconds(find.time), find),
+        Outcome::Found(find) if column == Column::WithAssertions => cells(seconds(find.time), find),
         Outcome::Found(find) => cells(format!("{} events, {}", find.events, find.method), find),
         Outcome::AlsoWithout(find) => cells("also fails without the bug".into(), find),
     }
@@ -58,14 +87,10 @@ fn hunt_cells(outcome: &Outcome, assertions: Assertions) -> Vec<String> {
 pub(crate) fn totals(column: Column, rows: &[Row], options: &Options) -> Vec<String> {
     let all = rows.len();
     match column {
-        Column::WithoutAssertions => {
-            let hunts = rows.iter().filter_map(|row| row.without_assertions.as_ref());
-            let found = hunts.filter_map(Outcome::find).count();
-            vec![format!(
-                "Without assertions, hunts found {found} of {all} bugs, with {} events for each. This figure decides.",
-                options.events
-            )]
+        Column::OneLine => {
+            finds("With only the history and the one-line checks", column, rows, options.events)
         }
+        Column::WithoutAssertions => finds("Without assertions", column, rows, options.events),
         Column::WithAssertions => {
             let hunts = || rows.iter().filter_map(|row| row.with_assertions.as_ref());
             let mut stories: Vec<_> =
@@ -92,8 +117,41 @@ pub(crate) fn totals(column: Column, rows: &[Row], options: &Options) -> Vec<Str
     }
 }
 
+/// The totals of a column whose hunts have only some `checks`.
+fn finds(checks: &str, column: Column, rows: &[Row], events: u64) -> Vec<String> {
+    let found = rows.iter().filter(|row| row.is_found(column)).count();
+    let apart = rows.iter().filter(|row| row.why_apart(column).is_some()).count();
+    let counted = rows.len() - apart;
+    let mut sentences = vec![format!(
+        "{checks}, hunts found {found} of {counted} bugs, with {events} events for each."
+    )];
+    if apart > 0 {
+        sentences.push(format!(
+            "Counted apart, because such a hunt lacks the check that reports them: {apart}."
+        ));
+    }
+    sentences
+}
+
 /// Rounds up to tenths.
 fn seconds(time: Duration) -> String {
     let tenths = time.as_nanos().div_ceil(100_000_000);
     format!("{}.{} s", tenths / 10, tenths % 10)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bug_is_counted_apart_only_where_its_check_is_missing() {
+        let rows = [None, Some(Need::Goal), Some(Need::Assertion)]
+            .map(|needs| Row { needs, ..Row::default() });
+        for (column, counts) in [(Column::OneLine, "0 of 1"), (Column::WithoutAssertions, "0 of 2")]
+        {
+            assert!(finds("", column, &rows, 1)[0].contains(counts));
+        }
+        assert_eq!(rows[1].cells(Column::OneLine), ["needs a goal", ""]);
+        assert_eq!(rows[1].cells(Column::WithoutAssertions), ["not found", ""]);
+    }
 }

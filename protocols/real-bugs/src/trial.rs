@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::bugs::{Bug, NO_ASSERTIONS, SCRIPTS, VARIABLE};
+use crate::bugs::{Bug, NO_ASSERTIONS, SCRIPTS, VARIABLE, one_line_settings};
 use crate::{Options, Result, root};
 
 /// The seeds of one turn of a scenario in a sweep.
@@ -29,9 +29,19 @@ enum Switch {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Assertions {
-    On,
-    Off,
+pub(crate) enum Checks {
+    All,
+    WithoutAssertions,
+    OneLine,
+}
+
+/// A check that some columns lack, and without which a bug's scripts do not fail.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Need {
+    Assertion,
+    Goal,
+    /// The bug is a student's mistake, which the assignment's checker judges.
+    Checker,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -84,7 +94,7 @@ pub(crate) struct Trial<'a> {
     pub(crate) bug: &'a Bug,
     /// The program runs here, and the hunt writes its failing run here.
     pub(crate) folder: &'a Path,
-    pub(crate) assertions: Assertions,
+    pub(crate) checks: Checks,
 }
 
 impl Trial<'_> {
@@ -102,8 +112,14 @@ impl Trial<'_> {
     }
 
     /// The arguments that name what is searched: the assignment, or else `other`.
-    fn ground<'a>(&self, other: &'a str) -> Vec<&'a str> {
-        if self.bug.assignment.is_some() { ASSIGNMENT.to_vec() } else { vec![other] }
+    fn ground<'a>(&'a self, other: &'a str) -> Vec<&'a str> {
+        if self.bug.assignment.is_some() {
+            ASSIGNMENT.to_vec()
+        } else if self.bug.is_planted {
+            vec![other, "--bug", &self.bug.name]
+        } else {
+            vec![other]
+        }
     }
 
     /// Checks that the edits restore the bug: each script fails with the switch on, by a check that hunts have, and passes with
@@ -116,11 +132,7 @@ impl Trial<'_> {
             if run.verdict != Verdict::Fail {
                 return Err(format!("{script} does not fail with the bug").into());
             }
-            let mut missed = run.goals.iter().filter(|goal| goal["reached_at_event"].is_null());
-            let without_goals = ["run", &path, "--set", "check.goals=[]"];
-            if !missed.any(|goal| goal["name"].as_str() == self.bug.goal.as_deref())
-                && self.run(Switch::On, &without_goals)?.verdict != Verdict::Fail
-            {
+            if !self.misses_goal(&run) && !self.fails_without_goals(&path)? {
                 let advice = "add an invariant, or name a `goal` that hunts have in bugs.toml";
                 return Err(format!("{script} fails only by goals of its own: {advice}").into());
             }
@@ -129,6 +141,47 @@ impl Trial<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Whether `run` has missed the bug's goal, which hunts have too.
+    fn misses_goal(&self, run: &Run) -> bool {
+        let mut missed = run.goals.iter().filter(|goal| goal["reached_at_event"].is_null());
+        missed.any(|goal| goal["name"].as_str() == self.bug.goal.as_deref())
+    }
+
+    fn fails_without_goals(&self, script: &str) -> Result<bool> {
+        let run = self.run(Switch::On, &["run", script, "--set", "check.goals=[]"])?;
+        Ok(run.verdict == Verdict::Fail)
+    }
+
+    /// What a hunt needs to report the bug, if none of its scripts breaks an invariant or the history.
+    pub(crate) fn needs(&self, root: &Path) -> Result<Option<Need>> {
+        if self.bug.assignment.is_some() {
+            return Ok(Some(Need::Checker));
+        }
+        let trial = Trial { checks: Checks::WithoutAssertions, ..*self };
+        let mut need = None;
+        for script in &self.bug.scripts {
+            let path = root.join(SCRIPTS).join(script);
+            let path = path.to_string_lossy();
+            if trial.fails_without_goals(&path)? {
+                return Ok(None);
+            }
+            if self.misses_goal(&trial.run(Switch::On, &["run", &path])?) {
+                need = Some(Need::Goal);
+            }
+            need.get_or_insert(Need::Assertion);
+        }
+        Ok(need)
+    }
+
+    /// The file for the failing run of the hunt.
+    const fn found_file(&self) -> &'static str {
+        match self.checks {
+            Checks::All => "found.toml",
+            Checks::WithoutAssertions => "found-without-assertions.toml",
+            Checks::OneLine => "found-one-line.toml",
+        }
     }
 
     pub(crate) fn hunt(&self, options: &Options) -> Result<Outcome> {
@@ -150,11 +203,15 @@ impl Trial<'_> {
         let events = options.events.to_string();
         let seed = options.seed.map(|seed| seed.to_string());
         let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
-        arguments.extend(["--jobs", "1", "--all-suspects"]);
-        arguments.extend(match self.assertions {
-            Assertions::On => ["--time", &options.time, "--out", "found.toml"],
-            Assertions::Off => ["--events", &events, "--out", "found-without-assertions.toml"],
+        arguments.extend(["--jobs", "1", "--out", self.found_file()]);
+        arguments.extend(match self.checks {
+            Checks::All => ["--time", &options.time, "--all-suspects"],
+            Checks::WithoutAssertions | Checks::OneLine => ["--events", &events, "--quiet"],
         });
+        let one_line = one_line_settings(root(), &self.bug.protocol)?;
+        if self.checks == Checks::OneLine {
+            arguments.extend(one_line.iter().flat_map(|setting| ["--set", setting]));
+        }
         if self.bug.assignment.as_deref() == Some("raft") {
             arguments.extend(RAFT_WORLDS);
         }
@@ -162,7 +219,7 @@ impl Trial<'_> {
         arguments.extend(options.method.iter().flat_map(|methods| ["--method", methods]));
         let hunt: Hunt = self.json(Switch::On, &arguments)?;
         let Some(found_by) = hunt.found_by else {
-            if self.assertions == Assertions::Off {
+            if self.checks != Checks::All {
                 // This column shows no suspects, which saves the second hunt.
                 return Ok(Outcome::Nothing(vec![]));
             }
@@ -173,7 +230,7 @@ impl Trial<'_> {
             }
             return Ok(Outcome::Nothing(suspects.into_iter().map(|it| it.kind).collect()));
         };
-        if self.assertions == Assertions::Off && found_by.ends_with("Assertions") {
+        if self.checks != Checks::All && found_by.ends_with("Assertions") {
             return Err(format!("the program checks {found_by} despite {NO_ASSERTIONS}").into());
         }
         let (Some(rule), Some(token), Some(story)) = (hunt.rule, hunt.token, hunt.story) else {
@@ -230,7 +287,10 @@ impl Trial<'_> {
                 return Ok(None);
             }
             for failure in sweep.failures {
-                if failure.verdict == Verdict::Fail && self.needs_bug(&failure.token)? {
+                // A planted bug is a part of its token, and cannot be switched off there.
+                if failure.verdict == Verdict::Fail
+                    && (self.bug.is_planted || self.needs_bug(&failure.token)?)
+                {
                     return Ok(Some(total));
                 }
             }
@@ -240,9 +300,12 @@ impl Trial<'_> {
     /// Whether a failing run fails only with the bug. Without it, the verdict may be unknown: a trigger may never fire. The
     /// plan of an episode names events by their numbers, so a run that takes another course can also miss its goal.
     fn needs_bug(&self, token: &str) -> Result<bool> {
-        let [with, without] =
-            [Switch::On, Switch::Off].map(|switch| self.run(switch, &["replay", token]));
-        let (with, without) = (with?, without?);
+        let with = self.run(Switch::On, &["replay", token])?;
+        let without = if self.bug.is_planted {
+            self.run(Switch::Off, &["run", self.found_file(), "--set", "bugs=[]"])?
+        } else {
+            self.run(Switch::Off, &["replay", token])?
+        };
         if with.verdict != Verdict::Fail {
             return Err(format!("{token} does not fail again").into());
         }
@@ -271,9 +334,9 @@ impl Trial<'_> {
             Switch::On => command.env(VARIABLE, &self.bug.name),
             Switch::Off => command.env_remove(VARIABLE),
         };
-        match self.assertions {
-            Assertions::On => command.env_remove(NO_ASSERTIONS),
-            Assertions::Off => command.env(NO_ASSERTIONS, "1"),
+        match self.checks {
+            Checks::All => command.env_remove(NO_ASSERTIONS),
+            Checks::WithoutAssertions | Checks::OneLine => command.env(NO_ASSERTIONS, "1"),
         };
         let output =
             command.output().map_err(|error| format!("{}: {error}", self.program.display()))?;
