@@ -66,10 +66,12 @@ impl Accesses {
     /// A write carries a value, so the shortest operation is taken for the read. Its arguments are the key.
     /// The reads that a test states come first.
     fn among(drawn: impl Iterator<Item = AnyData>, reads: &Reads) -> Self {
-        let mut drawn: Vec<_> =
-            drawn.map(|it| (serde_json::to_value(&it).unwrap_or_default(), it)).collect();
+        let mut drawn: Vec<_> = counted(drawn)
+            .into_iter()
+            .map(|it| (serde_json::to_value(&it.0).unwrap_or_default(), it))
+            .collect();
         let is_read = |operation: &AnyData| reads.only_reads(operation) == Some(true);
-        drawn.sort_by_cached_key(|(json, operation)| {
+        drawn.sort_by_cached_key(|(json, (operation, _))| {
             let text = json.to_string();
             (!is_read(operation), arguments(json).len(), text.len(), text)
         });
@@ -81,11 +83,24 @@ impl Accesses {
         if writes.is_empty() {
             writes.extend(&drawn);
         }
-        Self {
-            read: Some(drawn[0].1.clone()),
-            writes: writes.into_iter().map(|(_, operation)| operation.clone()).collect(),
+        let (_, (read, _)) = &drawn[0];
+        let writes = writes
+            .into_iter()
+            .flat_map(|(_, (write, count))| std::iter::repeat_n(write.clone(), *count));
+        Self { read: Some(read.clone()), writes: writes.collect() }
+    }
+}
+
+/// The different operations, and how often each was drawn. There are few, and only they need to become JSON.
+fn counted(drawn: impl Iterator<Item = AnyData>) -> Vec<(AnyData, usize)> {
+    let mut counted: Vec<(AnyData, usize)> = vec![];
+    for operation in drawn {
+        match counted.iter_mut().find(|(known, _)| *known == operation) {
+            Some((_, count)) => *count += 1,
+            None => counted.push((operation, 1)),
         }
     }
+    counted
 }
 
 /// The texts and numbers in an operation, without its name.
