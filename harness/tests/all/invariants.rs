@@ -111,7 +111,11 @@ impl Node for Member {
     fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
 
     fn role(&self) -> &'static str {
-        if matches!(self, Self::Solo(_)) { "leader" } else { "" }
+        if matches!(self, Self::Solo(node) if node.term > 1 || node.requests > 0) {
+            "leader"
+        } else {
+            ""
+        }
     }
 
     fn epoch(&self) -> u64 {
@@ -181,7 +185,7 @@ fn a_field_may_fall_only_at_a_restart_or_with_its_variant() {
 fn a_large_state_fails_at_its_first_wrong_position() {
     let violation = |mistake| {
         let test =
-            test(mistake, false).clients(8, Just(1)).faults(faults::none()).faults_for(secs(2));
+            test(mistake, false).clients(8, Just(1)).faults(faults::none()).faults_for(secs(10));
         let (subject, case) = test.agrees_on_state("log", "commit").built();
         subject.run(&case, &orrery_harness::RunOptions::default()).unwrap().violation
     };
