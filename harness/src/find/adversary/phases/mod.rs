@@ -2,6 +2,14 @@
 //! before that, with another group and with restarts. A lost write needs several elections and half-done writes in a row. That is
 //! a few draws here, and dozens of moves in other episodes.
 //!
+//! Three phases can lose a write:
+//!
+//! ```text
+//! phase 1   n1 n2 | n3    n1 leads, and a write succeeds
+//! phase 2   n2 n3 | n1    n2 is elected; n3 stores the new epoch, and restarts before it stores the log
+//! phase 3   n1 n3 | n2    the later epoch of n3 wins, and a read misses the write
+//! ```
+//!
 //! A walk is an episode, so the [`Arena`] limits its faults, and its failure shrinks as a [`Script`].
 //!
 //! | file | what it has |

@@ -2,6 +2,15 @@
 //! overtake it. After each of them, a copy of the run releases it. Most concurrency bugs of real systems need just one such untimely
 //! event (Leesatapornwongsa et al., ASPLOS 2016, §3).
 //!
+//! Two moves break a two-phase commit whose locks are only in memory:
+//!
+//! ```text
+//! hold      an audit has read and locked both accounts; `Prepare` to n2 is held
+//! move 1    n2 restarts, and loses its lock
+//! move 2    a transfer commits
+//! release   a duplicate of the audit's work arrives, and then `Prepare`; the audit sees half of the transfer
+//! ```
+//!
 //! | file | what it has |
 //! |---|---|
 //! | `moves` | what overtakes a hold |
