@@ -7,10 +7,24 @@ use std::sync::Arc;
 const CHUNK: usize = 16;
 
 /// A list whose copies share all but the last few elements.
-#[derive(Clone)]
 pub(crate) struct Log<T> {
     full: Vec<Arc<[T]>>,
     rest: Vec<T>,
+}
+
+impl<T: Clone> Clone for Log<T> {
+    fn clone(&self) -> Self {
+        Self { full: self.full.clone(), rest: self.rest.clone() }
+    }
+
+    /// Related lists begin with the same chunks, whose reference counts then need no atomic writes.
+    fn clone_from(&mut self, source: &Self) {
+        let pairs = self.full.iter().zip(&source.full);
+        let shared = pairs.take_while(|(own, other)| Arc::ptr_eq(own, other)).count();
+        self.full.truncate(shared);
+        self.full.extend_from_slice(&source.full[shared..]);
+        self.rest.clone_from(&source.rest);
+    }
 }
 
 impl<T: Clone> Log<T> {
@@ -82,7 +96,10 @@ mod tests {
             log[number * 2 / 3] += 100;
             plain[number * 2 / 3] += 100;
         }
+        let mut reused = log;
         for (log, plain) in copies {
+            reused.clone_from(&log);
+            assert!(reused.iter().eq(&plain));
             assert_eq!(log.rposition(|it| 150 < *it), plain.iter().rposition(|it| 150 < *it));
             assert_eq!(log.into_vec(), plain);
         }

@@ -75,7 +75,7 @@ pub struct WriteCount {
 }
 
 /// Counts over the whole run.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Default, PartialEq, Eq)]
 pub struct Counters {
     /// Messages by kind, in the order of the enum.
     kinds: Vec<Option<(&'static str, MessageCount)>>,
@@ -98,6 +98,10 @@ pub struct Counters {
     pub invoked: u64,
     /// Operations that succeeded.
     pub completed: u64,
+}
+
+crate::support::reuse::clone_by_fields! {
+    Counters: kinds others lost damaged unlinked forced_writes lazy_writes timers invoked completed
 }
 
 impl Counters {

@@ -177,7 +177,7 @@ impl FaultFlags {
 }
 
 /// What the handlers of a run share: the probes and sites that it has passed or switched on, and memory for messages.
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub(crate) struct SharedState {
     pub probes: Probes,
     pub sites: Sites,
@@ -194,6 +194,8 @@ pub(crate) struct Machines {
     pub full_disks: Vec<NodeId>,
     pub kernel_revision: Option<u32>,
 }
+
+crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes recent);
 
 /// The only way for a node to interact with the world.
 #[derive(Debug)]

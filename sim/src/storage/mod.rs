@@ -37,7 +37,7 @@ pub enum Change<R> {
 ///
 /// Damage to the disk does not change the records. It is kept beside them, so that it can be removed again. Records
 /// have checksums, so whoever reads a damaged place detects it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 pub struct Journal<R> {
     /// The records as they were written, damaged or not.
     records: Sequence<R>,
@@ -52,6 +52,10 @@ pub struct Journal<R> {
     pending: VecDeque<Change<R>>,
     /// Whether the node asked to keep its unsynced writes in its last crash.
     pub(crate) kept_unsynced: bool,
+}
+
+crate::support::reuse::clone_by_fields! {
+    Journal<R: Clone>: records damage vouched durable synced pending kept_unsynced
 }
 
 impl<R> Default for Journal<R> {

@@ -6,6 +6,7 @@ pub mod field;
 pub mod id;
 pub mod measure;
 pub(crate) mod per_node;
+pub(crate) mod reuse;
 pub mod sequence;
 #[doc(hidden)]
 pub mod suggest;

@@ -14,13 +14,14 @@ const CHUNK: usize = 128;
 
 /// A sequence whose copies share their chunks. A copy costs a 128th of copying a `Vec`, and takes memory only for
 /// elements that are added later. Sequences with the same elements are equal. It prints and serializes as a list.
-#[derive(Clone)]
 pub struct Sequence<T> {
     /// All chunks are full except the last, and none is empty.
     chunks: Vec<Arc<Vec<T>>>,
     /// Kept separately, so that [`Sequence::len`] need not read the last chunk.
     len: usize,
 }
+
+crate::support::reuse::clone_by_fields!(Sequence<T: Clone>: chunks len);
 
 impl<T> Default for Sequence<T> {
     fn default() -> Self {

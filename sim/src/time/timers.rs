@@ -23,7 +23,7 @@ struct Armed<T> {
 const ROOM: usize = 8;
 
 /// The timers of one node.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Timers<T> {
     armed: Vec<Armed<T>>,
     /// The length at which unarmed timers are removed from the list. Protocols that name a timer after an operation
@@ -32,6 +32,8 @@ pub(crate) struct Timers<T> {
     /// The number of entries named so far. A name is never reused, even across crashes.
     entries: u64,
 }
+
+crate::support::reuse::clone_by_fields!(Timers<T: Clone>: armed room entries);
 
 /// What an entry of the event queue means when it pops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -95,7 +95,7 @@ const FIRST_CHECKPOINT_INTERVAL: u64 = 1_024;
 const MAX_CHECKPOINTS: usize = 4_096;
 
 /// The state that the world keeps for one node.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 struct NodeSlot<N: Node> {
     config: <N::Protocol as Protocol>::Config,
@@ -133,8 +133,14 @@ struct NodeSlot<N: Node> {
     pause_was_effective: bool,
 }
 
+crate::support::reuse::clone_by_fields! {
+    NodeSlot<N: Node, Clone>: config node incarnation last_crash is_paused is_buffering inbox
+    service clock journal issued outbox blocking_sync disk writes timers stream drift_was_effective
+    pause_was_effective
+}
+
 /// A simulated world of nodes of type `N`. Its run depends only on the [`Setup`] and the interventions.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent switches")]
 pub struct World<N: Node> {
     now: SimTime,
@@ -225,7 +231,25 @@ pub struct World<N: Node> {
     replay_log: Option<Box<replay::ReplayLog<N::Protocol>>>,
 }
 
+crate::support::reuse::clone_by_fields! {
+    World<N: Node, Clone>: now queue tie randomness nodes wall_clocks network holds byzantine
+    versions disturbances needs_slow_send flaps flaps_made held_messages held_requests connections
+    disk client_setup completion has_bound_clients stagger services clients history plan urgent bugs
+    digest digest_checkpoints checkpoint_interval next_checkpoint deferred_work_at counters ledger
+    shared is_tracing records_outcomes traces_only_effects observed clone_for_purity_check impurity
+    watcher is_instrumented step writes_since_sync effects crash_inside last_crashed crashed_earlier
+    last_forced stage_access replay_log
+}
+
 impl<N: Node> World<N> {
+    /// Drops the nodes of a world that is kept only for its buffers. A world that shares them would have to copy them otherwise.
+    #[doc(hidden)]
+    pub fn drop_nodes(&mut self) {
+        for slot in &mut self.nodes {
+            slot.node = None;
+        }
+    }
+
     /// Whether `node` is up, and has not crashed since it had this incarnation.
     fn is_current(&self, node: NodeId, incarnation: u32) -> bool {
         let slot = &self.nodes[node.index()];

@@ -12,7 +12,7 @@ use crate::time::{EventTime, SimTime};
 
 /// One event of a run and its consequences. Payloads and outcomes are recorded only while the world
 /// [traces](crate::World::set_tracing). Notes are always recorded.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 pub struct Step<P: Protocol> {
     /// The event's number, from 1.
     pub number: u64,
@@ -30,6 +30,10 @@ pub struct Step<P: Protocol> {
     pub notes: Vec<P::Note>,
     /// Operations that ended in this step, in order.
     pub ended: Vec<OperationId>,
+}
+
+crate::support::reuse::clone_by_fields! {
+    Step<P: Protocol, Clone>: number time cause event handled_by outcomes notes ended
 }
 
 impl<P: Protocol> Step<P> {

@@ -4,6 +4,7 @@ use super::arena::Arena;
 use super::dice::Dice;
 use super::episode::{Episode, Game};
 use super::rarity::{Pairs, Rarity};
+use super::spares::Spares;
 use super::strategy::Strategy;
 
 /// The most states that a campaign keeps.
@@ -52,12 +53,17 @@ impl Archive {
     }
 
     /// A copy of the winner of a tournament. `None` while the archive is empty.
-    pub(super) fn take(&mut self, dice: &mut Dice) -> Option<(Episode, Strategy)> {
+    pub(super) fn take(
+        &mut self,
+        dice: &mut Dice,
+        spares: &mut Spares,
+    ) -> Option<(Episode, Strategy)> {
         let draws = self.states.len().min(TOURNAMENT_SIZE);
         let (_, index) = (0..draws).map(|_| self.draw(dice)).max()?;
         let entry = &mut self.states[index];
         entry.uses += 1;
-        Some((*entry.state).clone())
+        let (episode, strategy) = &*entry.state;
+        Some((spares.copy(episode), strategy.clone()))
     }
 
     /// Keeps the state of `game` if it is worth more than each of a few others.

@@ -25,7 +25,6 @@ use crate::support::log::Log;
 const MAX_WAIT_EVENTS: usize = 300;
 
 /// A run in progress. Copies continue independently.
-#[derive(Clone)]
 pub(super) struct Episode {
     pub runner: Runner,
     /// The decisions that had an effect.
@@ -55,6 +54,11 @@ pub(super) struct Episode {
     pub deadline: Option<SimTime>,
     /// The actions as a plan, if they are recorded.
     pub plan: Option<Vec<Item<Json>>>,
+}
+
+orrery_sim::clone_by_fields! {
+    Episode: runner decisions messages fresh kinds syncs answering faults is_waiting drawn
+    next_request summaries knowledge oracles lateness deadline plan
 }
 
 /// An episode while it is played. The rules and the observer are apart from it, so that the archive can copy it.

@@ -21,7 +21,6 @@ impl CausalPast {
 }
 
 /// The causal past of each node. A crash removes nothing from it, so a node that has lost a write still counts as informed.
-#[derive(Clone)]
 pub(super) struct Knowledge {
     nodes: Vec<CausalPast>,
     /// What has happened at any node.
@@ -29,6 +28,8 @@ pub(super) struct Knowledge {
     /// The operations that a node has begun to work on.
     operations: Vec<OperationId>,
 }
+
+orrery_sim::clone_by_fields!(Knowledge: nodes all operations);
 
 impl Knowledge {
     pub(super) fn new(nodes: u32) -> Self {

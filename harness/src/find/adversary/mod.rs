@@ -12,6 +12,7 @@
 //! | | `evidence` | what its runs have checked |
 //! | | `dice`, `odds` | random draws, and the odds of each with its reason |
 //! | an episode | `episode` | the run, and how time passes in it |
+//! | | `spares` | ended episodes, whose buffers the next copies reuse |
 //! | | `decision` | what the adversary can decide |
 //! | | `messages`, `faults`, `upgrades` | how each decision is carried out |
 //! | | `ending`, `final_state` | the fair end, which checks liveness |
@@ -62,6 +63,7 @@ mod rarity;
 mod rounds;
 mod script;
 mod shrinker;
+mod spares;
 mod strategy;
 mod suspicion;
 mod transcript;
@@ -84,6 +86,7 @@ use moves::Adversary;
 pub(super) use phases::{play_phases, play_races};
 pub(super) use rounds::play_rounds;
 pub(super) use script::Script;
+use spares::Spares;
 use strategy::Strategy;
 pub(super) use suspicion::Sighting;
 use suspicion::SuspectState;
@@ -120,7 +123,9 @@ fn failing_episode(
     arena: &Arena,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Failed>, CaseError> {
-    let start = Game::start(arena, Some(campaign.observer()))?.episode;
+    let start = Game::start(arena, Some(campaign.observer()))?;
+    let mut spares = Spares::new(&start);
+    let start = start.episode;
     // A program returns to a state by repeating its turns, so its episodes are longer.
     let length_factor = if arena.runs_programs { 2 } else { 1 };
     let mut archive = Archive::new(arena);
@@ -130,8 +135,11 @@ fn failing_episode(
         let mut dice = Dice::new(arena.case.seed, campaign.episodes);
 
         // Most episodes continue from a rare state, so that several rare steps can add up.
-        let archived =
-            if dice.percent(odds::episode::CONTINUES) { archive.take(&mut dice) } else { None };
+        let archived = if dice.percent(odds::episode::CONTINUES) {
+            archive.take(&mut dice, &mut spares)
+        } else {
+            None
+        };
         let is_new = archived.is_none();
         // A fair end is long, so an episode has one only while the ends are within their share of the events.
         let has_end = arena.end_share.is_some_and(|share| end_events * share <= campaign.events);
@@ -143,7 +151,7 @@ fn failing_episode(
         };
 
         let (episode, strategy) = archived.unzip();
-        let episode = episode.unwrap_or_else(|| start.clone());
+        let episode = episode.unwrap_or_else(|| spares.copy(&start));
         let mut game = Game::resume(arena, episode, Some(campaign.observer()));
         let before = game.world().events();
         let checked_entries = game.world().history().len();
@@ -176,14 +184,16 @@ fn failing_episode(
 
         let suspect_states = std::mem::take(&mut game.suspect_states);
         let events = game.world().events() - before;
-        let failed = judge(arena, game.episode, checked_entries, campaign);
+        let failed = judge(arena, game.episode, checked_entries, campaign, &mut spares);
         // An episode without events counts as one, so that every campaign ends.
         campaign.events += events.max(1);
         if failed.is_some() {
             return Ok(failed);
         }
         for suspect in &suspect_states {
-            if let Some(failed) = follow_up(arena, suspect, campaign, &mut adversary.dice) {
+            if let Some(failed) =
+                follow_up(arena, suspect, campaign, &mut adversary.dice, &mut spares)
+            {
                 return Ok(Some(failed));
             }
         }
@@ -197,13 +207,15 @@ fn follow_up(
     suspect: &SuspectState,
     campaign: &mut Campaign<'_>,
     dice: &mut Dice,
+    spares: &mut Spares,
 ) -> Option<Failed> {
     let world = suspect.episode.runner.world();
     for how in FollowUp::all(arena, dice) {
         if !campaign.goes_on() {
             break;
         }
-        let mut game = Game::resume(arena, suspect.episode.clone(), Some(campaign.observer()));
+        let mut game =
+            Game::resume(arena, spares.copy(&suspect.episode), Some(campaign.observer()));
         let mut dice = Dice::new(dice.0.bits(), 0);
         Adversary::new(&game, Strategy::after(None, &game, &mut dice), dice).follow_up(
             &mut game,
@@ -211,7 +223,7 @@ fn follow_up(
             suspect.node,
         );
         let events = game.world().events() - world.events();
-        let failed = judge(arena, game.episode, world.history().len(), campaign);
+        let failed = judge(arena, game.episode, world.history().len(), campaign, spares);
         campaign.events += events;
         campaign.suspicion.charge(suspect, events);
         if failed.is_some() {
@@ -227,6 +239,7 @@ fn judge(
     mut episode: Episode,
     checked: usize,
     campaign: &mut Campaign<'_>,
+    spares: &mut Spares,
 ) -> Option<Failed> {
     let runner = &mut episode.runner;
     if arena.runs_programs || runner.world().history().len() > checked {
@@ -234,6 +247,7 @@ fn judge(
     }
     let Some(failure) = runner.failure().cloned() else {
         campaign.evidence.add_episode(runner);
+        spares.recycle(episode);
         return None;
     };
     Some((episode.decisions.into_vec(), failure))

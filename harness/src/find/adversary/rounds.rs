@@ -18,6 +18,7 @@ use super::moves::Adversary;
 use super::odds;
 use super::old_messages::old_responses;
 use super::script::Script;
+use super::spares::Spares;
 use super::strategy::Strategy;
 use crate::run::case::CaseError;
 
@@ -33,16 +34,21 @@ pub(in crate::find) fn play_rounds(
     arena: Arena,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Script>, CaseError> {
-    let start = Game::start(&arena, Some(campaign.observer_of_steps()))?.episode;
+    let start = Game::start(&arena, Some(campaign.observer_of_steps()))?;
+    let mut spares = Spares::new(&start);
+    let start = start.episode;
     let mut archive = Archive::new(&arena);
     let mut last_round = None;
     while campaign.goes_on() {
         campaign.episodes += 1;
         let mut dice = Dice::new(arena.case.seed, campaign.episodes);
-        let archived =
-            if dice.percent(odds::episode::CONTINUES) { archive.take(&mut dice) } else { None };
+        let archived = if dice.percent(odds::episode::CONTINUES) {
+            archive.take(&mut dice, &mut spares)
+        } else {
+            None
+        };
         let is_new = archived.is_none();
-        let episode = archived.map_or_else(|| start.clone(), |(episode, _)| episode);
+        let episode = archived.map_or_else(|| spares.copy(&start), |(episode, _)| episode);
         let mut game = Game::resume(&arena, episode, Some(campaign.observer_of_steps()));
         let before = game.world().events();
         let checked_entries = game.world().history().len();
@@ -51,7 +57,7 @@ pub(in crate::find) fn play_rounds(
         let mut rounds = Rounds::new(&game, dice, &mut last_round);
         rounds.play(&mut game, is_new, &mut archive);
         let events = game.world().events() - before;
-        let failed = judge(&arena, game.episode, checked_entries, campaign);
+        let failed = judge(&arena, game.episode, checked_entries, campaign, &mut spares);
         campaign.events += events.max(1);
         if let Some((decisions, failure)) = failed {
             return Ok(Some(Script::new(arena, decisions, failure)));

@@ -63,7 +63,6 @@ impl<C> OptionalCheck<C> {
 }
 
 /// A run in progress, with its checks. Copies continue independently.
-#[derive(Clone)]
 pub struct Runner {
     // What runs.
     definition: Arc<dyn Definition>,
@@ -107,6 +106,12 @@ pub struct Runner {
     // These are empty until the run is concluded.
     properties: Vec<PropertyResult>,
     checklist: Checklist,
+}
+
+orrery_sim::clone_by_fields! {
+    Runner: definition new_version case world hosted monitors stretch membership conformance oracles
+    goals sometimes upgrades online check_linearizable notes last_note last_fault failure violated
+    disabled_assertions incomplete has_ended has_panicked properties checklist
 }
 
 impl Runner {

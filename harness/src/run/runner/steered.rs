@@ -38,6 +38,11 @@ impl Runner {
         self.world.crash_inside_next(after_effects);
     }
 
+    /// Prepares a run that is kept only for its buffers.
+    pub(crate) fn drop_nodes(&mut self) {
+        self.world.drop_nodes();
+    }
+
     /// Lets the host of programs see the last event.
     fn observe_programs(&mut self) {
         if let Some(hosted) = &mut self.hosted {

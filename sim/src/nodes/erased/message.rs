@@ -162,6 +162,9 @@ impl Clone for EnvelopePool {
         // Worlds are copied often, and most copies make few events.
         Self(Vec::with_capacity(self.0.capacity().min(16)))
     }
+
+    /// Its envelopes are empty, so they serve the copy too.
+    fn clone_from(&mut self, _: &Self) {}
 }
 
 impl fmt::Debug for EnvelopePool {

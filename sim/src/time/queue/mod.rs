@@ -31,7 +31,7 @@ pub enum QueueError {
 pub(crate) const FORCED: u64 = 1 << 16;
 
 /// Entries of type `T`, ordered by time. Entries with the same time keep the order that they were given.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Queue<T> {
     sorted_keys: SortedKeys,
     slab: Slab<T>,
@@ -39,6 +39,8 @@ pub struct Queue<T> {
     taken: usize,
     orders: u64,
 }
+
+crate::support::reuse::clone_by_fields!(Queue<T: Clone>: sorted_keys slab taken orders);
 
 impl<T> Default for Queue<T> {
     fn default() -> Self {

@@ -16,7 +16,7 @@ struct Slot<T> {
 }
 
 /// Payloads in slots.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct Slab<T> {
     slots: Vec<Slot<T>>,
     /// The first slot of the list of free slots.
@@ -24,6 +24,8 @@ pub(super) struct Slab<T> {
     /// The largest number of slots.
     pub(super) limit: u32,
 }
+
+crate::support::reuse::clone_by_fields!(Slab<T: Clone>: slots free limit);
 
 impl<T> Slab<T> {
     pub(super) const fn new() -> Self {

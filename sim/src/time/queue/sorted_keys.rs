@@ -18,7 +18,7 @@ const PERIOD_MIN: u64 = 512;
 const PERIOD_MAX: u64 = 1 << 16;
 
 /// Keys in order. The order of the results depends only on the keys. The data structure affects only the speed.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) struct SortedKeys {
     /// The first key, if it is not in the heap. Keys that are due before all others, as in a quiet system or at zero
     /// latency, never enter the heap. Not used together with a calendar.
@@ -29,6 +29,8 @@ pub(super) struct SortedKeys {
     seen: u64,
     period: u64,
 }
+
+crate::support::reuse::clone_by_fields!(SortedKeys: front heap calendar seen period);
 
 impl SortedKeys {
     pub(super) const fn new() -> Self {

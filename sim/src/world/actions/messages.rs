@@ -31,11 +31,26 @@ pub(in crate::world) enum HeldBy {
 }
 
 /// A message that is held back. Copies of a world share it, because a hunt keeps hundreds.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(in crate::world) struct HeldMessage<P: Protocol> {
     pub held_by: HeldBy,
     pub address: MessageAddress,
     pub pending: Arc<Pending<P>>,
+}
+
+impl<P: Protocol> Clone for HeldMessage<P> {
+    fn clone(&self) -> Self {
+        Self { pending: Arc::clone(&self.pending), ..*self }
+    }
+
+    /// Related worlds mostly hold the same messages, whose reference counts then need no atomic writes.
+    fn clone_from(&mut self, source: &Self) {
+        self.held_by = source.held_by;
+        self.address = source.address;
+        if !Arc::ptr_eq(&self.pending, &source.pending) {
+            self.pending = Arc::clone(&source.pending);
+        }
+    }
 }
 
 impl<N: Node> World<N> {

@@ -23,7 +23,7 @@ const DENSE_NODES: usize = 256;
 const UNUSED: u32 = u32::MAX;
 
 /// The state of the network.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Network {
     config: Links,
     nodes: usize,
@@ -33,6 +33,8 @@ pub(crate) struct Network {
     sparse: Table,
     pub barriers: Barriers,
 }
+
+crate::support::reuse::clone_by_fields!(Network: config nodes states dense sparse barriers);
 
 impl Network {
     pub(crate) fn new(config: Links, nodes: usize) -> Self {

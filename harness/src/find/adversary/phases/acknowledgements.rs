@@ -12,7 +12,7 @@ impl Walk<'_> {
     /// Tests the operation that `group` has just completed.
     pub(super) fn test_acknowledgement(&mut self, group: &[NodeId]) {
         if self.dice().percent(odds::phases::READS_AFTER_SUCCESS) {
-            self.on_copy(self.game.episode.clone(), |walk| {
+            self.on_copy(|walk| {
                 let other = walk.other_majority(group);
                 if walk.game.arena.allows_restarts()
                     && walk.dice().percent(odds::phases::RESTARTS_PARTICIPANTS)
@@ -28,7 +28,7 @@ impl Walk<'_> {
         // Those who took no part, such as a deposed leader, must not answer from their old state.
         let outsiders: Vec<NodeId> = self.game.nodes().filter(|id| !group.contains(id)).collect();
         if !outsiders.is_empty() && self.dice().percent(odds::phases::READS_AT_OUTSIDERS) {
-            self.on_copy(self.game.episode.clone(), |walk| {
+            self.on_copy(|walk| {
                 let old_responses = walk.dice().pick(odds::phases::OLD_RESPONSES_FOR_OUTSIDERS);
                 walk.isolate(&outsiders);
                 walk.work(&Phase {
@@ -49,7 +49,7 @@ impl Walk<'_> {
 
     /// Lets `group` read in `before`, the state in which it has just been asked to write.
     pub(super) fn read_before_write(&mut self, before: Episode, group: &[NodeId]) {
-        self.on_copy(before, |walk| {
+        self.on_other(before, |walk| {
             walk.work(&Phase::reading(group));
         });
     }

@@ -40,8 +40,6 @@ mod requests;
 mod states;
 mod walk;
 
-use orrery_sim::Node;
-
 use super::arena::Arena;
 use super::campaign::Campaign;
 use super::dice::Dice;
@@ -49,6 +47,7 @@ use super::episode::Game;
 use super::judge;
 use super::odds;
 use super::script::Script;
+use super::spares::{Spares, are_copies_dear};
 use crate::run::case::CaseError;
 
 use holds::HeldKinds;
@@ -61,11 +60,22 @@ use walk::Walk;
 const CLIENTS: u32 = 10;
 
 /// What the walks of a campaign share.
-#[derive(Default)]
 struct Shared {
     states: States,
     requests: Requests,
     held_kinds: HeldKinds,
+    spares: Spares,
+}
+
+impl Shared {
+    fn new(start: &Game<'_>) -> Self {
+        Self {
+            states: States::default(),
+            requests: Requests::default(),
+            held_kinds: HeldKinds::default(),
+            spares: Spares::new(start),
+        }
+    }
 }
 
 /// Makes walks until the campaign is over or one fails.
@@ -81,8 +91,8 @@ pub(in crate::find) fn play_phases(
     } else {
         odds::phases::CONTINUED_EVENTS
     };
+    let mut shared = Shared::new(&start);
     let start = start.episode;
-    let mut shared = Shared::default();
     let first_event = campaign.events;
     let mut archive_events = 0;
     let mut end_events = 0;
@@ -97,7 +107,7 @@ pub(in crate::find) fn play_phases(
         // Fair ends get half the share that they have in other episodes.
         let has_end = arena.end_share.is_some_and(|share| end_events * share * 2 < spent);
 
-        let episode = archived.unwrap_or_else(|| start.clone());
+        let episode = shared.spares.copy(archived.unwrap_or(&start));
         let game = Game::resume(&arena, episode, Some(campaign.observer_of_steps()));
         let checked_entries = game.world().history().len();
         let mut walk = Walk::new(game, dice, &mut shared);
@@ -115,7 +125,8 @@ pub(in crate::find) fn play_phases(
         }
 
         let events = walk.events().max(1);
-        let failed = judge(&arena, walk.game.episode, checked_entries, campaign);
+        let failed =
+            judge(&arena, walk.game.episode, checked_entries, campaign, &mut shared.spares);
         campaign.events += events;
         if !is_new {
             archive_events += events;
@@ -134,9 +145,4 @@ fn set_up_clients(arena: &mut Arena, patient_percent: u32) {
     if Dice::new(arena.case.seed, u64::MAX).percent(patient_percent) {
         arena.make_clients_patient();
     }
-}
-
-/// Whether a node returns to an earlier state by repeating its calls.
-fn are_copies_dear(game: &Game<'_>) -> bool {
-    game.arena.runs_programs || game.world().up().any(|(_, node)| node.copies_by_replay())
 }

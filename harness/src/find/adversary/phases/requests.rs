@@ -224,7 +224,7 @@ impl Walk<'_> {
         // A copy costs as much as several events, so a role that has always accepted needs none.
         let responses = self.shared.requests.responses.get(&(role, task));
         let may_refuse = responses.is_none_or(|(refused, _)| *refused > 0);
-        let original = (may_refuse || readers.is_some()).then(|| self.game.episode.clone());
+        let original = if may_refuse || readers.is_some() { Some(self.copy()) } else { None };
         let Self { game, adversary, shared, .. } = self;
         let (operation, entry) =
             draw(game, client, task, &mut shared.requests, &mut adversary.dice)?;
@@ -244,8 +244,10 @@ impl Walk<'_> {
             return None;
         }
         *accepted += 1;
-        if let Some((original, readers)) = original.zip(readers) {
-            self.read_before_write(original, readers);
+        match (original, readers) {
+            (Some(original), Some(readers)) => self.read_before_write(original, readers),
+            (Some(original), None) => self.shared.spares.recycle(original),
+            (None, _) => {}
         }
         Some(id)
     }

@@ -89,13 +89,13 @@ impl States {
         is_new
     }
 
-    /// A copy of a rare state. `None` while there is none.
-    pub(super) fn take(&mut self, dice: &mut Dice) -> Option<Episode> {
+    /// A rare state. `None` while there is none.
+    pub(super) fn take(&mut self, dice: &mut Dice) -> Option<&Episode> {
         let count = self.entries.len();
         let drawn = (0..count.min(TOURNAMENT_SIZE)).map(|_| dice.below(count));
         let index = drawn.min_by_key(|index| self.entries[*index].cost())?;
         let entry = &mut self.entries[index];
         entry.uses += 1;
-        Some(Episode::clone(&entry.state))
+        Some(&entry.state)
     }
 }

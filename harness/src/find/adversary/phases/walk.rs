@@ -325,7 +325,7 @@ impl<'a> Walk<'a> {
         let restarts = is_new
             || (is_between_writes && self.dice().percent(odds::phases::RESTARTS_BETWEEN_WRITES));
         if restarts && self.game.arena.allows_restarts() && !self.are_copies_dear {
-            let original = self.game.episode.clone();
+            let original = self.copy();
             self.game.restart(node);
             self.offer_state(node);
             self.return_to(original);
@@ -348,8 +348,21 @@ impl<'a> Walk<'a> {
         self.shared.states.offer(&self.game.episode, &relations)
     }
 
+    /// A copy of its run.
+    pub(super) fn copy(&mut self) -> Episode {
+        self.shared.spares.copy(&self.game.episode)
+    }
+
+    /// Like [`on_other`](Self::on_other), with a copy of the present state.
+    pub(super) fn on_copy(&mut self, test: impl FnOnce(&mut Self)) {
+        if !self.is_copy && !self.is_over() {
+            let copy = self.copy();
+            self.on_other(copy, test);
+        }
+    }
+
     /// Lets `test` continue `copy`, and checks its history. The walk goes on with its own run, unless the copy has failed.
-    pub(super) fn on_copy(&mut self, copy: Episode, test: impl FnOnce(&mut Self)) {
+    pub(super) fn on_other(&mut self, copy: Episode, test: impl FnOnce(&mut Self)) {
         if self.is_copy || self.is_over() {
             return;
         }
@@ -370,7 +383,7 @@ impl<'a> Walk<'a> {
             return self.game.episode.runner.fail(failure);
         }
         self.discarded_events += self.game.world().events() - first_event;
-        self.game.episode = original;
+        self.shared.spares.recycle(std::mem::replace(&mut self.game.episode, original));
         self.adversary.strategy.connectivity = connectivity;
         self.adversary.actor = actor;
         self.holds = holds;
@@ -386,6 +399,6 @@ impl<'a> Walk<'a> {
         if let Some(fields) = &mut self.fields {
             fields.forget_after(events);
         }
-        self.game.episode = original;
+        self.shared.spares.recycle(std::mem::replace(&mut self.game.episode, original));
     }
 }

@@ -77,13 +77,13 @@ pub(in crate::find) fn play_races(
 ) -> Result<Option<Script>, CaseError> {
     set_up_clients(&mut arena, odds::races::PATIENT_CLIENTS);
     let game = Game::start(&arena, Some(campaign.observer_of_steps()))?;
+    let mut shared = Shared::new(&game);
     let start = State {
         group: game.nodes().collect(),
         episode: game.episode,
         holds: vec![],
         position: Position::default(),
     };
-    let mut shared = Shared::default();
     let mut learned = Learned::default();
     while campaign.goes_on() {
         campaign.episodes += 1;
@@ -94,7 +94,11 @@ pub(in crate::find) fn play_races(
             None
         };
         let is_new = kept.is_none();
-        let State { episode, holds, group, position } = kept.unwrap_or_else(|| start.clone());
+        let state = kept.unwrap_or(&start);
+        let episode = shared.spares.copy(&state.episode);
+        let holds = state.holds.clone();
+        let group = state.group.clone();
+        let position = state.position;
 
         let game = Game::resume(&arena, episode, Some(campaign.observer_of_steps()));
         let checked_entries = game.world().history().len();
@@ -111,7 +115,8 @@ pub(in crate::find) fn play_races(
         race.play();
 
         let events = walk.events().max(1);
-        let failed = judge(&arena, walk.game.episode, checked_entries, campaign);
+        let failed =
+            judge(&arena, walk.game.episode, checked_entries, campaign, &mut shared.spares);
         campaign.events += events;
         learned.events += events;
         if let Some((decisions, failure)) = failed {
@@ -180,7 +185,7 @@ impl Race<'_, '_> {
 
     fn test_release_on_copy(&mut self) {
         let Self { walk, learned, group, position } = self;
-        walk.on_copy(walk.game.episode.clone(), |walk| {
+        walk.on_copy(|walk| {
             Race { walk, learned, group: group.clone(), position: *position }.test_release();
         });
     }

@@ -176,7 +176,7 @@ impl Race<'_, '_> {
 
     pub(super) fn end_copy_fairly(&mut self) {
         let before = self.walk.events();
-        self.walk.on_copy(self.walk.game.episode.clone(), Walk::end_fairly);
+        self.walk.on_copy(Walk::end_fairly);
         self.learned.end_events += self.walk.events() - before;
     }
 

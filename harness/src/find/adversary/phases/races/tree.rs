@@ -107,13 +107,13 @@ impl Tree {
         true
     }
 
-    /// A copy of the winner of a tournament. `None` if the drawn depth has no state.
-    pub(super) fn take(&mut self, novelty: &Novelty, dice: &mut Dice) -> Option<State> {
+    /// The winner of a tournament. `None` if the drawn depth has no state.
+    pub(super) fn take(&mut self, novelty: &Novelty, dice: &mut Dice) -> Option<&State> {
         let entries = &mut self.0[dice.weighted(odds::races::DEPTHS)];
         let count = entries.len();
         let drawn = (0..count.min(TOURNAMENT_SIZE)).map(|_| dice.below(count));
         let index = drawn.min_by_key(|index| entries[*index].cost(novelty))?;
         entries[index].uses += 1;
-        Some(State::clone(&entries[index].state))
+        Some(&entries[index].state)
     }
 }
