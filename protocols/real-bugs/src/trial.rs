@@ -302,7 +302,10 @@ impl Trial<'_> {
     fn needs_bug(&self, token: &str) -> Result<bool> {
         let with = self.run(Switch::On, &["replay", token])?;
         let without = if self.bug.is_planted {
-            self.run(Switch::Off, &["run", self.found_file(), "--set", "bugs=[]"])?
+            let text = fs::read_to_string(self.folder.join(self.found_file()))?;
+            let lines: Vec<_> = text.lines().filter(|line| !line.starts_with("bugs = ")).collect();
+            fs::write(self.folder.join("without-bug.toml"), lines.join("\n"))?;
+            self.run(Switch::Off, &["run", "without-bug.toml"])?
         } else {
             self.run(Switch::Off, &["replay", token])?
         };
