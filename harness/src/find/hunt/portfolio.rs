@@ -35,8 +35,7 @@ impl Method {
         &[Self::Episodes, Self::Phases, Self::Races, Self::Rounds, Self::Runs, Self::Exhaustive];
 
     /// The methods of a hunt that names none. In the benchmarks, [`Exhaustive`](Self::Exhaustive) finds no bug that these miss.
-    pub const DEFAULT: &[Self] =
-        &[Self::Episodes, Self::Phases, Self::Races, Self::Rounds, Self::Runs];
+    const DEFAULT: &[Self] = &[Self::Episodes, Self::Phases, Self::Races, Self::Rounds, Self::Runs];
 
     /// Its name on the command line and in JSON.
     pub const fn word(self) -> &'static str {
@@ -51,13 +50,16 @@ impl Method {
     }
 
     /// Its weight in the division of the events.
-    const fn share(self, checks_history: bool) -> u64 {
+    const fn share(self, checks_history: bool, is_default: bool) -> u64 {
         match self {
             Self::Episodes => 8,
             // Phases spend most of their events on reads.
             Self::Phases if checks_history => 14,
             Self::Phases => 4,
             Self::Races => 10,
+            // Beside phases and races, less would lose mistakes of single-decree Paxos. Named methods decide the marks of
+            // assignments, and keep their weights.
+            Self::Rounds if is_default => 4,
             Self::Rounds => 2,
             Self::Runs => 5,
             Self::Exhaustive => 1,
@@ -72,24 +74,25 @@ impl Found {
     }
 }
 
-/// Searches with those of the `chosen` methods that work in the world of `case`, or else with whole runs.
+/// Searches with those of the `chosen` or default methods that work in the world of `case`, or else with whole runs.
 pub(super) fn search(
     definition: &dyn Definition,
     case: &Case,
-    chosen: &[Method],
+    chosen: Option<&[Method]>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Found>, CaseError> {
     let mut arena = Arena::new(definition, case, &mut Dice::new(case.seed, 0))?;
     if let Some(arena) = &mut arena {
         arena.has_strict_oracles |= campaign.has_strict_oracles;
     }
-    let methods = possible(chosen, arena.as_ref())?;
+    let methods = possible(chosen.unwrap_or(Method::DEFAULT), arena.as_ref())?;
     let checks_history = arena.as_ref().is_some_and(Arena::checks_history);
-    let shares: u64 = methods.iter().map(|method| method.share(checks_history)).sum();
+    let is_default = chosen.is_none();
+    let shares: u64 = methods.iter().map(|method| method.share(checks_history, is_default)).sum();
     let budget = campaign.budget;
     let mut given = 0;
     for method in methods {
-        given += method.share(checks_history);
+        given += method.share(checks_history, is_default);
         campaign.budget = (budget * given).div_ceil(shares);
         let of_script = |script| Find::Script(Box::new(script));
         let find = match (method, arena.clone()) {

@@ -35,7 +35,8 @@ pub struct Search<'a> {
     events: u64,
     jobs: usize,
     shard: Shard,
-    methods: Vec<Method>,
+    /// `None` for the default ones.
+    methods: Option<Vec<Method>>,
     has_strict_oracles: bool,
     coverage: Coverage,
     survey: Survey,
@@ -57,7 +58,7 @@ impl<'a> Search<'a> {
             events: u64::MAX,
             jobs: 0,
             shard: Shard::WHOLE,
-            methods: Method::DEFAULT.to_vec(),
+            methods: None,
             has_strict_oracles: false,
             coverage,
             survey: Survey::default(),
@@ -89,10 +90,10 @@ impl<'a> Search<'a> {
         Self { shard, ..self }
     }
 
-    /// Uses only these methods. A world in which none of them works gets whole runs.
+    /// Uses these methods, in place of all but [`Method::Exhaustive`]. A world in which none of them works gets whole runs.
     #[must_use]
     pub fn methods(self, methods: &[Method]) -> Self {
-        Self { methods: methods.to_vec(), ..self }
+        Self { methods: Some(methods.to_vec()), ..self }
     }
 
     /// Whether an episode fails at the verdict of an [oracle](super::Oracle), without any harm. Unlike
@@ -131,7 +132,7 @@ impl<'a> Search<'a> {
         watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
     ) -> Result<(Coverage, Option<Found>), CaseError> {
         let mut coverage = std::mem::take(&mut self.coverage);
-        if !self.methods.contains(&Method::Runs) {
+        if self.methods.as_ref().is_some_and(|methods| !methods.contains(&Method::Runs)) {
             self.survey = self.survey.without_sweep();
         }
         if coverage.events() == 0 {
@@ -295,7 +296,8 @@ impl<'a> Search<'a> {
         let mut campaign = Campaign::new(events, is_cancelled);
         let case = Case { seed, ..(self.worlds)(seed)? };
         campaign.has_strict_oracles = self.has_strict_oracles;
-        let find = portfolio::search(self.definition, &case, &self.methods, &mut campaign)?;
+        let find =
+            portfolio::search(self.definition, &case, self.methods.as_deref(), &mut campaign)?;
         Ok((Coverage::of(&case, campaign), find))
     }
 }

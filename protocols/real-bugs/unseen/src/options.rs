@@ -26,7 +26,7 @@ impl Options {
         let mut options = Self {
             events: 2_000_000,
             seeds: vec![1],
-            methods: Method::DEFAULT.to_vec(),
+            methods: vec![],
             only: String::new(),
             correct: false,
         };

@@ -66,12 +66,12 @@ impl Version {
     /// Hunts on one core. A failure that is not of the history, such as a panic, is an error.
     pub fn hunt(&self, seed: u64, events: u64, methods: &[Method]) -> Result<Option<Find>> {
         let definition = self.subject.definition().ok_or("the test has no definition")?;
-        let (coverage, found) = Search::new(&*definition, &|_| Ok(self.case.clone()))
-            .seed(seed)
-            .events(events)
-            .methods(methods)
-            .jobs(1)
-            .run(&mut |_| ControlFlow::Continue(()))?;
+        let worlds = |_| Ok(self.case.clone());
+        let mut search = Search::new(&*definition, &worlds).seed(seed).events(events).jobs(1);
+        if !methods.is_empty() {
+            search = search.methods(methods);
+        }
+        let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(()))?;
         let Some(found) = found else { return Ok(None) };
         if !found.failure().is_some_and(Failure::is_of_history) {
             let failure = found.failure().map(Failure::headline).unwrap_or_default();
