@@ -4,6 +4,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use orrery::sim::erased::AnyData;
+use orrery::sim::groups::Groups;
 use orrery::sim::{Data, Ending, NodeId, OperationId};
 use tokio::sync::mpsc;
 
@@ -16,6 +17,7 @@ const TAKEN_OVER: &str = "`Host::answer` was called twice: let one closure answe
 pub struct Host<A: App> {
     pub(crate) id: NodeId,
     pub(crate) node_count: u32,
+    pub(crate) groups: Groups,
     pub(crate) incarnation: u32,
     pub(crate) config: A::Config,
 }
@@ -29,6 +31,15 @@ impl<A: App> Host<A> {
     /// All nodes of the run, with this one.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> + use<A> {
         NodeId::all(self.node_count)
+    }
+
+    /// The nodes of the group with this name, in order. Panics if the test has no such group.
+    #[track_caller]
+    pub fn group(&self, name: &str) -> Vec<NodeId> {
+        match self.groups.named(name) {
+            Ok(group) => group.nodes().collect(),
+            Err(problem) => panic!("{problem}"),
+        }
     }
 
     /// How often the node has started before.

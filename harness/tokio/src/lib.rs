@@ -29,7 +29,7 @@ use orrery::prelude::{Just, prop_oneof};
 pub use app::App;
 pub use host::{Host, Refusal};
 #[cfg(sealed)]
-pub use isolated::{Isolated, sweep_processes};
+pub use isolated::{Isolated, sweep_processes, sweep_services};
 pub use journal::Journal;
 pub use kernel::crash::FileSystem;
 pub use node::Process;
@@ -76,15 +76,16 @@ const LEAK: &str = "The program depends on something that is not simulated. The 
 #[track_caller]
 pub fn sweep<A: App>(config: A::Config) -> PropertyTest<Hosted<A>> {
     let test = orrery::sweep(config).adapter(Adapter::new(HANG, LEAK));
-    with_defaults::<A, _>(test, A::LIKE_LINUX)
+    with_defaults(test, A::USES_TCP, A::LIKE_LINUX)
 }
 
-fn with_defaults<A: App, N: Testable>(
+fn with_defaults<N: Testable>(
     test: PropertyTest<N>,
+    uses_tcp: bool,
     is_like_linux: bool,
 ) -> PropertyTest<N> {
     let test = test.patience(secs(1)).hangs_after(secs(5));
-    if !A::USES_TCP {
+    if !uses_tcp {
         test
     } else if is_like_linux {
         // Linux retransmits for about 15 minutes. A firewall or a proxy may give up much earlier.

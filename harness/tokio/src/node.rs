@@ -11,6 +11,7 @@ use orrery::harness::property::kernel::{
 };
 use orrery::sim::erased::AnyData;
 use orrery::sim::journal::{Damaged, DiskError};
+use orrery::sim::ledger::Family;
 use orrery::sim::{
     Context, Duration, Ending, Labelled, LocalTime, Node, NodeId, OperationId, Position, Start,
 };
@@ -84,7 +85,7 @@ impl<A: App, P> Process<A, P> {
             self.is_disk_full = !self.is_disk_full;
             self.inputs.push(Input::DiskFull(self.is_disk_full));
         }
-        if ctx.buggify(LONG_PREEMPTION) {
+        if ctx.groups().tolerates(ctx.id(), Family::Pause) && ctx.buggify(LONG_PREEMPTION) {
             self.inputs.push(Input::LongPreemption);
         }
     }
@@ -201,6 +202,7 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
         let boot = Boot {
             id,
             node_count: ctx.node_count(),
+            groups: ctx.groups().clone(),
             incarnation,
             seed,
             clocks: clocks(ctx),

@@ -5,6 +5,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
 use orrery::harness::property::kernel::NodeFailure;
+use orrery::sim::groups::Groups;
 use orrery::sim::{NodeId, Position};
 use orrery_seal::Clocks;
 
@@ -38,6 +39,7 @@ pub(crate) trait Runner: Send + Sync + UnwindSafe + RefUnwindSafe {
 pub(crate) struct Boot {
     pub(crate) id: NodeId,
     pub(crate) node_count: u32,
+    pub(crate) groups: Groups,
     pub(crate) incarnation: u32,
     pub(crate) seed: u64,
     pub(crate) clocks: Clocks,
@@ -50,12 +52,19 @@ pub(crate) struct Boot {
 }
 
 impl Boot {
-    pub(crate) const fn host<A: App>(&self, config: A::Config) -> Host<A> {
-        Host { id: self.id, node_count: self.node_count, incarnation: self.incarnation, config }
+    pub(crate) fn host<A: App>(&self, config: A::Config) -> Host<A> {
+        Host {
+            id: self.id,
+            node_count: self.node_count,
+            groups: self.groups.clone(),
+            incarnation: self.incarnation,
+            config,
+        }
     }
 
     pub(crate) fn into_kernel<A: App>(self) -> Kernel {
-        let hosts = Hosts { own: self.id, count: self.node_count, names: A::HOSTS };
+        let hosts =
+            Hosts { own: self.id, count: self.node_count, names: A::HOSTS, groups: self.groups };
         let disk = Disk::new(self.recovered.entries, self.written);
         Kernel::new::<A>(hosts, self.incarnation, disk, self.recovered.tree, self.is_revised)
     }

@@ -31,10 +31,14 @@ where
     const POLLS: usize = if A::POLLS < B::POLLS { B::POLLS } else { A::POLLS };
 
     async fn main(host: Host<Self>) -> Result {
-        let Host { id, node_count, incarnation, config } = host;
+        let Host { id, node_count, groups, incarnation, config } = host;
         match config {
-            Versioned::Old(config) => A::main(Host { id, node_count, incarnation, config }).await,
-            Versioned::New(config) => B::main(Host { id, node_count, incarnation, config }).await,
+            Versioned::Old(config) => {
+                A::main(Host { id, node_count, groups, incarnation, config }).await
+            }
+            Versioned::New(config) => {
+                B::main(Host { id, node_count, groups, incarnation, config }).await
+            }
             _ => unreachable!("there are two versions"),
         }
     }

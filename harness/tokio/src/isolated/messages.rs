@@ -4,6 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use orrery::harness::property::kernel::NodeFailure;
 use orrery::sim::erased::AnyData;
+use orrery::sim::groups::{Groups, NodeGroup};
 use orrery::sim::journal::DiskError;
 use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
 use orrery_seal::Clocks;
@@ -63,6 +64,9 @@ by_conversion!(AnyData, |data| data.get::<Value>(), |value| Self::new::<Value>(v
 by_conversion!(Clocks, |clocks| (clocks.monotonic, clocks.wall), |(monotonic, wall)| Self::new(
     monotonic, wall
 ));
+by_conversion!(Groups, |groups| groups.all().to_vec(), |all| <Self as From<Vec<NodeGroup>>>::from(
+    all
+));
 by_conversion!(Ipv4Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
 by_conversion!(Ipv6Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
 by_conversion!(NodeFailure, |it| (it.reason.clone(), (it.is_panic, it.facts.clone())), |(
@@ -72,7 +76,34 @@ by_conversion!(NodeFailure, |it| (it.reason.clone(), (it.is_panic, it.facts.clon
     Self::new(reason, is_panic, facts)
 });
 
-for_struct!(Boot { id, node_count, incarnation, seed, clocks, recovered, written, is_revised });
+/// A program needs only the names.
+impl Codec for NodeGroup {
+    fn encode(&self, to: &mut Vec<u8>) {
+        self.name.encode(to);
+        self.count.encode(to);
+        self.is_numbered.encode(to);
+    }
+
+    fn decode(from: &mut &[u8]) -> Option<Self> {
+        let mut group = Self::default();
+        group.name = Codec::decode(from)?;
+        group.count = Codec::decode(from)?;
+        group.is_numbered = Codec::decode(from)?;
+        Some(group)
+    }
+}
+
+for_struct!(Boot {
+    id,
+    node_count,
+    groups,
+    incarnation,
+    seed,
+    clocks,
+    recovered,
+    written,
+    is_revised
+});
 for_struct!(Bytes { 0 });
 for_struct!(ClientId { 0 });
 for_struct!(Flow { port, client_port, stream, to_server });

@@ -16,9 +16,10 @@ mod value;
 pub(crate) mod view;
 
 use orrery::harness::property::{Adapter, PropertyTest};
-use orrery::sim::Replayed;
+use orrery::sim::{Data, Member, Replayed};
 use serde::de::DeserializeOwned;
 
+use crate::wire::Wire;
 use crate::{App, Process};
 
 pub(crate) use child::{cached_stack, start_notifier, stop};
@@ -62,7 +63,23 @@ where
 {
     let path = std::any::type_name::<A>().split('<').next().unwrap_or_default();
     let name = path.rsplit("::").next().unwrap_or(path);
-    let adapter =
-        Adapter::new(HANG, LEAK).on_abandon(parent::abandon).with_kernel(name, parent::interrupt);
-    crate::with_defaults::<A, _>(orrery::sweep(config).adapter(adapter), true)
+    crate::with_defaults(orrery::sweep(config).adapter(adapter(name)), A::USES_TCP, true)
+}
+
+/// Like [`sweep_processes`], for several kinds of service. Add each with `.group::<Isolated<A>>(name, count)`.
+///
+/// The apps share their `Config`, `Operation` and `Output`, and each has its own `View`. The names of the nodes, such as `db` and
+/// `worker2`, are host names.
+#[track_caller]
+pub fn sweep_services<C, I, O>(config: C) -> PropertyTest<Member<Wire<C, I, O>>>
+where
+    C: Data,
+    I: Data + DeserializeOwned,
+    O: Data,
+{
+    crate::with_defaults(orrery::sweep(config).adapter(adapter("services")), true, true)
+}
+
+const fn adapter(program: &'static str) -> Adapter {
+    Adapter::new(HANG, LEAK).on_abandon(parent::abandon).with_kernel(program, parent::interrupt)
 }

@@ -4,6 +4,7 @@ use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr};
 
 use orrery::sim::NodeId;
+use orrery::sim::groups::Groups;
 
 /// The address before that of `n1`.
 const BASE: u32 = Ipv4Addr::new(240, 0, 0, 0).to_bits();
@@ -13,15 +14,15 @@ pub const fn ip(node: NodeId) -> IpAddr {
     IpAddr::V4(Ipv4Addr::from_bits(BASE + node.0))
 }
 
-#[derive(Clone, Copy)]
 pub(crate) struct Hosts {
     pub(crate) own: NodeId,
     pub(crate) count: u32,
     pub(crate) names: &'static [(&'static str, NodeId)],
+    pub(crate) groups: Groups,
 }
 
 impl Hosts {
-    pub(crate) fn resolve(self, name: &str) -> io::Result<IpAddr> {
+    pub(crate) fn resolve(&self, name: &str) -> io::Result<IpAddr> {
         if name.contains(['.', ':'])
             && let Ok(ip) = name.trim_matches(['[', ']']).parse()
         {
@@ -32,7 +33,8 @@ impl Hosts {
             return Ok(Ipv4Addr::LOCALHOST.into());
         }
         let named = self.names.iter().find(|(known, _)| is(known)).map(|(_, node)| node.0);
-        let number = named.or_else(|| name.strip_prefix(['n', 'N'])?.parse().ok());
+        let member = || (1..=self.count).find(|number| is(&self.groups.name_of(NodeId(*number))));
+        let number = named.or_else(member).or_else(|| name.strip_prefix(['n', 'N'])?.parse().ok());
         self.existing(number).map(ip).ok_or_else(|| {
             let problem =
                 format!("{}, and `App::HOSTS` gives them other names", self.missing(&name));
@@ -41,7 +43,7 @@ impl Hosts {
     }
 
     /// The node that has this address.
-    pub(super) fn node_at(self, address: IpAddr) -> io::Result<NodeId> {
+    pub(super) fn node_at(&self, address: IpAddr) -> io::Result<NodeId> {
         let number = match address.to_canonical() {
             own if own.is_loopback() || own.is_unspecified() => return Ok(self.own),
             IpAddr::V4(address) => address.to_bits().checked_sub(BASE),
@@ -51,11 +53,16 @@ impl Hosts {
             .ok_or_else(|| io::Error::new(ErrorKind::HostUnreachable, self.missing(&address)))
     }
 
-    fn existing(self, number: Option<u32>) -> Option<NodeId> {
+    fn existing(&self, number: Option<u32>) -> Option<NodeId> {
         number.filter(|number| (1..=self.count).contains(number)).map(NodeId)
     }
 
-    fn missing(self, host: &dyn std::fmt::Display) -> String {
-        format!("there is no host `{host}`: the nodes are n1 to n{}", self.count)
+    fn missing(&self, host: &dyn std::fmt::Display) -> String {
+        if self.groups.is_empty() {
+            return format!("there is no host `{host}`: the nodes are n1 to n{}", self.count);
+        }
+        let names: Vec<String> =
+            NodeId::all(self.count).map(|id| self.groups.name_of(id)).collect();
+        format!("there is no host `{host}`: the nodes are {}", names.join(", "))
     }
 }

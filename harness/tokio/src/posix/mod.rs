@@ -215,7 +215,7 @@ impl System for Posix {
     }
 
     fn host_name(&self) -> String {
-        kernel::try_with(|kernel| kernel.hosts.own.to_string()).unwrap_or_default()
+        kernel::try_with(|kernel| kernel.hosts.groups.name_of(kernel.hosts.own)).unwrap_or_default()
     }
 
     fn is_real(&self, place: Place<'_>) -> bool {

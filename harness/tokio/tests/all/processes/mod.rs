@@ -2,6 +2,7 @@
 
 mod calls;
 mod disks;
+mod groups;
 mod lifetime;
 mod reports;
 mod saved;
