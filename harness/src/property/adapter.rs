@@ -110,8 +110,9 @@ fn observe(subject: &dyn Subject, case: &Case) -> Result<(bool, Vec<String>), Ca
         let world = runner.world();
         let Some(id) = world.last().handled_by else { continue };
         for line in world.node(id).map_or("", Node::printed).lines() {
-            let (time, event) = (world.now().to_string(), world.events());
-            lines.push(format!("{time:>12}  #{event:<5} {id} {}", one_line(line)));
+            let time = world.now().to_string();
+            let node = world.groups().name_of(id);
+            lines.push(format!("{time:>12}  #{:<5} {node} {}", world.events(), one_line(line)));
         }
     }
     if !lines.is_empty() {

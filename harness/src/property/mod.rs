@@ -271,11 +271,13 @@ impl<N: Testable> PropertyTest<N> {
         let watchdog = Arc::new(Watchdog::default());
         self.claims.watchdog = Some(Arc::clone(&watchdog));
         let adapter = self.adapter;
+        let groups = self.claims.design.groups(&self.claims.faults);
         let (subject, case) = self.built();
         let watched = case.clone();
         let outcome =
             watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &watched));
-        let outcome = outcome.map_err(|call| run::hung(&case, &call, limit, place, adapter));
+        let outcome =
+            outcome.map_err(|call| run::hung(&case, &groups, &call, limit, place, adapter));
         if let (Err(_), Some(adapter)) = (&outcome, adapter) {
             watchdog.threads().into_iter().for_each(adapter.abandon);
         }

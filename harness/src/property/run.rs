@@ -5,6 +5,7 @@ use std::panic::Location;
 use std::path::{Path, PathBuf};
 
 use orrery_sim::Duration;
+use orrery_sim::groups::Groups;
 
 use crate::find::counterexample::Counterexample;
 use crate::find::determinism::{self, Finding};
@@ -41,12 +42,13 @@ pub(super) fn name_of(case: &Case) -> &str {
 /// for the tests in that file, and says how to reproduce the run.
 pub(super) fn hung(
     case: &Case,
+    groups: &Groups,
     call: &Call,
     limit: Duration,
     place: Option<&'static Location<'static>>,
     adapter: Option<Adapter>,
 ) -> String {
-    let told = call.told(limit);
+    let told = groups.with_names(&call.told(limit)).into_owned();
     let advice = adapter.map_or(
         "Look for a loop without an end, or for a wait: no message arrives and no time passes until the call returns.",
         |adapter| adapter.hang,

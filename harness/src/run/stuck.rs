@@ -93,7 +93,8 @@ pub(crate) fn waiting_threads<N: Node>(world: &World<N>) -> Vec<String> {
             }
         }
     }
-    groups.iter().map(|(wait, nodes)| format!("on {}, {wait}", listed(nodes))).collect()
+    let names = |nodes| world.groups().with_names(&listed(nodes)).into_owned();
+    groups.iter().map(|(wait, nodes)| format!("on {}, {wait}", names(nodes))).collect()
 }
 
 /// The clients whose last operation is still open, the longest wait first.

@@ -195,7 +195,7 @@ pub(crate) struct Machines {
     pub kernel_revision: Option<u32>,
 }
 
-crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes recent);
+crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes groups recent machines);
 
 /// The only way for a node to interact with the world.
 #[derive(Debug)]

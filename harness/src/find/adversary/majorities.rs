@@ -4,6 +4,7 @@ use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 
 use super::dice::Dice;
+use super::odds;
 
 /// For each group, its nodes and how many of them are needed.
 #[derive(Clone)]
@@ -16,8 +17,11 @@ impl Majorities {
         }
         let mut quorums = vec![];
         for group in groups.all() {
-            // One of two workers is enough, but a primary needs its backup. Nothing says which they are.
-            let needed = if group.count == 2 { dice.pick(&[1, 1, 2]) } else { group.count / 2 + 1 };
+            let needed = if group.count == 2 {
+                dice.pick(odds::world::QUORUMS_OF_TWO)
+            } else {
+                group.count / 2 + 1
+            };
             quorums.push((group.nodes().collect(), needed as usize));
         }
         Self(quorums)

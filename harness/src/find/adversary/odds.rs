@@ -14,6 +14,8 @@ pub(super) mod world {
     pub(crate) const END_SHARES_OF_PROGRAMS: &[u64] = &[6, 16];
     /// The same for other nodes. Stalls need many ends, and wrong states many moves.
     pub(crate) const END_SHARES: &[u64] = &[2, 4, 8, 16];
+    /// One of two workers is enough, but a primary needs its backup. Nothing says which a group is.
+    pub(crate) const QUORUMS_OF_TWO: &[u32] = &[1, 1, 2];
     /// Each interrupted operation keeps a client waiting.
     pub(crate) const CLIENTS: &[u32] = &[3, 5, 8];
     /// A client that asks again soon gives each leader the same operation, which hides their conflict.

@@ -101,6 +101,8 @@ trait DynMember<P: Protocol>: Any + Send + Sync {
     fn epoch(&self) -> u64;
     fn sketch(&self) -> Option<Sketch>;
     fn printed(&self) -> &str;
+    fn thread_waits(&self) -> Vec<String>;
+    fn crash_probe(&self) -> Option<&'static str>;
     fn copies_by_replay(&self) -> bool;
     fn replay_alone(&self) -> Option<(usize, String)>;
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError>;
@@ -138,6 +140,12 @@ impl<P: Protocol, N: Node<Protocol = P> + Clone + Send + Sync> DynMember<P> for 
     }
     fn printed(&self) -> &str {
         self.0.printed()
+    }
+    fn thread_waits(&self) -> Vec<String> {
+        self.0.thread_waits()
+    }
+    fn crash_probe(&self) -> Option<&'static str> {
+        self.0.crash_probe()
     }
     fn copies_by_replay(&self) -> bool {
         self.0.copies_by_replay()
@@ -232,6 +240,12 @@ impl<P: Protocol> Node for Member<P> {
     }
     fn printed(&self) -> &str {
         self.node.printed()
+    }
+    fn thread_waits(&self) -> Vec<String> {
+        self.node.thread_waits()
+    }
+    fn crash_probe(&self) -> Option<&'static str> {
+        self.node.crash_probe()
     }
     fn copies_by_replay(&self) -> bool {
         self.node.copies_by_replay()
