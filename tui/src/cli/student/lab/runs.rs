@@ -196,7 +196,7 @@ pub(super) fn explain(
 /// Ends the case soon after its failure.
 ///
 /// A trial ends once the servers have recovered, but an attempt to shrink does not. One that passes would go on to the
-/// scenario's end, with clients that fill the log. That can take a hundred times as long as the failing run.
+/// scenario's end, with clients that fill the log. That takes many times as long as the failing run.
 fn end_after(case: &mut Case, failure: &Failure) {
     let end = SimTime::from_nanos(failure.time_ns).saturating_add(Duration::from_secs(1));
     case.stop_at = case.stop_at.min(end);
