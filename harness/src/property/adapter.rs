@@ -32,6 +32,8 @@ pub struct Adapter {
     pub(super) abandon: fn(ThreadId),
     /// Says where the threads of a node are, for the thread whose call does not return.
     pub(super) interrupt: fn(ThreadId) -> Vec<String>,
+    /// Whether the call of this thread is taking time for the adapter, which does not count as a hang.
+    pub(super) is_excused: fn(ThreadId) -> bool,
     /// The name of the program, if it runs on a [simulated kernel](kernel).
     pub(super) program: Option<&'static str>,
 }
@@ -39,7 +41,14 @@ pub struct Adapter {
 impl Adapter {
     /// With the advice for a call that does not return, and for runs that differ.
     pub const fn new(hang: &'static str, leak: &'static str) -> Self {
-        Self { hang, leak, abandon: |_| {}, interrupt: |_| vec![], program: None }
+        Self {
+            hang,
+            leak,
+            abandon: |_| {},
+            interrupt: |_| vec![],
+            is_excused: |_| false,
+            program: None,
+        }
     }
 
     /// Says that the nodes run this program on a [simulated kernel](kernel), and how to learn where one hangs.
@@ -50,6 +59,12 @@ impl Adapter {
         interrupt: fn(ThreadId) -> Vec<String>,
     ) -> Self {
         Self { interrupt, program: Some(program), ..self }
+    }
+
+    /// Sets what tells that a call is taking time for the adapter, such as to find the names of a stack.
+    #[must_use]
+    pub const fn excusing(self, is_excused: fn(ThreadId) -> bool) -> Self {
+        Self { is_excused, ..self }
     }
 
     /// Sets what is called for each thread that a test leaves behind because a call does not return.

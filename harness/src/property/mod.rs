@@ -268,7 +268,7 @@ impl<N: Testable> PropertyTest<N> {
         self.storm()?;
         self.check_groups()?;
         let limit = settings::hang_limit()?.unwrap_or(self.hang_limit);
-        let watchdog = Arc::new(Watchdog::default());
+        let watchdog = Arc::new(Watchdog::new(self.adapter.map(|adapter| adapter.is_excused)));
         self.claims.watchdog = Some(Arc::clone(&watchdog));
         let adapter = self.adapter;
         let groups = self.claims.design.groups(&self.claims.faults);

@@ -37,6 +37,8 @@ pub(super) struct Watchdog {
     threads: Mutex<Vec<Watched>>,
     /// Whether the test has ended. Its other threads then stop, too.
     has_given_up: AtomicBool,
+    /// Whether the present time of a thread does not count.
+    is_excused: Option<fn(ThreadId) -> bool>,
 }
 
 #[derive(Debug)]
@@ -163,6 +165,10 @@ impl Notes {
 }
 
 impl Watchdog {
+    pub(super) fn new(is_excused: Option<fn(ThreadId) -> bool>) -> Self {
+        Self { is_excused, ..Self::default() }
+    }
+
     /// What notes the calls in a run of `seed`.
     pub(super) fn watcher(self: &Arc<Self>, seed: u64) -> Arc<dyn CallWatcher> {
         let shrunk = SHRINKING.get();
@@ -252,6 +258,9 @@ impl Watchdog {
         let mut calls = vec![];
         locked(&self.threads).retain_mut(|thread| {
             let Some(notes) = thread.notes.upgrade() else { return false };
+            if self.is_excused.is_some_and(|is_excused| is_excused(thread.id)) {
+                return true;
+            }
             let turn = notes.turn.load(Relaxed);
             thread.lasted = if turn == thread.turn { thread.lasted + LOOK } else { Duration::ZERO };
             thread.turn = turn;

@@ -81,5 +81,8 @@ where
 }
 
 const fn adapter(program: &'static str) -> Adapter {
-    Adapter::new(HANG, LEAK).on_abandon(parent::abandon).with_kernel(program, parent::interrupt)
+    Adapter::new(HANG, LEAK)
+        .on_abandon(parent::abandon)
+        .with_kernel(program, parent::interrupt)
+        .excusing(parent::is_resolving)
 }

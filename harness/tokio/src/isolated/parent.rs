@@ -6,7 +6,7 @@ use std::io::{self, BufReader, PipeReader, PipeWriter, Write as _};
 use std::marker::PhantomData;
 use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::thread::{self, ThreadId};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use orrery_seal::Clocks;
 use orrery_seal::template::{Child, Template};
@@ -21,12 +21,16 @@ use crate::stack::Stack;
 /// How often a node that hangs is asked where it is, and the time between two attempts. Its answer may need large symbol tables.
 const INTERRUPTS: u32 = 1_000;
 const BETWEEN_INTERRUPTS: Duration = Duration::from_millis(10);
+/// How long finding the names of a stack may take before it counts as a hang. A large program needs seconds.
+const RESOLVING: Duration = Duration::from_mins(1);
 
 /// The processes of one thread of a test.
 struct Family {
     template: Arc<Template>,
     /// The process whose turn it is.
     running: Mutex<Option<i32>>,
+    /// Since when a process is finding the names of a stack.
+    resolving: Mutex<Option<Instant>>,
     /// What that process has answered to an [`interrupt`].
     last_words: OnceLock<Vec<String>>,
 }
@@ -49,8 +53,12 @@ fn own_family() -> io::Result<Arc<Family>> {
             return Ok(Arc::clone(family));
         }
         let template = Arc::new(Template::start(child::prepare)?);
-        let family =
-            Arc::new(Family { template, running: Mutex::new(None), last_words: OnceLock::new() });
+        let family = Arc::new(Family {
+            template,
+            running: Mutex::new(None),
+            resolving: Mutex::new(None),
+            last_words: OnceLock::new(),
+        });
         let mut all = locked(&FAMILIES);
         all.retain(|(_, family)| family.strong_count() > 0);
         all.push((thread::current().id(), Arc::downgrade(&family)));
@@ -60,6 +68,11 @@ fn own_family() -> io::Result<Arc<Family>> {
 
 fn family_of(thread: ThreadId) -> Option<Arc<Family>> {
     locked(&FAMILIES).iter().find(|(owner, _)| *owner == thread)?.1.upgrade()
+}
+
+pub(super) fn is_resolving(thread: ThreadId) -> bool {
+    let since = family_of(thread).and_then(|family| *locked(&family.resolving));
+    since.is_some_and(|since| since.elapsed() < RESOLVING)
 }
 
 /// Where the threads are of the node for which this thread of the test waits. That ends the node's process.
@@ -140,9 +153,14 @@ impl<A> Remote<A> {
         // A process that has ended may have left its reason in the other pipe.
         let _ = codec::send(&self.requests, request);
         loop {
-            match codec::receive(&mut self.replies)? {
+            let reply = codec::receive(&mut self.replies);
+            *locked(&self.family.resolving) = None;
+            match reply? {
                 Reply::Addresses(addresses) => {
                     let known = locked(&STACKS).get(&addresses).cloned();
+                    if known.is_none() {
+                        *locked(&self.family.resolving) = Some(Instant::now());
+                    }
                     codec::send(&self.requests, &Request::Stack(known)).ok()?;
                 }
                 Reply::Stack(addresses, stack) => drop(locked(&STACKS).insert(addresses, stack)),

@@ -68,7 +68,7 @@ pub(super) fn allocate(fd: Fd, mode: i32, range: Range<u64>) -> Result<()> {
         0 => {}
         libc::FALLOC_FL_PUNCH_HOLE if !keeps_size => return Err(unsupported),
         libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_ZERO_RANGE => {
-            on(fd, |kernel| kernel.zero(fd, range.clone()))?
+            on(fd, |kernel| kernel.zero(fd, range.clone()))?;
         }
         _ if super::is_revised() => {
             return Err(refusal::of_function(&format!("fallocate({mode:#x})"), Refused::Call));

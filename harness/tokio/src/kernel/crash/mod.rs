@@ -66,7 +66,7 @@ impl Crash<'_> {
     ) {
         if let Some(records) = listed(records.into_iter()) {
             let rules = self.file_system;
-            self.losses.push(format!("orrery: {what} in the crash, because {why}: {records} (`App::FILE_SYSTEM` is `{rules:?}`)\n"));
+            self.losses.push(format!("orrery: under `FILE_SYSTEM = {rules:?}`, {what} in the crash, because {why}: {records}\n"));
         }
     }
 }
@@ -159,7 +159,7 @@ fn follow<'a>(
     for change in changes {
         match change.record {
             Record::Write { file, .. } | Record::Resize { file, .. } => {
-                files.entry(file.number).or_default().add(*change)
+                files.entry(file.number).or_default().add(*change);
             }
             Record::Flush { file } => {
                 let contents = files.entry(file.number).or_default();

@@ -47,7 +47,7 @@ impl<'a> Names<'a> {
         match self.file_system {
             // A name needs a sync of its folder (fsync(2)).
             FileSystem::Posix => {
-                self.unsynced.retain(|index| !self.all[*index].effect.is_in(entry))
+                self.unsynced.retain(|index| !self.all[*index].effect.is_in(entry));
             }
             // The sync commits the journal up to the last change of this inode (fsync.c, `ext4_sync_file`).
             FileSystem::Ext4 => {

@@ -199,7 +199,7 @@ fn crashes_come_between_the_calls_of_a_program() {
         });
         match failure {
             Some(failure) => {
-                assert!(gap != Gap::Never && failure.facts[0].contains("is gone"), "{failure:?}")
+                assert!(gap != Gap::Never && failure.facts[0].contains("is gone"), "{failure:?}");
             }
             None => assert_eq!(gap, Gap::Never),
         }

@@ -179,3 +179,13 @@ fn only_a_test_with_pauses_has_long_preemptions() {
         &["expired meanwhile", "is preempted for"],
     );
 }
+
+#[test]
+fn a_long_preemption_in_a_start_repeats() {
+    use orrery::sim::{Probability, plan::Action, testing::item};
+    let always =
+        Action::Buggify { site: "long-preemption".into(), share: Probability::ratio(1, 1) };
+    calm("logs_between_locks")
+        .plan(Just([vec![item(100, always)], super::reboot()].concat()))
+        .run(0..1);
+}
