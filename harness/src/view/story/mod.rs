@@ -108,6 +108,7 @@ impl Story {
         let has_kernel = definition.test_settings().has_kernel;
         if has_kernel {
             selection.add_writes_before_crashes();
+            selection.add_inputs_of_writes();
         }
         let relevance = Relevance::new(&trace, &slice);
 

@@ -108,6 +108,23 @@ impl<'a> Selection<'a> {
         }
     }
 
+    /// A preempted thread goes on at a timer. So a write there is shown with the last message or request of its node.
+    pub(super) fn add_inputs_of_writes(&mut self) {
+        for number in self.shown.clone() {
+            let write = self.trace.event(number);
+            let Some(node) = write.node else { continue };
+            if write.input != Input::Timer || write.writes.is_empty() {
+                continue;
+            }
+            let mut earlier = self.trace.handled_before(node, number);
+            if let Some(input) = earlier.find(|it| !matches!(it.input, Input::Timer | Input::Sync))
+                && matches!(input.input, Input::Message { .. } | Input::Request { .. })
+            {
+                self.shown.insert(input.number);
+            }
+        }
+    }
+
     /// Leaves out the event that is farthest from the failure. Returns false if all are needed.
     pub(super) fn shorten(&mut self) -> bool {
         let Some(event) = self.spare.pop() else { return false };
