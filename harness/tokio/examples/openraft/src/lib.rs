@@ -22,7 +22,7 @@ openraft::declare_raft_types!(Types: D = Put, R = ());
 type Raft = openraft::Raft<Types, Machine>;
 
 /// How the store uses openraft.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Use {
     /// As its documentation says.
     Right,
@@ -62,7 +62,7 @@ pub enum Operation {
 }
 
 /// What they are answered.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Output {
     /// The value was set.
     Written,
@@ -71,7 +71,7 @@ pub enum Output {
 }
 
 /// What claims and the debugger see of a node.
-#[derive(Default, Serialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub struct Status {
     /// Whether it leads.
     pub leads: bool,

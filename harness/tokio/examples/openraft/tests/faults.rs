@@ -1,4 +1,5 @@
 //! The store under all faults, and three wrong uses of openraft.
+#![cfg(all(target_os = "linux", target_env = "gnu"))]
 
 use orrery_tokio::prelude::*;
 use store::{Operation, Put, Store, Use};
@@ -11,8 +12,8 @@ fn operations() -> impl Strategy<Value = Operation> {
     ]
 }
 
-fn under_faults(usage: Use) -> PropertyTest<Hosted<Store>> {
-    orrery_tokio::sweep::<Store>(usage)
+fn under_faults(usage: Use) -> PropertyTest<Isolated<Store>> {
+    orrery_tokio::sweep_processes::<Store>(usage)
         .nodes(3)
         .clients(3, operations())
         .faults(faults::all())
