@@ -12,13 +12,13 @@ use std::time::Duration;
 use chitchat::{ChitchatConfig, ChitchatId, FailureDetectorConfig, NodeState, spawn_chitchat};
 use orrery_tokio::net;
 use orrery_tokio::prelude::*;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 const GOSSIP_PORT: u16 = 7280;
 const GOSSIP_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Where a member gets its generation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Generation {
     /// It counts its starts on its disk.
     Counted,
@@ -27,7 +27,7 @@ pub enum Generation {
 }
 
 /// What a member knows.
-#[derive(Default, Serialize)]
+#[derive(Default, Serialize, Deserialize)]
 pub struct Directory {
     /// Its own name.
     pub name: String,

@@ -1,15 +1,16 @@
 //! Five members under faults.
+#![cfg(all(target_os = "linux", target_env = "gnu"))]
 
 use members::{Generation, Member};
 use orrery_tokio::orrery::sim::testing::{at, crash, item, restart};
 use orrery_tokio::prelude::*;
 
-fn all_know_all(w: &Seen<'_, Hosted<Member>>) -> bool {
+fn all_know_all(w: &Seen<'_, Isolated<Member>>) -> bool {
     w.up().all(|one| w.up().all(|other| one.live.get(&other.name) == Some(&other.port)))
 }
 
-fn under_faults(generation: Generation) -> PropertyTest<Hosted<Member>> {
-    orrery_tokio::sweep::<Member>(generation).nodes(5).faults(faults::all()).after_heal(
+fn under_faults(generation: Generation) -> PropertyTest<Isolated<Member>> {
+    orrery_tokio::sweep_processes::<Member>(generation).nodes(5).faults(faults::all()).after_heal(
         "all know all ports",
         secs(8),
         all_know_all,

@@ -27,6 +27,8 @@ pub async fn serve(address: &str, path: &str, synchronous: &str) -> Result<()> {
     database.pragma_update(None, "synchronous", "extra")?;
     database.pragma_update(None, "journal_mode", "wal")?;
     database.execute("create table if not exists orders (id integer primary key)", [])?;
+    // A killed process can leave a commit in the page cache. SQLite shows it without a sync, unless it makes a checkpoint.
+    database.query_row("pragma wal_checkpoint", [], |_| Ok(()))?;
     database.pragma_update(None, "synchronous", synchronous)?;
     let routes = Router::new()
         .route("/orders", get(count).post(insert))

@@ -10,13 +10,13 @@ enum Operation {
     Read,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Config {
-    synchronous: &'static str,
+    syncs: bool,
     retries_post: bool,
 }
 
-const RIGHT: Config = Config { synchronous: "full", retries_post: false };
+const RIGHT: Config = Config { syncs: true, retries_post: false };
 
 struct Orders;
 
@@ -27,11 +27,13 @@ impl App for Orders {
     type View = ();
 
     const HOSTS: &[(&str, NodeId)] = &[("orders.test", NodeId(1))];
+    // Only `sweep` needs this.
     const RESET: Option<fn()> = Some(orrery_tokio::reset_sqlite);
 
     async fn main(host: Host<Self>) -> Result {
-        let Config { synchronous, retries_post } = *host.config();
+        let Config { syncs, retries_post } = *host.config();
         if host.id() == NodeId(1) {
+            let synchronous = if syncs { "full" } else { "off" };
             return orders::serve("0.0.0.0:80", "orders.db", synchronous).await;
         }
         let client = orders::Client::new("orders.test")?;
@@ -44,8 +46,8 @@ impl App for Orders {
     }
 }
 
-fn under_faults(config: Config) -> PropertyTest<Hosted<Orders>> {
-    orrery_tokio::sweep::<Orders>(config)
+fn under_faults(config: Config) -> PropertyTest<Isolated<Orders>> {
+    orrery_tokio::sweep_processes::<Orders>(config)
         .clients(1, prop_oneof![Just(Operation::Add(1)), Just(Operation::Read)])
         .linearizable(model::counter())
         .after_heal("served", secs(3), |w| w.history().ok_since_heal(Operation::Read) > 0)
@@ -58,7 +60,7 @@ fn each_order_counts_once() {
 
 #[test]
 fn a_crash_loses_an_order_without_syncs() {
-    let test = under_faults(Config { synchronous: "off", ..RIGHT });
+    let test = under_faults(Config { syncs: false, ..RIGHT });
     let failing = test.find(0..100).unwrap().expect("this setting is wrong");
     assert!(failing.summary().starts_with("linearizab"), "{failing}");
     assert!(failing.story.iter().any(|line| line.contains("crash n1")), "{failing}");
@@ -74,4 +76,10 @@ fn a_retried_post_counts_twice() {
     assert!(failing.summary().starts_with("linearizab"), "{failing}");
     assert!(failing.story.iter().any(|line| line.contains("POST /orders")), "{failing}");
     println!("{failing}");
+}
+
+#[test]
+#[cfg(tokio_unstable)]
+fn runs_repeat_in_one_process_too() {
+    orrery_tokio::sweep::<Orders>(RIGHT).clients(1, Just(Operation::Add(1))).run(0..3);
 }

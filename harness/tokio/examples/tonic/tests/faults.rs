@@ -1,4 +1,5 @@
 //! The guest list under faults, and two mistakes with deadlines.
+#![cfg(all(target_os = "linux", target_env = "gnu"))]
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -9,7 +10,7 @@ use orrery_tokio::prelude::*;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, timeout};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Use {
     Right,
     /// Takes an expired deadline as proof that the call had no effect.
@@ -24,7 +25,7 @@ enum Operation {
     Read,
 }
 
-#[derive(Clone, Copy, Default, Serialize)]
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Calls {
     expired: u32,
     longest_ms: u64,
@@ -73,10 +74,10 @@ async fn call(client: &Client, operation: Operation) -> Result<Option<Vec<u32>>>
     })
 }
 
-fn under_faults(usage: Use) -> PropertyTest<Hosted<Party>> {
-    // Tokio rounds a timer up to the next millisecond.
-    let limit = DEADLINE.as_millis() as u64 + 1;
-    orrery_tokio::sweep::<Party>(usage)
+fn under_faults(usage: Use) -> PropertyTest<Isolated<Party>> {
+    // Threads are preempted, so a timer can be late.
+    let limit = DEADLINE.as_millis() as u64 + 100;
+    orrery_tokio::sweep_processes::<Party>(usage)
         .nodes(3)
         .clients(2, prop_oneof![(0..1_000_u32).prop_map(Operation::Add), Just(Operation::Read)])
         // A paused client would miss any deadline.
@@ -87,7 +88,7 @@ fn under_faults(usage: Use) -> PropertyTest<Hosted<Party>> {
 }
 
 /// Only one fault: the server is cut off for two seconds.
-fn in_a_partition(usage: Use) -> PropertyTest<Hosted<Party>> {
+fn in_a_partition(usage: Use) -> PropertyTest<Isolated<Party>> {
     let plan = vec![item(500, cut(&[1])), item(2_500, heal())];
     under_faults(usage).faults(faults::none()).faults_for(secs(3)).plan(Just(plan))
 }

@@ -1,4 +1,5 @@
 //! The same test for Orrery, and then with other faults.
+#![cfg(all(target_os = "linux", target_env = "gnu"))]
 
 mod program;
 
@@ -33,7 +34,7 @@ impl App for Echo {
 }
 
 fn test(plan: Vec<strategies::PlanItem>) {
-    orrery_tokio::sweep::<Echo>(())
+    orrery_tokio::sweep_processes::<Echo>(())
         .nodes(2)
         .faults(faults::none())
         .plan(Just(plan))
