@@ -44,7 +44,7 @@ pub(super) fn judge(
             lost = Lost::of_trial(bench, &wrong)?;
             match rule {
                 Some(rule) => {
-                    lost = lost.with_remark(format!("the whole run also violates {rule}"))
+                    lost = lost.with_remark(format!("the whole run also violates {rule}"));
                 }
                 // The runs had no verdict because the checker could not read their replies.
                 None => counts.unknown = 0,

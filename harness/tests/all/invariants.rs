@@ -97,7 +97,7 @@ impl Node for Member {
         match node.mistake {
             Some(ForgetsLast) if node.requests == 2 => node.last = None,
             Some(CorruptsLargeState) if node.commit == 150 && ctx.id() == NodeId(2) => {
-                node.log[3] = 0
+                node.log[3] = 0;
             }
             _ => {}
         }
@@ -197,7 +197,7 @@ fn a_large_state_fails_at_its_first_wrong_position() {
 #[test]
 fn a_check_that_judges_nothing_is_no_pass() {
     let test = || test(None, true).faults(faults::none());
-    for (test, reason) in [
+    let tests = vec![
         (test().one_per_epoch("Leader"), "was ever `Leader`"),
         (test().leader_has_committed(LogFields::new("log", "commit")), "earlier `epoch`"),
         (test().leader_has_committed(LogFields::new("logs", "commit")), "did you mean `log`?"),
@@ -205,7 +205,8 @@ fn a_check_that_judges_nothing_is_no_pass() {
         (test().agrees_on_state("sum", "log"), "`log` must be a number"),
         (test().never_decreases(["term"]), "no running node changed"),
         (test().never_decreases(["log"]), "`log` must be a number"),
-    ] {
+    ];
+    for (test, reason) in tests {
         let error = test.find(0..1).unwrap_err();
         assert!(error.0.contains(reason), "{error}");
     }

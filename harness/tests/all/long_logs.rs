@@ -130,14 +130,15 @@ fn sets_and_maps_have_no_order() {
 fn a_run_ends_at_its_first_wrong_event() {
     let durable = |mistake| test(mistake).durable(["log"]);
     let agreed = |mistake| test(mistake).agrees_on_log("one log", |node| &node.log);
-    for test in vec![
+    let tests = vec![
         durable(Mistake::WrongRecord),
         durable(Mistake::LateRecord),
         durable(Mistake::ChangesOldEntry),
         durable(Mistake::ChangesLastEntry),
         agreed(Mistake::ChangesOldEntry),
         agreed(Mistake::ChangesLastEntry),
-    ] {
+    ];
+    for test in tests {
         let report = test.nodes(1).find(0..1).unwrap().unwrap().report;
         assert_eq!(report.sim_ns / ms(10).as_nanos(), LENGTH, "{:?}", report.violation);
     }

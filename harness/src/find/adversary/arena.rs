@@ -121,12 +121,8 @@ impl Arena {
         // The claims of a property test find the core in the plan of a swarm.
         let heals_core =
             case.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
-        let end_shares: &[u64] = if runs_programs {
-            odds::world::END_SHARES_OF_PROGRAMS
-        } else {
-            odds::world::END_SHARES
-        };
-        let end_share = if has_one_entry { None } else { Some(dice.pick(end_shares)) };
+        let end_share =
+            if has_one_entry { None } else { Some(draw_end_share(runs_programs, dice)) };
         Ok(Some(Self {
             operations,
             // Links between single nodes can make some of them too slow for a core.
@@ -238,6 +234,14 @@ impl Arena {
 fn extended_horizon(stop_at: SimTime) -> SimTime {
     SimTime::from_nanos(stop_at.as_nanos().saturating_mul(SLACK))
         .saturating_add(Duration::from_secs(1))
+}
+
+fn draw_end_share(runs_programs: bool, dice: &mut Dice) -> u64 {
+    if runs_programs {
+        dice.pick(odds::world::END_SHARES_OF_PROGRAMS)
+    } else {
+        dice.pick(odds::world::END_SHARES)
+    }
 }
 
 /// The definition and the case of one run.

@@ -74,7 +74,7 @@ pub(in crate::lab) fn scenario(layout: &Layout, part: Part, seed: u64) -> String
         Part::Server => {}
         Part::Lock => config.push(String::from("final_locks = true")),
         Part::Service => {
-            config.extend(["max_raft_state = -1", "quick_final_calls = 60"].map(String::from))
+            config.extend(["max_raft_state = -1", "quick_final_calls = 60"].map(String::from));
         }
         _ => config.push(format!("max_raft_state = {MAX_RAFT_STATE}")),
     }

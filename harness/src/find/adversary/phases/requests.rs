@@ -77,7 +77,8 @@ impl Accesses {
         });
         let Some((read, _)) = drawn.first() else { return Self { read: None, writes: vec![] } };
         let key = arguments(read);
-        let others = drawn.iter().filter(|(json, (operation, _))| json != read && !is_read(operation));
+        let others =
+            drawn.iter().filter(|(json, (operation, _))| json != read && !is_read(operation));
         let mut writes: Vec<_> =
             others.filter(|(json, _)| arguments(json).starts_with(&key)).collect();
         if writes.is_empty() {
