@@ -80,7 +80,7 @@ public abstract class Node {
     }
     /** Sets a timer that fires once, or moves it. Names that start with "rpc:" are reserved. */
     public final void setTimer(String name, Duration after) {
-        Objects.requireNonNull(name, "the name of a timer must be a string, not null");
+        if (turns) Objects.requireNonNull(name, "the name of a timer must be a string, not null");
         if (turns) send("orrery", body("set_timer", "name", name, "after", Math.max(0, after.toNanos())));
         else deadlines.put(name, now.plus(after).toNanos());
     }

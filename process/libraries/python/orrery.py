@@ -121,7 +121,7 @@ class Node:
 
     def set_timer(self, name: str, after: float) -> None:
         """Sets a timer that fires once, or moves it. Names that start with `rpc:` are reserved."""
-        if not isinstance(name, str):
+        if self._runtime.turns and not isinstance(name, str):
             raise TypeError(f"the name of a timer must be a string, not {name!r}")
         self._runtime.deadlines[name] = self.now + after
         self.send("orrery", {"type": "set_timer", "name": name, "after": max(0, round(after * 1e9))})
