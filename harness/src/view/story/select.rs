@@ -121,6 +121,7 @@ impl<'a> Selection<'a> {
                 && matches!(input.input, Input::Message { .. } | Input::Request { .. })
             {
                 self.shown.insert(input.number);
+                self.spare.retain(|spare| *spare != input.number);
             }
         }
     }
