@@ -19,8 +19,8 @@ pub(super) fn verdict(outcome: &Outcome, output: &mut Output) -> std::io::Result
     }
     if outcome.have_runs_passed {
         let tone = if *verdict == Verdict::Pass { Tone::Good } else { Tone::Doubtful };
-        let (word, plural) =
-            (output.paint(tone, verdict.word()), if *runs == 1 { "" } else { "s" });
+        let word = output.paint(tone, verdict.word());
+        let plural = if *runs == 1 { "" } else { "s" };
         let origin = if outcome.is_remembered { "; unchanged since that test" } else { "" };
         output.line(format!(
             "{word}  {name:<12} {runs} run{plural}, {} events{origin}",

@@ -54,7 +54,8 @@ pub(super) fn test(
     resolve(cli, lab, part, 0)?;
     let trials = trials(cli, lab, part, arguments.seeds, &progress)?;
     let last = trials.last().expect("a part has at least one run");
-    let failure = last.report.violation.clone().filter(|_| last.report.verdict != Verdict::Pass);
+    let failure =
+        if last.report.verdict == Verdict::Pass { None } else { last.report.violation.clone() };
     if trials.len() == 1 && last.is_idle {
         return Err(CliError::Input(format!(
             "the {} in {} does nothing yet: {}",
@@ -105,7 +106,8 @@ fn trials(
     seeds: Option<u64>,
     progress: &Progress,
 ) -> Result<Vec<Trial>, CliError> {
-    let (next, end) = (AtomicU64::new(0), AtomicU64::new(seeds.unwrap_or(u64::MAX)));
+    let next = AtomicU64::new(0);
+    let end = AtomicU64::new(seeds.unwrap_or(u64::MAX));
     let done = Mutex::new(BTreeMap::new());
     let work = || {
         let claimed = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
@@ -125,7 +127,8 @@ fn trials(
             };
             let trial = resolve(cli, lab, part, seed)
                 .and_then(|it| Ok(Trial::until(&*it.subject, part, &it.case, &is_due)?));
-            let (mut done, mut events) = (done.lock().expect("no run holds the lock"), 0);
+            let mut done = done.lock().expect("no run holds the lock");
+            let mut events = 0;
             done.insert(seed, trial);
             let last = done.iter().find(|(seed, trial)| {
                 let Ok(Trial { report, .. }) = trial else { return true };
