@@ -178,3 +178,11 @@ fn wrong_settings_say_what_would_be_right() {
         assert!(error.0.contains(advice), "{error}");
     }
 }
+
+#[test]
+fn a_misspelt_field_is_looked_for_in_each_group() {
+    let error = relay().durable(["last_snder"]).find(0..1).unwrap_err();
+    for text in ["in `store`", "did you mean `last_sender`?"] {
+        assert!(error.0.contains(text), "{error}");
+    }
+}

@@ -89,8 +89,8 @@ pub(crate) struct Copies {
     last: BTreeMap<NodeId, Snapshot>,
     is_deferring: bool,
     was_checked: bool,
-    /// Why the field could not be read.
-    unreadable: Option<String>,
+    /// Why the field could not be read from these nodes.
+    unreadable: BTreeMap<NodeId, String>,
 }
 
 impl Copies {
@@ -165,7 +165,9 @@ impl Copies {
         if !self.was_checked {
             match fields::value(node, self.field) {
                 Ok(_) => self.was_checked = self.initial[&id] != fingerprint,
-                Err(problem) => self.unreadable = Some(problem),
+                Err(problem) => {
+                    self.unreadable.insert(id, problem);
+                }
             }
         }
         Ok(fingerprint)
@@ -242,15 +244,25 @@ impl Monitor<AnyNode> for Copies {
         true
     }
 
-    fn why_not_checked(&self, _: WorldRef<'_, AnyNode>) -> Option<String> {
+    fn why_not_checked(&self, world: WorldRef<'_, AnyNode>) -> Option<String> {
         if self.was_checked {
             return None;
         }
-        Some(match &self.unreadable {
-            Some(problem) => problem.clone(),
-            None if self.initial.is_empty() => "no node showed its state".into(),
-            None => format!("no node changed `{}` and synced its writes", self.field),
-        })
+        if self.initial.is_empty() {
+            return Some("no node showed its state".into());
+        }
+        let unchanged = format!("no node changed `{}` and synced its writes", self.field);
+        if world.groups().is_empty() {
+            return Some(self.unreadable.values().next_back().cloned().unwrap_or(unchanged));
+        }
+        // Any group may be the one that was meant.
+        let mut reasons = vec![unchanged];
+        for group in world.groups().all() {
+            if let Some(problem) = group.nodes().find_map(|id| self.unreadable.get(&id)) {
+                reasons.push(format!("in `{}`, {problem}", group.name));
+            }
+        }
+        Some(reasons.join("; "))
     }
 }
 
