@@ -4,7 +4,7 @@ use orrery::sim::{Data, NodeId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::{FileSystem, Host, Result};
+use crate::{Host, Result};
 
 /// A program that runs on each node. Write `()` for a type that it does not need.
 pub trait App: Sized + 'static {
@@ -92,4 +92,15 @@ pub trait App: Sized + 'static {
     fn label(_port: u16, _bytes: &[u8]) -> Option<String> {
         None
     }
+}
+
+/// The rules by which unsynced changes survive a power failure. See [`App::FILE_SYSTEM`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FileSystem {
+    /// A sync covers only its own file or folder. A file may have a new length without the data.
+    Posix,
+    /// ext4 with its default options. The sync of a file also covers its name. An append, and a rename that replaces a file,
+    /// survive only with their data.
+    Ext4,
 }

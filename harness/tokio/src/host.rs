@@ -6,9 +6,10 @@ use std::rc::Rc;
 use orrery::sim::erased::AnyData;
 use orrery::sim::groups::Groups;
 use orrery::sim::{Data, Ending, NodeId, OperationId};
+use orrery_kernel::{Boot, Effect, wakeups};
 use tokio::sync::mpsc;
 
-use crate::kernel::{self, Effect};
+use crate::kernel;
 use crate::{App, Error, Journal, Result, failure, print};
 
 const TAKEN_OVER: &str = "`Host::answer` was called twice: let one closure answer all operations";
@@ -23,6 +24,16 @@ pub struct Host<A: App> {
 }
 
 impl<A: App> Host<A> {
+    pub(crate) fn new(boot: &Boot, config: A::Config) -> Self {
+        Self {
+            id: boot.id,
+            node_count: boot.node_count,
+            groups: boot.groups.clone(),
+            incarnation: boot.incarnation,
+            config,
+        }
+    }
+
     /// The node's id. It is displayed as its host name: `n1`, `n2` and so on.
     pub const fn id(&self) -> NodeId {
         self.id
@@ -142,8 +153,16 @@ impl<A: App> Host<A> {
 
 fn take_operations() -> mpsc::UnboundedReceiver<(OperationId, AnyData)> {
     let (sender, operations) = mpsc::unbounded_channel();
+    let handler = Box::new(move |id, operation| {
+        if sender.is_closed() {
+            return false;
+        }
+        let sender = sender.clone();
+        wakeups::notify(move || drop(sender.send((id, operation))));
+        true
+    });
     // Dropping an earlier sender wakes its task, which must happen outside of the kernel.
-    drop(kernel::with(|kernel| kernel.operations.replace(sender)));
+    drop(kernel::with(|kernel| kernel.operations.replace(handler)));
     operations
 }
 

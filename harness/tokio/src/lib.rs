@@ -8,7 +8,6 @@ mod host;
 mod isolated;
 mod journal;
 mod kernel;
-mod label;
 mod local;
 pub mod net;
 mod node;
@@ -20,18 +19,16 @@ mod runtime;
 #[cfg(sealed)]
 mod stack;
 mod upgrade;
-mod wire;
 
 use orrery::harness::Testable;
 use orrery::harness::property::{Adapter, PropertyTest, secs};
 use orrery::prelude::{Just, prop_oneof};
 
-pub use app::App;
+pub use app::{App, FileSystem};
 pub use host::{Host, Refusal};
 #[cfg(sealed)]
 pub use isolated::{Isolated, sweep_processes, sweep_services};
 pub use journal::Journal;
-pub use kernel::crash::FileSystem;
 pub use node::Process;
 pub use orrery;
 pub use orrery_seal::reset_sqlite;

@@ -34,7 +34,8 @@ struct Preempt;
 #[cfg(sealed)]
 impl<S: tracing::Subscriber> Layer<S> for Preempt {
     fn on_event(&self, _: &tracing::Event<'_>, _: tracing_subscriber::layer::Context<'_, S>) {
-        use crate::isolated::{preemption::Point, scheduler};
+        use crate::isolated::scheduler;
+        use orrery_kernel::preemption::Point;
         orrery_seal::system::bypass(|| scheduler::preempt(Point::LogLine));
     }
 }

@@ -5,13 +5,9 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
 use orrery::harness::property::kernel::NodeFailure;
-use orrery::sim::groups::Groups;
-use orrery::sim::{NodeId, Position};
-use orrery_seal::Clocks;
+use orrery_kernel::{Boot, Clocks, Effect, Input};
 
-use crate::journal::Disk;
-use crate::kernel::{Effect, Hosts, Input, Kernel, Recovered};
-use crate::{App, Host};
+use crate::App;
 
 /// Where the nodes of a test run.
 pub(crate) trait Placement<A: App>: 'static {
@@ -32,41 +28,6 @@ pub(crate) trait Runner: Send + Sync + UnwindSafe + RefUnwindSafe {
     /// A line for each of its threads, with what it waits for.
     fn thread_waits(&mut self) -> Vec<String> {
         vec![]
-    }
-}
-
-/// What a node starts with, apart from its configuration.
-pub(crate) struct Boot {
-    pub(crate) id: NodeId,
-    pub(crate) node_count: u32,
-    pub(crate) groups: Groups,
-    pub(crate) incarnation: u32,
-    pub(crate) seed: u64,
-    pub(crate) clocks: Clocks,
-    pub(crate) recovered: Recovered,
-    /// The last position of the engine's journal.
-    pub(crate) written: Position,
-    /// Whether the kernel follows revision 1 of its rules for disks, clocks, pipes and preemption. These give each seed another run.
-    /// So `sweep` has revision 0, and so has the replay of a failure that was saved under it.
-    pub(crate) is_revised: bool,
-}
-
-impl Boot {
-    pub(crate) fn host<A: App>(&self, config: A::Config) -> Host<A> {
-        Host {
-            id: self.id,
-            node_count: self.node_count,
-            groups: self.groups.clone(),
-            incarnation: self.incarnation,
-            config,
-        }
-    }
-
-    pub(crate) fn into_kernel<A: App>(self) -> Kernel {
-        let hosts =
-            Hosts { own: self.id, count: self.node_count, names: A::HOSTS, groups: self.groups };
-        let disk = Disk::new(self.recovered.entries, self.written);
-        Kernel::new::<A>(hosts, self.incarnation, disk, self.recovered.tree, self.is_revised)
     }
 }
 

@@ -5,13 +5,14 @@ use std::fmt;
 use std::path::Path;
 
 /// The crates between a program and the seal.
-const BETWEEN: [&str; 14] = [
+const BETWEEN: [&str; 15] = [
     "__rustc",
     "alloc",
     "core",
     "libc",
     "lock_api",
     "mio",
+    "orrery_kernel",
     "orrery_seal",
     "orrery_tokio",
     "parking_lot",

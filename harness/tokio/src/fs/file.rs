@@ -6,11 +6,12 @@ use std::path::Path;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
+use orrery_kernel::{Fd, Kernel};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf};
 
 use super::{Metadata, OpenOptions, Permissions};
 use crate::Journal;
-use crate::kernel::{Delay, Fd, Kernel, Owned};
+use crate::kernel::{Delay, Owned};
 
 /// The most bytes that tokio reads or writes in one call.
 const CHUNK: usize = 2 << 20;

@@ -4,8 +4,9 @@ use std::ffi::OsString;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
+use orrery_kernel::{At, Entry, Flags, Kernel};
+
 use super::{File, FileType, Metadata, call, symlink_metadata};
-use crate::kernel::{At, Entry, Flags, Kernel};
 
 /// Creates a folder in one that exists.
 pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {

@@ -5,9 +5,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use orrery_seal::system::Status;
-
-use crate::kernel::{Entry, Tree};
+use orrery_kernel::{Entry, Status, Tree};
 
 /// Like `std::fs::Metadata`.
 #[derive(Clone, Debug)]

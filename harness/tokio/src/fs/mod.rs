@@ -22,8 +22,10 @@ mod options;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
+use orrery_kernel::{At, Kernel, ROOT};
+
 use crate::failure;
-use crate::kernel::{self, At, Delay, Kernel, ROOT};
+use crate::kernel::{self, Delay};
 
 pub use file::File;
 pub use folder::{

@@ -3,8 +3,9 @@
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
+use orrery_kernel::Flags;
+
 use super::{File, call};
-use crate::kernel::Flags;
 
 /// Like `tokio::fs::OpenOptions`.
 #[derive(Clone, Debug, Default)]

@@ -8,14 +8,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::task::{Context, Wake, Waker};
 
+use orrery_kernel::preemption::Point;
+use orrery_kernel::{Cause, wakeups};
 use orrery_seal::scheduler::PROCESSORS;
 use orrery_seal::system::bypass;
 use tokio::runtime::Builder;
 use tokio::task::LocalSet;
 
-use super::preemption::Point;
 use super::{scheduler, view};
-use crate::kernel::{Cause, wakeups};
 use crate::{App, Host, Result, failure};
 
 #[derive(Default)]

@@ -6,7 +6,8 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use orrery_seal::Clocks;
+use orrery_kernel::wire::Record;
+use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, earlier};
 use orrery_seal::scheduler::Gate;
 use orrery_seal::system::bypass;
 use orrery_seal::template::{self, exit};
@@ -14,12 +15,10 @@ use orrery_seal::template::{self, exit};
 use super::messages::{self, Convert, Launch, Reply, Request};
 use super::value::{self, Value};
 use super::{Portable, codec, report, scheduler, view};
-use crate::journal::Caller;
-use crate::kernel::{self, Cause, Effect, Input, Kernel, wakeups};
+use crate::kernel;
 use crate::local::{self, Shared};
 use crate::runner::{Turn, View};
 use crate::stack::Stack;
-use crate::wire::Record;
 use crate::{Host, failure, posix, print};
 
 /// A longer sleep would overflow the engine's time. The node then wakes early, and sleeps again.
@@ -71,10 +70,10 @@ pub(super) fn main<A: Portable>(
         orrery_seal::lead::switch_on();
     }
     // Reading the configuration may draw hash keys.
-    orrery_seal::enter(boot.seed, boot.clocks);
-    let host: Host<A> = boot.host(or_fail(config.read()));
+    orrery_seal::enter(boot.seed, kernel::for_seal(boot.clocks));
+    let host: Host<A> = Host::new(&boot, or_fail(config.read()));
     let image = boot.recovered.image.take();
-    kernel::install(boot.into_kernel::<A>());
+    kernel::install::<A>(boot);
     scheduler::start(gate);
     posix::begin_thread();
     if let Some(image) = image {
@@ -88,10 +87,7 @@ pub(super) fn main<A: Portable>(
 /// Makes the recovered disk durable, so that the next start finds the same.
 fn write_image(image: Vec<Record>) {
     let synced = posix::with_sync(|| {
-        with_kernel(|kernel| {
-            kernel.disk.replace(image, &mut kernel.outbox);
-            kernel.begun_sync = Some(kernel.disk.sync(Caller::Thread, &mut kernel.outbox));
-        });
+        with_kernel(|kernel| kernel.write_image(image));
         Ok(())
     });
     if synced.is_err() {
@@ -124,8 +120,7 @@ pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
     let (mut effects, alarm) =
         with_kernel(|kernel| (std::mem::take(&mut kernel.outbox), kernel.deadline()));
     or_fail(messages::convert_outputs(&mut effects, link().pack_output));
-    let sleep =
-        kernel::earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
+    let sleep = earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
     failure::take_note();
     reply(&Reply::Turn(Turn { effects, sleep, view: view::take(), printed: print::take() }));
 }
@@ -185,7 +180,7 @@ fn wait_for_ever() -> ! {
     }
 }
 
-/// Starts the thread that [wakes tasks](wakeups::notify) for the kernel, unless it runs. A program that uses only the C library
+/// Starts the thread that [wakes tasks](orrery_kernel::wakeups::notify) for the kernel, unless it runs. A program that uses only the C library
 /// needs none.
 pub(crate) fn start_notifier() {
     static IS_STARTED: AtomicBool = AtomicBool::new(false);
@@ -193,7 +188,7 @@ pub(crate) fn start_notifier() {
         return;
     }
     let next = || loop {
-        if let Some(notification) = wakeups::next_notification() {
+        if let Some(notification) = kernel::next_notification() {
             return notification;
         }
         scheduler::wait(&[Cause::Notification], None);

@@ -7,14 +7,13 @@ use orrery::sim::erased::AnyData;
 use orrery::sim::groups::{Groups, NodeGroup};
 use orrery::sim::journal::DiskError;
 use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
-use orrery_seal::Clocks;
+use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
+use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Recovered, Tree};
 
 use super::codec::{Codec, by_conversion, for_enum, for_struct};
 use super::value::Value;
-use crate::kernel::{Effect, Entry, Input, Recovered};
-use crate::runner::{Boot, Turn};
+use crate::runner::Turn;
 use crate::stack::{Frame, Stack};
-use crate::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
 
 /// The value is the configuration.
 pub(super) type Launch = (Boot, Value);
@@ -61,9 +60,6 @@ pub(super) fn convert_outputs(effects: &mut [Effect], convert: Convert) -> Resul
 }
 
 by_conversion!(AnyData, |data| data.get::<Value>(), |value| Self::new::<Value>(value));
-by_conversion!(Clocks, |clocks| (clocks.monotonic, clocks.wall), |(monotonic, wall)| Self::new(
-    monotonic, wall
-));
 by_conversion!(Groups, |groups| groups.all().to_vec(), |all| <Self as From<Vec<NodeGroup>>>::from(
     all
 ));
@@ -106,6 +102,8 @@ for_struct!(Boot {
 });
 for_struct!(Bytes { 0 });
 for_struct!(ClientId { 0 });
+for_struct!(Clocks { monotonic, wall });
+for_struct!(Content { length, blocks });
 for_struct!(Flow { port, client_port, stream, to_server });
 for_struct!(Frame { function, place });
 for_struct!(Inode { number, path, time });
@@ -114,6 +112,7 @@ for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
 for_struct!(Recovered { entries, tree, image, losses });
 for_struct!(Stack { 0 });
+for_struct!(Tree { names, folders, last_folder, contents, modes, times });
 for_struct!(Turn<Value> { effects, sleep, view, printed });
 
 for_enum!(DiskError {

@@ -5,10 +5,9 @@
 
 pub(crate) mod async_main;
 mod child;
-pub(crate) mod codec;
+mod codec;
 mod messages;
 mod parent;
-pub(crate) mod preemption;
 pub(crate) mod report;
 pub(crate) mod scheduler;
 mod threads;
@@ -17,9 +16,9 @@ pub(crate) mod view;
 
 use orrery::harness::property::{Adapter, PropertyTest};
 use orrery::sim::{Data, Member, Replayed};
+use orrery_kernel::wire::Wire;
 use serde::de::DeserializeOwned;
 
-use crate::wire::Wire;
 use crate::{App, Process};
 
 pub(crate) use child::{cached_stack, start_notifier, stop};

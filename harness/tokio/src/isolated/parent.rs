@@ -8,14 +8,13 @@ use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::thread::{self, ThreadId};
 use std::time::{Duration, Instant};
 
-use orrery_seal::Clocks;
+use orrery_kernel::{Boot, Clocks, Input};
 use orrery_seal::template::{Child, Template};
 
 use super::messages::{self, Reply, Request};
 use super::value::{self, Value};
 use super::{Portable, child, codec, report};
-use crate::kernel::Input;
-use crate::runner::{self, Boot, Failure, Placement, Runner, Turn, View};
+use crate::runner::{self, Failure, Placement, Runner, Turn, View};
 use crate::stack::Stack;
 
 /// How often a node that hangs is asked where it is, and the time between two attempts. Its answer may need large symbol tables.

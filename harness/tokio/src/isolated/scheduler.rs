@@ -7,13 +7,15 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
+use orrery_kernel::preemption::{Point, Preemption};
+use orrery_kernel::scheduler::Scheduler as Order;
+use orrery_kernel::{Cause, Clocks};
 use orrery_seal::scheduler::{Gate, Thread as Handle, Timeout};
-use orrery_seal::{Clocks, lead, random};
+use orrery_seal::{lead, random};
 
-use super::preemption::{Point, Preemption};
 use super::threads::{self, Activity, Place};
 use super::{child, report, view};
-use crate::kernel::{Cause, earlier, wakeups};
+use crate::kernel::for_seal;
 use crate::local::{Shared, has_own_process};
 use crate::print;
 
@@ -39,14 +41,13 @@ struct Thread {
     gate: Arc<dyn Gate>,
     /// The seed of its entropy.
     seed: u64,
-    /// It can run when one of these has woken it, or at its deadline.
-    causes: Vec<Cause>,
-    is_woken: bool,
-    deadline: Deadline,
 }
 
 struct Scheduler {
+    /// In the order of their ids.
     threads: Vec<Thread>,
+    /// What they wait for, and which runs next.
+    order: Order,
     /// The place of the thread that runs.
     running: usize,
     last_id: i32,
@@ -60,6 +61,7 @@ struct Scheduler {
 
 static SCHEDULER: Shared<Scheduler> = Shared::new(Scheduler {
     threads: vec![],
+    order: Order::new(),
     running: 0,
     last_id: FIRST_ID,
     clocks: Clocks::new(Duration::ZERO, Duration::ZERO),
@@ -75,62 +77,20 @@ impl Scheduler {
 
     fn add(&mut self, handle: Option<Handle>, gate: Arc<dyn Gate>) {
         self.last_id += 1;
-        self.threads.push(Thread {
-            id: self.last_id,
-            handle,
-            gate,
-            seed: random(),
-            causes: vec![],
-            is_woken: true,
-            deadline: None,
-        });
-    }
-
-    /// The place of a random thread among those that fit. It allocates nothing, because allocators unlock mutexes.
-    fn draw(&self, fits: impl Fn(&Thread) -> bool) -> Option<usize> {
-        let mut drawn = None;
-        let mut count = 0;
-        for (place, thread) in self.threads.iter().enumerate() {
-            if fits(thread) {
-                count += 1;
-                if count == 1 || random().is_multiple_of(count) {
-                    drawn = Some(place);
-                }
-            }
-        }
-        drawn
-    }
-
-    fn wake(&mut self, cause: Cause, most: usize) -> usize {
-        let mut count = 0;
-        while count < most
-            && let Some(place) =
-                self.draw(|thread| !thread.is_woken && thread.causes.contains(&cause))
-        {
-            self.threads[place].is_woken = true;
-            count += 1;
-        }
-        count
+        self.threads.push(Thread { id: self.last_id, handle, gate, seed: random() });
+        self.order.add(self.last_id);
     }
 
     fn apply_signals(&mut self) {
-        while let Some(cause) = wakeups::next_signal() {
-            if let Cause::Descriptor(fd) = cause {
-                child::with_kernel(|kernel| kernel.mark_changed(fd));
-            }
-            self.wake(cause, usize::MAX);
-        }
+        child::with_kernel(|kernel| self.order.apply_signals(kernel));
     }
 
     /// Chooses the thread that runs next, after as many turns as it takes until one can. Returns its gate.
     fn choose(&mut self) -> Arc<dyn Gate> {
         loop {
             self.apply_signals();
-            let now = self.clocks.monotonic;
-            let can_run =
-                |thread: &Thread| thread.is_woken || thread.deadline.is_some_and(|due| due <= now);
-            if let Some(place) = self.draw(can_run) {
-                self.running = place;
+            if let Some(id) = self.order.choose(self.clocks.monotonic) {
+                self.running = self.threads.partition_point(|thread| thread.id < id);
                 return Arc::clone(&self.current().gate);
             }
             if !self.is_ending && view::request() {
@@ -152,10 +112,13 @@ impl Scheduler {
             }
             let activity = if is_own && is_running {
                 Activity::Runs
-            } else if thread.is_woken {
+            } else if self.order.is_woken(thread.id) {
                 Activity::Ready
             } else {
-                Activity::Waits { causes: &thread.causes, has_timeout: thread.deadline.is_some() }
+                Activity::Waits {
+                    causes: self.order.causes(thread.id),
+                    has_timeout: self.order.deadline_of(thread.id).is_some(),
+                }
             };
             all.push((place, activity));
         }
@@ -186,8 +149,7 @@ impl Scheduler {
     }
 
     fn next_turn(&mut self) {
-        let deadline = self.threads.iter().map(|thread| thread.deadline).fold(None, earlier);
-        child::end_turn(self.clocks.monotonic, deadline);
+        child::end_turn(self.clocks.monotonic, self.order.deadline());
         self.begin_turn();
         self.is_ending = false;
         if self.preempted == 0 {
@@ -214,13 +176,16 @@ pub(crate) fn add_thread(handle: Handle, gate: Arc<dyn Gate>) {
 /// Gives a new thread its entropy and its clocks.
 pub(crate) fn begin_thread() {
     OWN_ID.set(thread_id());
-    SCHEDULER.with(|scheduler| orrery_seal::enter(scheduler.current().seed, scheduler.clocks));
+    SCHEDULER
+        .with(|scheduler| orrery_seal::enter(scheduler.current().seed, for_seal(scheduler.clocks)));
 }
 
 pub(crate) fn end_thread() {
     let next = SCHEDULER.with(|scheduler| {
-        if let Some(handle) = scheduler.threads.remove(scheduler.running).handle {
-            scheduler.wake(Cause::End(handle), usize::MAX);
+        let Thread { id, handle, .. } = scheduler.threads.remove(scheduler.running);
+        scheduler.order.remove(id);
+        if let Some(handle) = handle {
+            scheduler.order.wake(Cause::End(handle), usize::MAX);
         }
         scheduler.choose()
     });
@@ -259,10 +224,8 @@ pub(crate) fn deadline(timeout: Timeout) -> Deadline {
 pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
     report::check_panic_hook("waits");
     let (own, next) = SCHEDULER.with(|scheduler| {
-        let thread = scheduler.current();
-        thread.causes.extend_from_slice(causes);
-        thread.is_woken = false;
-        thread.deadline = deadline;
+        let thread = &scheduler.threads[scheduler.running];
+        scheduler.order.wait(thread.id, causes, deadline);
         (Arc::clone(&thread.gate), scheduler.choose())
     });
     if !Arc::ptr_eq(&own, &next) {
@@ -270,10 +233,9 @@ pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
         own.pass();
     }
     SCHEDULER.with(|scheduler| {
-        orrery_seal::set_clocks(scheduler.clocks);
-        let thread = scheduler.current();
-        thread.causes.clear();
-        thread.is_woken
+        orrery_seal::set_clocks(for_seal(scheduler.clocks));
+        let id = scheduler.current().id;
+        scheduler.order.resume(id)
     })
 }
 
@@ -296,10 +258,10 @@ pub(crate) fn preempt(point: Point) {
 
 /// Wakes random threads that wait for `cause`, and returns their number.
 pub(crate) fn wake(cause: Cause, most: usize) -> usize {
-    SCHEDULER.with(|scheduler| scheduler.wake(cause, most))
+    SCHEDULER.with(|scheduler| scheduler.order.wake(cause, most))
 }
 
-/// Acts on what the kernel has [signalled](wakeups::signal).
+/// Acts on what the kernel has [signalled](orrery_kernel::wakeups::signal).
 pub(crate) fn apply_signals() {
     SCHEDULER.with(Scheduler::apply_signals);
 }

@@ -1,9 +1,9 @@
 //! Says where each thread of a node is, and what it waits for.
 
+use orrery_kernel::Cause;
 use orrery_seal::scheduler::Gate;
 
 use super::child;
-use crate::kernel::{Cause, Fd, Kernel, State};
 use crate::local::Shared;
 use crate::stack::Stack;
 
@@ -98,10 +98,10 @@ const PRIMITIVES: [(&str, &str); 14] = [
 
 fn awaited(cause: Cause, stack: &Stack) -> Option<String> {
     let text = match cause {
-        Cause::Address(_) => {
+        Cause::Address(_) | Cause::Futex(..) => {
             PRIMITIVES.iter().find(|(name, _)| stack.has(name)).map_or("a futex", |(_, text)| text)
         }
-        Cause::Descriptor(fd) => return Some(child::with_kernel(|kernel| awaited_at(kernel, fd))),
+        Cause::Descriptor(fd) => return Some(child::with_kernel(|kernel| kernel.awaited_at(fd))),
         Cause::End(_) => "the end of a thread",
         Cause::Disk => "a sync",
         Cause::FileLock => "the lock of a file",
@@ -109,17 +109,4 @@ fn awaited(cause: Cause, stack: &Stack) -> Option<String> {
         Cause::Notification | Cause::View => return None,
     };
     Some(text.into())
-}
-
-fn awaited_at(kernel: &mut Kernel, fd: Fd) -> String {
-    let port = kernel.address(fd, false).map_or(0, |address| address.port());
-    let peer = kernel.address(fd, true);
-    match (kernel.sockets.get(fd).map(|socket| &socket.state), peer) {
-        (Err(_), _) => String::from("I/O events"),
-        (Ok(State::Listening(_)), _) => format!("a connection to port {port}"),
-        (Ok(State::Datagrams(_)), _) => format!("a datagram to port {port}"),
-        (Ok(_), Ok(peer)) if peer.ip().is_loopback() => String::from("a pipe or a local stream"),
-        (Ok(_), Ok(peer)) => format!("its stream with {peer}"),
-        (Ok(_), Err(_)) => String::from("its peer to accept"),
-    }
 }

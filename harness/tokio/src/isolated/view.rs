@@ -6,11 +6,11 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 
+use orrery_kernel::{Cause, wakeups};
 use orrery_seal::system::bypass;
 
 use super::value::Value;
 use super::{child, scheduler};
-use crate::kernel::{Cause, wakeups};
 use crate::local::Shared;
 use crate::runner::View;
 

@@ -5,9 +5,11 @@ use std::io;
 use std::net::SocketAddr;
 use std::task::{Context, Poll};
 
+use orrery_kernel::Kernel;
+
 use super::socket::options;
 use super::{TcpStream, ToSocketAddrs};
-use crate::kernel::{Kernel, Owned};
+use crate::kernel::Owned;
 
 /// Like `tokio::net::TcpListener`. With the feature `axum`, it can be passed to `axum::serve`.
 #[derive(Debug)]

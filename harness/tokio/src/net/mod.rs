@@ -27,8 +27,12 @@ mod stream;
 pub mod tcp;
 mod udp;
 
-pub use crate::kernel::ip;
 pub use address::{ToSocketAddrs, lookup_host};
 pub use listener::TcpListener;
 pub use stream::TcpStream;
 pub use udp::UdpSocket;
+
+/// The address of a node: 240.0.0.1 for `n1`.
+pub const fn ip(node: orrery::sim::NodeId) -> std::net::IpAddr {
+    orrery_kernel::ip(node)
+}

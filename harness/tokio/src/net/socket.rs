@@ -5,10 +5,11 @@ use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
 use std::task::{Context, Poll, ready};
 
+use orrery_kernel::{Errno, Fd, Kernel, Waiter};
 use tokio::io::{Interest, ReadBuf, Ready};
 
 use super::ToSocketAddrs;
-use crate::kernel::{self, Errno, Fd, Kernel, Owned, Waiter};
+use crate::kernel::{self, Owned};
 
 impl Owned {
     pub(super) fn socket(is_udp: bool, address: SocketAddr) -> Self {
@@ -73,9 +74,11 @@ impl Owned {
             | when(interest.is_writable(), Ready::WRITABLE | Ready::WRITE_CLOSED)
             | when(interest.is_error(), Ready::ERROR);
         let waker = cx.waker();
-        self.poll(cx, |kernel, fd| match kernel.readiness(fd, Waiter::Task(waker))? & wanted {
-            ready if ready.is_empty() => Errno::WouldBlock.fail(),
-            ready => Ok(ready),
+        self.poll(cx, |kernel, fd| {
+            match for_tokio(kernel.readiness(fd, Waiter::Task(waker))?) & wanted {
+                ready if ready.is_empty() => Errno::WouldBlock.fail(),
+                ready => Ok(ready),
+            }
         })
     }
 
@@ -107,6 +110,18 @@ impl Owned {
     }
 }
 
+fn for_tokio(ready: orrery_kernel::Ready) -> Ready {
+    let parts = [
+        (orrery_kernel::Ready::READABLE, Ready::READABLE),
+        (orrery_kernel::Ready::WRITABLE, Ready::WRITABLE),
+        (orrery_kernel::Ready::READ_CLOSED, Ready::READ_CLOSED),
+        (orrery_kernel::Ready::WRITE_CLOSED, Ready::WRITE_CLOSED),
+        (orrery_kernel::Ready::ERROR, Ready::ERROR),
+    ];
+    let present = parts.iter().filter(|(part, _)| ready.contains(*part));
+    present.fold(Ready::EMPTY, |all, (_, part)| all | *part)
+}
+
 /// The result for the first address with which `attempt` succeeds, or the last error.
 pub(super) fn first<T>(
     addresses: &impl ToSocketAddrs,
@@ -124,13 +139,13 @@ macro_rules! options {
     ($($get:ident $set:ident $setting:ident $type:ty, $about:literal;)*) => {$(
         #[doc = $about]
         pub fn $set(&self, value: $type) -> io::Result<()> {
-            let setting = crate::kernel::Setting::$setting;
+            let setting = orrery_kernel::Setting::$setting;
             self.socket.call(|kernel, fd| kernel.sockets.get(fd).map(|it| it.set(setting, value.into())))
         }
 
         #[doc = concat!("What [`Self::", stringify!($set), "`] has set.")]
         pub fn $get(&self) -> io::Result<$type> {
-            let setting = crate::kernel::Setting::$setting;
+            let setting = orrery_kernel::Setting::$setting;
             let value = self.socket.call(|kernel, fd| kernel.sockets.get(fd).map(|it| it.get(setting)))?;
             Ok(<$type>::try_from(value).unwrap_or(true.into()))
         }

@@ -5,12 +5,13 @@ use std::net::{Shutdown, SocketAddr};
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
+use orrery_kernel::{Errno, Kernel};
 use tokio::io::Interest;
 
 use super::ToSocketAddrs;
 use super::socket::options;
 use super::tcp::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, WriteHalf};
-use crate::kernel::{self, Errno, Kernel, Owned};
+use crate::kernel::{self, Owned};
 
 /// Like `tokio::net::TcpStream`. With the feature `tonic`, tonic's `serve_with_incoming` accepts it.
 #[derive(Debug)]

@@ -5,11 +5,12 @@ use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::task::{Context, Poll};
 
+use orrery_kernel::Kernel;
 use tokio::io::{Interest, ReadBuf};
 
 use super::ToSocketAddrs;
 use super::socket::{first, options, readiness};
-use crate::kernel::{Kernel, Owned};
+use crate::kernel::Owned;
 
 /// Like `tokio::net::UdpSocket`. All nodes are in one local network, so broadcast and multicast reach them.
 #[derive(Debug)]

@@ -6,14 +6,13 @@
 use std::io::{Error, ErrorKind, Result};
 use std::net::SocketAddr;
 
-use orrery::sim::journal::DiskError;
+use orrery_kernel::posix::{is_blocking, options};
+use orrery_kernel::preemption::Point;
+use orrery_kernel::{Cause, Fd, Kernel};
 
-use super::descriptors::is_blocking;
 use super::refusal::{self, refuse};
-use super::{call, on, options};
-use crate::isolated::preemption::Point;
+use super::{call, on};
 use crate::isolated::scheduler;
-use crate::kernel::{Cause, Errno, Fd, Kernel};
 use crate::local::has_own_process;
 
 fn would_block<T>(result: &Result<T>) -> bool {
@@ -130,14 +129,12 @@ pub(super) fn lock(fd: Fd, attempt: impl Fn(&mut Kernel) -> Result<()>) -> Resul
 pub(crate) fn with_sync<T>(begin: impl FnOnce() -> Result<T>) -> Result<T> {
     orrery_seal::system::bypass(|| {
         let result = begin();
-        let Some(mut answer) = call(|kernel| Ok(kernel.begun_sync.take()))? else { return result };
+        let Some(ticket) = call(|kernel| Ok(kernel.begun_sync.take()))? else { return result };
         loop {
-            match answer.try_recv() {
-                Ok(Ok(())) => return result,
-                Ok(Err(DiskError::Full)) => return Errno::DiskFull.fail(),
-                Ok(Err(DiskError::Failed)) => return Errno::DiskFailed.fail(),
-                Err(_) => scheduler::wait(&[Cause::Disk], None),
-            };
+            if let Some(synced) = call(|kernel| Ok(kernel.sync_result(ticket)))? {
+                return synced.and(result);
+            }
+            scheduler::wait(&[Cause::Disk], None);
         }
     })
 }

@@ -2,12 +2,14 @@
 
 use std::io::Result;
 
+use orrery_kernel::posix::{bits, is_blocking, set_flags};
+use orrery_kernel::preemption::Point;
+use orrery_kernel::{Errno, Fd};
 use orrery_seal::system::Refused;
 
 use super::{blocking, call, files, refusal};
-use crate::isolated::preemption::Point;
 use crate::isolated::scheduler;
-use crate::kernel::{self, Errno, Fd, Kernel};
+use crate::kernel;
 
 enum Kind {
     Socket,
@@ -29,24 +31,11 @@ fn kind(fd: Fd) -> Kind {
     kind.unwrap_or(Kind::File)
 }
 
-/// The mode of a descriptor that is no file.
-pub(super) fn is_blocking(kernel: &mut Kernel, fd: Fd) -> Result<&mut bool> {
-    match kernel.sockets.get(fd) {
-        Ok(socket) => Ok(&mut socket.is_blocking),
-        Err(_) => Ok(&mut kernel.pollables.get(fd)?.is_blocking),
-    }
-}
-
-pub(super) fn set_flags(kernel: &mut Kernel, fd: Fd, flags: i32) -> Result<Fd> {
-    *is_blocking(kernel, fd)? = flags & libc::O_NONBLOCK == 0;
-    Ok(fd)
-}
-
 pub(super) fn control(fd: Fd, command: i32, argument: i32) -> Result<i32> {
     let is_file = matches!(kind(fd), Kind::File);
     call(|kernel| match command {
         libc::F_DUPFD | libc::F_DUPFD_CLOEXEC => kernel.duplicate(fd),
-        libc::F_GETFL if is_file => Ok(files::bits(kernel.files.get(fd)?.flags)),
+        libc::F_GETFL if is_file => Ok(bits(kernel.files.get(fd)?.flags)),
         libc::F_GETFL if *is_blocking(kernel, fd)? => Ok(libc::O_RDWR),
         libc::F_GETFL => Ok(libc::O_RDWR | libc::O_NONBLOCK),
         libc::F_SETFL if is_file => {

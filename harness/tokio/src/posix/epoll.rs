@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::task::{Wake, Waker};
 
-use tokio::io::Ready;
-
-use crate::kernel::{Fd, Waiter};
+use orrery_kernel::posix::to_flags;
+use orrery_kernel::{Fd, Waiter};
 
 thread_local! {
     static WATCHED: RefCell<BTreeMap<Fd, (u64, Waker)>> = const { RefCell::new(BTreeMap::new()) };
@@ -43,24 +42,4 @@ pub(super) fn next_event() -> Option<(u64, u32)> {
 fn event(fd: Fd, (token, waker): &(u64, Waker)) -> Option<(u64, u32)> {
     let ready = super::call(|kernel| kernel.readiness(fd, Waiter::Task(waker))).ok()?;
     (!ready.is_empty()).then(|| (*token, to_flags(ready)))
-}
-
-/// The flags of epoll and `poll`.
-const FLAGS: [(Ready, i32); 5] = [
-    (Ready::READABLE, libc::EPOLLIN),
-    (Ready::WRITABLE, libc::EPOLLOUT),
-    (Ready::READ_CLOSED, libc::EPOLLRDHUP),
-    (Ready::WRITE_CLOSED, libc::EPOLLHUP),
-    (Ready::ERROR, libc::EPOLLERR),
-];
-
-pub(super) fn to_flags(ready: Ready) -> u32 {
-    let present = FLAGS.iter().filter(|(part, _)| ready & *part == *part);
-    present.fold(0, |flags, (_, flag)| flags | flag.cast_unsigned())
-}
-
-/// What a call with these flags waits for. Errors and hang-ups are always reported.
-pub(super) fn wanted(flags: u32) -> Ready {
-    let present = FLAGS.iter().filter(|(_, flag)| flags & flag.cast_unsigned() != 0);
-    present.fold(Ready::ERROR | Ready::WRITE_CLOSED, |ready, (part, _)| ready | *part)
 }

@@ -4,15 +4,15 @@ use std::io::{Error, Result};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
+use orrery_kernel::preemption::Point;
+use orrery_kernel::{At, Entry, Errno, Fd, Flags, Kernel, RESERVED, ROOT};
 use orrery_seal::system::{Place, Status};
 
 use super::real::before_change;
 use super::refusal::{self, refuse};
 use super::{call, is_strict, on, with_sync};
 use crate::failure;
-use crate::isolated::preemption::Point;
 use crate::isolated::scheduler;
-use crate::kernel::{At, Entry, Errno, Fd, Flags, Kernel, RESERVED, ROOT};
 use crate::local::has_own_process;
 
 /// The descriptors of devices, which have no state.
@@ -80,15 +80,6 @@ pub(super) fn open(place: Place<'_>, bits: i32, mode: u32) -> Result<Fd> {
     at(place, |kernel, at| kernel.open(at, flags))
 }
 
-pub(super) const fn bits(flags: Flags) -> i32 {
-    let access = match (flags.read, flags.write) {
-        (_, false) => libc::O_RDONLY,
-        (false, true) => libc::O_WRONLY,
-        (true, true) => libc::O_RDWR,
-    };
-    if flags.append { access | libc::O_APPEND } else { access }
-}
-
 pub(super) fn read(fd: Fd, most: usize, at: Option<u64>) -> Result<Vec<u8>> {
     scheduler::preempt(Point::FileCall);
     match fd {
@@ -143,7 +134,14 @@ pub(super) fn status(place @ (fd, _): Place<'_>, follows: bool) -> Result<Status
 }
 
 pub(super) fn status_of(kernel: &Kernel, entry: Entry) -> Status {
-    let mut status = kernel.tree.status(entry);
+    let known = kernel.tree.status(entry);
+    let mut status = Status::default();
+    status.inode = known.inode;
+    status.mode = known.mode;
+    status.names = known.names;
+    status.length = known.length;
+    status.created = known.created;
+    status.modified = known.modified;
     status.device = if has_own_process() { FIRST_DEVICE } else { DEVICE.with(|it| *it) };
     status
 }

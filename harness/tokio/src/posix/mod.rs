@@ -7,28 +7,28 @@ mod blocking;
 mod descriptors;
 mod epoll;
 mod files;
-mod options;
 mod ranges;
 mod real;
 pub(crate) mod refusal;
 mod scheduled;
 
-use std::io::{Error, ErrorKind, Result, SeekFrom};
+use std::io::{Error, Result};
 use std::net::{IpAddr, Shutdown, SocketAddr};
 use std::ops::Range;
 use std::os::fd::AsRawFd;
 use std::path::Path;
 use std::time::Duration;
 
+use orrery_kernel::posix::{errno, options, seek_target, set_flags};
+use orrery_kernel::preemption::Point;
+use orrery_kernel::{Errno, Fd, Kernel, Lock};
 use orrery_seal::scheduler::Scheduler;
 use orrery_seal::system::{Place, RUNTIME, RangeLock, Refused, Status, System};
 
 use crate::failure;
-use crate::isolated::preemption::Point;
 use crate::isolated::scheduler;
-use crate::kernel::{self, Errno, Fd, Kernel, Lock};
+use crate::kernel;
 use crate::local::has_own_process;
-use descriptors::set_flags;
 use real::before_change;
 use refusal::refuse;
 
@@ -99,14 +99,10 @@ impl System for Posix {
     }
 
     fn errno(&self, error: &Error) -> i32 {
-        error.raw_os_error().unwrap_or_else(|| {
+        if error.raw_os_error().is_none() {
             failure::note(error.to_string());
-            match error.kind() {
-                ErrorKind::AddrNotAvailable => libc::EADDRNOTAVAIL,
-                ErrorKind::HostUnreachable => libc::EHOSTUNREACH,
-                _ => libc::EIO,
-            }
-        })
+        }
+        errno(error)
     }
 
     fn close(&self, fd: Fd) {
@@ -281,15 +277,7 @@ impl System for Posix {
     }
 
     fn seek(&self, fd: Fd, by: i64, from: i32) -> Result<u64> {
-        let to = match from {
-            libc::SEEK_SET => SeekFrom::Start(by.cast_unsigned()),
-            libc::SEEK_CUR => SeekFrom::Current(by),
-            libc::SEEK_END => SeekFrom::End(by),
-            libc::SEEK_DATA | libc::SEEK_HOLE => {
-                SeekFrom::Start(ranges::next_part(fd, by.cast_unsigned(), from == libc::SEEK_HOLE)?)
-            }
-            _ => return Errno::Invalid.fail(),
-        };
+        let to = call(|kernel| seek_target(kernel, fd, by, from))?;
         scheduler::preempt(Point::OtherCall);
         call(|kernel| kernel.seek(fd, to))
     }

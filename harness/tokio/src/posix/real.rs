@@ -5,10 +5,11 @@ use std::io::{ErrorKind, Result};
 use std::path::{Path, PathBuf, absolute};
 use std::sync::LazyLock;
 
+use orrery_kernel::{Fd, Flags, Kernel, ROOT};
 use orrery_seal::system::{Place, RUNTIME};
 
 use super::refusal::{self, refuse};
-use crate::kernel::{self, Fd, Flags, Kernel, ROOT};
+use crate::kernel;
 
 /// Libraries read certificates, time zones and limits there.
 const SYSTEM_FOLDERS: [&str; 6] = ["/etc", "/lib", "/lib64", "/proc", "/sys", "/usr"];

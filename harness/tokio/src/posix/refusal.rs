@@ -2,10 +2,10 @@
 
 use std::io::{self, Write as _};
 
+use orrery_kernel::Errno;
 use orrery_seal::system::Refused;
 
 use crate::failure;
-use crate::kernel::Errno;
 use crate::stack::Stack;
 
 pub(super) const REAL: &str =

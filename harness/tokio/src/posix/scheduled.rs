@@ -5,16 +5,16 @@ use std::io::Result;
 use std::sync::Arc;
 use std::time::Duration;
 
+use orrery_kernel::polling::{Epoll, Interest, Kind};
+use orrery_kernel::posix::{to_flags, trigger, wanted};
+use orrery_kernel::preemption::{Point, draw_slice};
+use orrery_kernel::{Cause, Fd, RESERVED, Ready};
 use orrery_seal::scheduler::{Gate, Scheduler, Thread, Timeout};
 use orrery_seal::system::System;
-use tokio::io::Ready;
 
-use super::epoll::{to_flags, wanted};
 use super::{Posix, call};
-use crate::isolated::preemption::{Point, draw_slice};
 use crate::isolated::{self, report, scheduler};
-use crate::kernel::polling::{Epoll, Interest, Kind, Trigger};
-use crate::kernel::{self, Cause, Fd, RESERVED};
+use crate::kernel;
 use crate::print;
 
 /// Seals the thread that the scheduler has just chosen for the first time.
@@ -26,17 +26,6 @@ pub(crate) fn begin_thread() {
 
 fn add_pollable(kind: Kind, flags: i32) -> Result<Fd> {
     call(|kernel| Ok(kernel.add_pollable(kind, flags & libc::O_NONBLOCK == 0)))
-}
-
-fn trigger(flags: u32) -> Trigger {
-    let has = |flag: i32| flags & flag.cast_unsigned() != 0;
-    if has(libc::EPOLLONESHOT) {
-        Trigger::Once
-    } else if has(libc::EPOLLET) {
-        Trigger::Edge
-    } else {
-        Trigger::Level
-    }
 }
 
 /// The `revents` of `poll`.

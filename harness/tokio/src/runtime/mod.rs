@@ -23,12 +23,12 @@ use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use orrery::sim::NodeId;
-use orrery_seal::Clocks;
+use orrery_kernel::{Boot, Clocks, Input, draw_delay};
 use tokio::runtime::Builder;
 use tokio::task::LocalSet;
 
-use crate::kernel::{self, Input, Kernel};
-use crate::runner::{Boot, Placement, Reply, Runner, Turn, View};
+use crate::kernel;
+use crate::runner::{Placement, Reply, Runner, Turn, View};
 use crate::{App, Host, failure, print};
 #[cfg(not(event_loop))]
 use block_on::Driver;
@@ -72,7 +72,7 @@ impl<A: App> Placement<A> for OwnThread {
                 `rustflags = [\"--cfg\", \"tokio_unstable\"]` below `[build]` in `.cargo/config.toml`"
             );
         }
-        let host: Host<A> = boot.host(config.clone());
+        let host: Host<A> = Host::new(&boot, config.clone());
         let image = boot.recovered.image.take();
         let main = async move || {
             if let Some(image) = image {
@@ -84,8 +84,7 @@ impl<A: App> Placement<A> for OwnThread {
             }
             A::main(host).await
         };
-        let Boot { id, seed, clocks, .. } = boot;
-        Ok(Box::new(Runtime::start::<A>(id, (seed, clocks), || boot.into_kernel::<A>(), main)))
+        Ok(Box::new(Runtime::start::<A>(boot, main)))
     }
 }
 
@@ -105,24 +104,23 @@ struct Runtime {
 impl Runtime {
     /// Starts the thread. `main` begins in the first turn.
     fn start<A: App>(
-        id: NodeId,
-        (seed, clocks): (u64, Clocks),
-        kernel: impl FnOnce() -> Kernel + Send + 'static,
+        boot: Boot,
         main: impl AsyncFnOnce() -> crate::Result + Send + 'static,
     ) -> Self {
+        let Boot { id, seed, clocks, .. } = boot;
         print::prepare();
         // Tokio's clock begins at the present `Instant`, which must be the node's.
-        orrery_seal::enter(seed, clocks);
+        orrery_seal::enter(seed, kernel::for_seal(clocks));
         let driver = orrery_seal::system::build_runtime(|| build(id, seed));
         orrery_seal::leave();
         let (caller, server) = remote::pair();
         driver.handle().clone().spawn_blocking(move || {
-            orrery_seal::enter(seed, clocks);
+            orrery_seal::enter(seed, kernel::for_seal(clocks));
             // It would seed itself from the id of the thread. tempfile names files with it.
             fastrand::seed(seed);
             failure::watch();
             print::capture();
-            kernel::install(kernel());
+            kernel::install::<A>(boot);
             #[cfg(sealed)]
             crate::posix::install();
             if !failure::has_happened() {
@@ -251,12 +249,12 @@ impl Worker {
         if !has_jobs(&self.driver) || !may_go_on() {
             return false;
         }
-        self.jobs_due.get_or_insert_with(|| self.now + kernel::draw_delay());
+        self.jobs_due.get_or_insert_with(|| self.now + draw_delay());
         self.jobs_due.take_if(|due| *due <= self.now).is_some()
     }
 
     fn begin_turn(&mut self, clocks: Clocks, inputs: Vec<Input>) {
-        orrery_seal::set_clocks(clocks);
+        orrery_seal::set_clocks(kernel::for_seal(clocks));
         let passed = clocks.monotonic.saturating_sub(self.now);
         self.now += passed;
         POLLS.set(0);

@@ -1,0 +1,101 @@
+//! The bytes of a file. Holes take no memory, because stores allocate large files ahead.
+
+use std::collections::BTreeMap;
+
+const BLOCK: usize = 64 << 10;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Content {
+    pub length: usize,
+    /// The beginning of each block that was written, by its offset. All other bytes are zeros.
+    pub blocks: BTreeMap<usize, Vec<u8>>,
+}
+
+pub(crate) static EMPTY: Content = Content { length: 0, blocks: BTreeMap::new() };
+
+impl Content {
+    pub(crate) fn new(bytes: &[u8]) -> Self {
+        let mut content = Self::default();
+        content.write(0, bytes);
+        content
+    }
+
+    pub const fn len(&self) -> usize {
+        self.length
+    }
+
+    pub const fn is_empty(&self) -> bool {
+        self.length == 0
+    }
+
+    pub fn to_vec(&self) -> Vec<u8> {
+        self.read(0, self.length)
+    }
+
+    /// What is stored between two offsets, each part with its offset.
+    pub fn parts(&self, start: usize, end: usize) -> impl Iterator<Item = (usize, &[u8])> {
+        let blocks = self.blocks.range(start - start % BLOCK..end.max(start));
+        blocks.filter_map(move |(&offset, block)| {
+            let from = start.max(offset);
+            let to = end.min(offset + block.len());
+            if from < to { Some((from, &block[from - offset..to - offset])) } else { None }
+        })
+    }
+
+    pub fn read(&self, start: usize, most: usize) -> Vec<u8> {
+        let mut bytes = vec![0; most.min(self.length.saturating_sub(start))];
+        for (offset, part) in self.parts(start, start + bytes.len()) {
+            bytes[offset - start..][..part.len()].copy_from_slice(part);
+        }
+        bytes
+    }
+
+    pub(crate) fn write(&mut self, mut offset: usize, mut bytes: &[u8]) {
+        self.length = self.length.max(offset + bytes.len());
+        while !bytes.is_empty() {
+            let start = offset % BLOCK;
+            let count = bytes.len().min(BLOCK - start);
+            let block = self.blocks.entry(offset - start).or_default();
+            // Unoptimised, `Vec::resize` writes byte by byte.
+            block.append(&mut vec![0; (start + count).saturating_sub(block.len())]);
+            block[start..start + count].copy_from_slice(&bytes[..count]);
+            offset += count;
+            bytes = &bytes[count..];
+        }
+    }
+
+    pub(crate) fn resize(&mut self, length: usize) {
+        self.length = length;
+        self.blocks.split_off(&length);
+        if let Some((offset, block)) = self.blocks.iter_mut().next_back() {
+            block.truncate(length - offset);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_reads_like_a_plain_vector() {
+        crate::claim_thread(1);
+        let near_a_border = || {
+            (crate::random() as usize % 4 * BLOCK + crate::random() as usize % 5).saturating_sub(2)
+        };
+        let mut content = Content::default();
+        let mut plain = vec![];
+        for byte in 1..100 {
+            let offset = near_a_border();
+            let bytes = vec![byte; near_a_border()];
+            content.write(offset, &bytes);
+            plain.extend_from_slice(&vec![0; 7 * BLOCK]);
+            plain[offset..][..bytes.len()].copy_from_slice(&bytes);
+            let length = near_a_border();
+            content.resize(length);
+            plain.truncate(length);
+            let start = near_a_border();
+            assert!(content.read(start, usize::MAX) == plain[start.min(length)..]);
+        }
+    }
+}

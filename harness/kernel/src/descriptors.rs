@@ -1,0 +1,91 @@
+//! The numbers by which a program refers to its sockets and files.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use crate::range_locks::Owner;
+use crate::{Cause, Errno, Kernel, wakeups};
+
+pub type Fd = i32;
+
+/// Open sockets or files. Several descriptors can refer to one of them.
+pub struct Table<T> {
+    /// For each descriptor, the one with which its item was opened.
+    first: BTreeMap<Fd, Fd>,
+    /// Each with the number of its descriptors.
+    items: BTreeMap<Fd, (T, usize)>,
+}
+
+impl<T> Table<T> {
+    pub(crate) const fn new() -> Self {
+        Self { first: BTreeMap::new(), items: BTreeMap::new() }
+    }
+
+    pub(crate) fn insert(&mut self, fd: Fd, item: T) {
+        self.first.insert(fd, fd);
+        self.items.insert(fd, (item, 1));
+    }
+
+    pub fn get(&mut self, fd: Fd) -> io::Result<&mut T> {
+        let item = self.first.get(&fd).and_then(|first| self.items.get_mut(first));
+        Ok(&mut item.ok_or(Errno::BadDescriptor)?.0)
+    }
+
+    pub fn has(&self, fd: Fd) -> bool {
+        self.first.contains_key(&fd)
+    }
+
+    pub fn all(&mut self) -> impl Iterator<Item = &mut T> {
+        self.items.values_mut().map(|(item, _)| item)
+    }
+
+    fn duplicate(&mut self, fd: Fd, copy: Fd) -> Option<Fd> {
+        let first = *self.first.get(&fd)?;
+        self.items.get_mut(&first)?.1 += 1;
+        self.first.insert(copy, first);
+        Some(copy)
+    }
+
+    /// Returns the item if this was its last descriptor.
+    fn remove(&mut self, fd: Fd) -> Option<T> {
+        let first = self.first.remove(&fd)?;
+        let (_, count) = self.items.get_mut(&first)?;
+        *count -= 1;
+        if *count == 0 { Some(self.items.remove(&first)?.0) } else { None }
+    }
+}
+
+impl Kernel {
+    pub(crate) const fn new_descriptor(&mut self) -> Fd {
+        self.last_descriptor += 1;
+        self.last_descriptor
+    }
+
+    pub fn duplicate(&mut self, fd: Fd) -> io::Result<Fd> {
+        let copy = self.new_descriptor();
+        let copy = self
+            .sockets
+            .duplicate(fd, copy)
+            .or_else(|| self.files.duplicate(fd, copy))
+            .or_else(|| self.pollables.duplicate(fd, copy));
+        Ok(copy.ok_or(Errno::BadDescriptor)?)
+    }
+
+    pub fn close(&mut self, fd: Fd) {
+        // The process loses its locks with any descriptor of the file.
+        if let Ok(entry) = self.files.get(fd).map(|file| file.entry) {
+            self.release_range_locks(entry, Owner::Process(self.process));
+        }
+        if let Some(file) = self.files.remove(fd) {
+            self.release_range_locks(file.entry, Owner::File(file.id));
+            wakeups::signal(Cause::FileLock);
+        }
+        self.pollables.remove(fd);
+        if self.options.is_traced {
+            self.remove_from_epolls(fd);
+        }
+        if let Some(socket) = self.sockets.remove(fd) {
+            self.close_socket(socket);
+        }
+    }
+}

@@ -1,0 +1,301 @@
+//! The engine's side of a node that has a kernel.
+//!
+//! Each handler of the node makes an [`Input`], and passes it to [`Driver::begin_turn`]. The front end then runs the program until all
+//! of it waits, and [`Driver::end_turn`] carries out what it did.
+
+pub mod probes;
+
+use orrery_sim::erased::AnyData;
+use orrery_sim::journal::{Damaged, DiskError};
+use orrery_sim::ledger::Family;
+use orrery_sim::{
+    Context, Data, Duration, Ending, LocalTime, OperationId, Position, Protocol, Start,
+};
+
+use crate::crash::{self, FileSystem};
+use crate::wire::{Packet, Record, Scope, Wake};
+use crate::{Boot, Clocks, Effect, Input, recovery};
+use probes::{
+    DISK_CHANGE, LONG_PREEMPTION, RARE_DISK_CHANGE, SYNCED_CRASH, UNSYNCED_KILL,
+    UNSYNCED_POWER_FAILURE,
+};
+
+/// What `Instant` reads at the start of a run, in seconds. Programs subtract from it.
+const UPTIME: u64 = 1_000_000_000;
+/// What `SystemTime` reads then: the beginning of 2026.
+const DATE: u64 = 1_767_225_600;
+
+/// A protocol that carries the packets and records of a kernel.
+pub trait Carrier: Protocol<Message = Packet, Timer = Wake, Record = Record> {}
+
+impl<P: Protocol<Message = Packet, Timer = Wake, Record = Record>> Carrier for P {}
+
+/// How the disk of a node fails. See [`Options`](crate::Options) and [`Boot`].
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct Rules {
+    pub file_system: FileSystem,
+    pub is_revised: bool,
+    pub is_like_linux: bool,
+    pub handles_disk_errors: bool,
+    pub is_traced: bool,
+}
+
+impl Rules {
+    pub const fn traced(file_system: FileSystem) -> Self {
+        Self {
+            file_system,
+            is_revised: true,
+            is_like_linux: true,
+            handles_disk_errors: false,
+            is_traced: true,
+        }
+    }
+}
+
+/// One start of a node, up to its crash.
+#[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct Driver {
+    handles_disk_errors: bool,
+    /// When the node's timer is due.
+    deadline: Option<LocalTime>,
+    /// Whether a crash ends only the process, so that its peers are told.
+    machine_survives: bool,
+    /// Whether its files are in the page cache. The program's journal bypasses that.
+    has_cache: bool,
+    /// See [`Boot::is_revised`].
+    is_revised: bool,
+    /// What the kernel was last told.
+    is_disk_full: bool,
+    /// The program's last change of the disk, if no sync has followed it.
+    unsynced: Option<Position>,
+    blocked: Option<Blocked>,
+    /// What has arrived while it was blocked.
+    inputs: Vec<Input>,
+}
+
+/// A sync that blocks the node. Its call has returned at once, so what followed it stays hidden until the disk answers. The engine
+/// holds back messages, answers and writes.
+#[derive(Clone, Debug)]
+struct Blocked {
+    until: Position,
+    stops: bool,
+}
+
+impl Driver {
+    /// Recovers the disk. The first turn follows, with [`Input::Time`].
+    pub fn start<P: Carrier>(
+        start: &Start<'_, P>,
+        rules: Rules,
+        ctx: &mut Context<'_, P>,
+    ) -> (Self, Boot) {
+        let Start { id, incarnation, journal, .. } = *start;
+        let is_revised = rules.is_revised;
+        let seed = ctx.below(u64::MAX);
+        let below = &mut |bound| ctx.below(bound);
+        let recovered = if is_revised {
+            crash::recover(journal, rules.file_system, rules.is_traced, below)
+        } else {
+            recovery::recover(journal, rules.is_like_linux, below)
+        };
+        let boot = Boot {
+            id,
+            node_count: ctx.node_count(),
+            groups: ctx.groups().clone(),
+            incarnation,
+            seed,
+            clocks: clocks(ctx),
+            recovered,
+            written: journal.written(),
+            is_revised,
+        };
+        let driver = Self {
+            handles_disk_errors: rules.handles_disk_errors,
+            deadline: None,
+            machine_survives: ctx.below(2) == 0,
+            has_cache: journal.as_written().any(is_of_file),
+            is_revised,
+            is_disk_full: false,
+            unsynced: None,
+            blocked: None,
+            inputs: vec![],
+        };
+        (driver, boot)
+    }
+
+    /// The inputs for the program. `None` while the node [is blocked](Self::is_blocked).
+    pub fn begin_turn(
+        &mut self,
+        input: Input,
+        ctx: &mut Context<'_, impl Carrier>,
+    ) -> Option<Vec<Input>> {
+        self.inputs.push(input);
+        if self.is_blocked() {
+            return None;
+        }
+        if self.is_revised {
+            self.pass_on_faults(ctx);
+        }
+        Some(std::mem::take(&mut self.inputs))
+    }
+
+    /// Carries out the effects, and sets the timer. An answer must hold the protocol's output.
+    pub fn end_turn(
+        &mut self,
+        effects: Vec<Effect>,
+        sleep: Option<std::time::Duration>,
+        ctx: &mut Context<'_, impl Carrier>,
+    ) {
+        for effect in effects {
+            let is_last = matches!(effect, Effect::Stop);
+            self.carry_out(effect, ctx);
+            if is_last {
+                break;
+            }
+        }
+        if self.is_blocked() {
+            return;
+        }
+        let sleep = sleep.map(|sleep| Duration::from_nanos(sleep.as_nanos() as u64));
+        let deadline = sleep.map(|sleep| ctx.now() + sleep);
+        if deadline != std::mem::replace(&mut self.deadline, deadline) {
+            match sleep {
+                Some(sleep) => ctx.set_timer(Wake::Wake, sleep),
+                None => ctx.cancel_timer(Wake::Wake),
+            }
+        }
+    }
+
+    /// Whether it waits in a sync. A node with threads never does.
+    pub const fn is_blocked(&self) -> bool {
+        self.blocked.is_some()
+    }
+
+    pub fn stop(&mut self, ctx: &mut Context<'_, impl Carrier>) {
+        self.machine_survives = true;
+        ctx.stop();
+    }
+
+    /// Tells the kernel of the faults that show in its calls.
+    fn pass_on_faults(&mut self, ctx: &mut Context<'_, impl Carrier>) {
+        if self.handles_disk_errors && ctx.is_disk_full() != self.is_disk_full {
+            self.is_disk_full = !self.is_disk_full;
+            self.inputs.push(Input::DiskFull(self.is_disk_full));
+        }
+        if ctx.groups().tolerates(ctx.id(), Family::Pause) && ctx.buggify(LONG_PREEMPTION) {
+            self.inputs.push(Input::LongPreemption);
+        }
+    }
+
+    fn carry_out(&mut self, effect: Effect, ctx: &mut Context<'_, impl Carrier>) {
+        match effect {
+            Effect::Send(to, packet) => ctx.send(to, packet),
+            Effect::Append(record) => {
+                self.has_cache |= is_of_file(&record);
+                let is_sync = matches!(record, Record::Flush { .. });
+                let position = ctx.append(record);
+                if self.is_revised && !is_sync {
+                    self.unsynced = Some(position);
+                    ctx.probe(DISK_CHANGE);
+                }
+            }
+            Effect::RareChange => ctx.probe(RARE_DISK_CHANGE),
+            Effect::Checkpoint(records) => drop(ctx.checkpoint(records)),
+            // Other tasks go on meanwhile. So a message that is sent too early shows as a bug.
+            Effect::Sync => ctx.sync_in_background(),
+            Effect::Answer(id, Ending::Ok(output)) => ctx.complete(id, output.into()),
+            Effect::Answer(id, Ending::Fail) => ctx.fail(id),
+            Effect::Answer(id, Ending::Unknown) => ctx.give_up(id),
+            Effect::Answer(id, Ending::Elsewhere(to)) => ctx.redirect(id, to),
+            Effect::Answer(id, Ending::HandedOver(to)) => ctx.hand_over(id, to),
+            Effect::BlockingSync(until) => {
+                ctx.sync();
+                self.blocked = Some(Blocked { until, stops: false });
+            }
+            Effect::Stop => match &mut self.blocked {
+                Some(blocked) => blocked.stops = true,
+                None => self.stop(ctx),
+            },
+        }
+    }
+
+    pub const fn on_timer(&mut self) -> Input {
+        self.deadline = None;
+        Input::Time
+    }
+
+    /// `None` if the node has stopped.
+    pub fn on_synced(
+        &mut self,
+        through: Position,
+        ctx: &mut Context<'_, impl Carrier>,
+    ) -> Option<Input> {
+        self.unsynced.take_if(|position| *position <= through);
+        if let Some(blocked) = self.blocked.take_if(|blocked| blocked.until <= through)
+            && blocked.stops
+        {
+            self.stop(ctx);
+            return None;
+        }
+        Some(Input::Synced(through, Ok(())))
+    }
+
+    /// `None` if the node has stopped.
+    pub fn on_sync_failed(
+        &mut self,
+        through: Position,
+        error: DiskError,
+        ctx: &mut Context<'_, impl Carrier>,
+    ) -> Option<Input> {
+        if !self.is_revised {
+            self.has_cache = false;
+            if !self.handles_disk_errors || self.is_blocked() {
+                self.stop(ctx);
+                return None;
+            }
+        }
+        Some(Input::Synced(through, Err(error)))
+    }
+
+    pub fn crash_message(&self) -> Option<Packet> {
+        self.machine_survives.then_some(Packet::Reset { flow: Scope::Process })
+    }
+
+    pub fn keeps_unsynced_writes(&self) -> bool {
+        self.machine_survives && self.has_cache
+    }
+
+    pub fn crash_probe(&self) -> Option<&'static str> {
+        match self.unsynced {
+            _ if !self.is_revised => None,
+            None => Some(SYNCED_CRASH),
+            Some(_) if self.keeps_unsynced_writes() => Some(UNSYNCED_KILL),
+            Some(_) => Some(UNSYNCED_POWER_FAILURE),
+        }
+    }
+}
+
+/// The input for an operation. The program cannot recognize a retry of the test's client, and would execute it again.
+pub fn operation(
+    id: OperationId,
+    operation: impl Data,
+    ctx: &mut Context<'_, impl Carrier>,
+) -> Input {
+    if ctx.is_first_attempt() { Input::Operation(id, AnyData::new(operation)) } else { Input::Time }
+}
+
+pub fn recovers_from(damage: &[Damaged]) -> bool {
+    damage.iter().all(|place| place.damage.is_of_crash())
+}
+
+const fn is_of_file(record: &Record) -> bool {
+    !matches!(record, Record::Entry(_))
+}
+
+pub fn clocks<P: Protocol>(ctx: &Context<'_, P>) -> Clocks {
+    let after = |seconds: u64, nanos| {
+        std::time::Duration::from_nanos((seconds * 1_000_000_000).saturating_add_signed(nanos))
+    };
+    Clocks::new(after(UPTIME, ctx.now().as_nanos()), after(DATE, ctx.wall_clock().as_nanos()))
+}

@@ -1,0 +1,232 @@
+//! Epoll, eventfd and timerfd, from which event loops are built. Only a node with threads has them.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::time::Duration;
+
+use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters};
+
+/// A descriptor that is neither a socket nor a file.
+pub struct Pollable {
+    kind: Kind,
+    pub is_blocking: bool,
+    waiters: Waiters,
+}
+
+pub enum Kind {
+    Epoll(Epoll),
+    Counter {
+        count: u64,
+        is_semaphore: bool,
+    },
+    /// An interval of zero lets it expire once.
+    Timer {
+        due: Option<Duration>,
+        interval: Duration,
+    },
+}
+
+#[derive(Default)]
+pub struct Epoll {
+    /// `None` after the event of a [`Trigger::Once`].
+    interests: BTreeMap<Fd, Option<Interest>>,
+    /// The descriptors that may have an event.
+    candidates: VecDeque<Fd>,
+}
+
+#[derive(Clone, Copy)]
+pub struct Interest {
+    pub token: u64,
+    pub wanted: Ready,
+    pub trigger: Trigger,
+}
+
+#[derive(Clone, Copy)]
+pub enum Trigger {
+    Level,
+    Edge,
+    Once,
+}
+
+impl Pollable {
+    /// Lets an epoll look at `fd` again, if it watches it.
+    fn mark(&mut self, fd: Fd) {
+        if let Kind::Epoll(epoll) = &mut self.kind
+            && epoll.interests.contains_key(&fd)
+        {
+            if !epoll.candidates.contains(&fd) {
+                epoll.candidates.push_back(fd);
+            }
+            self.waiters.wake();
+        }
+    }
+}
+
+impl Kernel {
+    pub fn add_pollable(&mut self, kind: Kind, is_blocking: bool) -> Fd {
+        let fd = self.new_descriptor();
+        self.pollables.insert(fd, Pollable { kind, is_blocking, waiters: Waiters::default() });
+        fd
+    }
+
+    /// What can be done with any descriptor without waiting. Its next change is [signalled](crate::wakeups::signal).
+    pub fn poll(&mut self, fd: Fd) -> io::Result<Ready> {
+        let waiter = Waiter::Descriptor(fd);
+        if self.sockets.has(fd) {
+            return self.readiness(fd, waiter);
+        }
+        if self.files.has(fd) {
+            return Ok(Ready::READABLE | Ready::WRITABLE);
+        }
+        let pollable = self.pollables.get(fd)?;
+        pollable.waiters.add(waiter);
+        Ok(match &pollable.kind {
+            Kind::Counter { count: 0, .. } => Ready::WRITABLE,
+            Kind::Counter { .. } => Ready::READABLE | Ready::WRITABLE,
+            Kind::Timer { due: None, .. } => Ready::EMPTY,
+            Kind::Timer { due: Some(due), .. } if *due <= self.now => Ready::READABLE,
+            Kind::Timer { due: Some(due), .. } => {
+                self.alarms.entry(*due).or_default().add(waiter);
+                Ready::EMPTY
+            }
+            Kind::Epoll(epoll) => {
+                let mut candidates = epoll.candidates.clone().into_iter();
+                if candidates.any(|watched| self.event(fd, watched).is_some()) {
+                    Ready::READABLE
+                } else {
+                    Ready::EMPTY
+                }
+            }
+        })
+    }
+
+    fn epoll(&mut self, fd: Fd) -> io::Result<&mut Epoll> {
+        match &mut self.pollables.get(fd)?.kind {
+            Kind::Epoll(epoll) => Ok(epoll),
+            _ => Errno::Invalid.fail(),
+        }
+    }
+
+    /// Adds an interest if it `is_new`, and else changes it.
+    pub fn set_interest(
+        &mut self,
+        epoll: Fd,
+        fd: Fd,
+        interest: Interest,
+        is_new: bool,
+    ) -> io::Result<()> {
+        if !self.sockets.has(fd) && !self.pollables.has(fd) {
+            return Errno::NotPermitted.fail();
+        }
+        let interests = &mut self.epoll(epoll)?.interests;
+        match (is_new, interests.contains_key(&fd)) {
+            _ if fd == epoll => return Errno::Invalid.fail(),
+            (true, true) => return Errno::Exists.fail(),
+            (false, false) => return Errno::NotFound.fail(),
+            _ => interests.insert(fd, Some(interest)),
+        };
+        self.pollables.get(epoll)?.mark(fd);
+        Ok(())
+    }
+
+    pub fn remove_interest(&mut self, epoll: Fd, fd: Fd) -> io::Result<()> {
+        self.epoll(epoll)?.interests.remove(&fd).ok_or(Errno::NotFound)?;
+        Ok(())
+    }
+
+    pub(crate) fn remove_from_epolls(&mut self, fd: Fd) {
+        for pollable in self.pollables.all() {
+            if let Kind::Epoll(epoll) = &mut pollable.kind {
+                epoll.interests.remove(&fd);
+                epoll.candidates.retain(|other| *other != fd);
+            }
+        }
+    }
+
+    /// Tells all epolls that a descriptor has changed.
+    pub fn mark_changed(&mut self, fd: Fd) {
+        for pollable in self.pollables.all() {
+            pollable.mark(fd);
+        }
+    }
+
+    fn event(&mut self, epoll: Fd, fd: Fd) -> Option<(Interest, Ready)> {
+        let interest = (*self.epoll(epoll).ok()?.interests.get(&fd)?)?;
+        let ready = self.poll(fd).ok()? & interest.wanted;
+        (!ready.is_empty()).then_some((interest, ready))
+    }
+
+    /// The tokens and the readiness of up to `most` events. The epoll's next change is signalled.
+    pub fn take_events(&mut self, epoll: Fd, most: usize) -> io::Result<Vec<(u64, Ready)>> {
+        self.pollables.get(epoll)?.waiters.add(Waiter::Descriptor(epoll));
+        let mut events = vec![];
+        let mut unseen = self.epoll(epoll)?.candidates.len();
+        while unseen > 0
+            && events.len() < most
+            && let Some(fd) = self.epoll(epoll)?.candidates.pop_front()
+        {
+            unseen -= 1;
+            let Some((interest, ready)) = self.event(epoll, fd) else { continue };
+            events.push((interest.token, ready));
+            match interest.trigger {
+                Trigger::Level => self.epoll(epoll)?.candidates.push_back(fd),
+                Trigger::Once => drop(self.epoll(epoll)?.interests.insert(fd, None)),
+                Trigger::Edge => {}
+            }
+        }
+        Ok(events)
+    }
+
+    /// Reads a counter, or how often a timer has expired.
+    pub fn take_count(&mut self, fd: Fd) -> io::Result<u64> {
+        let pollable = self.pollables.get(fd)?;
+        match &mut pollable.kind {
+            Kind::Epoll(_) => Errno::Invalid.fail(),
+            Kind::Counter { count: 0, .. } => Errno::WouldBlock.fail(),
+            Kind::Counter { count, is_semaphore } => {
+                let taken = if *is_semaphore { 1 } else { *count };
+                *count -= taken;
+                Ok(taken)
+            }
+            Kind::Timer { due, interval } => {
+                let first = due.take_if(|due| *due <= self.now).ok_or(Errno::WouldBlock)?;
+                if interval.is_zero() {
+                    return Ok(1);
+                }
+                let count = 1 + self.now.saturating_sub(first).as_nanos() / interval.as_nanos();
+                *due = Some(
+                    first.saturating_add(Duration::from_nanos_u128(count * interval.as_nanos())),
+                );
+                // An epoll sets the next alarm when it looks at the timer.
+                pollable.waiters.wake();
+                Ok(count as u64)
+            }
+        }
+    }
+
+    pub fn add_count(&mut self, fd: Fd, more: u64) -> io::Result<()> {
+        let pollable = self.pollables.get(fd)?;
+        let Kind::Counter { count, .. } = &mut pollable.kind else { return Errno::Invalid.fail() };
+        *count = count.checked_add(more).ok_or(Errno::WouldBlock)?;
+        pollable.waiters.wake();
+        Ok(())
+    }
+
+    /// Returns the remaining time and the interval from before.
+    pub fn set_timer(
+        &mut self,
+        fd: Fd,
+        first: Option<Duration>,
+        then: Duration,
+    ) -> io::Result<[Duration; 2]> {
+        let pollable = self.pollables.get(fd)?;
+        let Kind::Timer { due, interval } = &mut pollable.kind else {
+            return Errno::Invalid.fail();
+        };
+        let before = [due.unwrap_or_default().saturating_sub(self.now), *interval];
+        *due = first.map(|first| self.now.saturating_add(first));
+        *interval = then;
+        pollable.waiters.wake();
+        Ok(before)
+    }
+}

@@ -1,0 +1,434 @@
+//! The kernel's side of TCP.
+//!
+//! The engine tells both nodes when their connection breaks, but real TCP tells a program nothing. So its streams are then only
+//! [lost](Phase::Lost). A program learns that when it writes, from keepalive, or from a peer that has survived.
+
+mod pipe;
+mod timeouts;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::net::{Shutdown, SocketAddr};
+use std::time::Duration;
+
+use orrery_sim::NodeId;
+
+use crate::wire::{Bytes, Flow, Packet, Scope};
+use crate::{Effect, Errno, Ready, Waiter, Waiters, one_in};
+use pipe::{Pipe, WINDOW};
+
+/// How long Linux tries to reach a peer by default.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
+/// How long a write to a peer that cannot be reached takes to fail.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a peer's machine takes to answer that a stream or a listener is gone.
+const ROUND_TRIP: Duration = Duration::from_millis(20);
+/// One in so many reads returns only a part of what it could.
+const SHORT_READS: u64 = 4;
+/// A pipe takes so many bytes whole or not at all: `PIPE_BUF`.
+pub(crate) const ATOMIC_WRITE: usize = 4096;
+
+/// This node's end of a stream: the peer, and the flow to it.
+pub(crate) type Key = (NodeId, Flow);
+
+#[derive(Default)]
+pub(crate) struct Streams {
+    now: Duration,
+    has_short_reads: bool,
+    open: BTreeMap<Key, Stream>,
+    /// When streams will fail, and how.
+    doomed: BTreeMap<Key, (Duration, Errno)>,
+    /// The streams that give up on a silent peer.
+    watched: BTreeMap<Key, timeouts::Watch>,
+    /// Every stream that was ever offered to a listener, so that a copy of its first packet opens no second one.
+    offered: BTreeSet<Key>,
+    peers: BTreeMap<NodeId, Peer>,
+    /// The name of the last stream that this node opened.
+    last: (u32, u32),
+}
+
+#[derive(Default)]
+struct Peer {
+    is_connected: bool,
+    /// Whether its process has ended, while its machine runs.
+    is_killed: bool,
+    had_stream: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    /// Its first packet waits until the peer is reachable.
+    Unsent,
+    Connecting,
+    Open,
+    /// Nothing arrives any more in either direction, but the program does not know.
+    Lost,
+    Failed,
+}
+
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub(crate) struct Stream {
+    /// The addresses of this end and of the other.
+    pub(crate) ends: [SocketAddr; 2],
+    /// The error that the program has not been told yet.
+    pub(crate) error: Option<Errno>,
+    /// Whether it stands for a pipe or a pair of Unix sockets, whose bytes are not split into packets.
+    pub(crate) is_pipe: bool,
+    phase: Phase,
+    incoming: Pipe,
+    /// How many bytes were written, and how many of them the peer has read.
+    written: u64,
+    acknowledged: u64,
+    /// When the last packet arrived.
+    heard: Duration,
+    /// Whether it has written since then.
+    is_unanswered: bool,
+    reads: bool,
+    writes: bool,
+    waiters: Waiters,
+}
+
+impl Stream {
+    fn new(phase: Phase, ends: [SocketAddr; 2], now: Duration) -> Self {
+        Self {
+            ends,
+            error: None,
+            is_pipe: false,
+            phase,
+            incoming: Pipe::default(),
+            written: 0,
+            acknowledged: 0,
+            heard: now,
+            is_unanswered: false,
+            reads: true,
+            writes: true,
+            waiters: Waiters::default(),
+        }
+    }
+
+    const fn is_established(&self) -> bool {
+        matches!(self.phase, Phase::Open | Phase::Lost)
+    }
+
+    pub(crate) fn has_failed(&self) -> bool {
+        self.phase == Phase::Failed
+    }
+
+    pub(crate) fn peer(&self) -> Option<SocketAddr> {
+        self.is_established().then_some(self.ends[1])
+    }
+
+    pub(crate) fn unread(&mut self) -> usize {
+        self.incoming.unread().len()
+    }
+
+    const fn room(&self) -> usize {
+        let room = (self.acknowledged + WINDOW - self.written) as usize;
+        if !self.is_established() || self.is_pipe && room < ATOMIC_WRITE { 0 } else { room }
+    }
+
+    fn has_ended(&self) -> bool {
+        self.incoming.is_complete() || !self.reads || self.phase == Phase::Failed
+    }
+
+    fn fail(&mut self, error: Errno) {
+        self.error = Some(match (self.phase, error) {
+            (Phase::Failed, _) => return,
+            (Phase::Unsent | Phase::Connecting, Errno::Reset) => Errno::Refused,
+            (_, Errno::Reset) if self.incoming.is_complete() => Errno::BrokenPipe,
+            _ => error,
+        });
+        self.phase = Phase::Failed;
+        self.waiters.wake();
+    }
+
+    pub(crate) fn readiness(&mut self, waiter: Waiter<'_>) -> Ready {
+        self.waiters.add(waiter);
+        let when = |condition, ready| if condition { ready } else { Ready::EMPTY };
+        when(!self.incoming.unread().is_empty(), Ready::READABLE)
+            | when(self.has_ended(), Ready::READABLE | Ready::READ_CLOSED)
+            | when(0 < self.room() || !self.writes, Ready::WRITABLE)
+            | when(self.phase == Phase::Failed, Ready::WRITABLE | Ready::WRITE_CLOSED)
+            | when(self.error.is_some(), Ready::ERROR)
+    }
+}
+
+pub(crate) const fn reset((peer, flow): Key) -> Effect {
+    Effect::Send(peer, Packet::Reset { flow: Scope::Stream(flow) })
+}
+
+impl Streams {
+    pub(crate) fn new(incarnation: u32, has_short_reads: bool) -> Self {
+        Self { last: (incarnation, 0), has_short_reads, ..Self::default() }
+    }
+
+    pub(crate) fn get(&mut self, key: Key) -> &mut Stream {
+        self.open.get_mut(&key).expect("a stream lives as long as its socket")
+    }
+
+    fn peer(&mut self, peer: NodeId) -> &mut Peer {
+        self.peers.entry(peer).or_default()
+    }
+
+    fn keys(&self, peer: NodeId, phase: Phase) -> Vec<Key> {
+        let streams = self.open.iter().filter(|(key, it)| key.0 == peer && it.phase == phase);
+        streams.map(|(key, _)| *key).collect()
+    }
+
+    /// Lets a stream fail after this time, unless it does earlier.
+    fn doom(&mut self, key: Key, after: Duration, error: Errno) {
+        let at = self.now.saturating_add(after);
+        if self.doomed.get(&key).is_none_or(|(known, _)| at < *known) {
+            self.doomed.insert(key, (at, error));
+        }
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Duration> {
+        self.doomed.values().map(|(at, _)| *at).min()
+    }
+
+    pub(crate) fn advance(&mut self, now: Duration) {
+        self.now = now;
+        for (key, (_, error)) in self.doomed.extract_if(.., |_, (at, _)| *at <= now) {
+            self.open.entry(key).and_modify(|stream| stream.fail(error));
+        }
+    }
+
+    pub(crate) fn connected(&mut self, node: NodeId, outbox: &mut Vec<Effect>) {
+        let peer = self.peer(node);
+        (peer.is_connected, peer.is_killed) = (true, false);
+        if peer.had_stream {
+            outbox.push(Effect::Send(node, Packet::Reset { flow: Scope::Interrupted }));
+        }
+        for key in self.keys(node, Phase::Unsent) {
+            self.doomed.remove(&key);
+            self.connect(key, outbox);
+        }
+    }
+
+    pub(crate) fn disconnected(&mut self, peer: NodeId) {
+        self.peer(peer).is_connected = false;
+        self.lose(peer);
+    }
+
+    /// The peer's process has ended, and its machine has closed its sockets.
+    pub(crate) fn killed(&mut self, peer: NodeId) {
+        self.peer(peer).is_killed = true;
+        let open = self.keys(peer, Phase::Open);
+        self.lose(peer);
+        for key in open {
+            let stream = self.get(key);
+            if stream.phase == Phase::Lost {
+                stream.incoming.end_here();
+                stream.waiters.wake();
+            }
+        }
+    }
+
+    fn lose(&mut self, peer: NodeId) {
+        for (_, stream) in self.open.iter_mut().filter(|(key, _)| key.0 == peer) {
+            match stream.phase {
+                // The peer may have taken the last bytes, or not. A writer without room keeps asking for it.
+                Phase::Open if 0 < stream.room() && (!stream.is_unanswered || one_in(2)) => {
+                    stream.phase = Phase::Lost;
+                }
+                Phase::Open | Phase::Connecting => stream.fail(Errno::Reset),
+                Phase::Unsent | Phase::Lost | Phase::Failed => {}
+            }
+        }
+    }
+
+    /// The peer has survived an interruption, and has given up the streams from before it.
+    pub(crate) fn interrupted(&mut self, peer: NodeId) {
+        for key in self.keys(peer, Phase::Lost) {
+            self.get(key).fail(Errno::Reset);
+        }
+    }
+
+    /// Lets a lost stream fail when its keepalive would notice.
+    pub(crate) fn probe(&mut self, key: Key, [idle, probing]: [Duration; 2]) {
+        let Stream { phase: Phase::Lost, heard, .. } = *self.get(key) else { return };
+        let first = (heard + idle).saturating_sub(self.now);
+        if self.peer(key.0).is_connected {
+            self.doom(key, first + ROUND_TRIP, Errno::Reset);
+        } else {
+            self.doom(key, first.saturating_add(probing), Errno::TimedOut);
+        }
+    }
+
+    pub(crate) fn receive(&mut self, key: Key, packet: Packet, outbox: &mut Vec<Effect>) {
+        let is_live = |it: &&mut Stream| !matches!(it.phase, Phase::Lost | Phase::Failed);
+        let Some(stream) = self.open.get_mut(&key).filter(is_live) else {
+            if matches!(packet, Packet::Data { .. }) {
+                outbox.push(reset(key));
+            }
+            return;
+        };
+        if let Some(watch) = self.watched.get_mut(&key) {
+            watch.note_answer();
+        }
+        match packet {
+            // A probe of keepalive.
+            Packet::Data { bytes, .. } if bytes.0.is_empty() => {
+                let offset = stream.incoming.reported;
+                outbox.push(Effect::Send(key.0, Packet::Window { flow: key.1, offset }));
+            }
+            Packet::Reset { .. } => return stream.fail(Errno::Reset),
+            Packet::Data { offset, bytes, .. } => stream.incoming.arrive(offset, bytes.0),
+            Packet::Close { offset, .. } => stream.incoming.end_at(offset),
+            Packet::Window { offset, .. } => stream.acknowledged = stream.acknowledged.max(offset),
+            Packet::Accept { .. } | Packet::Connect { .. } | Packet::Datagram { .. } => {}
+        }
+        (stream.phase, stream.heard, stream.is_unanswered) = (Phase::Open, self.now, false);
+        stream.waiters.wake();
+    }
+
+    /// Whether the peer offers this stream for the first time.
+    pub(crate) fn is_new(&mut self, key: Key) -> bool {
+        self.offered.insert(key)
+    }
+
+    pub(crate) fn accept(
+        &mut self,
+        key @ (peer, flow): Key,
+        ends: [SocketAddr; 2],
+        outbox: &mut Vec<Effect>,
+    ) {
+        self.peer(peer).had_stream = true;
+        self.open.insert(key, Stream::new(Phase::Open, ends, self.now));
+        outbox.push(Effect::Send(peer, Packet::Accept { flow }));
+    }
+
+    pub(crate) fn open(&mut self, peer: NodeId, ends: [SocketAddr; 2]) -> Key {
+        self.last.1 += 1;
+        let flow = Flow {
+            port: ends[1].port(),
+            client_port: ends[0].port(),
+            stream: self.last,
+            to_server: true,
+        };
+        self.open.insert((peer, flow), Stream::new(Phase::Unsent, ends, self.now));
+        (peer, flow)
+    }
+
+    /// Sends the first packet of a stream, if its peer can answer.
+    pub(crate) fn connect(&mut self, key @ (node, flow): Key, outbox: &mut Vec<Effect>) {
+        let peer = self.peer(node);
+        if peer.is_killed {
+            self.doom(key, ROUND_TRIP, Errno::Refused);
+        } else if peer.is_connected {
+            peer.had_stream = true;
+            self.get(key).phase = Phase::Connecting;
+            outbox.push(Effect::Send(node, Packet::Connect { flow }));
+        } else {
+            self.doom(key, CONNECT_TIMEOUT, Errno::TimedOut);
+        }
+    }
+
+    /// Up to `most` bytes, or none at the end of the stream, and their sender.
+    pub(crate) fn read(
+        &mut self,
+        key @ (peer, flow): Key,
+        most: usize,
+        peeks: bool,
+        outbox: &mut Vec<Effect>,
+    ) -> io::Result<(Vec<u8>, SocketAddr)> {
+        let may_be_short = self.has_short_reads && !peeks;
+        let stream = self.get(key);
+        let unread = stream.incoming.unread().len();
+        if unread == 0 && !stream.incoming.is_complete() {
+            stream.error.take().map_or(Ok(()), Errno::fail)?;
+            if !stream.has_ended() {
+                return Errno::WouldBlock.fail();
+            }
+        }
+        let mut count = unread.min(most);
+        if count > 1 && may_be_short && !stream.is_pipe && one_in(SHORT_READS) {
+            count = 1 + crate::random() as usize % count;
+            // To the program, the rest arrives now.
+            stream.waiters.wake();
+        }
+        let bytes = stream.incoming.unread()[..count].to_vec();
+        if !peeks
+            && let Some(offset) = stream.incoming.consume(count)
+            && stream.phase == Phase::Open
+        {
+            outbox.push(Effect::Send(peer, Packet::Window { flow, offset }));
+        }
+        Ok((bytes, stream.ends[1]))
+    }
+
+    /// Sends the bytes for which there is room. They join the last effect if that wrote to the same stream.
+    pub(crate) fn write(
+        &mut self,
+        key @ (peer, flow): Key,
+        more: &[u8],
+        outbox: &mut Vec<Effect>,
+    ) -> io::Result<usize> {
+        let stream = self.get(key);
+        if stream.phase == Phase::Failed || !stream.writes {
+            return stream.error.take().unwrap_or(Errno::BrokenPipe).fail();
+        }
+        let more = match stream.room() {
+            _ if more.is_empty() => return Ok(0),
+            0 => return Errno::WouldBlock.fail(),
+            room => &more[..room.min(more.len())],
+        };
+        let offset = stream.written;
+        (stream.written, stream.is_unanswered) = (offset + more.len() as u64, true);
+        match outbox.last_mut() {
+            _ if stream.phase == Phase::Lost => self.send_in_vain(key),
+            Some(Effect::Send(to, Packet::Data { flow, bytes, .. })) if (*to, *flow) == key => {
+                bytes.0.extend_from_slice(more);
+            }
+            _ => {
+                let bytes = Bytes(more.to_vec());
+                outbox.push(Effect::Send(peer, Packet::Data { flow, offset, bytes }));
+            }
+        }
+        if let Some(watch) = self.watched.get_mut(&key) {
+            watch.note_write(self.now);
+        }
+        Ok(more.len())
+    }
+
+    fn send_in_vain(&mut self, key: Key) {
+        let peer = self.peer(key.0);
+        let after = if peer.is_connected || peer.is_killed { ROUND_TRIP } else { WRITE_TIMEOUT };
+        self.doom(key, after, Errno::Reset);
+    }
+
+    pub(crate) fn shut_down(
+        &mut self,
+        key @ (peer, flow): Key,
+        how: Shutdown,
+        outbox: &mut Vec<Effect>,
+    ) {
+        let stream = self.get(key);
+        stream.reads &= how == Shutdown::Write;
+        stream.waiters.wake();
+        if how == Shutdown::Read || !std::mem::take(&mut stream.writes) {
+            return;
+        }
+        match stream.phase {
+            Phase::Connecting | Phase::Open => {
+                outbox.push(Effect::Send(peer, Packet::Close { flow, offset: stream.written }));
+            }
+            Phase::Lost => self.send_in_vain(key),
+            Phase::Unsent | Phase::Failed => {}
+        }
+    }
+
+    /// Closes a stream. If the program has left bytes unread, that resets it, as on Linux.
+    pub(crate) fn close(&mut self, key: Key, resets: bool, outbox: &mut Vec<Effect>) {
+        let stream = self.get(key);
+        if stream.phase == Phase::Open && (resets || !stream.incoming.unread().is_empty()) {
+            outbox.push(reset(key));
+        } else {
+            self.shut_down(key, Shutdown::Both, outbox);
+        }
+        self.open.remove(&key);
+        self.watched.remove(&key);
+        self.doomed.remove(&key);
+    }
+}
