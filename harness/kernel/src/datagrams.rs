@@ -17,6 +17,8 @@ const LARGEST: usize = 65_507;
 pub struct Mailbox {
     pub(crate) peer: Option<SocketAddr>,
     pub(crate) error: Option<Errno>,
+    /// The address of its socket from before `connect`.
+    pub(crate) bound: Option<SocketAddr>,
     /// Each with its sender.
     queue: VecDeque<(Vec<u8>, SocketAddr)>,
     groups: BTreeSet<IpAddr>,
@@ -45,6 +47,16 @@ pub(crate) fn is_group(ip: IpAddr) -> bool {
 }
 
 impl Kernel {
+    /// Undoes `connect`.
+    pub fn disconnect_datagrams(&mut self, fd: Fd) -> io::Result<()> {
+        let socket = self.sockets.get(fd)?;
+        if let State::Datagrams(mailbox) = &mut socket.state {
+            mailbox.peer = None;
+            socket.local = mailbox.bound.take().unwrap_or(socket.local);
+        }
+        Ok(())
+    }
+
     /// Joins or leaves a multicast group.
     pub fn set_member(&mut self, fd: Fd, group: IpAddr, joins: bool) -> io::Result<()> {
         let groups = match &mut self.sockets.get(fd)?.state {

@@ -39,7 +39,7 @@ impl<T> Table<T> {
         self.items.values_mut().map(|(item, _)| item)
     }
 
-    fn duplicate(&mut self, fd: Fd, copy: Fd) -> Option<Fd> {
+    pub(crate) fn duplicate(&mut self, fd: Fd, copy: Fd) -> Option<Fd> {
         let first = *self.first.get(&fd)?;
         self.items.get_mut(&first)?.1 += 1;
         self.first.insert(copy, first);
@@ -71,11 +71,21 @@ impl Kernel {
         Ok(copy.ok_or(Errno::BadDescriptor)?)
     }
 
-    pub fn close(&mut self, fd: Fd) {
-        // The process loses its locks with any descriptor of the file.
+    /// A process loses its locks with any descriptor of the file.
+    pub fn release_locks_of_process(&mut self, fd: Fd) {
         if let Ok(entry) = self.files.get(fd).map(|file| file.entry) {
             self.release_range_locks(entry, Owner::Process(self.process));
         }
+    }
+
+    pub fn close(&mut self, fd: Fd) {
+        self.release_locks_of_process(fd);
+        self.close_keeping_locks(fd);
+    }
+
+    /// Closes a descriptor that belongs to no process.
+    pub fn close_keeping_locks(&mut self, fd: Fd) {
+        self.lower_files.remove(&fd);
         if let Some(file) = self.files.remove(fd) {
             self.release_range_locks(file.entry, Owner::File(file.id));
             wakeups::signal(Cause::FileLock);

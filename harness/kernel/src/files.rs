@@ -84,6 +84,11 @@ impl Kernel {
         if self.is_revised && self.rarity.count(&record, &self.tree) {
             self.outbox.push(Effect::RareChange);
         }
+        self.record(record);
+    }
+
+    /// Makes a change that the program has not asked for, so that no crash is aimed at it.
+    pub(crate) fn record(&mut self, record: Record) {
         self.tree.apply(&record);
         self.disk.append(record, &mut self.outbox);
     }
@@ -137,13 +142,17 @@ impl Kernel {
                 entry
             }
         };
+        Ok(self.open_entry(entry, path, flags))
+    }
+
+    pub fn open_entry(&mut self, entry: Entry, path: String, flags: Flags) -> Fd {
         let fd = self.new_descriptor();
         let errors_seen = self.disk_errors.count(entry);
         self.files.insert(
             fd,
             OpenFile { entry, path, flags, id: fd, errors_seen, position: 0, lock: None },
         );
-        Ok(fd)
+        fd
     }
 
     pub fn set_mode(&mut self, found: Found, mode: u32) -> io::Result<()> {

@@ -29,6 +29,7 @@ pub mod preemption;
 mod range_locks;
 mod rarity;
 mod ready;
+pub mod real;
 mod recovery;
 pub mod scheduler;
 mod sectors;
@@ -128,6 +129,8 @@ pub struct Kernel {
     streams: Streams,
     ends: unix::Ends,
     pub files: Table<files::OpenFile>,
+    pub lower_files: BTreeMap<Fd, real::OpenLower>,
+    pub real: real::RealFiles,
     pub pollables: Table<polling::Pollable>,
     range_locks: Vec<range_locks::RangeLock>,
     pub disk: Disk,
@@ -163,6 +166,8 @@ impl Kernel {
             streams: Streams::new(incarnation, options.has_short_reads),
             ends: unix::Ends::default(),
             files: Table::new(),
+            lower_files: BTreeMap::new(),
+            real: real::RealFiles::default(),
             pollables: Table::new(),
             range_locks: vec![],
             disk: Disk::new(recovered.entries, written),

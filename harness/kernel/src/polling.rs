@@ -212,7 +212,15 @@ impl Kernel {
         Ok(())
     }
 
-    /// Returns the remaining time and the interval from before.
+    /// The remaining time and the interval.
+    pub fn timer(&mut self, fd: Fd) -> io::Result<[Duration; 2]> {
+        let Kind::Timer { due, interval } = self.pollables.get(fd)?.kind else {
+            return Errno::Invalid.fail();
+        };
+        Ok([due.unwrap_or_default().saturating_sub(self.now), interval])
+    }
+
+    /// Returns those from before.
     pub fn set_timer(
         &mut self,
         fd: Fd,

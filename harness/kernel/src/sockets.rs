@@ -246,7 +246,11 @@ impl Kernel {
         let [from, to] = self.route(fd, to)?;
         let (node, socket) = (self.hosts.node_at(to.ip()), self.sockets.get(fd)?);
         match &mut socket.state {
-            State::Datagrams(mailbox) => (mailbox.peer, socket.local) = (Some(to), from),
+            State::Datagrams(mailbox) => {
+                mailbox.bound.get_or_insert(socket.local);
+                mailbox.peer = Some(to);
+                socket.local = from;
+            }
             State::Fresh => {
                 let node = node?;
                 socket.connecting_from = Some(socket.local);

@@ -10,10 +10,10 @@ use crate::content::{self, Content};
 use crate::wire::{Bytes, Inode, Item, Record};
 
 /// The most bytes in a name and in a path, as on Linux.
-const LONGEST_NAME: usize = 255;
+pub(crate) const LONGEST_NAME: usize = 255;
 pub(crate) const LONGEST_PATH: usize = 4095;
 /// The most symbolic links that Linux follows in one path.
-const MOST_LINKS: usize = 40;
+pub(crate) const MOST_LINKS: usize = 40;
 
 /// The usual permissions.
 pub(crate) const FILE_MODE: u32 = 0o644;
@@ -92,6 +92,8 @@ pub struct Tree {
     pub modes: BTreeMap<Entry, u32>,
     /// When each file or link was created, and when it was modified.
     pub times: BTreeMap<u64, [Duration; 2]>,
+    /// The paths of real files and folders that the node has removed or renamed.
+    pub whiteouts: BTreeSet<String>,
 }
 
 impl Tree {
@@ -116,7 +118,7 @@ impl Tree {
                 "." => entry,
                 ".." => Some(Entry::Folder(self.folders.get(&folder).map_or(ROOT, |name| name.0))),
                 _ if LONGEST_NAME < name.len() => return Errno::NameTooLong.fail(),
-                _ => self.names.get(&(folder, name.into())).copied(),
+                _ => self.child(folder, name),
             };
             if let Some(link @ Entry::Link(_)) = entry.filter(|_| follows || !names.is_empty()) {
                 links += 1;
@@ -154,6 +156,10 @@ impl Tree {
     /// What the path of a record names.
     pub fn entry(&self, path: &str) -> Option<Entry> {
         self.find(ROOT, path.as_ref(), false).ok()?.entry
+    }
+
+    pub(crate) fn child(&self, folder: usize, name: &str) -> Option<Entry> {
+        self.names.get(&(folder, name.into())).copied()
     }
 
     pub(crate) fn inside(&self, folder: usize) -> impl Iterator<Item = (&String, Entry)> {
@@ -215,7 +221,7 @@ impl Tree {
             Record::Create { file: Item::Folder { path, mode } } => {
                 (self.add_folder(*mode), None, Some(path))
             }
-            Record::Create { file: Item::File(file) } => {
+            Record::Create { file: Item::File(file) | Item::RealFile { file } } => {
                 (Entry::File(self.add_file(file, "")?), None, Some(&file.path))
             }
             Record::Create { file: Item::Link { file, target } } => {
@@ -225,6 +231,14 @@ impl Tree {
                 let entry =
                     self.add_file(file, "").map(Entry::File).or_else(|| self.entry(&file.path))?;
                 self.modes.insert(entry, *mode);
+                return None;
+            }
+            Record::Create { file: Item::Modified { file } } => {
+                self.modify(file);
+                return None;
+            }
+            Record::Create { file: Item::Whiteout { path } } => {
+                self.whiteouts.insert(path.clone());
                 return None;
             }
             Record::Rename { from, to } => (self.entry(from)?, Some(from), Some(to)),
@@ -311,6 +325,9 @@ impl Tree {
                 file: Inode { number: None, path: above, time: Duration::ZERO },
             });
         }
+        records.extend(
+            tree.whiteouts.into_iter().map(|path| Record::Create { file: Item::Whiteout { path } }),
+        );
         records
     }
 

@@ -189,6 +189,12 @@ pub enum Item {
     Mode { file: Inode, mode: u32 },
     /// The mark that the [`Record::Flush`] so many records before this one has failed.
     FailedSync { distance: usize, drops_pages: bool },
+    /// A name for the copy of a real file. It needs no sync either.
+    RealFile { file: Inode },
+    /// Hides what is really at this path.
+    Whiteout { path: String },
+    /// A new time of modification.
+    Modified { file: Inode },
     /// A name for a file.
     #[serde(untagged)]
     File(Inode),

@@ -88,6 +88,8 @@ fn changes(journal: JournalRef<'_, Record>, file_system: FileSystem) -> Vec<Chan
             Record::Write { .. } | Record::Resize { .. } => {}
             // This sync has not ended.
             Record::Flush { .. } if has_gap => continue,
+            // The copy of a real file gets its name only with its data.
+            Record::Create { file: Item::RealFile { .. } } if has_gap => break,
             // ext4 commits names in order with lengths, and after the data of those (ext4.rst, `data=ordered`).
             _ if damage.is_some() || has_gap && file_system == FileSystem::Ext4 => break,
             _ => {}

@@ -33,7 +33,10 @@ impl<'a> Names<'a> {
         let replaces =
             matches!(change.record, Record::Rename { to, .. } if tree.entry(to).is_some());
         let Some(effect) = tree.apply(change.record) else { return };
-        if !matches!(change.record, Record::Create { file: Item::RealFolder { .. } }) {
+        if !matches!(
+            change.record,
+            Record::Create { file: Item::RealFolder { .. } | Item::RealFile { .. } }
+        ) {
             self.unsynced.push(self.all.len());
         }
         self.all.push(NameChange { change, effect, replaces });

@@ -1,5 +1,6 @@
 //! What a test and a node's process send each other: first a [`Launch`], and then a [`Request`] and a [`Reply`] for each event.
 
+use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use orrery::harness::property::kernel::NodeFailure;
@@ -63,6 +64,9 @@ by_conversion!(AnyData, |data| data.get::<Value>(), |value| Self::new::<Value>(v
 by_conversion!(Groups, |groups| groups.all().to_vec(), |all| <Self as From<Vec<NodeGroup>>>::from(
     all
 ));
+by_conversion!(BTreeSet<String>, |set| set.iter().cloned().collect::<Vec<_>>(), |all| {
+    Self::from_iter::<Vec<String>>(all)
+});
 by_conversion!(Ipv4Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
 by_conversion!(Ipv6Addr, |ip| ip.to_bits(), |bits| Self::from_bits(bits));
 by_conversion!(NodeFailure, |it| (it.reason.clone(), (it.is_panic, it.facts.clone())), |(
@@ -112,7 +116,7 @@ for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
 for_struct!(Recovered { entries, tree, image, losses });
 for_struct!(Stack { 0 });
-for_struct!(Tree { names, folders, last_folder, contents, modes, times });
+for_struct!(Tree { names, folders, last_folder, contents, modes, times, whiteouts });
 for_struct!(Turn<Value> { effects, sleep, view, printed });
 
 for_enum!(DiskError {
@@ -162,6 +166,9 @@ for_enum!(Item {
     3 => Mode { file, mode },
     4 => File(file),
     5 => FailedSync { distance, drops_pages },
+    6 => RealFile { file },
+    7 => Whiteout { path },
+    8 => Modified { file },
 });
 for_enum!(Packet {
     0 => Connect { flow },
