@@ -1,0 +1,119 @@
+#![doc = include_str!("../README.md")]
+#![doc(hidden)]
+
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod machine;
+#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+#[path = "unsupported.rs"]
+mod machine;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod tracer;
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use orrery_kernel::Effect;
+use orrery_sandbox::Limits;
+
+pub use machine::{Machine, check_system};
+
+/// The working directory of all commands.
+pub const HOME: &str = "/app";
+
+/// What a machine runs and sees.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Spec {
+    /// For `/bin/sh -c`.
+    pub command: String,
+    /// The same for the client. Each operation that is open at one time has a process, which is used again.
+    pub client: Option<String>,
+    /// All variables.
+    pub environment: Vec<(String, String)>,
+    /// Installed files and folders, which are seen at their own paths. A symbolic link leads only to what is seen.
+    pub software: Vec<PathBuf>,
+    /// Other real files and folders: the path at which each is seen, and its real path. They have fixed times.
+    pub mounts: Vec<(PathBuf, PathBuf)>,
+    /// Real paths that are not seen, unless they are mounted themselves.
+    pub hidden: Vec<PathBuf>,
+    /// For each node, its host names and IPv4 addresses besides the usual ones.
+    pub hosts: Vec<Vec<String>>,
+    /// For each node, the ports of `localhost` that lead to it.
+    pub ports: Vec<Vec<u16>>,
+    /// Whether a read from a TCP stream may return a part of what has arrived.
+    pub has_short_reads: bool,
+    /// For all processes together.
+    pub limits: Limits,
+    /// The processor time for which a thread may compute without a system call. Zero means two seconds.
+    pub spin_limit: Duration,
+    /// Whether each system call is printed.
+    pub shows_calls: bool,
+}
+
+/// What a machine did in one event.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Turn {
+    /// What the engine is to do.
+    pub effects: Vec<Effect>,
+    /// The time until its next timer.
+    pub sleep: Option<Duration>,
+    /// The lines that were completed.
+    pub lines: Vec<Line>,
+    /// What was denied with an error that a program may hide, for the first time since the start.
+    pub denied: Vec<String>,
+    /// After this, all turns are empty.
+    pub end: Option<End>,
+}
+
+/// A line of output.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Line {
+    /// Who has printed it.
+    pub source: Source,
+    /// Without its line break.
+    pub text: String,
+}
+
+/// Who prints lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Source {
+    /// The node's command.
+    Command,
+    /// A client, apart from its replies.
+    Client,
+    /// The kernel or the tracer.
+    Orrery,
+}
+
+/// Why a machine cannot go on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct End {
+    /// The kind of reason.
+    pub cause: Cause,
+    /// A sentence without the node's name.
+    pub reason: String,
+    /// A place, or a remedy.
+    pub facts: Vec<String>,
+}
+
+/// The kinds of [`End`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Cause {
+    /// The command has ended with this status, which is 128 and its number for a signal. After 0, the machine goes on.
+    CommandFailed(u8),
+    /// The client has ended without a reply.
+    ClientFailed,
+    /// A program needs something that the tracer lacks.
+    NotSimulated,
+    /// A thread computes without system calls.
+    Spins,
+    /// Memory, processor time, processes or output are used up.
+    Limit,
+    /// The tracer has failed, as when a process was killed from outside.
+    Tracer,
+}

@@ -1,0 +1,236 @@
+//! The calls on an open file or folder.
+
+use std::io::{self, ErrorKind};
+
+use orrery_kernel::{Cause as Wakeup, Domain, Entry, Fd, Lock, Status, posix};
+
+use super::time::Unit;
+use crate::tracer::Tracer;
+use crate::tracer::call::{Answer, Halt, OnSignal, Result, fail};
+use crate::tracer::pacing::Work;
+use crate::tracer::process::USER;
+use crate::tracer::real::{PAGE, bytes_of, pair};
+
+impl Tracer {
+    /// Begins a call on the contents of a file on the disk.
+    pub(super) fn use_file(&mut self, fd: Fd) -> Result {
+        self.call.work = Work::File;
+        match self.kernel.files.get(fd)?.entry {
+            Entry::File(file) => self.write_back(file),
+            _ => Ok(()),
+        }
+    }
+
+    /// The descriptor of a file or folder, which is copied to the disk if necessary.
+    fn own_file(&mut self, number: i32) -> Result<Fd> {
+        let fd = self.fd(number)?;
+        if self.kernel.lower_files.contains_key(&fd) {
+            let located = self.kernel.locate_open(fd)?;
+            self.kernel.copy_up(&located)?;
+        }
+        if !self.kernel.files.has(fd) {
+            return fail(libc::EINVAL);
+        }
+        self.use_file(fd)?;
+        Ok(fd)
+    }
+
+    pub(super) fn read_file(
+        &mut self,
+        fd: Fd,
+        most: usize,
+        offset: Option<u64>,
+    ) -> Result<Vec<u8>> {
+        let Some(file) = self.kernel.lower_files.get_mut(&fd) else {
+            self.use_file(fd)?;
+            return Ok(self.kernel.read(fd, most, offset)?);
+        };
+        let bytes = file.lower.read(offset.unwrap_or(file.position), most)?;
+        if offset.is_none() {
+            file.position += bytes.len() as u64;
+        }
+        Ok(bytes)
+    }
+
+    pub(super) fn lseek(&mut self, number: i32, by: i64, from: i32) -> Answer {
+        let fd = self.fd(number)?;
+        if self.kernel.files.has(fd) {
+            return Ok(posix::seek(&mut self.kernel, fd, by, from)?);
+        }
+        if self.devices.get(&fd).is_some_and(|device| !device.is_terminal()) {
+            return Ok(0);
+        }
+        let Some(file) = self.kernel.lower_files.get_mut(&fd) else { return fail(libc::ESPIPE) };
+        let length = file.lower.status(&file.path).length as i64;
+        let position = match from {
+            libc::SEEK_DATA | libc::SEEK_HOLE if !(0..length).contains(&by) => {
+                return fail(libc::ENXIO);
+            }
+            libc::SEEK_SET | libc::SEEK_DATA => Some(by),
+            libc::SEEK_CUR => by.checked_add(file.position as i64),
+            libc::SEEK_END => by.checked_add(length),
+            libc::SEEK_HOLE => Some(length),
+            _ => None,
+        };
+        let Some(position @ 0..) = position else { return fail(libc::EINVAL) };
+        file.position = position as u64;
+        Ok(file.position)
+    }
+
+    pub(super) fn status_of_fd(&mut self, fd: Fd) -> Result<Status> {
+        let mode = match self.kernel.domain(fd) {
+            Some(Domain::Pipe) => libc::S_IFIFO | 0o600,
+            Some(_) => libc::S_IFSOCK | 0o777,
+            None if self.devices.contains_key(&fd) => libc::S_IFCHR | 0o666,
+            None if self.kernel.pollables.has(fd) => 0o600,
+            None => {
+                let located = self.kernel.locate_open(fd)?;
+                return Ok(self.kernel.status_of(&located)?);
+            }
+        };
+        Ok(Status { mode, inode: fd as u64, names: 1, ..Status::default() })
+    }
+
+    pub(super) fn fstat(&mut self, number: i32, result: u64) -> Result {
+        let fd = self.fd(number)?;
+        let status = self.status_of_fd(fd)?;
+        self.put_status(result, &status)
+    }
+
+    /// Writes a `stat`.
+    pub(super) fn put_status(&self, address: u64, status: &Status) -> Result {
+        let device = 1;
+        let identity =
+            [device, status.inode, status.names.into(), pair(status.mode, USER), USER.into(), 0];
+        let size = [status.length, PAGE, status.length.next_multiple_of(PAGE) / 512];
+        let times = Unit::Nanos.encode(status.modified).repeat(3);
+        Ok(self
+            .tracee
+            .write(address, &bytes_of(&[&identity[..], &size, &times, &[0; 3]].concat()))?)
+    }
+
+    /// Writes a `statfs`.
+    pub(super) fn put_file_system(&self, address: u64) -> Result {
+        const EXT4: u64 = 0xef53;
+        const FREE: u64 = 1 << 24;
+        Ok(self
+            .tracee
+            .put(address, &[EXT4, PAGE, FREE, FREE, FREE, FREE, FREE, 0, 255, PAGE, 0])?)
+    }
+
+    /// The position of a folder counts its entries.
+    pub(super) fn getdents(&mut self, number: i32, result: u64, room: u32) -> Answer {
+        let fd = self.fd(number)?;
+        let folder = self.opened(number)?;
+        let mut position = self.lseek(number, 0, libc::SEEK_CUR)?;
+        if position == 0 {
+            self.prepare_proc(folder.path.clone());
+            let parent = self.kernel.locate(&format!("{}/..", folder.path), true)?;
+            let children = self.kernel.children(&folder)?;
+            let mut entries = vec![];
+            for (name, located) in
+                [(".".into(), folder), ("..".into(), parent)].into_iter().chain(children)
+            {
+                entries.push((name, self.kernel.status_of(&located)?));
+            }
+            self.about(fd).entries = entries;
+        }
+        let mut bytes = vec![];
+        for (name, status) in self.about(fd).entries.iter().skip(position as usize) {
+            let size =
+                (std::mem::offset_of!(libc::dirent64, d_name) + name.len() + 1).next_multiple_of(8);
+            let end = bytes.len() + size;
+            if end > room as usize {
+                if bytes.is_empty() {
+                    return fail(libc::EINVAL);
+                }
+                break;
+            }
+            position += 1;
+            bytes.extend(bytes_of(&[status.inode, position]));
+            bytes.extend((size as u16).to_ne_bytes());
+            bytes.push((status.mode >> 12) as u8);
+            bytes.extend_from_slice(name.as_bytes());
+            bytes.resize(end, 0);
+        }
+        self.tracee.write(result, &bytes)?;
+        self.lseek(number, position as i64, libc::SEEK_SET)?;
+        Ok(bytes.len() as u64)
+    }
+
+    pub(super) fn resize(&mut self, fd: Fd, length: i64) -> Result {
+        if length < 0 || !self.kernel.files.has(fd) {
+            return fail(libc::EINVAL);
+        }
+        self.use_file(fd)?;
+        Ok(self.kernel.resize(fd, length as u64)?)
+    }
+
+    pub(super) fn fallocate(&mut self, number: i32, mode: i32, offset: i64, length: i64) -> Result {
+        let fd = self.fd(number)?;
+        if offset < 0 || length <= 0 {
+            return fail(libc::EINVAL);
+        }
+        self.use_file(fd)?;
+        let start = offset as u64;
+        Ok(posix::allocate(&mut self.kernel, fd, mode, start..start + length as u64)?)
+    }
+
+    pub(super) fn fsync(&mut self, number: i32) -> Result {
+        let fd = self.own_file(number)?;
+        Ok(self.kernel.sync(fd)?)
+    }
+
+    fn or_wait_for_lock<T>(
+        &mut self,
+        result: io::Result<T>,
+        number: i32,
+        waits: bool,
+    ) -> Result<T> {
+        if waits && result.as_ref().is_err_and(|error| error.kind() == ErrorKind::WouldBlock) {
+            self.hold(number)?;
+            return Err(Halt::Wait(vec![Wakeup::FileLock], OnSignal::Restarts));
+        }
+        Ok(result?)
+    }
+
+    pub(super) fn flock(&mut self, number: i32, how: i32) -> Result {
+        let lock = match how & !libc::LOCK_NB {
+            libc::LOCK_SH => Some(Lock::Shared),
+            libc::LOCK_EX => Some(Lock::Exclusive),
+            libc::LOCK_UN => None,
+            _ => return fail(libc::EINVAL),
+        };
+        let fd = self.own_file(number)?;
+        let attempt = self.kernel.lock(fd, lock);
+        self.or_wait_for_lock(attempt, number, how & libc::LOCK_NB == 0)
+    }
+
+    pub(super) fn lock_range(&mut self, number: i32, command: i32, flock: u64) -> Result {
+        let fd = self.own_file(number)?;
+        let [head, start, length] = self.tracee.words(flock)?;
+        let kind = i32::from(head as i16);
+        let from = i32::from((head >> 16) as i16);
+        let attempt = posix::lock_range(
+            &mut self.kernel,
+            fd,
+            command,
+            from,
+            (kind, start as i64, length as i64),
+        );
+        match self.or_wait_for_lock(
+            attempt,
+            number,
+            matches!(command, libc::F_SETLKW | libc::F_OFD_SETLKW),
+        )? {
+            Some((libc::F_UNLCK, ..)) => {
+                self.tracee.write(flock, &(libc::F_UNLCK as i16).to_ne_bytes())?;
+            }
+            Some((kind, start, length)) => {
+                self.tracee.put(flock, &[kind as u64, start as u64, length as u64, u64::MAX])?;
+            }
+            None => {}
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,339 @@
+//! Reading, writing, sending and receiving.
+
+use std::io::{self, ErrorKind};
+use std::net::SocketAddr;
+
+use orrery_kernel::{Cause as Wakeup, Domain, Fd, posix};
+
+use super::addresses::{Given, Wanted};
+use crate::tracer::Tracer;
+use crate::tracer::call::{Answer, Halt, OnSignal, Result, fail};
+use crate::tracer::pacing::Work;
+use crate::tracer::real::Tracee;
+
+/// The most bytes that one call moves, and that a stream is offered at once.
+const LONGEST: usize = 256 << 20;
+const PART: usize = 256 << 10;
+
+/// Offsets in a `msghdr`, and in an `mmsghdr`.
+const NAME_LENGTH: u64 = 8;
+const CONTROL_LENGTH: u64 = 40;
+const FLAGS: u64 = 48;
+const MESSAGE_LENGTH: u64 = 56;
+
+/// Addresses in a process, each with a length.
+pub(super) struct Buffers(Vec<(u64, usize)>);
+
+impl Buffers {
+    pub(super) fn one(address: u64, length: u64) -> Self {
+        Self(vec![(address, LONGEST.min(length as usize))])
+    }
+
+    fn length(&self) -> usize {
+        LONGEST.min(self.0.iter().map(|(_, length)| length).sum())
+    }
+
+    /// The parts that hold up to `most` bytes after the `skipped` ones.
+    fn parts(&self, mut skipped: usize, mut most: usize) -> impl Iterator<Item = (u64, usize)> {
+        self.0.iter().map(move |&(address, length)| {
+            let start = skipped.min(length);
+            let count = most.min(length - start);
+            skipped -= start;
+            most -= count;
+            (address.wrapping_add(start as u64), count)
+        })
+    }
+
+    fn gather(&self, tracee: Tracee, skipped: usize, most: usize) -> io::Result<Vec<u8>> {
+        let mut bytes = vec![];
+        for (address, count) in self.parts(skipped, most) {
+            bytes.append(&mut tracee.read(address, count)?);
+        }
+        Ok(bytes)
+    }
+
+    /// Returns how many bytes have fitted.
+    fn scatter(&self, tracee: Tracee, skipped: usize, bytes: &[u8]) -> io::Result<usize> {
+        let mut done = 0;
+        for (address, count) in self.parts(skipped, bytes.len()) {
+            tracee.write(address, &bytes[done..done + count])?;
+            done += count;
+        }
+        Ok(done)
+    }
+}
+
+struct Received {
+    /// What the call returns.
+    count: u64,
+    is_truncated: bool,
+    /// That of a datagram.
+    sender: Option<SocketAddr>,
+}
+
+impl Tracer {
+    /// An array of `iovec`.
+    pub(super) fn buffers(&self, list: u64, count: u64) -> Result<Buffers> {
+        if count > libc::UIO_MAXIOV as u64 {
+            return fail(libc::EINVAL);
+        }
+        let mut all = vec![];
+        for place in 0..count {
+            let [address, length] = self.tracee.words(list + 16 * place)?;
+            all.push((address, LONGEST.min(length as usize)));
+        }
+        Ok(Buffers(all))
+    }
+
+    /// Turns `EAGAIN` into a wait if the descriptor blocks, until the time of this socket option is over.
+    pub(super) fn or_wait<T>(
+        &mut self,
+        result: io::Result<T>,
+        number: i32,
+        flags: i32,
+        timeout_option: i32,
+    ) -> Result<T> {
+        let fd = self.fd(number)?;
+        self.call.work = Work::Transfer;
+        let would_block = result.as_ref().is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
+        if !would_block
+            || flags & libc::MSG_DONTWAIT != 0
+            || !*posix::is_blocking(&mut self.kernel, fd)?
+        {
+            return Ok(result?);
+        }
+        let timeout = posix::options::timeout(&mut self.kernel, fd, timeout_option);
+        if self.is_over(timeout.map(|timeout| timeout.min(super::time::LONGEST))) {
+            return fail(libc::EAGAIN);
+        }
+        self.hold(number)?;
+        self.kernel.poll(fd)?;
+        Err(Halt::Wait(
+            vec![Wakeup::Descriptor(fd)],
+            if timeout.is_some() { OnSignal::Fails } else { OnSignal::Restarts },
+        ))
+    }
+
+    fn check_offset(&self, fd: Fd, offset: Option<u64>) -> Result {
+        match offset.map(u64::cast_signed) {
+            Some(..0) => fail(libc::EINVAL),
+            Some(_) if self.kernel.sockets.has(fd) => fail(libc::ESPIPE),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn read(&mut self, number: i32, buffers: &Buffers, offset: Option<u64>) -> Answer {
+        let fd = self.fd(number)?;
+        let most = buffers.length();
+        self.check_offset(fd, offset)?;
+        let bytes = if let Some(device) = self.devices.get(&fd) {
+            device.read(most)?
+        } else if self.kernel.sockets.has(fd) {
+            return if most == 0 { Ok(0) } else { Ok(self.receive(number, buffers, 0)?.count) };
+        } else if !self.kernel.pollables.has(fd) {
+            self.read_file(fd, most, offset)?
+        } else if most < size_of::<u64>() {
+            return fail(libc::EINVAL);
+        } else {
+            let count = self.kernel.take_count(fd);
+            self.or_wait(count, number, 0, libc::SO_RCVTIMEO)?.to_ne_bytes().into()
+        };
+        Ok(buffers.scatter(self.tracee, 0, &bytes)? as u64)
+    }
+
+    pub(super) fn write(&mut self, number: i32, buffers: &Buffers, offset: Option<u64>) -> Answer {
+        let fd = self.fd(number)?;
+        self.check_offset(fd, offset)?;
+        if self.kernel.sockets.has(fd) {
+            return self.send(number, buffers, 0, None);
+        }
+        let bytes = buffers.gather(self.tracee, 0, LONGEST)?;
+        Ok(self.write_bytes(number, &bytes, offset)? as u64)
+    }
+
+    fn write_bytes(&mut self, number: i32, bytes: &[u8], offset: Option<u64>) -> Result<usize> {
+        let fd = self.fd(number)?;
+        if self.devices.contains_key(&fd) {
+            self.write_device(fd, bytes)?;
+            Ok(bytes.len())
+        } else if self.kernel.sockets.has(fd) {
+            self.send_bytes(number, bytes, 0, None)
+        } else if self.kernel.pollables.has(fd) {
+            let count = match bytes.first_chunk().copied().map(u64::from_ne_bytes) {
+                None | Some(u64::MAX) => return fail(libc::EINVAL),
+                Some(count) => count,
+            };
+            self.call.work = Work::Transfer;
+            self.kernel.add_count(fd, count)?;
+            Ok(size_of::<u64>())
+        } else {
+            self.use_file(fd)?;
+            Ok(self.kernel.write(fd, bytes, offset)?)
+        }
+    }
+
+    pub(super) fn sendfile(&mut self, to: i32, from: i32, offset: u64, most: usize) -> Answer {
+        let source = self.fd(from)?;
+        let position = self.lseek(from, 0, libc::SEEK_CUR).or(fail(libc::EINVAL))?;
+        let start = if offset == 0 { position } else { self.tracee.word(offset)? };
+        let bytes = self.read_file(source, most.min(LONGEST), Some(start))?;
+        let count = self.write_bytes(to, &bytes, None)? as u64;
+        if offset == 0 {
+            self.lseek(from, count as i64, libc::SEEK_CUR)?;
+        }
+        self.tracee.put(offset, &[start + count])?;
+        Ok(count)
+    }
+
+    fn send_bytes(
+        &mut self,
+        number: i32,
+        bytes: &[u8],
+        flags: i32,
+        to: Option<SocketAddr>,
+    ) -> Result<usize> {
+        let fd = self.fd(number)?;
+        if let Some(far) = self.about(fd).netlink {
+            return self.answer_netlink(far, bytes);
+        }
+        let sent = self.kernel.send(fd, bytes, to);
+        let is_broken = sent.as_ref().is_err_and(|error| error.kind() == ErrorKind::BrokenPipe);
+        if is_broken && flags & libc::MSG_NOSIGNAL == 0 {
+            self.tgkill(None, self.running, libc::SIGPIPE)?;
+        }
+        self.note_unreachable(&sent);
+        self.or_wait(sent, number, flags, libc::SO_SNDTIMEO)
+    }
+
+    /// A blocking stream takes all bytes, unless it fails meanwhile.
+    fn send(
+        &mut self,
+        number: i32,
+        buffers: &Buffers,
+        flags: i32,
+        to: Option<SocketAddr>,
+    ) -> Answer {
+        loop {
+            let bytes = buffers.gather(self.tracee, self.call.done, PART)?;
+            match self.send_bytes(number, &bytes, flags, to) {
+                Err(Halt::Error(_)) if self.call.done > 0 => break,
+                sent => self.call.done += sent?,
+            }
+            if self.call.done >= buffers.length() {
+                break;
+            }
+        }
+        Ok(std::mem::take(&mut self.call.done) as u64)
+    }
+
+    pub(super) fn sendto(
+        &mut self,
+        number: i32,
+        buffers: &Buffers,
+        flags: i32,
+        to: Given,
+    ) -> Answer {
+        let fd = self.socket_fd(number)?;
+        if flags & libc::MSG_OOB != 0 {
+            return Err(self.refusal("sent urgent data (`MSG_OOB`)"));
+        }
+        let mut destination = None;
+        if to.0 != 0 && self.is_udp(fd) {
+            destination = Some(self.destination(fd, to)?);
+        }
+        self.send(number, buffers, flags, destination)
+    }
+
+    pub(super) fn sendmsg(&mut self, number: i32, header: u64, flags: i32) -> Answer {
+        let [name, name_length, list, count, control, control_length] =
+            self.tracee.words(header)?;
+        // The other levels only choose a packet's route and priority.
+        if control_length > 0 && self.tracee.int(control.wrapping_add(8))? == libc::SOL_SOCKET {
+            return Err(self.refusal("passed descriptors or credentials with `sendmsg`"));
+        }
+        self.sendto(number, &self.buffers(list, count)?, flags, (name, name_length as i32))
+    }
+
+    pub(super) fn is_udp(&mut self, fd: Fd) -> bool {
+        self.kernel.domain(fd) == Some(Domain::Internet)
+            && self.kernel.sockets.get(fd).is_ok_and(|socket| socket.is_udp())
+    }
+
+    fn receive(&mut self, number: i32, buffers: &Buffers, flags: i32) -> Result<Received> {
+        let fd = self.fd(number)?;
+        if flags & (libc::MSG_ERRQUEUE | libc::MSG_OOB) != 0 {
+            return fail(libc::EAGAIN);
+        }
+        let peeks = flags & libc::MSG_PEEK != 0;
+        let is_udp = self.is_udp(fd);
+        let wants_all = flags & libc::MSG_WAITALL != 0 && !peeks && !is_udp;
+        let mut received = Received { count: 0, is_truncated: false, sender: None };
+        loop {
+            let room = buffers.length().saturating_sub(self.call.done);
+            let attempt = self.kernel.receive(fd, room, peeks);
+            let (bytes, sender) = match self.or_wait(attempt, number, flags, libc::SO_RCVTIMEO) {
+                Err(Halt::Error(_)) if self.call.done > 0 => break,
+                result => result?,
+            };
+            let copied = buffers.scatter(self.tracee, self.call.done, &bytes)?;
+            self.call.done += if flags & libc::MSG_TRUNC == 0 { copied } else { bytes.len() };
+            received.is_truncated = copied < bytes.len();
+            if is_udp {
+                received.sender = Some(sender);
+            }
+            if !wants_all || bytes.is_empty() || copied == room {
+                break;
+            }
+        }
+        received.count = std::mem::take(&mut self.call.done) as u64;
+        if received.count == 0 {
+            self.call.work = Work::Polling;
+        }
+        Ok(received)
+    }
+
+    pub(super) fn recvfrom(
+        &mut self,
+        number: i32,
+        buffers: &Buffers,
+        flags: i32,
+        sender: Wanted,
+    ) -> Answer {
+        let fd = self.socket_fd(number)?;
+        let received = self.receive(number, buffers, flags)?;
+        self.put_sender(fd, received.sender, sender)?;
+        Ok(received.count)
+    }
+
+    pub(super) fn recvmsg(&mut self, number: i32, header: u64, flags: i32) -> Answer {
+        let fd = self.socket_fd(number)?;
+        let [name, _, list, count] = self.tracee.words(header)?;
+        let received = self.receive(number, &self.buffers(list, count)?, flags)?;
+        self.put_sender(fd, received.sender, (name, header + NAME_LENGTH))?;
+        self.tracee.put(header + CONTROL_LENGTH, &[0])?;
+        self.tracee
+            .put_int(header + FLAGS, if received.is_truncated { libc::MSG_TRUNC } else { 0 })?;
+        Ok(received.count)
+    }
+
+    /// `sendmmsg` and `recvmmsg`. Only the first message waits.
+    pub(super) fn each_message(
+        &mut self,
+        transfer: fn(&mut Self, i32, u64, i32) -> Answer,
+        number: i32,
+        (list, count): (u64, u32),
+        mut flags: i32,
+    ) -> Answer {
+        let count = u64::from(count).min(libc::UIO_MAXIOV as u64);
+        for place in 0..count {
+            let header = list + place * size_of::<libc::mmsghdr>() as u64;
+            let length = match transfer(self, number, header, flags) {
+                Err(Halt::Error(_)) if place > 0 => return Ok(place),
+                result => result?,
+            };
+            self.tracee.put_int(header + MESSAGE_LENGTH, length as i32)?;
+            flags |= libc::MSG_DONTWAIT;
+        }
+        Ok(count)
+    }
+}

@@ -1,0 +1,117 @@
+//! The clocks that programs read.
+//!
+//! An event takes no simulated time, but programs expect two readings to differ. So each reading adds a little, and the time until
+//! the next event uses that lead up.
+
+use std::time::Duration;
+
+use orrery_kernel::{Clocks, random};
+
+use super::call::{Result, fail};
+use super::image::CLOCK_PAGE;
+use super::process::Id;
+use super::real::Tracee;
+
+const STEP: Duration = Duration::from_nanos(100);
+/// How often a process may read the clocks without a system call.
+const READINGS: u32 = 64;
+/// The nanoseconds by which Linux may delay a timer, to wake several threads at once.
+const TIMER_SLACK: u128 = 50_000;
+
+pub(super) struct Clock {
+    event: Clocks,
+    /// The kernel's clock with the lead.
+    reached: Duration,
+    /// The kernel's clock at the start.
+    start: Duration,
+    /// The monotonic clock at the start. No two machines have the same, because programs seed their generators with it.
+    uptime: Duration,
+    /// The same for the last digits of the wall clock.
+    wall_offset: Duration,
+    /// The process whose vDSO has the present time.
+    published: Option<Id>,
+}
+
+impl Clock {
+    pub(super) fn new(event: Clocks) -> Self {
+        Self {
+            event,
+            reached: event.monotonic,
+            start: event.monotonic,
+            uptime: Duration::from_hours(24) + Duration::from_nanos(random() % (1 << 42)),
+            wall_offset: Duration::from_nanos(random() % 500_000),
+            published: None,
+        }
+    }
+
+    pub(super) fn set(&mut self, event: Clocks) {
+        self.event = event;
+        self.reached = self.reached.max(event.monotonic);
+        self.published = None;
+    }
+
+    pub(super) fn lead(&self) -> Duration {
+        self.reached.saturating_sub(self.event.monotonic)
+    }
+
+    /// It also serves as processor time, by which some programs measure their timeouts.
+    pub(super) fn since_start(&self) -> Duration {
+        self.reached.saturating_sub(self.start)
+    }
+
+    pub(super) fn monotonic(&self) -> Duration {
+        self.uptime + self.since_start()
+    }
+
+    fn wall(&self) -> Duration {
+        self.event.wall + self.wall_offset + self.lead()
+    }
+
+    pub(super) fn peek(&self, id: i32) -> Result<Duration> {
+        Ok(match id {
+            libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => self.wall(),
+            libc::CLOCK_MONOTONIC
+            | libc::CLOCK_MONOTONIC_RAW
+            | libc::CLOCK_MONOTONIC_COARSE
+            | libc::CLOCK_BOOTTIME => self.monotonic(),
+            ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID => {
+                self.since_start()
+            }
+            _ => return fail(libc::EINVAL),
+        })
+    }
+
+    pub(super) fn read(&mut self, id: i32) -> Result<Duration> {
+        self.reached += STEP;
+        self.published = None;
+        self.peek(id)
+    }
+
+    /// The time until a clock reads `due`.
+    pub(super) fn until(&mut self, id: i32, due: Duration) -> Result<Duration> {
+        // The vDSO may be behind, but must not be after the wait.
+        self.published = None;
+        Ok(due.saturating_sub(self.peek(id)?))
+    }
+
+    /// When a timeout ends, by the kernel's clock.
+    pub(super) fn deadline(&self, timeout: Duration) -> Duration {
+        if timeout.is_zero() {
+            return self.event.monotonic;
+        }
+        Duration::from_nanos_u128((self.reached + timeout).as_nanos().next_multiple_of(TIMER_SLACK))
+    }
+
+    /// Lets the vDSO of a process answer its next readings.
+    pub(super) fn publish(&mut self, process: Id, tracee: Tracee) {
+        if self.published.replace(process) == Some(process) {
+            return;
+        }
+        let [monotonic, wall, step] =
+            [self.monotonic(), self.wall(), STEP].map(|time| time.as_nanos() as u64);
+        // A program that has unmapped the page makes system calls.
+        let _ = tracee
+            .put(CLOCK_PAGE, &[monotonic, wall.wrapping_sub(monotonic), step, READINGS.into()]);
+        self.reached += STEP * READINGS;
+    }
+}

@@ -1,0 +1,115 @@
+//! Ends a machine that uses too much.
+
+#![expect(clippy::disallowed_types, reason = "real time decides only when the usage is measured")]
+
+use std::time::{Duration, Instant};
+
+use orrery_kernel::Effect;
+use orrery_kernel::wire::{Packet, Record};
+use rustix::time::{ClockId, clock_gettime};
+
+use super::Tracer;
+use super::call::Result;
+use super::process::Id;
+use crate::{Cause, End};
+
+const INTERVAL: Duration = Duration::from_millis(50);
+/// About what the engine keeps for a record, a packet or a line, apart from its bytes.
+const OVERHEAD: u64 = 256;
+const MOST_OUTPUT: u64 = 128 << 20;
+
+pub(super) struct Usage {
+    measured: Instant,
+    /// The bytes that were written and sent. A run keeps them in memory.
+    recorded: u64,
+    output: u64,
+}
+
+impl Usage {
+    pub(super) fn new() -> Self {
+        Self { measured: Instant::now(), recorded: 0, output: 0 }
+    }
+}
+
+fn exceeded<T>(reason: String) -> Result<T> {
+    Err(End::new(Cause::Limit, reason).into())
+}
+
+impl Tracer {
+    pub(super) fn check_limits(&mut self) -> Result {
+        if self.usage.measured.elapsed() < INTERVAL {
+            return Ok(());
+        }
+        let limits = self.spec.limits;
+        if self.children.memory() > limits.memory {
+            return exceeded(format!(
+                "its programs used more than {} MiB of memory",
+                limits.memory >> 20
+            ));
+        }
+        let own = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default();
+        if own + self.children.processor_time() > Duration::from_secs(limits.cpu_seconds) {
+            return exceeded(format!(
+                "its programs used more than {} s of processor time",
+                limits.cpu_seconds
+            ));
+        }
+        self.usage.measured = Instant::now();
+        Ok(())
+    }
+
+    /// The id for one more thread.
+    pub(super) fn new_id(&mut self) -> Result<Id> {
+        let most = self.spec.limits.processes;
+        if self.threads.len() as u64 >= most {
+            return exceeded(format!("its programs had more than {most} processes and threads"));
+        }
+        self.last_id += 1;
+        Ok(self.last_id)
+    }
+
+    /// Counts the effects from this place in the outbox on.
+    pub(super) fn count_effects(&mut self, from: usize) -> Result {
+        let limits = self.spec.limits;
+        for effect in self.kernel.outbox.iter().skip(from) {
+            let (bytes, file_length) = match effect {
+                Effect::Append(Record::Write { offset, bytes, .. }) => {
+                    (bytes.0.len(), offset + bytes.0.len() as u64)
+                }
+                Effect::Append(Record::Resize { length, .. }) => (0, *length),
+                Effect::Send(_, Packet::Data { bytes, .. }) => (bytes.0.len(), 0),
+                Effect::Send(_, Packet::Datagram { bytes, .. }) => (bytes.bytes().len(), 0),
+                _ => (0, 0),
+            };
+            if file_length > limits.file_size {
+                return exceeded(format!("a file grew beyond {} MiB", limits.file_size >> 20));
+            }
+            self.usage.recorded += OVERHEAD + bytes as u64;
+        }
+        if self.usage.recorded > limits.memory {
+            return exceeded(format!(
+                "its programs wrote and sent more than {} MiB, which a run keeps in memory",
+                limits.memory >> 20
+            ));
+        }
+        Ok(())
+    }
+
+    /// Counts bytes that have made a line so long.
+    pub(super) fn count_output(&mut self, bytes: usize, line: usize) -> Result {
+        self.usage.output += OVERHEAD + bytes as u64;
+        if line > self.spec.limits.line {
+            return exceeded(format!(
+                "its programs printed a line of more than {} bytes",
+                self.spec.limits.line
+            ));
+        }
+        if self.usage.output > MOST_OUTPUT {
+            return exceeded(format!(
+                "its programs printed more than fits into {} MiB",
+                MOST_OUTPUT >> 20
+            ));
+        }
+        Ok(())
+    }
+}

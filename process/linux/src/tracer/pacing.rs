@@ -1,0 +1,144 @@
+//! When a thread that could go on lets others run, and time pass.
+//!
+//! Time passes only while all threads wait. A thread that polls or spins never does, so it is made to wait until something else has
+//! happened on its machine, or for a few milliseconds.
+
+use std::time::Duration;
+
+use orrery_kernel::preemption::Point;
+
+use super::Tracer;
+use crate::Source;
+
+/// After so many calls that find nothing, a thread counts as polling.
+const POLLS: u32 = 16;
+/// Its pauses double, within these bounds.
+const FIRST_PAUSE: Duration = Duration::from_micros(50);
+const LONGEST_PAUSE: Duration = Duration::from_millis(5);
+/// The clocks are at most so far ahead of the event.
+const LONGEST_LEAD: Duration = Duration::from_millis(1);
+
+/// What a call has done.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Work {
+    /// Nothing that another thread could notice. It draws no random number, so one more file to load leaves the schedule alone.
+    #[default]
+    Loading,
+    /// It has read a clock, or found nothing.
+    Polling,
+    /// The same, and other threads run first.
+    Yielding,
+    /// It has waited for threads or events, or woken threads.
+    Waiting,
+    /// It has used a socket or a pipe, or started a thread.
+    Transfer,
+    File,
+    RareChange,
+    Printing,
+}
+
+#[derive(Default)]
+pub(super) struct Pace {
+    /// How many calls have found nothing since the thread last worked or rested.
+    polls: u32,
+    state: State,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum State {
+    #[default]
+    Free,
+    Preempted,
+    /// It polls or spins, and nothing has happened since it last ran.
+    Busy,
+    /// Something has happened, which it sees when all others wait.
+    Behind,
+}
+
+impl Pace {
+    pub(super) const fn resume(&mut self) {
+        self.state = State::Free;
+    }
+
+    pub(super) const fn is_busy(&self) -> bool {
+        matches!(self.state, State::Busy | State::Behind)
+    }
+}
+
+impl Tracer {
+    /// May pause the running thread after a call.
+    pub(super) fn pace(&mut self, work: Work, has_rested: bool) {
+        let is_idle = matches!(work, Work::Polling | Work::Yielding);
+        if has_rested || !is_idle {
+            self.note_progress();
+        }
+        let pace = &mut self.thread().pace;
+        if has_rested || matches!(work, Work::Transfer | Work::File | Work::RareChange) {
+            pace.polls = 0;
+        } else if is_idle {
+            pace.polls += 1;
+            if pace.polls.is_multiple_of(POLLS) {
+                let pause = FIRST_PAUSE * 2_u32.saturating_pow(pace.polls / POLLS - 1);
+                return self.pause_busy_thread(pause.min(LONGEST_PAUSE));
+            }
+        }
+        if let Some(pause) = self.draw_pause(work) {
+            self.thread().pace.state = State::Preempted;
+            self.scheduler.wait(self.running, &[], Some(self.kernel.now + pause));
+        }
+    }
+
+    fn draw_pause(&mut self, work: Work) -> Option<Duration> {
+        if self.clock.lead() > LONGEST_LEAD {
+            return Some(self.clock.lead());
+        }
+        if let Some(pause) = self.preemption.count(Point::OtherCall) {
+            return Some(pause.min(LONGEST_PAUSE));
+        }
+        let point = match work {
+            Work::Loading | Work::Polling => return None,
+            Work::Yielding => return Some(Duration::ZERO),
+            Work::Waiting | Work::Transfer => Point::OtherCall,
+            Work::File => Point::FileCall,
+            Work::RareChange => Point::RareChange,
+            Work::Printing => Point::LogLine,
+        };
+        if let Some(pause) = self.preemption.draw_long(point) {
+            self.add_line(Source::Orrery, format!("a thread is preempted for {pause:?}"));
+            return Some(pause);
+        }
+        self.preemption.draw(point)
+    }
+
+    pub(super) fn pause_busy_thread(&mut self, most: Duration) {
+        self.thread().pace.state = State::Busy;
+        self.scheduler.wait(self.running, &[], Some(self.clock.deadline(most)));
+    }
+
+    /// Notes that something has happened for which a busy thread may be looking.
+    pub(super) fn note_progress(&mut self) {
+        for thread in self.threads.values_mut() {
+            if thread.pace.state == State::Busy {
+                thread.pace.state = State::Behind;
+            }
+        }
+    }
+
+    /// Returns whether any was woken.
+    pub(super) fn wake_busy_threads(&mut self) -> bool {
+        let mut is_any = false;
+        for (id, thread) in &self.threads {
+            if thread.pace.state == State::Behind {
+                self.scheduler.wake_thread(*id);
+                is_any = true;
+            }
+        }
+        is_any
+    }
+
+    pub(super) fn note_rest(&mut self) {
+        if self.threads.values().all(|thread| thread.pace.state != State::Preempted) {
+            self.preemption.note_rest();
+        }
+    }
+}
