@@ -1,6 +1,6 @@
 //! Starter files for students and authors. Skeletons are generated from the contract of an assignment.
 
-use orrery_process::libraries;
+use orrery_process::{libraries, starter};
 use serde_json::{Map, Value as Json};
 
 use crate::assignment::{Answer, Note, Request};
@@ -16,6 +16,9 @@ const CHECKER_LIBRARY: &str = "orrery_checker.py";
 /// and `$Camel` are its forms in names.
 struct Dialect {
     template: &'static str,
+    /// A program without a library that does nothing.
+    empty: &'static str,
+    /// The library, and then the files that the compiler needs.
     libraries: &'static [(&'static str, &'static str)],
     /// The beginning of a comment inside a handler.
     comment: &'static str,
@@ -25,8 +28,15 @@ struct Dialect {
     note: &'static str,
 }
 
+impl Dialect {
+    fn manifests(&self) -> &'static [(&'static str, &'static str)] {
+        &self.libraries[1..]
+    }
+}
+
 const PYTHON: Dialect = Dialect {
     template: include_str!("../templates/skeleton/python.txt"),
+    empty: "print(\"the server is not written yet\")\n",
     libraries: &[("orrery.py", libraries::PYTHON)],
     comment: "        #",
     case: r#"            "$TYPE": self.handle_$snake,"#,
@@ -40,6 +50,7 @@ $ABOUT
 
 const JAVA: Dialect = Dialect {
     template: include_str!("../templates/skeleton/java.txt"),
+    empty: "public class Main {\n    public static void main(String[] args) {\n        System.out.println(\"the server is not written yet\");\n    }\n}\n",
     libraries: &[("Node.java", libraries::JAVA)],
     comment: "        //",
     case: r#"            case "$TYPE": handle$Camel(request); break;"#,
@@ -54,6 +65,7 @@ $ABOUT
 
 const GO: Dialect = Dialect {
     template: include_str!("../templates/skeleton/go.txt"),
+    empty: "package main\n\nfunc main() {\n\tprintln(\"the server is not written yet\")\n}\n",
     libraries: &[("orrery/orrery.go", libraries::GO), ("go.mod", libraries::GO_MODULE)],
     comment: "\t//",
     case: "\tcase \"$TYPE\":\n\t\ts.handle$Camel(request)",
@@ -68,6 +80,7 @@ $ABOUT
 
 const RUST: Dialect = Dialect {
     template: include_str!("../templates/skeleton/rust.txt"),
+    empty: "fn main() {\n    println!(\"the server is not written yet\");\n}\n",
     libraries: &[
         ("src/orrery.rs", libraries::RUST),
         ("Cargo.toml", include_str!("../templates/skeleton/cargo.txt")),
@@ -83,15 +96,17 @@ $ABOUT
     note: r#"cx.note("TYPE", Json::object().with("KEY", value));"#,
 };
 
+/// The files of a folder in `templates`.
+macro_rules! embedded {
+    ($folder:literal: $($path:literal),*) => {
+        [$(($path, include_str!(concat!("../templates/", $folder, "/", $path)))),*]
+    };
+}
+
 impl Assignment {
     /// The files of a small assignment, for an author to change.
     pub fn template() -> Files {
-        macro_rules! embedded {
-            ($($path:literal),*) => {
-                [$(($path, include_str!(concat!("../templates/assignment/", $path)))),*]
-            };
-        }
-        files::of_texts(&embedded![
+        files::of_texts(&embedded!["assignment":
             "assignment.toml",
             "handout.md",
             "tests/calm.toml",
@@ -102,6 +117,30 @@ impl Assignment {
         ])
     }
 
+    /// The same for an assignment whose answer is a server on plain sockets.
+    pub fn template_with_sockets() -> Files {
+        let own = embedded!["sockets":
+            "assignment.toml",
+            "handout.md",
+            "tests/calm.toml",
+            "tests/crashes.toml",
+            "solutions/wrong.py"
+        ];
+        let shared = [
+            ("tests/client.py", starter::STORE_CLIENT),
+            ("solutions/reference.py", starter::STORE_SERVER),
+        ];
+        files::of_texts(&[&own[..], &shared].concat())
+    }
+
+    /// Whether the answer is a whole program with sockets, which needs no library.
+    pub(crate) fn is_for_servers(&self) -> bool {
+        let mut names = self.requirements.iter().flat_map(|requirement| &requirement.scenarios);
+        names
+            .find_map(|name| self.scenario(name).ok())
+            .is_some_and(|first| first.protocol() == "linux")
+    }
+
     /// The files of a new working folder: the public files, a skeleton, the starter files and the marker.
     ///
     /// # Errors
@@ -109,6 +148,7 @@ impl Assignment {
     pub fn working_files(&self, language: Language) -> Result<Files, Error> {
         let mut files = self.public_files();
         files.extend(match (self.answer, language) {
+            (Answer::Node, _) if self.is_for_servers() => server(self, language),
             (Answer::Node, _) => node(self, language),
             (Answer::Run, _) => self.requirements.iter().map(empty_plan).collect(),
             (Answer::Checker, Language::Python) => checker(self),
@@ -137,6 +177,9 @@ impl Assignment {
     /// The library that a solution in this language needs.
     pub(crate) fn library(&self, language: Option<Language>) -> Files {
         files::of_texts(match (self.answer, language) {
+            (Answer::Node, Some(language)) if self.is_for_servers() => {
+                dialect(language).manifests()
+            }
             (Answer::Node, Some(language)) => dialect(language).libraries,
             (Answer::Checker, _) => &[(CHECKER_LIBRARY, libraries::PYTHON_CHECKER)],
             _ => &[],
@@ -190,6 +233,17 @@ fn node(assignment: &Assignment, language: Language) -> Files {
         .replace("$HANDLERS", &handlers.join("\n"))
         .replace("$HEAD", &comment(dialect.comment.trim_start(), &head.join("\n\n")));
     files::of_texts(&[dialect.libraries, &[(language.main_file(), &text)]].concat())
+}
+
+fn server(assignment: &Assignment, language: Language) -> Files {
+    let dialect = dialect(language);
+    let about = format!(
+        "{}: handout.md has the task. Write an ordinary program with sockets, threads and files. `orrery test` runs it on \
+         simulated machines. The variable ORRERY_NODE has the host name of its own, and ORRERY_NODES those of all.",
+        assignment.title
+    );
+    let text = format!("{}\n\n{}", comment(dialect.comment.trim_start(), &about), dialect.empty);
+    files::of_texts(&[dialect.manifests(), &[(language.main_file(), &text)]].concat())
 }
 
 fn checker(assignment: &Assignment) -> Files {

@@ -8,6 +8,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use orrery_maelstrom::numbers;
+use orrery_sim::Protocol;
 use serde::ser::SerializeStructVariant;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::{Map, Value as Json};
@@ -29,6 +30,11 @@ pub(crate) fn intern(name: &str) -> &'static str {
         name
     })
 }
+
+/// A protocol whose requests, replies and notes are bodies.
+pub(crate) trait OfBodies: Protocol<Operation = Body, Output = Reply, Note = Body> {}
+
+impl<P: Protocol<Operation = Body, Output = Reply, Note = Body>> OfBodies for P {}
 
 /// A JSON value as a program wrote it. It is passed on unchanged, so that no number loses digits.
 #[derive(Clone, Debug, PartialEq, Eq)]

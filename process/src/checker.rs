@@ -15,9 +15,10 @@ use orrery_sim::{EventTime, Node, NodeId, SimTime, World, WorldRef};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::body::{Body, Raw};
+use crate::body::{Body, OfBodies, Raw};
 use crate::breach::{Breach, shortened};
-use crate::member::{Lines, Member};
+use crate::judges::ProgramNode;
+use crate::member::Member;
 use crate::parameters::Parameters;
 use crate::program::{Command, Mode, Program};
 use crate::traces;
@@ -71,7 +72,7 @@ impl Checker {
     }
 
     /// Adds the facts of the last event: what reached the node, what it reported, and what it answered.
-    pub(crate) fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
+    pub(crate) fn observe<N: ProgramNode>(&self, world: &World<AnyNode>, observed: &mut Observed) {
         let (step, Observed { roles, entries, facts, .. }) = (world.last(), observed);
         let mut add = |kind: &str, node: Option<NodeId>, mut fact: Json| {
             (fact["event"], fact["time"]) = (step.number.into(), step.time.as_nanos().into());
@@ -107,7 +108,7 @@ impl Checker {
         if let Some(id) = disk_of(world).filter(|_| self.sees_journals) {
             add("journal", Some(id), of_journal(WorldRef::from(world).known(), id));
         }
-        let history = WorldRef::from(world).known::<Member>().history();
+        let history = WorldRef::from(world).known::<N>().history();
         let mut new = history
             .range(std::mem::replace(entries, history.len())..history.len())
             .map(of_client)
@@ -128,8 +129,12 @@ impl Checker {
     }
 
     /// A checker that does not answer as it must leaves the verdict unknown.
-    pub(crate) fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement {
-        match self.ask(&self.question(world, observed)) {
+    pub(crate) fn judge<N: ProgramNode>(
+        &self,
+        world: &World<AnyNode>,
+        observed: &Observed,
+    ) -> Judgement {
+        match self.ask(&self.question::<N>(world, observed)) {
             Ok(Answer::Pass) => Judgement::Holds,
             Ok(Answer::Unknown { reason }) => Judgement::Unknown(reason),
             Ok(Answer::Fail { rule, source, facts, event, time }) => {
@@ -148,7 +153,7 @@ impl Checker {
         }
     }
 
-    fn question(&self, world: &World<AnyNode>, observed: &Observed) -> String {
+    fn question<N: ProgramNode>(&self, world: &World<AnyNode>, observed: &Observed) -> String {
         let (counters, mut run) = (world.counters(), self.scenario.clone());
         if self.event_budget <= world.budgeted_events() || run["end"] == SimTime::MAX.as_nanos() {
             // The run was cut short, or it is an episode of a hunt, so the nodes did not have the rest of the time.
@@ -161,8 +166,8 @@ impl Checker {
         (run["messages"], run["bytes"]) =
             (counters.total().sent.into(), counters.total().bytes.into());
         run["forced_writes"] = counters.forced_writes.into();
-        let world = WorldRef::from(world).known::<Member>();
-        let size = |id| world.journal(id).as_written().map(|record| record.0.len()).sum::<usize>();
+        let world = WorldRef::from(world).known::<N>();
+        let size = |id| world.journal(id).as_written().map(N::record_bytes).sum::<usize>();
         run["journal_bytes"] =
             NodeId::all(world.node_count()).map(|id| (id.to_string(), size(id))).collect();
         let facts: Vec<&str> = observed.facts.iter().map(|fact| &**fact).collect();
@@ -251,7 +256,7 @@ fn of_journal(world: WorldRef<'_, Member>, id: NodeId) -> Json {
 }
 
 /// An entry of the history as a fact: its kind, its node and the rest.
-fn of_client(entry: HistoryEntry<Lines>) -> (&'static str, Option<NodeId>, Json) {
+fn of_client<P: OfBodies>(entry: HistoryEntry<P>) -> (&'static str, Option<NodeId>, Json) {
     let (kind, body) = match entry.what {
         HistoryKind::Invoke(request) => ("invoke", json!(request.json())),
         HistoryKind::Ok(reply) => ("ok", json!(reply.0.json())),

@@ -16,10 +16,8 @@ use orrery_sim::registration::Workload;
 use orrery_sim::{ClientId, OperationId};
 use serde_json::{Value as Json, json};
 
-use crate::body::{Body, Reply};
-use crate::member::Lines;
-
-type History<'a> = HistoryRef<'a, Lines>;
+use crate::body::{Body, OfBodies, Reply};
+use crate::from_replies::{self, FromReplies};
 
 /// The values that a request may have, by its type and their key.
 pub(crate) type RequestValues = BTreeMap<String, BTreeMap<String, Vec<Json>>>;
@@ -88,9 +86,26 @@ fn keyed(kind: &str, key: u64, client: ClientId, number: u64) -> Json {
     }
 }
 
+/// Reads a request as scenarios write it.
+pub(crate) fn request(test: Option<&Test>, written: &Json) -> Result<Body, String> {
+    let request = Body::of_operation(written)?;
+    test.map_or(Ok(()), |test| test.check_request(request.json()))?;
+    Ok(request)
+}
+
 /// Fills in the requests that depend on earlier replies.
-pub(crate) fn completion(test: Test) -> Completion<Lines> {
-    Completion::new(move |client, request: Body, history: History<'_>| {
+pub(crate) fn completion<P: OfBodies>(
+    test: Option<&Test>,
+    sources: Option<&FromReplies>,
+) -> Option<Completion<P>> {
+    match test {
+        Some(test) => Some(completion_of_workload(test.clone())),
+        None => sources.cloned().map(from_replies::completion),
+    }
+}
+
+fn completion_of_workload<P: OfBodies>(test: Test) -> Completion<P> {
+    Completion::new(move |client, request: Body, history: HistoryRef<'_, P>| {
         let mut earlier = history.iter().enumerate().rev().filter_map(|(place, entry)| {
             let reply = match entry.what {
                 HistoryKind::Invoke(_) => return None,
@@ -105,13 +120,17 @@ pub(crate) fn completion(test: Test) -> Completion<Lines> {
 }
 
 /// The request of the operation that ends at `place`.
-pub(crate) fn request_before(history: History<'_>, place: usize, id: OperationId) -> Option<&Body> {
+pub(crate) fn request_before<P: OfBodies>(
+    history: HistoryRef<'_, P>,
+    place: usize,
+    id: OperationId,
+) -> Option<&Body> {
     let mut asked = (0..place).rev().filter_map(|place| history.asked(place));
     asked.find(|(asked_id, _)| *asked_id == id).map(|(_, request)| request)
 }
 
 /// The history with each request beside its outcome.
-pub(crate) fn operations(history: History<'_>) -> Vec<Operation> {
+pub(crate) fn operations<P: OfBodies>(history: HistoryRef<'_, P>) -> Vec<Operation> {
     let (mut operations, mut open) = (Vec::<Operation>::new(), BTreeMap::new());
     for (position, entry) in history.iter().enumerate() {
         let moment = Moment { time: entry.time.as_nanos(), event: entry.event, position };
@@ -140,7 +159,11 @@ pub(crate) fn operations(history: History<'_>) -> Vec<Operation> {
 }
 
 /// Checks the history by the rules of the workload.
-pub(crate) fn judge(test: &Test, history: History<'_>, extent: Extent) -> Judgement {
+pub(crate) fn judge<P: OfBodies>(
+    test: &Test,
+    history: HistoryRef<'_, P>,
+    extent: Extent,
+) -> Judgement {
     let source = || format!("workload {}", test.workload.name());
     match test.judge(&operations(history), extent) {
         Finding::Holds => Judgement::Holds,
@@ -156,8 +179,8 @@ pub(crate) fn judge(test: &Test, history: History<'_>, extent: Extent) -> Judgem
 }
 
 /// Checks that the history is linearizable for the key-value store that the built-in protocols have.
-pub(crate) fn judge_store(
-    history: History<'_>,
+pub(crate) fn judge_store<P: OfBodies>(
+    history: HistoryRef<'_, P>,
     detail: Detail,
 ) -> Option<Result<Judgement, String>> {
     for entry in history {
@@ -175,7 +198,7 @@ pub(crate) fn judge_store(
     }
     let input = |request: &Body| store_input(request).expect("all requests are checked above");
     let output = |reply: &Reply| store_output(reply).expect("all replies are checked above");
-    let store = model::own::<Lines, _, _, _>("kv", kv::Model, input, output);
+    let store = model::own::<P, _, _, _>("kv", kv::Model, input, output);
     if detail == Detail::Blame { store.find_nonlinearizable(history) } else { store.judge(history) }
 }
 

@@ -17,14 +17,14 @@ use orrery_sim::{Bug, Monitor, Monitors, NodeId, Panel, WorldRef};
 use serde_json::Value as Json;
 
 use crate::body::Body;
+use crate::clients;
 use crate::host::Shared;
 use crate::member::{Config, Lines, Member, Run};
 use crate::monitors::{ElectionSafety, NodeProtocol};
 use crate::parameters::Parameters;
-use crate::{clients, from_replies};
 
 /// The most processes in a run. Each takes several of the 1,024 files that a program may usually open.
-const NODES: u32 = 100;
+pub(crate) const NODES: u32 = 100;
 
 const STATISTICS: [Statistic; 4] = [
     Statistic {
@@ -63,7 +63,7 @@ pub(crate) struct Processes {
 
 impl Processes {
     pub(crate) fn test(&self) -> Option<&Test> {
-        self.run.as_ref()?.test.as_ref()
+        self.run.as_ref()?.judges.test.as_ref()
     }
 }
 
@@ -146,9 +146,7 @@ impl Definition<Member> for Processes {
     }
 
     fn operation(&self, written: &Json) -> Result<Body, String> {
-        let request = Body::of_operation(written)?;
-        self.test().map_or(Ok(()), |test| test.check_request(request.json()))?;
-        Ok(request)
+        clients::request(self.test(), written)
     }
 
     fn generator(&self, workload: &Workload) -> Result<Generator<Body>, String> {
@@ -157,24 +155,15 @@ impl Definition<Member> for Processes {
     }
 
     fn completion(&self) -> Option<Completion<Lines>> {
-        match self.test() {
-            Some(test) => Some(clients::completion(test.clone())),
-            None => self.parameters.from_replies.clone().map(from_replies::completion),
-        }
+        clients::completion(self.test(), self.parameters.from_replies.as_ref())
     }
 
     fn entries(&self, nodes: u32) -> Vec<NodeId> {
         NodeId::all(nodes).collect()
     }
 
-    /// What a program tolerates is unknown, so a swarm draws whatever its scenario names.
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        FaultModel {
-            families: Family::ALL.to_vec(),
-            down_at_most: (nodes.saturating_sub(1) / 2).max(1),
-            drift_ppb: 1_000_000_000,
-            bears_harsh: true,
-        }
+        fault_model(nodes)
     }
 
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
@@ -203,5 +192,15 @@ impl Definition<Member> for Processes {
 
     fn codec(&self) -> Option<Codec> {
         Some(crate::transfer::codec())
+    }
+}
+
+/// What a program tolerates is unknown, so a swarm draws whatever its scenario names.
+pub(crate) fn fault_model(nodes: u32) -> FaultModel {
+    FaultModel {
+        families: Family::ALL.to_vec(),
+        down_at_most: (nodes.saturating_sub(1) / 2).max(1),
+        drift_ppb: 1_000_000_000,
+        bears_harsh: true,
     }
 }

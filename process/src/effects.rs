@@ -2,12 +2,10 @@
 
 use std::fmt::Write;
 
-use orrery_maelstrom::is_definite;
 use orrery_sim::{ClientId, Duration, OperationId};
 use serde::Deserialize;
-use serde_json::json;
 
-use crate::body::{Body, Raw, Reply, intern};
+use crate::body::{Body, Raw, intern};
 use crate::breach::{Breach, Cause};
 use crate::member::{Ctx, Message, Timer};
 use crate::names::Address;
@@ -157,7 +155,7 @@ impl ProcessNode {
             }
             (Stage::Init, _) => Err(wrong(format!("`init_ok`, with {INIT} as `in_reply_to`"))),
             (Stage::Greeted, GREETING) => {
-                if let Some((test, greeting)) = self.run.test.as_ref().zip(self.greeting()) {
+                if let Some((test, greeting)) = self.run.judges.test.as_ref().zip(self.greeting()) {
                     test.check_reply(&greeting, &line.body.content()).map_err(wrong)?;
                 }
                 self.stage = Stage::Ready;
@@ -173,20 +171,8 @@ impl ProcessNode {
         let Request { kind, is_retry, .. } = self.take_request(id)?;
         let reply = Body::of(line.body.content());
         let error = (reply.kind == "error").then(|| line.read::<Error>()).transpose()?;
-        let is_answer = |code| {
-            self.run.test.as_ref().is_some_and(|test| test.is_answer(&json!({"type": kind}), code))
-        };
-        let Some(Error { code }) = error.filter(|error| !is_answer(error.code)) else {
-            ctx.complete(id, Reply(reply));
-            return Ok(());
-        };
-        // The outcome has no place for the code and the text.
-        ctx.note(reply);
-        if is_definite(code) && !is_retry {
-            ctx.fail(id);
-        } else {
-            ctx.give_up(id);
-        }
+        let code = error.map(|error| error.code);
+        self.run.judges.end_operation(id, kind, is_retry, reply, code, ctx);
         Ok(())
     }
 

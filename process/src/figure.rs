@@ -39,7 +39,7 @@ pub(crate) fn label(data: Labelled<'_, Lines>) -> Option<String> {
     })
 }
 
-fn body(body: &Body) -> String {
+pub(crate) fn body(body: &Body) -> String {
     typed(body.kind, &body.without(&["type"]))
 }
 

@@ -30,7 +30,7 @@ pub(crate) fn of(program: &Program, checker: Option<&Command>) -> u128 {
     node ^ checker.map_or(0, of_command).rotate_left(1)
 }
 
-fn of_words(words: &[String]) -> u128 {
+pub(crate) fn of_words(words: &[String]) -> u128 {
     let roots = ["PYTHONPATH", "NODE_PATH"].into_iter().flat_map(folders_in).collect();
     let mut code = Code { files: BTreeSet::new(), roots };
     for word in words {

@@ -9,9 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
-use crate::body::{Body, Reply};
+use crate::body::{Body, OfBodies, Reply};
 use crate::clients::request_before;
-use crate::member::Lines;
 
 /// The sources of values, by the type of a request and their key in it.
 pub(crate) type FromReplies = BTreeMap<String, BTreeMap<String, Source>>;
@@ -35,12 +34,12 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    fn value(
+    fn value<P: OfBodies>(
         &self,
         key: &str,
         client: ClientId,
         request: &Json,
-        history: HistoryRef<'_, Lines>,
+        history: HistoryRef<'_, P>,
     ) -> Option<Json> {
         let key = self.key.as_deref().unwrap_or(key);
         let latest = history.iter().enumerate().rev().find_map(|(place, entry)| {
@@ -59,8 +58,8 @@ impl Source {
 }
 
 /// Fills in the values. It replaces those that a request has, so a shrunk run never uses a value that no node has given.
-pub(crate) fn completion(sources: FromReplies) -> Completion<Lines> {
-    Completion::new(move |client, request: Body, history: HistoryRef<'_, Lines>| {
+pub(crate) fn completion<P: OfBodies>(sources: FromReplies) -> Completion<P> {
+    Completion::new(move |client, request: Body, history: HistoryRef<'_, P>| {
         let Some(sources) = sources.get(request.kind) else { return request };
         let keys: Vec<&str> = sources.keys().map(String::as_str).collect();
         let mut fields = request.without(&keys);

@@ -12,7 +12,6 @@ use orrery_harness::{Case, Definition, Report};
 use orrery_maelstrom::{EVERY_ECHO, Extent};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
-use orrery_sim::step::Event;
 use orrery_sim::{Duration, DurationRange, Law, Node, NodeId, SimTime, World, WorldRef};
 use serde_json::Value as Json;
 
@@ -20,14 +19,16 @@ use crate::breach::Breach;
 use crate::checker::Checker;
 use crate::conversation::Conversation;
 use crate::definition::Processes;
+use crate::judges::{Judges, is_healed};
 use crate::libraries::failure;
-use crate::member::{Member, Run};
-use crate::monitors::{ELECTION_SAFETY, NODE_PROTOCOL, violation};
+use crate::member::{Lines, Member, Run};
+use crate::monitors::{ELECTION_SAFETY, NODE_PROTOCOL, require, violation};
 use crate::names::Names;
 use crate::node::Stage;
+use crate::parameters::Parameters;
 use crate::program::{Command, Mode, Program};
 use crate::real_time::RealTime;
-use crate::{AT_LIMIT, clients, lock, phases, probe, silence};
+use crate::{AT_LIMIT, lock, phases, probe, silence};
 
 /// A node on real sockets ends beyond so many names, so that no peer can fill the memory with them.
 const SERVED_NAMES: usize = 1_000_000;
@@ -40,21 +41,43 @@ pub(crate) struct Shared {
     /// The last run in real time, with the text of its case and its lag. A command that makes a run again, to describe it or to
     /// write its history, must see the same run.
     tape: Mutex<Option<(String, Tape, Duration)>>,
+    #[cfg(all(feature = "linux", not(target_family = "wasm")))]
+    pub linux: crate::linux::Cache,
     /// The moment after which no program is waited for.
     #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
     pub end: OnceLock<orrery_sandbox::Instant>,
+}
+
+impl Shared {
+    fn limited(&self, command: Command) -> Command {
+        Command { end: self.end.get().copied(), ..command }
+    }
+
+    pub(crate) fn judges(&self, parameters: &Parameters, case: &Case) -> Result<Judges, String> {
+        let checker = parameters.checker()?.map(|command| {
+            let command = self.limited(command);
+            let mut programs = lock(&self.programs);
+            let program = programs.entry((command.clone(), String::new()));
+            Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
+        });
+        Ok(Judges {
+            test: parameters.test(case.nodes, case.clients.count)?,
+            checker,
+            replies: parameters.replies.clone().unwrap_or_default(),
+        })
+    }
 }
 
 impl Processes {
     /// What the nodes of `case` share. The first call for a program starts it once.
     fn run_of(&self, case: &Case) -> Result<Run, String> {
         let parameters = &self.parameters;
-        let test = parameters.test(case.nodes, case.clients.count)?;
+        let judges = self.shared.judges(parameters, case)?;
         let configs = NodeId::all(case.nodes).map(|id| parameters.config_of(id)).collect();
         let mut names = Names {
             nodes: case.nodes,
             clients: case.clients.count,
-            has_services: parameters.services.unwrap_or(test.is_some()),
+            has_services: parameters.services.unwrap_or(judges.test.is_some()),
             is_from_zero: parameters.turns == Some(true) || parameters.as_maelstrom == Some(true),
         };
         let program = self.program(&names, &parameters.config_of(NodeId(1)))?;
@@ -63,35 +86,19 @@ impl Processes {
         names.is_from_zero = parameters.is_from_zero()?.unwrap_or(names.is_from_zero);
         let conversation = |id| Mutex::new(Conversation::new(Arc::clone(&program), names.of(id)));
         let conversations = NodeId::all(case.nodes).map(conversation).collect();
-        let checker = parameters.checker()?.map(|command| {
-            let command = self.limited(command);
-            let mut programs = lock(&self.shared.programs);
-            let program = programs.entry((command.clone(), String::new()));
-            Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
-        });
-        let replies = parameters.replies.clone().unwrap_or_default();
-        Ok(Run {
-            program,
-            names,
-            test,
-            checker,
-            replies,
-            configs,
-            conversations,
-            lag: OnceLock::new(),
-        })
+        Ok(Run { program, names, judges, configs, conversations, lag: OnceLock::new() })
     }
 
-    fn limited(&self, command: Command) -> Command {
-        Command { end: self.shared.end.get().copied(), ..command }
+    fn judges(&self) -> Option<&Judges> {
+        Some(&self.run.as_ref()?.judges)
     }
 
     fn checker(&self) -> Option<&Checker> {
-        self.run.as_ref()?.checker.as_ref()
+        self.judges()?.checker.as_ref()
     }
 
     fn program(&self, names: &Names, config: &Json) -> Result<Arc<Program>, String> {
-        let command = self.limited(self.parameters.command()?);
+        let command = self.shared.limited(self.parameters.command()?);
         if self.parameters.real_time == Some(true) {
             #[cfg(not(target_family = "wasm"))]
             crate::wasm::check_real_time(&command)?;
@@ -128,10 +135,10 @@ impl Processes {
 
 impl Host for Processes {
     fn hosting(&self, case: &Case) -> Result<Hosting, String> {
-        let Run { program, names, test, checker, .. } = self.run_of(case)?;
+        let Run { program, names, judges, .. } = self.run_of(case)?;
         let gaps = orrery_sandbox::gaps()
             .into_iter()
-            .filter(|_| program.embedded.is_none() || checker.is_some());
+            .filter(|_| program.embedded.is_none() || judges.checker.is_some());
         let mut remarks: Vec<String> = gaps.map(|gap| format!("not isolated: {gap}")).collect();
         remarks.extend(program.embedded.as_ref().and_then(|it| it.remark()).map(String::from));
         if self.parameters.kv_lab.is_some() {
@@ -144,7 +151,7 @@ impl Host for Processes {
         } else if names.is_from_zero {
             remarks.push(format!("the node that the program calls n0 is shown as n{}", case.nodes));
         }
-        let workload = test.map(|test| test.workload.name()).or(checker.map(|_| "checker"));
+        let workload = judges.name();
         Ok(Hosting { is_real_time: program.is_real_time(), workload, remarks })
     }
 
@@ -154,44 +161,18 @@ impl Host for Processes {
     }
 
     fn needs_whole_runs(&self) -> bool {
-        self.checker().is_some()
-            || self.test().is_some_and(|test| !test.final_requests().is_empty())
+        self.judges().is_some_and(Judges::need_whole_runs)
     }
 
     fn final_requests(&self, case: &Case) -> Vec<serde_json::Value> {
-        let test = self.run_of(case).ok().and_then(|run| run.test);
+        let test = self.run_of(case).ok().and_then(|run| run.judges.test);
         test.map(|test| test.final_requests()).unwrap_or_default()
     }
 
     fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {
         let (run, mut parameters) = (self.run_of(case)?, self.parameters.clone());
-        for nemesis in parameters.nemeses()? {
-            nemesis.plan(case, parameters.interval());
-        }
-        if let Some(distribution) = parameters.distribution()? {
-            distribution.apply(&mut case.links.default.latency);
-        }
-        if let Some(test) = &run.test {
-            phases::plan_final_reads(case, test);
-        }
-        if let Some((event, node)) = parameters.crash_event.take().zip(parameters.crash_node.take())
-        {
-            phases::plan_crash(case, event, node);
-        }
-        if let Some(mut names) = case.checks.invariants()
-            && !names.iter().any(|name| name == NODE_PROTOCOL)
-        {
-            names.push(String::from(NODE_PROTOCOL));
-            case.checks.set_invariants(Some(names));
-        }
-        // The case now says these itself, so that shrinking can change them.
-        (parameters.nemesis, parameters.nemesis_interval, parameters.latency_dist) =
-            (None, None, None);
-        // A scenario that is written from the case finds its programs, whichever folder it is in.
-        parameters.folder.get_or_insert_with(|| String::from("."));
-        if parameters.checker.is_some() {
-            parameters.checker_folder.get_or_insert_with(|| String::from("."));
-        }
+        phases::write_into(case, &mut parameters, run.judges.test.as_ref())?;
+        require(case, NODE_PROTOCOL);
         parameters.real_time = run.program.is_real_time().then_some(true);
         let prepared =
             Self { shared: Arc::clone(&self.shared), parameters, run: Some(Arc::new(run)) };
@@ -202,7 +183,7 @@ impl Host for Processes {
     fn begin(&self, case: &Case, world: &mut World<AnyNode>) -> Tape {
         let Some(run) = &self.run else { return Tape::default() };
         world.set_services(run.names.has_services.into());
-        if self.parameters.bound_clients.unwrap_or(run.test.is_some()) {
+        if self.parameters.bound_clients.unwrap_or(run.judges.test.is_some()) {
             world.bind_clients();
         }
         if self.parameters.as_maelstrom == Some(true)
@@ -265,24 +246,21 @@ impl Host for Processes {
     }
 
     fn judge_prefix(&self, history: HistoryRef<'_, AnyProtocol>) -> Judgement {
-        self.test()
-            .map_or(Judgement::Holds, |test| clients::judge(test, history.known(), Extent::Prefix))
+        self.judges().map_or(Judgement::Holds, |judges| {
+            judges.judge_history::<Lines>(history.known(), Extent::Prefix)
+        })
     }
 
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
         let step = world.last();
-        if matches!(&step.event, Event::Deed(outcome) if outcome.changed && outcome.client.is_none())
-        {
-            observed.last_fault = step.time;
+        if let Some(judges) = self.judges() {
+            judges.observe::<Member>(world, observed);
         }
         if self.parameters.real_time == Some(true) && self.parameters.as_maelstrom != Some(true) {
             silence::observe(world, observed);
         }
         let node = step.handled_by.and_then(|id| world.node(id));
         observed.had_leader |= node.is_some_and(|node| node.role() == "leader");
-        if let Some(checker) = self.checker() {
-            checker.observe(world, observed);
-        }
     }
 
     fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement {
@@ -290,20 +268,11 @@ impl Host for Processes {
         if let Some(failure) = unfinished_start(typed) {
             return Judgement::Violated(Box::new(failure));
         }
-        let is_healed =
-            !world.has_lasting_fault() && world.up().count() == world.node_count() as usize;
-        let extent = Extent::Whole { healed_at: is_healed.then(|| observed.last_fault.as_nanos()) };
-        let of_workload = self
-            .test()
-            .map_or(Judgement::Holds, |test| clients::judge(test, typed.history(), extent));
-        let of_checker =
-            self.checker().map_or(Judgement::Holds, |checker| checker.judge(world, observed));
-        let judgement = match (of_workload, of_checker) {
-            (first @ Judgement::Violated(_), _) | (first, Judgement::Holds) => first,
-            (_, second) => second,
-        };
+        let judgement = self
+            .judges()
+            .map_or(Judgement::Holds, |judges| judges.judge::<Member>(world, observed));
         // That a node hangs says more than that its echo is missing.
-        let may_hang = is_healed
+        let may_hang = is_healed(world)
             && !matches!(&judgement, Judgement::Violated(failure) if failure.rule != EVERY_ECHO);
         silence::of_a_node(world, observed)
             .filter(|_| may_hang)

@@ -11,6 +11,8 @@
 //!
 //! In real time, `real_time` takes the place of the last two. For WebAssembly, `wasm` takes the place of the processes.
 //!
+//! The module `linux` is a second protocol, for programs with sockets. It shares `body`, `clients`, `phases` and `judges`.
+//!
 //! The program `orrery` contains this crate:
 //!
 //! ```sh
@@ -33,10 +35,13 @@ mod figure;
 mod fingerprint;
 mod from_replies;
 mod host;
+mod judges;
 #[doc(hidden)]
 pub mod lab;
 #[doc(hidden)]
 pub mod libraries;
+#[cfg(all(feature = "linux", not(target_family = "wasm")))]
+mod linux;
 mod member;
 mod monitors;
 mod names;

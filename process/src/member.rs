@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use orrery_harness::host::OUTPUT;
-use orrery_maelstrom::{Services, Test};
+use orrery_maelstrom::Services;
 use orrery_sim::{
     ClientId, Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start,
     Value,
@@ -14,13 +14,12 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
 use crate::body::{Body, Raw, Reply, intern};
-use crate::checker::Checker;
 use crate::conversation::Conversation;
 use crate::figure;
+use crate::judges::{Judges, ProgramNode};
 use crate::names::Names;
 use crate::node::ProcessNode;
 use crate::program::Program;
-use crate::replies::Replies;
 use crate::wire::{ORRERY, Output};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,10 +41,7 @@ pub(crate) type Ctx<'a> = Context<'a, Lines>;
 pub(crate) struct Run {
     pub program: Arc<Program>,
     pub names: Names,
-    /// The workload, if there is one.
-    pub test: Option<Test>,
-    pub checker: Option<Checker>,
-    pub replies: Replies,
+    pub judges: Judges,
     /// The `config` of `init`, for each node that runs the program.
     pub configs: Vec<Json>,
     /// One for each node that runs the program.
@@ -56,22 +52,28 @@ pub(crate) struct Run {
 
 /// The configuration of a node. No two are equal, so that the explorer never treats nodes as interchangeable: it cannot
 /// rename nodes inside of a process.
-#[derive(Clone, Serialize)]
-pub(crate) struct Config {
+#[derive(Serialize)]
+pub(crate) struct Config<R = Run> {
     pub number: u32,
     #[serde(skip)]
-    pub run: Arc<Run>,
+    pub run: Arc<R>,
 }
 
-impl PartialEq for Config {
+impl<R> Clone for Config<R> {
+    fn clone(&self) -> Self {
+        Self { number: self.number, run: Arc::clone(&self.run) }
+    }
+}
+
+impl<R> PartialEq for Config<R> {
     fn eq(&self, other: &Self) -> bool {
         self.number == other.number
     }
 }
 
-impl Eq for Config {}
+impl<R> Eq for Config<R> {}
 
-impl fmt::Debug for Config {
+impl<R> fmt::Debug for Config<R> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         NodeId(self.number).fmt(f)
     }
@@ -179,6 +181,12 @@ impl Member {
             let body = json!({"type": kind, "peer": names.of(peer)});
             node.deliver(ORRERY, &body.to_string(), ctx);
         }
+    }
+}
+
+impl ProgramNode for Member {
+    fn record_bytes(record: &Raw) -> usize {
+        record.0.len()
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
+use orrery_harness::Case;
 use orrery_harness::report::is_same_rule;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{EventTime, Monitor, Node, NodeId, Step, Violation, WorldRef};
@@ -13,15 +14,27 @@ use crate::breach::{Breach, shortened};
 use crate::clients::request_before;
 use crate::libraries::failure;
 use crate::member::{Lines, Member, Run};
-use crate::{replies, traces};
+use crate::traces;
 
 /// The name of the invariant that no scenario can switch off.
 pub const NODE_PROTOCOL: &str = "Node Protocol";
+/// Its counterpart in the protocol `linux`.
+pub(crate) const PROGRAMS_DO_NOT_FAIL: &str = "Programs Do Not Fail";
 pub(crate) const ELECTION_SAFETY: &str = "Election Safety";
 
 /// Whether a failure of this rule is one of [`NODE_PROTOCOL`]. For the user of a library, these have other names.
 pub fn is_breach(rule: &str) -> bool {
-    is_same_rule(NODE_PROTOCOL, rule)
+    is_same_rule(NODE_PROTOCOL, rule) || rule == PROGRAMS_DO_NOT_FAIL
+}
+
+/// Adds an invariant to those that `case` names, unless it checks all.
+pub(crate) fn require(case: &mut Case, invariant: &str) {
+    if let Some(mut names) = case.checks.invariants()
+        && !names.iter().any(|name| name == invariant)
+    {
+        names.push(String::from(invariant));
+        case.checks.set_invariants(Some(names));
+    }
 }
 
 /// Programs keep the protocol, and their replies have the form that the workload requires.
@@ -33,9 +46,7 @@ pub(crate) struct NodeProtocol {
 
 impl NodeProtocol {
     fn malformed_reply(&mut self, run: &Run, world: WorldRef<'_, Member>) -> Option<Breach> {
-        // Under Maelstrom's rules, a malformed reply only makes the outcome of its operation unknown.
-        let test = run.test.as_ref().filter(|test| !test.as_maelstrom);
-        if test.is_none() && run.replies.is_empty() {
+        if run.judges.test.is_none() && run.judges.replies.is_empty() {
             return None;
         }
         let history = world.history();
@@ -43,11 +54,8 @@ impl NodeProtocol {
         new.clone().zip(history.range(new)).find_map(|(place, entry)| {
             let HistoryKind::Ok(reply) = entry.what else { return None };
             let request = request_before(history, place, entry.operation)?;
-            let reply = Some(reply.0).filter(|reply| reply.kind != "error")?;
-            let breach = replies::check(&run.replies, request, &reply).or_else(|| {
-                let expected = test?.check_reply(request.json(), reply.json()).err()?;
-                Some(Breach::new("gave a malformed reply", expected))
-            })?;
+            let reply = reply.0;
+            let breach = run.judges.check_reply(request, &reply)?;
             let library = run.program.command.library();
             let shown =
                 |body: &Body| library.map_or_else(|| body.text().into(), |it| it.body(body));
@@ -114,12 +122,12 @@ pub(crate) struct ElectionSafety {
     leaders: BTreeMap<u64, (NodeId, EventTime)>,
 }
 
-impl Monitor<Member> for ElectionSafety {
+impl<N: Node> Monitor<N> for ElectionSafety {
     fn name(&self) -> &'static str {
         ELECTION_SAFETY
     }
 
-    fn after(&mut self, step: &Step<Lines>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
+    fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let leader = world.node(id).filter(|node| node.role() == "leader");
         let Some(epoch @ 1..) = leader.map(Node::epoch) else { return Ok(()) };
@@ -129,14 +137,14 @@ impl Monitor<Member> for ElectionSafety {
         }
         let fact = |node, time| format!("{node} became leader of epoch {epoch} at {time}");
         Err(Violation {
-            rule: self.name(),
+            rule: ELECTION_SAFETY,
             source: "Raft, figure 3",
             facts: vec![fact(first, since), fact(id, step.when())],
             nodes: vec![first, id],
         })
     }
 
-    fn why_not_checked(&self, _: WorldRef<'_, Member>) -> Option<String> {
+    fn why_not_checked(&self, _: WorldRef<'_, N>) -> Option<String> {
         self.leaders.is_empty().then(|| "no node reported the role `leader` with an epoch".into())
     }
 }

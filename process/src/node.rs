@@ -167,7 +167,8 @@ impl ProcessNode {
         self.begin_event();
         self.current = Some(id);
         self.count_request(id, operation).is_retry |= !ctx.is_first_attempt();
-        let changed = self.run.test.as_ref().and_then(|test| test.on_the_wire(operation.json()));
+        let changed =
+            self.run.judges.test.as_ref().and_then(|test| test.on_the_wire(operation.json()));
         let mut body = changed.unwrap_or_else(|| Json::clone(operation.json()));
         body["msg_id"] = id.number.into();
         self.deliver(&id.client.to_string(), &numbers::write(body.to_string()), ctx);
@@ -185,7 +186,7 @@ impl ProcessNode {
 
     /// The request that the workload sends after `init`.
     pub(crate) fn greeting(&self) -> Option<Json> {
-        self.run.test.as_ref()?.greeting(&self.run.names.all())
+        self.run.judges.test.as_ref()?.greeting(&self.run.names.all())
     }
 
     fn continue_start(&mut self, ctx: &mut Ctx<'_>) {

@@ -265,6 +265,15 @@ impl Parameters {
         Ok(Some(self.command_of(words, &CHECKER, self.checker_readable.as_deref())))
     }
 
+    pub(crate) fn limits(&self) -> Limits {
+        let usual = Limits::default();
+        Limits {
+            memory: self.memory_limit.map_or(usual.memory, |limit| u64::from(limit) << 20),
+            cpu_seconds: self.cpu_limit.map_or(usual.cpu_seconds, u64::from),
+            ..usual
+        }
+    }
+
     /// A command whose process can import these Python `modules`.
     fn command_of(
         &self,
@@ -277,12 +286,7 @@ impl Parameters {
         if !modules.is_empty() {
             environment.push((String::from("PYTHONPATH"), String::from("{files}{inherited}")));
         }
-        let usual = Limits::default();
-        let limits = Limits {
-            memory: self.memory_limit.map_or(usual.memory, |limit| u64::from(limit) << 20),
-            cpu_seconds: self.cpu_limit.map_or(usual.cpu_seconds, u64::from),
-            ..usual
-        };
+        let limits = self.limits();
         let never = self.unreadable.clone().unwrap_or_default();
         let reads = readable.map(|only| Reads { only: only.to_vec(), never });
         Command {
@@ -297,7 +301,7 @@ impl Parameters {
 
 impl Words {
     /// The words of a command whose files are in `folder`. A process runs elsewhere, so paths become absolute.
-    fn as_command(&self, folder: Option<&str>) -> Result<Vec<String>, String> {
+    pub(crate) fn as_command(&self, folder: Option<&str>) -> Result<Vec<String>, String> {
         // On Windows, a backslash belongs to a path, and escapes nothing.
         const BACKSLASH: &str = if cfg!(windows) { r"\\" } else { r"\" };
         let folder = Path::new(folder.unwrap_or("."));

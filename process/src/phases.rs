@@ -10,10 +10,42 @@ use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::{ClientId, Duration, DurationRange, Law, NodeId, SimTime};
 use serde_json::Value as Json;
 
+use crate::parameters::Parameters;
+
 /// The address of a nemesis's draws among those of generated plans. Swarms use the numbers from 1.
 const STREAM: u32 = 0;
 /// The most faults of one nemesis.
 const FAULTS: u32 = 10_000;
+
+/// Writes into `case` what the parameters stand for, and removes that from them.
+pub(crate) fn write_into(
+    case: &mut Case,
+    parameters: &mut Parameters,
+    test: Option<&Test>,
+) -> Result<(), String> {
+    for nemesis in parameters.nemeses()? {
+        nemesis.plan(case, parameters.interval());
+    }
+    if let Some(distribution) = parameters.distribution()? {
+        distribution.apply(&mut case.links.default.latency);
+    }
+    if let Some(test) = test {
+        plan_final_reads(case, test);
+    }
+    if let Some((event, node)) = parameters.crash_event.take().zip(parameters.crash_node.take()) {
+        plan_crash(case, event, node);
+    }
+    // The case now says these itself, so that shrinking can change them.
+    parameters.nemesis = None;
+    parameters.nemesis_interval = None;
+    parameters.latency_dist = None;
+    // A scenario that is written from the case finds its programs, whichever folder it is in.
+    parameters.folder.get_or_insert_with(|| String::from("."));
+    if parameters.checker.is_some() {
+        parameters.checker_folder.get_or_insert_with(|| String::from("."));
+    }
+    Ok(())
+}
 
 /// A kind of fault that comes and goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

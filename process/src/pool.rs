@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use orrery_harness::definition::erased;
-use orrery_harness::{Case, CaseError, RunOptions, Runner, Subject};
+use orrery_harness::property::kernel::is_traced;
+use orrery_harness::{Case, CaseError, Registry, RunOptions, Runner, Subject};
 use orrery_sim::context::Effect;
 use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Duration, NodeId};
@@ -30,8 +31,8 @@ impl Pool {
     /// # Errors
     /// If the case cannot be run.
     pub fn slips(&self, case: &Case, needs_roles: bool) -> Result<Vec<String>, CaseError> {
-        let mut runner = self.tracing(case)?;
-        Ok(slips::of(&mut runner, Duration::from_nanos(case.stop_at.as_nanos()), needs_roles))
+        let length = Duration::from_nanos(case.stop_at.as_nanos());
+        self.diagnose(case, |runner| slips::of(runner, length, needs_roles))
     }
 
     /// The forms of the replies in a run.
@@ -40,7 +41,7 @@ impl Pool {
     /// If the case cannot be run.
     #[doc(hidden)]
     pub fn replies(&self, case: &Case) -> Result<traffic::ReplyFields, CaseError> {
-        Ok(traffic::replies(&mut self.tracing(case)?))
+        self.diagnose(case, traffic::replies)
     }
 
     /// The kinds of messages and timers that arrive in the beginning of a run.
@@ -49,7 +50,7 @@ impl Pool {
     /// If the case cannot be run.
     #[doc(hidden)]
     pub fn inputs(&self, case: &Case) -> Result<Vec<traffic::Input>, CaseError> {
-        Ok(traffic::inputs(&mut self.tracing(case)?))
+        self.diagnose(case, traffic::inputs)
     }
 
     /// Says what fills a run that has used up its events.
@@ -58,11 +59,23 @@ impl Pool {
     /// If the case cannot be run.
     #[doc(hidden)]
     pub fn flood(&self, case: &Case) -> Result<Option<String>, CaseError> {
-        Ok(traffic::flood(&mut self.tracing(case)?))
+        self.diagnose(case, traffic::flood)
+    }
+
+    /// Looks for mistakes in the handlers of a node. A traced program has none, and its replies are those of the scenario's client.
+    fn diagnose<T: Default>(
+        &self,
+        case: &Case,
+        find: impl FnOnce(&mut Runner) -> T,
+    ) -> Result<T, CaseError> {
+        let mut runner = self.tracing(case)?;
+        Ok(if is_traced(runner.definition()) { T::default() } else { find(&mut runner) })
     }
 
     fn tracing(&self, case: &Case) -> Result<Runner, CaseError> {
-        let definition = erased(Arc::<Processes>::clone(&self.0));
+        let registry = self.add_to(Registry::default());
+        let definition = registry.get(&case.protocol).and_then(|subject| subject.definition());
+        let definition = definition.unwrap_or_else(|| erased(Arc::<Processes>::clone(&self.0)));
         let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
         runner.trace();
         Ok(runner)
@@ -71,6 +84,14 @@ impl Pool {
     /// The protocol `process`, with the processes of this pool.
     pub fn subject(&self) -> Arc<dyn Subject> {
         orrery_harness::defined(Arc::<Processes>::clone(&self.0))
+    }
+
+    /// Adds the protocols of this crate, with the processes of this pool: `process`, and `linux` if that feature is on.
+    pub fn add_to(&self, registry: Registry) -> Registry {
+        let registry = registry.with(self.subject());
+        #[cfg(all(feature = "linux", not(target_family = "wasm")))]
+        let registry = registry.with(crate::linux::subject(Arc::clone(&self.0.shared)));
+        registry
     }
 
     /// The events of a run in which a node writes or syncs, or its disk answers. Each comes with its node.

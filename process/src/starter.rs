@@ -1,6 +1,25 @@
-//! The files that `orrery new node` writes: a library, a node that uses it, and a scenario.
+//! The files that `orrery new node` writes: a library, a node that uses it, and a scenario. Also those of `orrery new server`.
 
 use serde_json::json;
+
+/// A key-value server on sockets, in Python.
+pub const STORE_SERVER: &str = include_str!("../servers/store/server.py");
+/// Its client, for the protocol `linux`.
+pub const STORE_CLIENT: &str = include_str!("../servers/store/client.py");
+
+/// Both with a scenario, each after its path.
+pub const STORE: [(&str, &str); 3] = [
+    ("server.py", STORE_SERVER),
+    ("client.py", STORE_CLIENT),
+    (Starter::SCENARIO, include_str!("../servers/store/scenario.toml")),
+];
+
+/// The same for an installed Redis with Sentinel.
+pub const REDIS: [(&str, &str); 3] = [
+    ("node.sh", include_str!("../servers/redis/node.sh")),
+    ("client.py", include_str!("../servers/redis/client.py")),
+    (Starter::SCENARIO, include_str!("../servers/redis/scenario.toml")),
+];
 
 /// A node to start from, in one language.
 #[derive(Clone, Copy, Debug)]

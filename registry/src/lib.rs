@@ -13,7 +13,7 @@ use orrery_protocols::raft::{Message, Raft, Record, WithSessions};
 
 /// All protocols that come with Orrery.
 pub fn registry() -> Registry {
-    Registry::default()
+    let simulated = Registry::default()
         .with(registered::<orrery_protocols::ping::Ping>())
         .with(servable_as::<Raft, WithSessions<Message>, WithSessions<Record>>())
         .with(registered::<orrery_protocols::paxos::Paxos>())
@@ -68,8 +68,8 @@ pub fn registry() -> Registry {
         .with(registered::<orrery_systems::store::shards::Shards>())
         .with(registered::<orrery_systems::store::durability::Durability>())
         .with(registered::<orrery_systems::store::records::Records>())
-        .with(registered::<orrery_systems::service::Service>())
-        .with(orrery_process::subject())
+        .with(registered::<orrery_systems::service::Service>());
+    orrery_process::Pool::default().add_to(simulated)
 }
 
 /// The path and the text of each source file with planted bugs.

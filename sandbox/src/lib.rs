@@ -39,7 +39,7 @@ pub use page::{Cleanup, Instant, Process, gaps, restricts_reads, share, wait_for
 #[cfg(not(target_family = "wasm"))]
 pub use std::time::Instant;
 #[cfg(unix)]
-pub use unix::{Cleanup, gaps, restricts_reads, share};
+pub use unix::{Cleanup, gaps, restricts_reads, share, software_with};
 #[cfg(windows)]
 pub use windows::{Cleanup, gaps, restricts_reads, share};
 

@@ -1,4 +1,4 @@
-//! The keys `command` and `checker`, which name the programs of the protocol `process`.
+//! The keys that name the programs of the protocols `process` and `linux`.
 
 use std::path::Path;
 
@@ -9,14 +9,28 @@ use crate::tree::{Entry, Table, Text, Tree, Value};
 pub(crate) const COMMAND: &str = "command";
 /// The key of the program that judges runs.
 pub(crate) const CHECKER: &str = "checker";
+/// The key of a list with one command for each node.
+pub(crate) const COMMANDS: &str = "commands";
+/// The key of the program that turns requests into calls of a server.
+pub(crate) const CLIENT: &str = "client";
 /// The key of each program among the parameters, and that of its folder.
-pub(crate) const PROGRAMS: [(&str, &str); 2] = [(COMMAND, "folder"), (CHECKER, "checker_folder")];
+pub(crate) const PROGRAMS: [(&str, &str); 4] = [
+    (COMMAND, "folder"),
+    (COMMANDS, "folder"),
+    (CLIENT, "client_folder"),
+    (CHECKER, "checker_folder"),
+];
 const PARAMETERS: &str = "parameters";
 
 /// Moves the top-level commands of the scenario `file` into its parameters. The paths of a command in the file are
-/// relative to the file, and those of a command among the `overrides` to the current folder.
-pub(crate) fn move_to_parameters(document: &mut Tree, file: &str, overrides: &[Override]) {
-    for keys in PROGRAMS {
+/// relative to the file, and those of a command among the `overrides` to the current folder. `known` are the protocol's parameters.
+pub(crate) fn move_to_parameters(
+    document: &mut Tree,
+    file: &str,
+    overrides: &[Override],
+    known: &[String],
+) {
+    for keys in PROGRAMS.into_iter().filter(|(key, _)| known.iter().any(|name| name == key)) {
         move_one(document, keys, file, overrides);
     }
 }

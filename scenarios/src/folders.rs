@@ -6,7 +6,7 @@ use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
 use orrery_harness::Case;
 use serde_json::{Map, Value as Json};
 
-use crate::command::PROGRAMS;
+use crate::command::{COMMAND, COMMANDS, PROGRAMS};
 use crate::tree::{Table, Text, Tree, Value};
 
 /// The key by which a file says that its folders are relative to it, and not to the current folder.
@@ -120,7 +120,9 @@ pub(crate) fn resolve(document: &mut Tree, file: &str, is_saved: bool) {
         if let ("parameters" | "new_version", Value::Table(parameters)) =
             (entry.key.as_str(), &mut entry.value.value)
         {
-            for keys in PROGRAMS {
+            // These two share their folder.
+            let unused = if parameters.get(COMMANDS).is_some() { COMMAND } else { COMMANDS };
+            for keys in PROGRAMS.into_iter().filter(|(key, _)| *key != unused) {
                 resolve_one(parameters, keys, parent(file), is_relative);
             }
         }
@@ -154,10 +156,10 @@ fn resolve_one(
 
 /// Whether a word of `command` is the relative path of something in `folder`.
 fn has_file_of(folder: &Path, command: &Json) -> bool {
-    let words: Vec<&str> = match command {
-        Json::Array(words) => words.iter().filter_map(Json::as_str).collect(),
-        Json::String(line) => line.split_whitespace().chain([line.as_str()]).collect(),
-        _ => vec![],
-    };
-    words.into_iter().any(|word| Path::new(word).is_relative() && folder.join(word).exists())
+    let exists = |word: &str| Path::new(word).is_relative() && folder.join(word).exists();
+    match command {
+        Json::Array(parts) => parts.iter().any(|part| has_file_of(folder, part)),
+        Json::String(line) => exists(line) || line.split_whitespace().any(exists),
+        _ => false,
+    }
 }

@@ -187,11 +187,10 @@ impl Scenario {
             Some(_) => property_test::owner(&document, self.title(), registry, &mut problems),
             None => subject(&plain(&document), registry, &mut problems),
         };
-        if subject.is_some_and(|subject| {
-            read::parameter_names(subject).iter().any(|name| name == command::COMMAND)
-        }) {
+        let known = subject.map(read::parameter_names).unwrap_or_default();
+        if known.iter().any(|name| name == command::COMMAND) {
             crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
-            command::move_to_parameters(&mut document, &self.name, overrides);
+            command::move_to_parameters(&mut document, &self.name, overrides, &known);
         }
         for change in overrides {
             change.apply(&mut document, subject, &mut problems);
@@ -258,7 +257,12 @@ fn subject<'r>(
     }
     let known: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
     let problem = Problem::at(&place, format!("there is no protocol `{name}`"));
-    problems.push(problem.help(did_you_mean(name, &known, "protocols")));
+    problems.push(problem.help(match name {
+        "linux" => {
+            "it needs Linux on x86-64, and a build of Orrery with the feature `linux`".into()
+        }
+        _ => did_you_mean(name, &known, "protocols"),
+    }));
     None
 }
 

@@ -74,6 +74,7 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
             .and_then(|()| runs(requirement, assignment))
             .and_then(|()| kind(requirement, assignment.answer))
             .and_then(|()| hunt(&spec, assignment))
+            .and_then(|()| searches(&spec, assignment))
             .and_then(|()| points(requirement))
             .map_err(|mistake| Mistake {
                 path: format!("requirements.{at}.{}", mistake.path),
@@ -208,6 +209,16 @@ fn hunt(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
         return Ok(());
     };
     Err(Mistake { path: String::from("hunt.scenario"), message: error.to_string() })
+}
+
+fn searches(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
+    for (key, is_present) in
+        [(Hunt::KEY, spec.hunt.is_some()), ("explore", spec.requirement.explore.is_some())]
+    {
+        let message = "the programs of `linux` cannot be copied for a search: use more `seeds`";
+        ensure(!is_present || !assignment.is_for_servers(), key, message)?;
+    }
+    Ok(())
 }
 
 fn points(requirement: &Requirement) -> Result<(), Mistake> {

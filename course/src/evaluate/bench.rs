@@ -52,7 +52,7 @@ impl Bench<'_> {
     /// A bench that shares no process with this one. A process that is reused keeps its code and its global variables.
     pub(super) fn with_new_processes(&self) -> Self {
         let pool = self.end.map_or_else(Pool::default, Pool::until);
-        Self { registry: self.registry.clone().with(pool.subject()), pool, ..*self }
+        Self { registry: pool.add_to(self.registry.clone()), pool, ..*self }
     }
 
     pub(super) fn is_in_time(&self) -> bool {
@@ -87,14 +87,21 @@ impl Bench<'_> {
         let overrides = [&recipe.overrides, self.options.overrides].concat();
         let mut case = recipe.scenario.case(&self.registry, Some(recipe.seed), &overrides, &[])?;
         case.token = recipe.token();
-        if self.options.verify_below.is_some_and(|end| end <= recipe.seed) {
+        // Traced programs repeat only their failures anyway.
+        if self.options.verify_below.is_some_and(|end| end <= recipe.seed)
+            && !self.subject(&case).traces_programs()
+        {
             case.parameters["verify"] = false.into();
         }
         let (of_node, of_checker) = match self.assignment.answer {
             Answer::Checker => (self.tests, self.built.folder()),
             Answer::Node | Answer::Run => (self.built.folder(), self.tests),
         };
-        for (key, root) in [("folder", of_node), ("checker_folder", of_checker)] {
+        let mut folders = vec![("folder", of_node), ("checker_folder", of_checker)];
+        if !case.parameters["client"].is_null() {
+            folders.push(("client_folder", self.tests));
+        }
+        for (key, root) in folders {
             let folder =
                 case.parameters[key].as_str().map_or_else(|| root.into(), |path| root.join(path));
             case.parameters[key] = folder.display().to_string().into();

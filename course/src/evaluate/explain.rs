@@ -266,7 +266,9 @@ fn for_working_folder(bench: &Bench<'_>, case: &Case, text: &str) -> Option<Stri
     for (key, value) in table {
         let toml::Value::String(text) = value else { continue };
         *text = bench.relative(case.parameters[key].as_str().unwrap_or(text));
-        if has_relative_folders && ["folder", "checker_folder"].contains(&key.as_str()) {
+        if has_relative_folders
+            && ["folder", "client_folder", "checker_folder"].contains(&key.as_str())
+        {
             // The file will be one level below the working folder.
             *text = if text == "." { "..".into() } else { format!("../{text}") };
         }

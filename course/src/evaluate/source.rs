@@ -33,6 +33,10 @@ struct Name<'a> {
 impl Source {
     /// `None` unless the answer is a student's node.
     pub(super) fn of(assignment: &Assignment, built: &Built) -> Option<Self> {
+        // A server uses no library, and has no handlers.
+        if assignment.is_for_servers() {
+            return None;
+        }
         let language = Language::ALL
             .into_iter()
             .find(|it| it.command() == built.command && built.files.contains_key(it.main_file()))?;

@@ -39,7 +39,7 @@ impl Service {
         let definition = prepared(definition, case)?;
         let Some(codec) = definition.codec() else {
             return Err(Error(format!(
-                "`{}` runs only in the simulator. `raft` and programs can be served, and so can a protocol of yours that is \
+                "`{}` runs only in the simulator. `raft` and `process` can be served, and so can a protocol of yours that is \
                  registered with `servable`",
                 definition.name()
             )));

@@ -74,6 +74,7 @@ fn begin(
     case: &Case,
     from: Option<u64>,
 ) -> Result<(Runner, Runner), CaseError> {
+    crate::run::kernel::refuse_traced(definition, "an exploration")?;
     let Some(event) = from else {
         let mut planned = Runner::new(definition, case, &RunOptions::default())?;
         let calm = Item {

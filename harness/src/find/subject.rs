@@ -86,6 +86,12 @@ pub trait Subject: Send + Sync {
         false
     }
 
+    /// Whether those programs are [traced](crate::run::kernel::is_traced).
+    #[doc(hidden)]
+    fn traces_programs(&self) -> bool {
+        self.definition().is_some_and(|definition| crate::run::kernel::is_traced(&*definition))
+    }
+
     /// How the nodes of `case` run, if they are programs outside of the simulator.
     ///
     /// # Errors

@@ -3,7 +3,8 @@
 use orrery_sim::buggify::Site;
 use serde_json::Value as Json;
 
-use super::case::Case;
+use super::case::{Case, CaseError};
+use super::definition::Definition;
 pub use super::panics::NodeFailure;
 
 /// The revision of the kernel's rules. A saved failure is replayed by the rules under which it was found.
@@ -31,4 +32,24 @@ pub const LONG_PREEMPTION: Site = Site {
 
 pub(crate) fn revision_of(case: &Case) -> Option<u32> {
     case.parameters.get(REVISION_PARAMETER).and_then(Json::as_u64)?.try_into().ok()
+}
+
+/// Whether the nodes are machines whose programs are traced. Such a run takes seconds, and shows no state.
+pub fn is_traced(definition: &dyn Definition) -> bool {
+    definition.host().is_some() && definition.test_settings().has_kernel
+}
+
+/// Refuses a search that copies its nodes again and again. `search` is its name, with an article.
+///
+/// # Errors
+/// If the programs are [traced](is_traced).
+pub fn refuse_traced(definition: &dyn Definition, search: &str) -> Result<(), CaseError> {
+    if !is_traced(definition) {
+        return Ok(());
+    }
+    Err(CaseError(format!(
+        "{search} copies its nodes thousands of times, and the programs of `{}` cannot be copied: \
+         give the scenario a `swarm`, and use `orrery sweep`",
+        definition.name()
+    )))
 }

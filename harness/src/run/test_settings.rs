@@ -31,6 +31,11 @@ pub struct TestSettings {
 }
 
 impl TestSettings {
+    /// For [traced](super::kernel::is_traced) programs. They cannot recognize a retry, and would execute it again.
+    pub fn of_traced_programs() -> Self {
+        Self { never_retries: true, has_kernel: true, ..Self::default() }
+    }
+
     /// Whether outages have a shortest length.
     pub(crate) fn has_shortest_outage(&self) -> bool {
         self.outages.as_ref().is_some_and(|lengths| lengths.start > Duration::ZERO)

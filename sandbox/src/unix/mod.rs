@@ -17,5 +17,6 @@ pub(crate) use enclosure::Enclosure;
 pub(crate) use ending::describe;
 pub use gaps::{gaps, restricts_reads};
 pub(crate) use program::find;
+pub use readable::software_with;
 pub use spawn::share;
 pub(crate) use spawn::start;

@@ -71,26 +71,33 @@ pub(super) fn of(reads: &Reads, environment: &Environment, enclosure: &Enclosure
     readable
 }
 
-fn software(environment: &Environment) -> Vec<PathBuf> {
+/// The system's software, and that of the prefixes in which these `programs` are installed. Some paths may not exist.
+#[doc(hidden)]
+pub fn software_with(programs: &[PathBuf]) -> Vec<PathBuf> {
     let mut paths: Vec<_> = SYSTEM.iter().map(PathBuf::from).collect();
     paths.extend(entries(Path::new("/etc")).filter(|path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         SETTINGS.iter().any(|start| name.starts_with(start))
     }));
-    let mut tools: Vec<_> =
-        TOOLS.iter().filter_map(|name| program::locate(name, environment)).collect();
-    tools.extend(resolved(&tools));
-    for prefix in tools.iter().filter_map(|tool| tool.parent()?.parent()) {
+    for prefix in programs.iter().filter_map(|program| program.parent()?.parent()) {
         if MARKERS.iter().any(|marker| prefix.join(marker).exists()) {
             paths.push(prefix.to_owned());
         } else {
             paths.extend(PARTS.iter().map(|part| prefix.join(part)));
         }
     }
+    paths.extend_from_slice(programs);
+    paths
+}
+
+fn software(environment: &Environment) -> Vec<PathBuf> {
+    let mut tools: Vec<_> =
+        TOOLS.iter().filter_map(|name| program::locate(name, environment)).collect();
+    tools.extend(resolved(&tools));
+    let mut paths = software_with(&tools);
     let variable = |name| environment.get(OsStr::new(name)).map(PathBuf::from);
     paths.extend(variable("RUSTUP_HOME").or_else(|| Some(variable("HOME")?.join(".rustup"))));
     paths.extend(variable("HOME").map(|home| home.join(".tool-versions")));
-    paths.extend(tools);
     paths
 }
 

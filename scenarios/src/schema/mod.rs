@@ -94,8 +94,10 @@ fn properties(protocols: &[&str]) -> Json {
         "title": text("What happens, in one line."),
         "about": text("What to watch for."),
         "protocol": { "enum": protocols, "description": "The protocol that the nodes run." },
-        "command": { "type": ["string", "array"], "items": { "type": "string" }, "description": "The program of the protocol `process`, with paths relative to this file." },
-        "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process`." },
+        "command": { "type": ["string", "array"], "items": { "type": "string" }, "description": "The program of the protocol `process` or `linux`, with paths relative to this file." },
+        "commands": { "type": "array", "items": { "type": "string" }, "description": "One command for each node of the protocol `linux`." },
+        "client": text("The program that carries out the requests of the protocol `linux`."),
+        "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process` or `linux`." },
         "nodes": whole("How many nodes: n1 to nN. Required unless the parameters list parts."),
         "seed": whole("The default seed. It determines all random values."),
         "one_seed": flag("Whether only the run of `seed` must have the expected verdict."),
@@ -138,18 +140,26 @@ fn properties(protocols: &[&str]) -> Json {
         "expect": table("The expected result of the run.", &[], json!({
             "verdict": { "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." },
         })),
-        "notes": list(
-            table("A sentence that is shown when something happens.", &["when", "say"], json!({
+        "notes": notes(),
+        "plan": list(reference("item"), "The faults and requests of the run."),
+        "compare": compared(protocols),
+    })
+}
+
+fn notes() -> Json {
+    list(
+        table(
+            "A sentence that is shown when something happens.",
+            &["when", "say"],
+            json!({
                 "when": reference("predicate"),
                 "say": text("The sentence. Words in braces are replaced by fields of the event: `{node}`."),
                 "with": { "type": "object", "description": "The keys of `settings` that the sentence depends on, each with the value or the values for which it is true." },
                 "without_bugs": list(json!({ "type": "string" }), "The planted bugs that make the sentence false. With one of them, it is not shown."),
-            })),
-            "The narration of the run.",
+            }),
         ),
-        "plan": list(reference("item"), "The faults and requests of the run."),
-        "compare": compared(protocols),
-    })
+        "The narration of the run.",
+    )
 }
 
 fn settings() -> Json {

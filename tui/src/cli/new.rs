@@ -37,6 +37,8 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
         }
         #[cfg(feature = "builtin")]
         NewWhat::Node { name, language } => node(Path::new(name), *language, output)?,
+        #[cfg(feature = "builtin")]
+        NewWhat::Server { name, redis } => server(Path::new(name), *redis, output)?,
         NewWhat::Protocol { name, git } => {
             let folder = Path::new(name);
             if folder.exists() {
@@ -91,9 +93,28 @@ fn node(
             format!("build it:    (cd {folder} && {build})")
         })?;
     }
-    let (command, scenario) = (environment::command(), shell_path(folder.join(Starter::SCENARIO)));
+    tell_commands(folder, 100, output)
+}
+
+#[cfg(feature = "builtin")]
+fn server(folder: &Path, is_redis: bool, output: &mut Output) -> Result<(), CliError> {
+    use orrery_process::starter::{REDIS, STORE};
+
+    if folder.exists() {
+        return Err(exists(folder));
+    }
+    for (path, text) in if is_redis { REDIS } else { STORE } {
+        write(&folder.join(path), text, output)?;
+    }
+    tell_commands(folder, 20, output)
+}
+
+#[cfg(feature = "builtin")]
+fn tell_commands(folder: &Path, seeds: u32, output: &mut Output) -> Result<(), CliError> {
+    let command = environment::command();
+    let scenario = shell_path(folder.join(orrery_process::starter::Starter::SCENARIO));
     output.line(format!("run it:      {command} run {scenario}"))?;
-    Ok(output.line(format!("many seeds:  {command} sweep {scenario} --seeds 0..100"))?)
+    Ok(output.line(format!("many seeds:  {command} sweep {scenario} --seeds 0..{seeds}"))?)
 }
 
 /// The option that makes cargo use Orrery from the folder in which this program was built, if it still exists. It needs

@@ -81,7 +81,11 @@ impl Resolved {
 
     fn search_command(&self) -> String {
         let command = environment::command();
-        if self.case.parameters["raft_lab"].is_null() && self.case.parameters["kv_lab"].is_null() {
+        if self.subject.traces_programs() {
+            format!("{command} sweep {} --seeds 0..20", shell_path(self.scenario.name()))
+        } else if self.case.parameters["raft_lab"].is_null()
+            && self.case.parameters["kv_lab"].is_null()
+        {
             format!("{command} hunt {}", shell_path(self.scenario.name()))
         } else {
             format!("{command} test")

@@ -5,6 +5,7 @@ mod bad_nodes;
 mod commands;
 mod kv_labs;
 mod languages;
+mod linux;
 mod maelstrom;
 mod raft_lab;
 mod real;

@@ -44,8 +44,8 @@ fn scenarios() -> Vec<String> {
     // Programs need an interpreter, so their own crate tests their labels.
     let mut missing: Vec<String> = registry
         .all()
+        .filter(|subject| !subject.runs_programs())
         .map(|subject| subject.name().to_string())
-        .filter(|name| name != "process")
         .collect();
     for name in catalogue.names() {
         let Ok(case) = catalogue.load(name).unwrap().case(&registry, None, &[], &[]) else {

@@ -104,6 +104,9 @@ impl Search<'_> {
         if self.is_goal || self.is_late_panic || self.options.runs == 0 {
             return false;
         }
+        if self.subject.traces_programs() {
+            return false;
+        }
         // The adapter of a lab has its own clients and time limits.
         if ["raft_lab", "kv_lab"].iter().any(|lab| !first.parameters[lab].is_null()) {
             return false;

@@ -118,9 +118,10 @@ impl<'a> Search<'a> {
         self.is_goal && self.control.is_none()
     }
 
-    /// Whether the failure is that of a `check.never`. What can happen to fewer nodes is another question.
+    /// What can happen to fewer nodes is another question than that of a `check.never`. Traced programs name their peers themselves.
     pub(super) fn keeps_nodes(&self) -> bool {
-        self.best.checks.never().iter().any(|rule| rule.name() == self.wanted.rule)
+        self.subject.traces_programs()
+            || self.best.checks.never().iter().any(|rule| rule.name() == self.wanted.rule)
     }
 
     /// Whether the clients of `case` must keep drawing operations. A goal that recurs needs that. So does any missed goal

@@ -212,7 +212,9 @@ impl<'a> Sweep<'a> {
                 }
                 let seed = header.shard.seed(&seeds, place);
                 let case = Case { seed, token: String::new(), ..case.clone() };
-                let run = subject.run_with_checklist(&case, &RunOptions::default());
+                // Other programs are repeated in every run.
+                let check_purity = place == 0 && subject.traces_programs();
+                let run = subject.run_with_checklist(&case, &RunOptions { check_purity });
                 let outcome = run.map(|(report, checklist)| {
                     let outcome = Outcome::of(&header, report, &checklist, token);
                     Run::new(outcome, checklist.into_results())

@@ -45,6 +45,17 @@ pub trait Host {
     /// Repeats the calls of a run that has ended. Returns a failure if a program answers differently.
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure>;
 
+    /// Like [`verify`](Self::verify), for programs that are too slow to repeat in every run. It is called after all checks, if the
+    /// run has a `failure` or is to [check purity](crate::RunOptions::check_purity).
+    fn confirm(&self, _world: &World<AnyNode>, _failure: Option<&Failure>) -> Option<Failure> {
+        None
+    }
+
+    /// Why a run that has ended cannot pass, whatever its checks say.
+    fn why_incomplete(&self, _case: &Case, _observed: &Observed) -> Option<String> {
+        None
+    }
+
     /// The name of what the history is checked for; `None` if nothing is.
     fn workload(&self) -> Option<&'static str>;
 
@@ -138,10 +149,11 @@ pub(crate) struct Hosted {
     reactions: u64,
     /// Whether the run was ended early, so that only safety can be judged.
     is_cut_short: bool,
+    pub checks_purity: bool,
 }
 
 impl Hosted {
-    pub(crate) fn new(tape: Tape) -> Self {
+    pub(crate) fn new(tape: Tape, checks_purity: bool) -> Self {
         Self {
             tape,
             observed: Observed::default(),
@@ -149,6 +161,7 @@ impl Hosted {
             instant: (SimTime::ZERO, 1),
             reactions: 0,
             is_cut_short: false,
+            checks_purity,
         }
     }
 

@@ -32,6 +32,7 @@ impl Runner {
             self.check_goals_reached();
         }
         self.check_triggers_fired();
+        self.confirm_programs();
 
         // The checklist decides whether a run without a failure has checked enough to pass.
         self.properties = self.results(&judgements, early_end);
@@ -69,6 +70,20 @@ impl Runner {
         let mut versions = std::iter::once(&self.definition).chain(&self.new_version);
         if let Some(failure) = versions.find_map(|version| version.host()?.verify(&self.world)) {
             self.failure = Some(failure);
+        }
+    }
+
+    /// Repeats slow programs if the verdict needs that, and asks their host whether the run may pass.
+    fn confirm_programs(&mut self) {
+        let Some((host, hosted)) = self.definition.host().zip(self.hosted.as_ref()) else { return };
+        self.incomplete.extend(host.why_incomplete(&self.case, &hosted.observed));
+        if self.failure.is_none() && !hosted.checks_purity {
+            return;
+        }
+        let mut versions = std::iter::once(&self.definition).chain(&self.new_version);
+        let failure = self.failure.as_ref();
+        if let Some(difference) = versions.find_map(|it| it.host()?.confirm(&self.world, failure)) {
+            self.failure = Some(difference);
         }
     }
 

@@ -153,7 +153,9 @@ impl Runner {
             membership: definition.membership(case.nodes),
             conformance: conformance.map(OptionalCheck::new),
             oracles: oracles.map(OptionalCheck::new),
-            hosted: definition.host().map(|host| Hosted::new(host.begin(&case, &mut world))),
+            hosted: definition
+                .host()
+                .map(|host| Hosted::new(host.begin(&case, &mut world), options.check_purity)),
             definition,
             case: Arc::new(case),
             world,

@@ -102,6 +102,7 @@ pub(super) fn draw_case(
         vocabulary: definition.vocabulary(),
         // Further faults would exceed the swarm that a test states.
         aims_at_kernel: settings.has_kernel && !settings.has_own_swarm,
+        keeps_to_swarm: !definition.is_property_test(),
     };
     let mut case = swarm::draw_with(&case, &limits, &names, &definition.groups(), upgrades)?;
     if settings.never_retries {

@@ -58,19 +58,38 @@ impl Faults<'_> {
         }
         // A store creates its files before the other faults begin.
         if draw.below(4) != 0 {
-            self.series(0, SimTime::ZERO, draw);
+            self.series(0, SimTime::ZERO, CRASHES, draw);
         }
         let count = 1 + draw.below(SERIES);
+        self.spread_series(count, CRASHES, draw);
+    }
+
+    /// Aims those crashes that the swarm allows and has not drawn. Its items begin at `first`.
+    pub(super) fn remaining_crashes_at_disk_calls(&mut self, first: usize) {
+        let items = self.case.plan.items[first..].iter();
+        let drawn = items.filter(|item| matches!(item.action, Action::Crash { .. })).count();
+        let left = u64::from(self.swarm.count(Family::Crash)).saturating_sub(drawn as u64);
+        let draw = &mut stream(self.randomness, purpose::DISK_CALLS);
+        // Some bugs need a process that lives long.
+        if left == 0 || draw.below(4) == 0 {
+            return;
+        }
+        let count = 1 + draw.below(left.min(SERIES));
+        self.spread_series(count, (left / count).min(CRASHES), draw);
+    }
+
+    /// Adds `count` series of at most so many `crashes`, each in its own part of the time of the faults.
+    fn spread_series(&mut self, count: u64, crashes: u64, draw: &mut Draw<'_>) {
         for (number, (from, until)) in (1..).zip(parts((self.swarm.from, self.swarm.until), count))
         {
             let delay = draw.between(DurationRange::new(Duration::ZERO, until.since(from)));
-            self.series(number, from.saturating_add(delay), draw);
+            self.series(number, from.saturating_add(delay), crashes, draw);
         }
     }
 
-    fn series(&mut self, number: u64, from: SimTime, draw: &mut Draw<'_>) {
+    fn series(&mut self, number: u64, from: SimTime, crashes: u64, draw: &mut Draw<'_>) {
         let mut call = disk_call(if from == SimTime::ZERO { IN_START } else { LATER }, draw);
-        for place in 1..=CRASHES {
+        for place in 1..=crashes {
             let name = format!("disk-crash-{number}-{place}");
             if !self.crash_at(call, from, &name, draw) || draw.below(2) == 0 {
                 return;

@@ -89,7 +89,9 @@ pub(crate) fn draw_with(
         if upgrades {
             faults.upgrades();
         }
-        if names.aims_at_kernel {
+        if names.aims_at_kernel && names.keeps_to_swarm {
+            faults.remaining_crashes_at_disk_calls(first);
+        } else if names.aims_at_kernel {
             faults.crashes_at_disk_calls();
             faults.long_preemptions();
         }

@@ -30,6 +30,8 @@ pub(crate) struct Names {
     pub vocabulary: Option<Vocabulary>,
     /// Whether faults use the probes and the site of a [simulated kernel](crate::run::kernel).
     pub aims_at_kernel: bool,
+    /// Whether those faults stay within the counts and the time of the swarm.
+    pub keeps_to_swarm: bool,
 }
 
 /// The moments that the faults of a run can wait for.

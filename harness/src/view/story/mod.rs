@@ -18,6 +18,7 @@ mod slice;
 mod suspect;
 pub(crate) mod table;
 mod trace;
+mod traced;
 mod wording;
 
 use std::collections::BTreeSet;
@@ -104,9 +105,14 @@ impl Story {
         let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
         let is_episode = case.is_episode();
         let is_narrated = extras == Extras::Narration;
-        let mut selection = Selection::new(&trace, &slice, is_episode, is_narrated);
+        let is_traced = crate::run::kernel::is_traced(definition);
+        let mut selection = if is_traced {
+            Selection::of_traced_programs(&trace, &slice, is_narrated)
+        } else {
+            Selection::new(&trace, &slice, is_episode, is_narrated)
+        };
         let has_kernel = definition.test_settings().has_kernel;
-        if has_kernel {
+        if has_kernel && !is_traced {
             selection.add_writes_before_crashes();
             selection.add_inputs_of_writes();
         }
@@ -123,6 +129,7 @@ impl Story {
                 is_episode,
                 is_narrated,
                 has_kernel,
+                is_traced,
                 suspect: suspect.as_ref(),
             };
             writer.entries(&scenes)

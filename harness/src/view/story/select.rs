@@ -10,6 +10,7 @@ use super::changes::Change;
 use super::event::{Event, Input};
 use super::slice::Slice;
 use super::trace::Trace;
+use super::traced;
 
 /// The events of a story, unless its faults or the moves of its episode need more.
 pub(super) const EVENTS: usize = 16;
@@ -52,12 +53,8 @@ pub(super) struct Selection<'a> {
 }
 
 impl<'a> Selection<'a> {
-    pub(super) fn new(
-        trace: &'a Trace,
-        slice: &'a Slice,
-        is_episode: bool,
-        is_narrated: bool,
-    ) -> Self {
+    /// The evidence, and the narrated events if these are wanted.
+    fn of_evidence(trace: &'a Trace, slice: &'a Slice, is_narrated: bool) -> Self {
         let mut selection = Self {
             trace,
             slice,
@@ -75,7 +72,35 @@ impl<'a> Selection<'a> {
             selection.groups.entry(selection.group(event)).or_default().push(event.number);
         }
         let narrated = trace.events.iter().rev().filter(|event| is_narrated && event.is_narrated);
-        selection.shown.extend(narrated.clone().take(NARRATED).map(|event| event.number));
+        selection.shown.extend(narrated.take(NARRATED).map(|event| event.number));
+        selection
+    }
+
+    pub(super) fn of_traced_programs(
+        trace: &'a Trace,
+        slice: &'a Slice,
+        is_narrated: bool,
+    ) -> Self {
+        let mut selection = Self::of_evidence(trace, slice, is_narrated);
+        selection.add_faults(Event::is_fault);
+        selection.add_writes_before_crashes();
+        selection.shown.extend(traced::needed(trace, &slice.evidence));
+        for number in traced::helpful(trace, &slice.evidence) {
+            if selection.shown.len() < EVENTS && selection.shown.insert(number) {
+                selection.spare.push(number);
+            }
+        }
+        selection
+    }
+
+    pub(super) fn new(
+        trace: &'a Trace,
+        slice: &'a Slice,
+        is_episode: bool,
+        is_narrated: bool,
+    ) -> Self {
+        let mut selection = Self::of_evidence(trace, slice, is_narrated);
+        let narrated = trace.events.iter().filter(|event| is_narrated && event.is_narrated);
         if narrated.count() >= WHOLE_NARRATION {
             selection.add_faults(Event::is_crash);
         } else if is_episode {

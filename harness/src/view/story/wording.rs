@@ -19,7 +19,7 @@ use super::relevance::{Relevance, Tie};
 use super::scenes::Scene;
 use super::select::Selection;
 use super::trace::Trace;
-use super::{answers, new_role};
+use super::{answers, new_role, traced};
 use crate::compat::failure::Citations;
 use crate::run::readable::readable;
 use crate::run::words::Words;
@@ -41,6 +41,7 @@ const PRINTED_LINES: usize = 4;
 /// So large an epoch mostly encodes a ballot, which a note or a field names better.
 const ENCODED: u64 = 1_000;
 
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Writer<'a> {
     pub trace: &'a Trace,
     pub selection: &'a Selection<'a>,
@@ -50,6 +51,8 @@ pub(super) struct Writer<'a> {
     pub is_narrated: bool,
     /// A program on a simulated kernel also fails by an error, an exit or a refused call.
     pub has_kernel: bool,
+    /// The notes and the state of a traced program are only its output.
+    pub is_traced: bool,
     /// The first suspect event, and what is suspect about it.
     pub suspect: Option<&'a (u64, String)>,
 }
@@ -132,7 +135,7 @@ impl Writer<'_> {
         }
         entry.input.extend(self.object(event).map(|object| format!(" {}", one_line(&object))));
         // A protocol with one timer needs no name for it.
-        if entry.input == Row::timer_title("-") {
+        if entry.input == Row::timer_title("-") || self.is_traced && event.input == Input::Timer {
             entry.input = "timer".into();
         }
         // The cause is often the failing step itself, or what a restart has forgotten.
@@ -142,20 +145,12 @@ impl Writer<'_> {
         if *has_panicked {
             parts.add_new(Need::Essential, if self.has_kernel { "fails" } else { "panics" });
         }
-        if let Some(role) = role_and_epoch(row, event, cells.is_some()) {
+        if let Some(role) = role_and_epoch(row, event, cells.is_some() && !self.is_traced) {
             parts.add_new(Need::Essential, &role);
         }
-        add_cells(&mut parts, cells.as_deref().unwrap_or_default(), event, self.relevance);
-        let is_drawn = cells.is_some() && !parts.list.is_empty();
-        for note in row.notes.iter().take(PARTS) {
-            if is_drawn && terms(note).take(1).all(|kind| parts.said.contains(&kind)) {
-                continue;
-            }
-            let need = if is_drawn { Need::Optional } else { Need::Useful };
-            parts.add_new(need, &clipped(note, 2 * WIDTH));
+        if !self.is_traced {
+            self.add_state(&mut parts, scene, is_suspect);
         }
-        let is_told = cells.is_some() && (!parts.list.is_empty() || !event.answers.is_empty());
-        self.add_fields(&mut parts, row, is_told && !is_suspect);
         self.add_writes(&mut parts, event, cells.is_some());
         for answer in answers(row).iter().take(PARTS) {
             parts.push(Part::new(Need::Essential, &clipped(answer, 2 * WIDTH)));
@@ -179,6 +174,22 @@ impl Writer<'_> {
             entry.below.push((DOUBT, format!("suspect step: {}", one_line(doubt))));
         }
         entry
+    }
+
+    /// Adds the cells, notes and fields that an event has changed.
+    fn add_state(&self, parts: &mut Parts, Scene { row, cells, .. }: &Scene, is_suspect: bool) {
+        let event = self.trace.event(row.number);
+        add_cells(parts, cells.as_deref().unwrap_or_default(), event, self.relevance);
+        let is_drawn = cells.is_some() && !parts.list.is_empty();
+        for note in row.notes.iter().take(PARTS) {
+            if is_drawn && terms(note).take(1).all(|kind| parts.said.contains(&kind)) {
+                continue;
+            }
+            let need = if is_drawn { Need::Optional } else { Need::Useful };
+            parts.add_new(need, &clipped(note, 2 * WIDTH));
+        }
+        let is_told = cells.is_some() && (!parts.list.is_empty() || !event.answers.is_empty());
+        self.add_fields(parts, row, is_told && !is_suspect);
     }
 
     /// The checkpoint that a restart reads, or the message that a fault hits.
@@ -274,11 +285,16 @@ impl Writer<'_> {
         parts.list.extend(sync.map(|sync| Part::new(need, &format!("[{sync}]"))));
     }
 
+    /// The messages that are worth telling.
+    fn sent<'e>(&self, event: &'e Event) -> impl Iterator<Item = &'e Sent> {
+        event.sent.iter().filter(|sent| !self.is_traced || traced::has_payload(sent.kind))
+    }
+
     /// Adds the messages of the kinds that arrive in no other row.
     fn add_sends(&self, parts: &mut Parts, event: &Event) {
         let arrivals = event.arrivals().filter(|arrival| self.selection.shown.contains(arrival));
         let told: BTreeSet<_> = arrivals.map(|arrival| self.trace.event(arrival).kind).collect();
-        let untold = event.sent.iter().filter(|it| !told.contains(it.kind) && !self.is_lost(it));
+        let untold = self.sent(event).filter(|it| !told.contains(it.kind) && !self.is_lost(it));
         let labels =
             untold.map(|sent| (self.label(Labelled::Message(&sent.payload), WIDTH), sent.to));
         for text in by_text(labels).into_iter().take(PARTS) {
@@ -296,6 +312,9 @@ impl Writer<'_> {
 
     fn add_printed(&self, entry: &mut Entry, row: &Row) {
         let mut lines: Vec<_> = row.effects_of(EffectKind::Print).collect();
+        if self.is_traced {
+            lines.extend(row.notes.iter().map(String::as_str));
+        }
         // The facts quote the trace of an exception.
         if row.number == self.trace.last() {
             lines.truncate(traceback::start(&lines).unwrap_or(lines.len()));
@@ -333,13 +352,13 @@ impl Writer<'_> {
         {
             add(Need::Essential, format!("again, as in #{first}"));
         }
-        let lost = event.sent.iter().filter(|sent| self.is_lost(sent));
+        let lost = self.sent(event).filter(|sent| self.is_lost(sent));
         let lost = by_text(lost.map(|sent| (sent.kind.to_string(), sent.to)));
         if !lost.is_empty() {
             add(Need::Useful, format!("lost: {}", listed(&lost, ", ", WIDTH / 2)));
         }
         let repetitions = self.selection.repetitions(event);
-        if repetitions > 1 {
+        if repetitions > 1 && !self.is_traced {
             add(Need::Optional, format!("{repetitions} more like it"));
         }
         remarks
@@ -353,7 +372,8 @@ impl Writer<'_> {
             let mut meanwhile = earlier.take_while(|other| other.number > sender);
             meanwhile.any(|other| other.is_fault() || self.is_episode && other.epochs.is_some())
         };
-        event.is_overtaken
+        // The connections of traced programs overtake each other all the time.
+        event.is_overtaken && !self.is_traced
             || has_moved_on(nodes.0)
             || has_moved_on(nodes.1)
             || self.seems_later_reply(event, sender)

@@ -53,6 +53,15 @@ pub(in crate::cli) enum NewWhat {
         #[arg(long = "in", value_enum, ignore_case = true, default_value_t = Language::Python)]
         language: Language,
     },
+    /// Write a server on plain sockets in Python, with a client and a scenario
+    #[cfg(feature = "builtin")]
+    Server {
+        /// The name of its folder
+        name: String,
+        /// Test the installed Redis with Sentinel instead
+        #[arg(long)]
+        redis: bool,
+    },
 }
 
 /// The languages that have a library for nodes.

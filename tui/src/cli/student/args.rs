@@ -86,6 +86,9 @@ pub(in crate::cli) struct NewAssignment {
     /// Start from a copy of this assignment, with its tests and solutions
     #[arg(long, value_name = "ASSIGNMENT", conflicts_with = "trial")]
     pub from: Option<String>,
+    /// Start from an assignment whose answer is a server on plain sockets
+    #[arg(long, conflicts_with_all = ["trial", "from"])]
+    pub sockets: bool,
     /// Write nothing: check that the reference earns all points, the skeleton none, and that each wrong solution fails
     #[arg(long)]
     pub check: bool,

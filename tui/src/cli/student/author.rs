@@ -33,10 +33,12 @@ pub(in crate::cli) fn new_assignment(
             Output::aside(&format!("note: {why}"));
         }
     }
-    let (folder, files) = (
-        Path::new(&arguments.name),
-        original.map_or_else(Assignment::template, |assignment| assignment.files),
-    );
+    let folder = Path::new(&arguments.name);
+    let files = match original {
+        Some(assignment) => assignment.files,
+        None if arguments.sockets => Assignment::template_with_sockets(),
+        None => Assignment::template(),
+    };
     if folder.exists() {
         return Err(new::exists(folder));
     }

@@ -62,7 +62,7 @@ pub(super) fn test_lab(
     output.fit_screen();
     repeat(arguments, output, || lab.sources(), &|output| {
         // A subject keeps the module that it has built.
-        let registry = Registry::default().with(orrery_process::subject());
+        let registry = orrery_process::Pool::default().add_to(Registry::default());
         super::lab::once(&Cli { registry, ..Cli::new() }, lab, arguments, output)
     })
 }

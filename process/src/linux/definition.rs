@@ -1,0 +1,153 @@
+//! The protocol `linux`, as the harness knows it.
+
+use std::sync::Arc;
+
+use orrery_harness::check::linearizability::Detail;
+use orrery_harness::definition::TestSettings;
+use orrery_harness::history::Judgement;
+use orrery_harness::host::Host;
+use orrery_harness::{Case, Definition};
+use orrery_maelstrom::Test;
+use orrery_sim::borrowed::HistoryRef;
+use orrery_sim::buggify::Site;
+use orrery_sim::client::{Completion, Generator};
+use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::{Bug, Monitor, Monitors, NodeId, Panel, WorldRef};
+use serde_json::Value as Json;
+
+use super::host::{Run, connect};
+use super::node::{LinuxNode, Sockets};
+use super::parameters::Parameters;
+use super::verdict::ProgramsDoNotFail;
+use crate::body::Body;
+use crate::clients;
+use crate::definition::{NODES, fault_model};
+use crate::host::Shared;
+use crate::member::Config;
+use crate::monitors::ElectionSafety;
+
+#[derive(Default)]
+pub(super) struct Machines {
+    pub shared: Arc<Shared>,
+    pub parameters: Parameters,
+    /// Present once the definition is [prepared](Host::prepare) for a run.
+    pub run: Option<Arc<Run>>,
+}
+
+impl Machines {
+    pub(super) fn test(&self) -> Option<&Test> {
+        self.run.as_ref()?.judges.test.as_ref()
+    }
+}
+
+impl Definition<LinuxNode> for Machines {
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<LinuxNode>>, String> {
+        let parameters = Parameters::read(parameters)?;
+        Ok(Arc::new(Self { shared: Arc::clone(&self.shared), parameters, run: None }))
+    }
+    fn parameters(&self) -> Result<Json, String> {
+        self.parameters.to_json()
+    }
+    fn parameters_schema(&self) -> Json {
+        Parameters::schema()
+    }
+    fn name(&self) -> &'static str {
+        "linux"
+    }
+    fn summary(&self) -> &'static str {
+        "an unchanged Linux program, with simulated sockets, threads and files"
+    }
+    fn bugs(&self) -> &[Bug] {
+        &[]
+    }
+    fn probes(&self) -> &'static [&'static str] {
+        &[]
+    }
+    fn sites(&self) -> &'static [Site] {
+        &[]
+    }
+    fn administrative(&self) -> &'static [&'static str] {
+        &[]
+    }
+    fn statistics(&self) -> &'static [Statistic] {
+        &[]
+    }
+    fn measure(
+        &self,
+        _: WorldRef<'_, LinuxNode>,
+        _: &mut dyn Iterator<Item = NoteEntry<Sockets>>,
+    ) -> Vec<Option<i64>> {
+        vec![]
+    }
+    fn is_measured(&self, _note: &Body) -> bool {
+        false
+    }
+
+    fn set_up(&self, nodes: u32) -> Result<Vec<Config<Run>>, String> {
+        if nodes > NODES {
+            return Err(format!("{nodes} machines are too many for a run: write at most {NODES}"));
+        }
+        let Some(run) = &self.run else { return Ok(vec![]) };
+        Ok((1..=nodes).map(|number| Config { number, run: Arc::clone(run) }).collect())
+    }
+
+    fn monitors(&self, _nodes: u32) -> Box<dyn Panel<LinuxNode>> {
+        let monitors: [Box<dyn Monitor<LinuxNode>>; 2] =
+            [Box::new(ProgramsDoNotFail), Box::new(ElectionSafety::default())];
+        Box::new(monitors.into_iter().collect::<Monitors<_>>())
+    }
+
+    fn operation(&self, written: &Json) -> Result<Body, String> {
+        clients::request(self.test(), written)
+    }
+
+    fn generator(&self, workload: &Workload) -> Result<Generator<Body>, String> {
+        let values = self.parameters.common.request_values.clone().unwrap_or_default();
+        clients::generator(self.test().cloned(), values, workload)
+    }
+
+    fn completion(&self) -> Option<Completion<Sockets>> {
+        clients::completion(self.test(), self.parameters.common.from_replies.as_ref())
+    }
+
+    fn test_settings(&self) -> TestSettings {
+        TestSettings::of_traced_programs()
+    }
+
+    fn entries(&self, nodes: u32) -> Vec<NodeId> {
+        NodeId::all(nodes).collect()
+    }
+
+    fn fault_model(&self, nodes: u32) -> FaultModel {
+        fault_model(nodes)
+    }
+
+    fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
+        2 * set.len() > nodes as usize
+    }
+
+    /// The faults of a swarm depend on the kind of the links.
+    fn draw(&self, case: &mut Case) {
+        connect(&mut case.links);
+    }
+
+    fn linearizable(
+        &self,
+        model: &str,
+        history: HistoryRef<'_, Sockets>,
+    ) -> Option<Result<Judgement, String>> {
+        if model == "kv" { clients::judge_store(history, Detail::Explanation) } else { None }
+    }
+
+    fn find_nonlinearizable(
+        &self,
+        model: &str,
+        history: HistoryRef<'_, Sockets>,
+    ) -> Option<Result<Judgement, String>> {
+        if model == "kv" { clients::judge_store(history, Detail::Blame) } else { None }
+    }
+
+    fn host(&self) -> Option<&dyn Host> {
+        Some(self)
+    }
+}

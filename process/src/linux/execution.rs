@@ -1,0 +1,140 @@
+//! The machines of one run and its copies. A machine is started only for a turn that no transcript has.
+#![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use orrery_kernel::{Clocks, Input};
+use orrery_linux::{Cause, Machine, Turn};
+use orrery_sandbox::Instant;
+use orrery_sim::NodeId;
+
+use super::spec::without_byproducts;
+use super::transcript::{Place, Taken, Transcripts};
+use super::verdict::{Halt, HaltKind};
+
+pub(super) struct Execution {
+    pub transcripts: Arc<Transcripts>,
+    /// The moment after which no turn is taken.
+    end: Option<Instant>,
+    /// The machine of each node, with its state.
+    machines: BTreeMap<NodeId, (Place, Machine)>,
+    /// The latest state of each start, by node and restart count.
+    latest: BTreeMap<(NodeId, u32), Place>,
+    has_added_turns: bool,
+}
+
+impl Execution {
+    pub(super) const fn new(transcripts: Arc<Transcripts>, end: Option<Instant>) -> Self {
+        Self {
+            transcripts,
+            end,
+            machines: BTreeMap::new(),
+            latest: BTreeMap::new(),
+            has_added_turns: false,
+        }
+    }
+
+    /// The state after one more turn.
+    pub(super) fn turn(
+        &mut self,
+        before: &Place,
+        clocks: Clocks,
+        inputs: Vec<Input>,
+    ) -> Result<Place, Halt> {
+        let boot = &before.transcript.boot;
+        let after = if let Some(known) = before.after(clocks, &inputs) {
+            known
+        } else {
+            let mut machine = self.take_machine(before)?;
+            let turn = self.execute(&mut machine, clocks, &inputs)?;
+            let after = before.add(clocks, inputs, turn);
+            self.machines.insert(boot.id, (after.clone(), machine));
+            if !std::mem::replace(&mut self.has_added_turns, true) {
+                self.transcripts.branches.fetch_add(1, Ordering::Relaxed);
+            }
+            after
+        };
+        self.latest.insert((boot.id, boot.incarnation), after.clone());
+        Ok(after)
+    }
+
+    pub(super) fn thread_waits(&mut self, place: &Place) -> Vec<String> {
+        let ask = || {
+            let Ok(mut machine) = self.take_machine(place) else { return vec![] };
+            let waits = machine.thread_waits();
+            self.machines.insert(place.transcript.boot.id, (place.clone(), machine));
+            waits
+        };
+        place
+            .last_turn()
+            .map(|taken| taken.thread_waits.get_or_init(ask).clone())
+            .unwrap_or_default()
+    }
+
+    /// Takes all turns again on new machines. Returns the first node for which that fails.
+    pub(super) fn repeat(&self) -> Option<(NodeId, Halt)> {
+        for ((node, _), place) in &self.latest {
+            let mut turns = place.turns();
+            turns.pop_if(|last| depends_on_real_resources(&last.turn));
+            if turns.last().is_none_or(|last| last.is_repeated.load(Ordering::Relaxed)) {
+                continue;
+            }
+            if let Err(halt) = start(place).and_then(|mut it| self.replay(&mut it, &turns)) {
+                return Some((*node, halt));
+            }
+        }
+        None
+    }
+
+    /// A machine in this state: the node's present one if that can get there, or else a new one.
+    fn take_machine(&mut self, place: &Place) -> Result<Machine, Halt> {
+        if let Some((present, mut machine)) = self.machines.remove(&place.transcript.boot.id)
+            && let Some(turns) = place.turns_since(&present)
+        {
+            self.replay(&mut machine, &turns)?;
+            return Ok(machine);
+        }
+        let mut machine = start(place)?;
+        self.replay(&mut machine, &place.turns())?;
+        Ok(machine)
+    }
+
+    fn replay(&self, machine: &mut Machine, turns: &[Arc<Taken>]) -> Result<(), Halt> {
+        for taken in turns {
+            let again = self.execute(machine, taken.clocks, &taken.inputs)?;
+            if again != taken.turn {
+                return Err(Halt::of_difference(taken, &again));
+            }
+            taken.is_repeated.store(true, Ordering::Relaxed);
+        }
+        Ok(())
+    }
+
+    fn execute(
+        &self,
+        machine: &mut Machine,
+        clocks: Clocks,
+        inputs: &[Input],
+    ) -> Result<Turn, Halt> {
+        if self.end.is_some_and(|end| Instant::now() > end) {
+            return Err(Halt::new(HaltKind::Limit, "the runs have used up their real time"));
+        }
+        Ok(machine.turn(clocks, inputs.to_vec()))
+    }
+}
+
+fn start(place: &Place) -> Result<Machine, Halt> {
+    let transcript = &place.transcript;
+    Machine::start(transcript.boot.clone(), without_byproducts(&transcript.spec)).map_err(
+        |reason| Halt::new(HaltKind::Unknown, format!("the machine did not start: {reason}")),
+    )
+}
+
+/// Whether the turn has ended by the real time or memory of this computer, which need not repeat.
+pub(super) fn depends_on_real_resources(turn: &Turn) -> bool {
+    turn.end
+        .as_ref()
+        .is_some_and(|end| matches!(end.cause, Cause::Spins | Cause::Limit | Cause::Tracer))
+}

@@ -1,0 +1,270 @@
+//! What happens before and after a run of machines.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+
+use orrery_harness::definition::erased;
+use orrery_harness::history::Judgement;
+use orrery_harness::host::{Host, Hosting, Observed, Tape};
+use orrery_harness::report::{Failure, FailureKind};
+use orrery_harness::{Case, Definition, Report};
+use orrery_kernel::crash;
+use orrery_linux::Spec;
+use orrery_maelstrom::Extent;
+use orrery_sim::borrowed::HistoryRef;
+use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::{Duration, Links, Node, NodeId, Order, World, WorldRef};
+use regex_lite::Regex;
+use serde_json::Value as Json;
+
+use super::definition::Machines;
+use super::execution::Execution;
+use super::node::{LinuxNode, Sockets};
+use super::parameters::FileSystem;
+use super::verdict::{Halt, HaltKind};
+use super::{MANUAL, software, spec};
+use crate::checker::Checker;
+use crate::judges::Judges;
+use crate::monitors::{ELECTION_SAFETY, PROGRAMS_DO_NOT_FAIL, require};
+use crate::parameters::Words;
+use crate::{AT_LIMIT, fingerprint, lock, phases};
+
+/// Linux retransmits for about so long (`tcp_retries2` in tcp(7)).
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(15 * 60);
+/// A verdict has at most so many denials, and as many hints of each other sort.
+const HINTS: usize = 3;
+
+/// What all nodes of one run share.
+pub(super) struct Run {
+    /// One for each node.
+    pub specs: Vec<Spec>,
+    pub file_system: crash::FileSystem,
+    pub roles: Vec<(&'static str, Regex)>,
+    pub judges: Judges,
+    pub execution: Mutex<Execution>,
+}
+
+/// Makes all links connections, because TCP needs them. Datagrams are still lost and reordered.
+pub(super) fn connect(links: &mut Links) {
+    for link in links.overrides.values_mut().chain([&mut links.default]) {
+        if !matches!(link.order, Order::Connection(_)) {
+            link.order = Order::Connection(CONNECTION_TIMEOUT);
+        }
+    }
+}
+
+impl Machines {
+    fn run_of(&self, case: &Case) -> Result<Run, String> {
+        let Self { shared, parameters, .. } = self;
+        orrery_linux::check_system()?;
+        let specs = spec::of_nodes(parameters, case.nodes, &shared.linux.shims)?;
+        if case.clients.count > 0 && parameters.client.is_none() {
+            return Err(format!(
+                "the scenario has `clients`, but no program for their requests: write `client = \"python3 client.py\"` ({MANUAL})"
+            ));
+        }
+        let transcripts = shared.linux.transcripts.of_seed(case.seed);
+        Ok(Run {
+            specs,
+            file_system: match parameters.file_system {
+                Some(FileSystem::Posix) => crash::FileSystem::Posix,
+                Some(FileSystem::Ext4) | None => crash::FileSystem::Ext4,
+            },
+            roles: parameters.role_patterns()?,
+            judges: shared.judges(&parameters.common, case)?,
+            execution: Mutex::new(Execution::new(transcripts, shared.end.get().copied())),
+        })
+    }
+
+    fn judges(&self) -> Option<&Judges> {
+        Some(&self.run.as_ref()?.judges)
+    }
+
+    /// Runs the programs again. Returns a failure if they behave differently.
+    fn repeat(&self, world: &World<AnyNode>) -> Option<Failure> {
+        let (node, Halt { kind, reason, mut facts }) =
+            lock(&self.run.as_ref()?.execution).repeat()?;
+        let when = if kind == HaltKind::Difference { "" } else { ", when the run was repeated" };
+        facts.insert(0, format!("{node}{when}: {reason}"));
+        let failure = Failure::new(FailureKind::Purity, "same inputs, same effects", MANUAL);
+        Some(Failure { facts, event: world.events(), time_ns: world.now().as_nanos(), ..failure })
+    }
+}
+
+impl Host for Machines {
+    fn hosting(&self, case: &Case) -> Result<Hosting, String> {
+        let Run { judges, .. } = self.run_of(case)?;
+        let gaps = if judges.checker.is_some() { orrery_sandbox::gaps() } else { vec![] };
+        let remarks =
+            gaps.iter().map(|gap| format!("the checker is not isolated: {gap}")).collect();
+        Ok(Hosting { is_real_time: false, workload: judges.name(), remarks })
+    }
+
+    fn fingerprint(&self, case: &Case) -> Result<Option<u128>, String> {
+        let parameters = &self.parameters;
+        let mut commands = BTreeSet::new();
+        for node in NodeId::all(case.nodes) {
+            commands.insert((parameters.command_of(node)?, &parameters.common.folder));
+        }
+        commands
+            .extend(parameters.client.clone().map(|client| (client, &parameters.client_folder)));
+        let checker = parameters.common.checker()?;
+        let mut digest = checker.map_or(0, |it| fingerprint::of_words(&it.launch.command));
+        for (command, folder) in commands {
+            let words = Words::List(software::words(&command).map(String::from).collect());
+            let mut words = words.as_command(folder.as_deref())?;
+            // An absolute path in the command itself, such as `/tmp`, is one of the machine.
+            words.retain(|word| {
+                !(word.starts_with('/') && command.contains(word))
+                    || std::path::Path::new(word).is_file()
+            });
+            digest = digest.rotate_left(1) ^ fingerprint::of_words(&words);
+        }
+        Ok(Some(digest))
+    }
+
+    fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {
+        let run = self.run_of(case)?;
+        let mut parameters = self.parameters.clone();
+        phases::write_into(case, &mut parameters.common, run.judges.test.as_ref())?;
+        require(case, PROGRAMS_DO_NOT_FAIL);
+        connect(&mut case.links);
+        case.set_initial_parameters(parameters.to_json()?);
+        let shared = Arc::clone(&self.shared);
+        Ok(erased(Arc::new(Self { shared, parameters, run: Some(Arc::new(run)) })))
+    }
+
+    fn begin(&self, _: &Case, world: &mut World<AnyNode>) -> Tape {
+        if self.parameters.common.bound_clients.unwrap_or(self.test().is_some()) {
+            world.bind_clients();
+        }
+        Tape::default()
+    }
+
+    fn verify(&self, world: &World<AnyNode>) -> Option<Failure> {
+        if self.parameters.verify == Some(true) { self.repeat(world) } else { None }
+    }
+
+    fn confirm(&self, world: &World<AnyNode>, failure: Option<&Failure>) -> Option<Failure> {
+        if let Some(failure) = failure {
+            let execution = lock(&self.run.as_ref()?.execution);
+            self.shared.linux.transcripts.note_failure(failure.event, &execution.transcripts);
+        }
+        let is_at_limit = halted(world).is_some_and(|(_, halt)| halt.kind == HaltKind::Limit);
+        if self.parameters.verify.is_none() && !is_at_limit { self.repeat(world) } else { None }
+    }
+
+    fn why_incomplete(&self, case: &Case, observed: &Observed) -> Option<String> {
+        let checks = &case.checks;
+        let has_check = self.judges()?.name().is_some()
+            || observed.had_leader
+            || checks.judged().next().is_some()
+            || checks.invariants().is_some()
+            || !checks.goals.is_empty()
+            || !checks.never().is_empty()
+            || !checks.state_checks().is_empty();
+        if has_check {
+            None
+        } else if self.parameters.roles.is_some() {
+            Some(
+                "nothing was checked: no printed line gave a node the role `leader` with an epoch"
+                    .into(),
+            )
+        } else {
+            Some(format!(
+                "nothing was checked: add `check.history`, a goal, a `checker` or `roles` ({MANUAL})"
+            ))
+        }
+    }
+
+    fn workload(&self) -> Option<&'static str> {
+        self.test().map(|test| test.workload.name())
+    }
+
+    fn judge_prefix(&self, history: HistoryRef<'_, AnyProtocol>) -> Judgement {
+        self.judges().map_or(Judgement::Holds, |it| {
+            it.judge_history::<Sockets>(history.known(), Extent::Prefix)
+        })
+    }
+
+    fn needs_whole_runs(&self) -> bool {
+        self.judges().is_some_and(Judges::need_whole_runs)
+    }
+
+    fn final_requests(&self, case: &Case) -> Vec<Json> {
+        let test = self.parameters.common.test(case.nodes, case.clients.count);
+        test.ok().flatten().map(|test| test.final_requests()).unwrap_or_default()
+    }
+
+    fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
+        let node = world.last().handled_by.and_then(|id| world.node(id));
+        observed.had_leader |= node.is_some_and(|node| node.role() == "leader" && node.epoch() > 0);
+        if let Some(judges) = self.judges() {
+            judges.observe::<LinuxNode>(world, observed);
+        }
+    }
+
+    fn standstill(&self, world: &World<AnyNode>, _: u64) -> Option<String> {
+        halted(world).map(|(node, halt)| format!("{}: {}", node.id(), halt.reason))
+    }
+
+    fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement {
+        self.judges().map_or(Judgement::Holds, |judges| judges.judge::<LinuxNode>(world, observed))
+    }
+
+    fn amend(&self, world: &World<AnyNode>, observed: &Observed, report: &mut Report) {
+        let counts_epochs =
+            |(role, pattern): &(&str, Regex)| *role == "leader" && pattern.captures_len() > 1;
+        if !observed.had_leader && !self.run.iter().flat_map(|run| &run.roles).any(counts_epochs) {
+            report.invariants.remove(ELECTION_SAFETY);
+        }
+        let halted = halted(world);
+        if halted.is_some_and(|(_, halt)| matches!(halt.kind, HaltKind::Limit | HaltKind::Spin))
+            || self.judges().and_then(|it| it.checker.as_ref()).is_some_and(Checker::is_at_limit)
+        {
+            report.probes.insert(String::from(AT_LIMIT), 1);
+        }
+        let Some(failure) = &mut report.violation else { return };
+        let is_unknown = failure.kind() == FailureKind::Undecided;
+        match halted {
+            Some((node, halt)) if is_unknown => {
+                failure.facts.extend(halt.facts.iter().cloned().chain(node.last_output()));
+            }
+            None if is_unknown => {
+                failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_error())));
+                failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_line())));
+            }
+            _ => {}
+        }
+        // A denial can keep a program from working, but hardly explains a wrong result.
+        if is_unknown || failure.is_goal() || failure.rule == PROGRAMS_DO_NOT_FAIL {
+            failure.facts.extend(hints(world, LinuxNode::denials));
+        }
+    }
+}
+
+/// The node that has ended the run in the last event.
+fn halted(world: &World<AnyNode>) -> Option<(&LinuxNode, &Halt)> {
+    let node = WorldRef::from(world).known::<LinuxNode>().last_state(world.last().handled_by?)?;
+    Some((node, node.halt.as_ref()?))
+}
+
+/// The first few sentences about the nodes. Nodes with the same sentence share its line.
+fn hints(world: &World<AnyNode>, of_node: impl Fn(&LinuxNode) -> Vec<String>) -> Vec<String> {
+    let world = WorldRef::from(world).known::<LinuxNode>();
+    let mut sentences = vec![];
+    let mut nodes: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for node in NodeId::all(world.node_count()).filter_map(|id| world.last_state(id)) {
+        for sentence in of_node(node) {
+            if !nodes.contains_key(&sentence) {
+                sentences.push(sentence.clone());
+            }
+            nodes.entry(sentence).or_default().push(node.id().to_string());
+        }
+    }
+    sentences
+        .iter()
+        .take(HINTS)
+        .map(|text| format!("on {}, {text}", nodes[text].join(" ")))
+        .collect()
+}

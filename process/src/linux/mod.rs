@@ -1,0 +1,35 @@
+//! The protocol `linux`: each node is a machine that runs a command, with simulated sockets, threads and files.
+//!
+//! 1. `parameters`, `software` and `spec` decide what a machine runs and sees.
+//! 2. `node` turns an event into the inputs of a turn, and the turn into effects and notes.
+//! 3. `transcript` remembers all turns, and `execution` has the crate `orrery-linux` take those that are new.
+//! 4. `verdict` words the end of a machine, and `host` repeats and judges the run.
+
+mod definition;
+mod execution;
+mod host;
+mod node;
+mod parameters;
+mod software;
+mod spec;
+mod transcript;
+mod verdict;
+
+use std::sync::Arc;
+
+use orrery_harness::Subject;
+
+use crate::host::Shared;
+
+const MANUAL: &str = "docs/test/linux.md";
+
+/// What later runs use again.
+#[derive(Default)]
+pub(crate) struct Cache {
+    shims: software::Shims,
+    transcripts: transcript::Recent,
+}
+
+pub(crate) fn subject(shared: Arc<Shared>) -> Arc<dyn Subject> {
+    orrery_harness::defined(Arc::new(definition::Machines { shared, ..Default::default() }))
+}

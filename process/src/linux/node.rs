@@ -1,0 +1,367 @@
+//! A machine as a node. Each handler is one turn.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use orrery_kernel::driver::{self, Driver, Rules};
+use orrery_kernel::wire::{Packet, Record, Wake};
+use orrery_kernel::{Effect, Input, label};
+use orrery_linux::{Source, Turn};
+use orrery_maelstrom::numbers;
+use orrery_sim::journal::{Damaged, DiskError};
+use orrery_sim::{
+    Context, Ending, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+};
+use serde::ser::SerializeStruct;
+use serde::{Serialize, Serializer};
+use serde_json::{Value as Json, json};
+
+use super::host::Run;
+use super::transcript::Place;
+use super::verdict::{Halt, HaltKind};
+use crate::body::{Body, Reply};
+use crate::breach::shortened;
+use crate::judges::ProgramNode;
+use crate::member::Config;
+use crate::{figure, lock, traces};
+
+/// The type of the note that a printed line becomes.
+const PRINT: &str = "print";
+/// So many of the last lines are kept for a verdict, and so many of these are the node's state.
+const KEPT_LINES: usize = 60;
+const SHOWN_LINES: usize = 8;
+/// The most threads of a node, and the most denials, that a verdict can name.
+const NAMED: usize = 4;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Sockets;
+
+impl Protocol for Sockets {
+    type Config = Config<Run>;
+    type Message = Packet;
+    type Timer = Wake;
+    type Record = Record;
+    type Note = Body;
+    type Operation = Body;
+    type Output = Reply;
+}
+
+type Ctx<'a> = Context<'a, Sockets>;
+
+#[derive(Clone)]
+pub(super) struct LinuxNode {
+    run: Arc<Run>,
+    driver: Driver,
+    place: Place,
+    pub halt: Option<Halt>,
+    role: &'static str,
+    epoch: u64,
+    /// The requests that the client has yet to answer.
+    requests: BTreeMap<OperationId, Body>,
+    /// The client's last reply, if that was an error.
+    error: Option<Body>,
+    /// The last lines of the command and the client.
+    output: VecDeque<Arc<str>>,
+    /// The lines of the last event that are no notes.
+    printed: String,
+}
+
+impl LinuxNode {
+    pub(super) fn id(&self) -> NodeId {
+        self.place.transcript.boot.id
+    }
+
+    /// The facts that quote the end of the output.
+    pub(super) fn last_output(&self) -> Vec<String> {
+        let text = Vec::from(self.output.clone()).join("\n");
+        traces::excerpt(&text).map(|line| format!("output: {line}")).collect()
+    }
+
+    pub(super) fn last_line(&self) -> Option<String> {
+        self.output.back().map(|line| format!("the last printed line is: {line}"))
+    }
+
+    pub(super) fn last_error(&self) -> Option<String> {
+        self.error
+            .as_ref()
+            .map(|error| format!("the client last replied {}", shortened(error.text())))
+    }
+
+    /// What was denied since the start, the latest first.
+    pub(super) fn denials(&self) -> Vec<String> {
+        let turns = self.place.turns();
+        turns.iter().flat_map(|taken| &taken.turn.denied).rev().take(NAMED).cloned().collect()
+    }
+
+    fn turn(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        self.printed.clear();
+        if self.halt.is_some() {
+            return;
+        }
+        let Some(inputs) = self.driver.begin_turn(input, ctx) else { return };
+        let after = lock(&self.run.execution).turn(&self.place, driver::clocks(ctx), inputs);
+        match after {
+            Ok(place) => {
+                let taken = place.last_turn().expect("a turn has led here");
+                self.place = place;
+                self.carry_out(&taken.turn, ctx);
+            }
+            Err(halt) => self.halt = Some(halt),
+        }
+    }
+
+    fn carry_out(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {
+        for line in &turn.lines {
+            self.take_line(line.source, &line.text, ctx);
+        }
+        for denial in &turn.denied {
+            self.take_line(Source::Orrery, denial, ctx);
+        }
+        let mut effects = vec![];
+        let mut replies = vec![];
+        for effect in &turn.effects {
+            match effect {
+                Effect::Answer(id, Ending::Ok(line)) => replies.push((*id, line.get::<String>())),
+                other => effects.push(other.clone()),
+            }
+        }
+        self.driver.end_turn(effects, turn.sleep, ctx);
+        self.halt = turn.end.as_ref().map(Halt::of_end);
+        for (id, line) in replies {
+            if let Err(halt) = self.reply(id, line, ctx) {
+                self.halt.get_or_insert(halt);
+            }
+        }
+    }
+
+    fn take_line(&mut self, source: Source, text: &str, ctx: &mut Ctx<'_>) {
+        let text = plain(text);
+        match source {
+            _ if text.is_empty() => return,
+            Source::Command => {
+                self.take_role(&text);
+                ctx.note(Body::of(json!({"type": PRINT, "text": text})));
+            }
+            Source::Client => self.printed.extend(["client: ", &text, "\n"]),
+            _ => return self.printed.extend([&text, "\n"]),
+        }
+        if self.output.len() == KEPT_LINES {
+            self.output.pop_front();
+        }
+        self.output.push_back(shortened(&text).into());
+    }
+
+    fn take_role(&mut self, line: &str) {
+        let mut roles = self.run.roles.iter();
+        if let Some((role, groups)) =
+            roles.find_map(|(role, pattern)| Some((role, pattern.captures(line)?)))
+        {
+            self.role = role;
+            // Each alternative of a pattern may have its own group.
+            let epoch =
+                groups.iter().skip(1).flatten().find_map(|group| group.as_str().parse().ok());
+            self.epoch = epoch.unwrap_or(0);
+        }
+    }
+
+    fn reply(&mut self, id: OperationId, line: &str, ctx: &mut Ctx<'_>) -> Result<(), Halt> {
+        let Some(request) = self.requests.remove(&id) else { return Ok(()) };
+        let wrong = |kind, reason: String, expected: Vec<String>| {
+            let mut facts = vec![
+                format!("request: {}", request.text()),
+                format!("reply: {}", shortened(&plain(line))),
+            ];
+            facts.extend(expected);
+            Halt { kind, reason, facts }
+        };
+        let Some(reply) = parse_reply(line) else {
+            let expected = format!(
+                r#"expected one line of JSON, such as {{"type":"{}_ok"}} or {{"type":"error","code":11}}; other text belongs on standard error"#,
+                request.kind
+            );
+            return Err(wrong(
+                HaltKind::Unknown,
+                "the client printed a line that is no reply".into(),
+                vec![expected],
+            ));
+        };
+        if let Some(breach) = self.run.judges.check_reply(&request, &reply) {
+            return Err(wrong(
+                HaltKind::Failure,
+                format!("the client {}", breach.what),
+                breach.facts,
+            ));
+        }
+        self.error = if reply.kind == "error" { Some(reply.clone()) } else { None };
+        let code = self.error.as_ref().map(|error| error.json()["code"].as_i64().unwrap_or(0));
+        self.run.judges.end_operation(id, request.kind, false, reply, code, ctx);
+        Ok(())
+    }
+}
+
+fn parse_reply(line: &str) -> Option<Body> {
+    let json = numbers::parse(line).ok().filter(|json| json["type"].is_string())?;
+    Some(Body::of(Body::of(json).content()))
+}
+
+/// A line without colours, and without other characters that a terminal would obey.
+fn plain(line: &str) -> String {
+    let mut parts = line.split("\x1b[");
+    let mut text = String::from(parts.next().unwrap_or_default());
+    for part in parts {
+        // A control sequence ends with a character of this range (ECMA-48, section 5.4).
+        text.push_str(part.split_once(|end| ('@'..='~').contains(&end)).unwrap_or_default().1);
+    }
+    text.trim_end().replace(char::is_control, " ")
+}
+
+impl ProgramNode for LinuxNode {
+    fn record_bytes(record: &Record) -> usize {
+        if let Record::Write { bytes, .. } = record { bytes.0.len() } else { 0 }
+    }
+}
+
+impl Node for LinuxNode {
+    type Protocol = Sockets;
+
+    fn on_start(start: Start<'_, Sockets>, ctx: &mut Ctx<'_>) -> Self {
+        let run = &start.config.run;
+        let (driver, boot) = Driver::start(&start, Rules::traced(run.file_system), ctx);
+        let losses = boot.recovered.losses.clone();
+        let place = lock(&run.execution).transcripts.start(&run.specs[start.id.index()], boot);
+        let mut node = Self {
+            run: Arc::clone(run),
+            driver,
+            place,
+            halt: None,
+            role: "",
+            epoch: 0,
+            requests: BTreeMap::new(),
+            error: None,
+            output: VecDeque::new(),
+            printed: String::new(),
+        };
+        node.turn(Input::Time, ctx);
+        node.printed.insert_str(0, &losses);
+        node
+    }
+
+    fn on_message(&mut self, from: NodeId, packet: Packet, ctx: &mut Ctx<'_>) {
+        self.turn(Input::Packet(from, packet), ctx);
+    }
+
+    fn on_timer(&mut self, _: Wake, ctx: &mut Ctx<'_>) {
+        let input = self.driver.on_timer();
+        self.turn(input, ctx);
+    }
+
+    fn on_operation(&mut self, id: OperationId, request: Body, ctx: &mut Ctx<'_>) {
+        let changed =
+            self.run.judges.test.as_ref().and_then(|test| test.on_the_wire(request.json()));
+        let mut body = changed.unwrap_or_else(|| Json::clone(request.json()));
+        body["msg_id"] = id.number.into();
+        body["src"] = id.client.to_string().into();
+        if ctx.is_first_attempt() {
+            self.requests.insert(id, request);
+        }
+        self.turn(driver::operation(id, numbers::write(body.to_string()), ctx), ctx);
+    }
+
+    fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_>) {
+        if let Some(input) = self.driver.on_synced(through, ctx) {
+            self.turn(input, ctx);
+        }
+    }
+
+    fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_>) {
+        if let Some(input) = self.driver.on_sync_failed(through, error, ctx) {
+            self.turn(input, ctx);
+        }
+    }
+
+    fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+        self.turn(Input::Connected(peer), ctx);
+    }
+
+    fn on_disconnected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
+        self.turn(Input::Disconnected(peer), ctx);
+    }
+
+    fn recovers_from(_: &Config<Run>, damage: &[Damaged]) -> bool {
+        driver::recovers_from(damage)
+    }
+
+    fn is_datagram(_: &Config<Run>, packet: &Packet) -> bool {
+        packet.is_datagram()
+    }
+
+    fn stream_of(_: &Config<Run>, packet: &Packet) -> Option<u64> {
+        packet.stream()
+    }
+
+    fn crash_message(&self) -> Option<Packet> {
+        self.driver.crash_message()
+    }
+
+    fn keeps_unsynced_writes(&self) -> bool {
+        self.driver.keeps_unsynced_writes()
+    }
+
+    fn crash_probe(&self) -> Option<&'static str> {
+        self.driver.crash_probe()
+    }
+
+    fn thread_waits(&self) -> Vec<String> {
+        let mut waits = lock(&self.run.execution).thread_waits(&self.place);
+        if waits.len() > NAMED + 1 {
+            let more = waits.split_off(NAMED).len();
+            waits.push(format!("{more} more threads wait"));
+        }
+        waits
+    }
+
+    fn role(&self) -> &'static str {
+        self.role
+    }
+
+    fn epoch(&self) -> u64 {
+        self.epoch
+    }
+
+    fn sketch(&self) -> Option<Sketch> {
+        let mut sketch = Sketch::new();
+        if self.epoch > 0 {
+            sketch = sketch.column("epoch", self.epoch.to_string());
+        }
+        if let Some(line) = self.output.back() {
+            sketch = sketch.column("last line", &**line);
+        }
+        Some(sketch)
+    }
+
+    fn label(data: Labelled<'_, Sockets>) -> Option<String> {
+        Some(match data {
+            Labelled::Message(packet) => label::packet(packet, |_, _| None),
+            Labelled::Record(record) => label::record(record),
+            Labelled::Note(note) if note.kind == PRINT => shortened(note.json()["text"].as_str()?),
+            Labelled::Note(error) => format!("client: {}", figure::body(error)),
+            Labelled::Operation(body) | Labelled::Output(Reply(body)) => figure::body(body),
+            Labelled::Timer(_) => return None,
+        })
+    }
+
+    fn printed(&self) -> &str {
+        &self.printed
+    }
+}
+
+impl Serialize for LinuxNode {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let last_lines: Vec<_> =
+            self.output.range(self.output.len().saturating_sub(SHOWN_LINES)..).collect();
+        let mut state = serializer.serialize_struct("Machine", 2)?;
+        state.serialize_field("epoch", &self.epoch)?;
+        state.serialize_field("output", &last_lines)?;
+        state.end()
+    }
+}

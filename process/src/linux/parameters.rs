@@ -1,0 +1,184 @@
+//! The parameters of `linux`: its own, and those that it shares with `process`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use orrery_sim::{Duration, NodeId};
+use regex_lite::Regex;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value as Json};
+
+use crate::body::intern;
+use crate::parameters::{Parameters as Common, Words};
+
+/// The parameters that mean the same as in `process`.
+const COMMON: &[&str] = &[
+    "command",
+    "folder",
+    "memory_limit",
+    "cpu_limit",
+    "unreadable",
+    "checker",
+    "checker_folder",
+    "checker_readable",
+    "rules",
+    "checker_config",
+    "checker_sees_messages",
+    "request_values",
+    "replies",
+    "from_replies",
+    "bound_clients",
+    "crash_event",
+    "crash_node",
+    "workload",
+    "nemesis",
+    "nemesis_interval",
+    "settle",
+    "availability",
+    "consistency_models",
+    "key_count",
+    "max_txn_length",
+    "max_writes_per_key",
+];
+
+/// The parameters of `linux`.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct Parameters {
+    #[serde(skip)]
+    pub common: Common,
+    /// One command for each node, in place of `command`.
+    pub commands: Option<Vec<String>>,
+    /// Text that is added to each node's command. An assignment passes its arguments in this way.
+    pub arguments: Option<String>,
+    /// The command of a program that reads requests and prints replies, one JSON body to a line.
+    pub client: Option<String>,
+    /// The folder in which the files of the client are; that of the scenario if absent.
+    pub client_folder: Option<String>,
+    /// For each node, the ports of `localhost` that lead to it.
+    pub ports: Option<Vec<Vec<u16>>>,
+    /// For each node, its further host names or IPv4 addresses.
+    pub hosts: Option<Vec<Vec<String>>>,
+    /// The files and folders that nodes see besides installed software and their own folder.
+    pub readable: Option<Vec<PathBuf>>,
+    /// For each role, a regular expression. A node takes the role when it prints a matching line. The first group is the epoch.
+    pub roles: Option<BTreeMap<String, String>>,
+    /// The rules for what survives a power failure; ext4 if absent.
+    pub file_system: Option<FileSystem>,
+    /// Whether a read of TCP may return only a part of what has arrived; false if absent.
+    pub short_reads: Option<bool>,
+    /// Whether each system call is shown at its event.
+    pub show_calls: Option<bool>,
+    /// The processor time for which a thread may run without a system call; 2s if absent.
+    pub spin_limit: Option<Duration>,
+    /// Whether each run is repeated and compared, or none. If absent, failures and the first seed of a sweep are.
+    pub verify: Option<bool>,
+}
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[schemars(inline)]
+pub(super) enum FileSystem {
+    Ext4,
+    Posix,
+}
+
+impl Parameters {
+    /// Reads and checks the parameters. The command may still be missing.
+    pub(super) fn read(json: &Json) -> Result<Self, String> {
+        let all = json.as_object().cloned().unwrap_or_default().into_iter();
+        let (common, own): (Map<_, _>, Map<_, _>) =
+            all.partition(|(key, _)| COMMON.contains(&&**key));
+        let own = Self::deserialize(Json::from(own)).map_err(|error| error.to_string())?;
+        let parameters = Self { common: Common::read(&common.into())?, ..own };
+        if parameters.commands.is_some() && parameters.common.command.is_some() {
+            return Err("`command` contradicts `commands`: leave one of them out".into());
+        }
+        if let Some(port) = repeated(parameters.ports.as_deref()) {
+            return Err(format!("the port {port} stands twice in `ports`: give it to one node"));
+        }
+        if let Some(host) = repeated(parameters.hosts.as_deref()) {
+            return Err(format!("`{host}` stands twice in `hosts`: give it to one node"));
+        }
+        if let Some(host) = parameters.hosts.iter().flatten().flatten().find(|it| !is_host(it)) {
+            return Err(format!(
+                "`{host}` cannot stand in `hosts`: write a name such as `db1`, or an address such as `10.0.0.1`"
+            ));
+        }
+        parameters.role_patterns()?;
+        Ok(parameters)
+    }
+
+    pub(super) fn to_json(&self) -> Result<Json, String> {
+        let common = serde_json::to_value(&self.common).map_err(|error| error.to_string())?;
+        let mut all = serde_json::to_value(self).map_err(|error| error.to_string())?;
+        for key in COMMON {
+            all[key] = common[key].clone();
+        }
+        Ok(all)
+    }
+
+    pub(super) fn schema() -> Json {
+        let common = schemars::schema_for!(Common).to_value();
+        let mut all = schemars::schema_for!(Self).to_value();
+        for key in COMMON {
+            all["properties"][key] = common["properties"][key].clone();
+        }
+        for (name, definition) in common["$defs"].as_object().into_iter().flatten() {
+            if all["properties"].to_string().contains(&format!("/{name}\"")) {
+                all["$defs"][name] = definition.clone();
+            }
+        }
+        all
+    }
+
+    /// The line that the shell of a node runs.
+    pub(super) fn command_of(&self, node: NodeId) -> Result<String, String> {
+        let command = match (&self.commands, &self.common.command) {
+            (Some(commands), _) => commands.get(node.index()).cloned().ok_or_else(|| {
+                format!("`commands` has none for {node}: write one for each node, and `true` for a node that only runs the client")
+            })?,
+            (None, Some(Words::Joined(line))) => line.clone(),
+            (None, Some(Words::List(words))) => {
+                shlex::try_join(words.iter().map(String::as_str)).map_err(|error| error.to_string())?
+            }
+            (None, None) => String::new(),
+        };
+        if command.trim().is_empty() {
+            return Err(format!(
+                "{node} has no command: write one such as `command = \"python3 server.py\"`. `orrery new server mine` writes an example"
+            ));
+        }
+        let line = format!("{} {}", command.trim(), self.arguments.as_deref().unwrap_or_default());
+        Ok(for_node(line.trim_end(), node))
+    }
+
+    pub(super) fn role_patterns(&self) -> Result<Vec<(&'static str, Regex)>, String> {
+        let mut patterns = vec![];
+        for (role, pattern) in self.roles.iter().flatten() {
+            let pattern = Regex::new(pattern).map_err(|error| {
+                format!("the pattern of the role `{role}` is no regular expression: {error}")
+            })?;
+            patterns.push((intern(&role.to_lowercase()), pattern));
+        }
+        Ok(patterns)
+    }
+}
+
+/// Replaces `{n}` by the number of the node. `${n}` belongs to the shell.
+pub(super) fn for_node(command: &str, node: NodeId) -> String {
+    let parts = command.split("${n}").map(|part| part.replace("{n}", &node.0.to_string()));
+    parts.collect::<Vec<_>>().join("${n}")
+}
+
+fn is_host(name: &str) -> bool {
+    let is_plain =
+        name.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_.".contains(letter));
+    is_plain && !name.is_empty() && name != "localhost"
+}
+
+fn repeated<T: Ord>(lists: Option<&[Vec<T>]>) -> Option<&T> {
+    let mut seen = BTreeSet::new();
+    lists?.iter().flatten().find(|item| !seen.insert(*item))
+}

@@ -1,0 +1,148 @@
+//! Why a machine has ended its run, and what that means for the verdict.
+
+use orrery_kernel::{Effect, Input, label};
+use orrery_linux::{Cause, End, Turn};
+use orrery_sim::{Ending, Monitor, Step, Violation, WorldRef};
+use serde::Serialize;
+
+use super::MANUAL;
+use super::execution::depends_on_real_resources;
+use super::node::{LinuxNode, Sockets};
+use super::transcript::Taken;
+use crate::breach::shortened;
+use crate::monitors::PROGRAMS_DO_NOT_FAIL;
+
+/// The statuses with which a shell says that it could not start a program.
+const NOT_EXECUTABLE: u8 = 126;
+const NOT_FOUND: u8 = 127;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum HaltKind {
+    /// The program is at fault.
+    Failure,
+    /// The same, by using too much time or memory.
+    Limit,
+    /// The program may be correct, but the run cannot go on.
+    Unknown,
+    /// The same, because a thread makes no system call.
+    Spin,
+    /// A second machine has taken a turn in another way.
+    Difference,
+}
+
+/// The reason why a node takes no more turns.
+#[derive(Clone, Debug)]
+pub(super) struct Halt {
+    pub kind: HaltKind,
+    /// A sentence without the name of the node.
+    pub reason: String,
+    pub facts: Vec<String>,
+}
+
+impl Halt {
+    pub(super) fn new(kind: HaltKind, reason: impl Into<String>) -> Self {
+        Self { kind, reason: reason.into(), facts: vec![] }
+    }
+
+    pub(super) fn of_end(end: &End) -> Self {
+        let mut halt =
+            Self { kind: HaltKind::Unknown, reason: end.reason.clone(), facts: end.facts.clone() };
+        match end.cause {
+            Cause::CommandFailed(NOT_FOUND) => {
+                halt.reason = "a program or library was not found: install it, or add its folder to `readable`".into();
+            }
+            Cause::CommandFailed(NOT_EXECUTABLE) => {
+                halt.reason =
+                    "a program could not be started: make it executable with `chmod +x`".into();
+            }
+            Cause::CommandFailed(_) => halt.kind = HaltKind::Failure,
+            Cause::Limit => halt.kind = HaltKind::Limit,
+            Cause::Spins => halt.kind = HaltKind::Spin,
+            _ => {}
+        }
+        halt
+    }
+
+    pub(super) fn of_difference(first: &Taken, again: &Turn) -> Self {
+        if let Some(end) = &again.end
+            && depends_on_real_resources(again)
+        {
+            return Self::of_end(end);
+        }
+        let outputs = [&first.turn, again].map(outputs);
+        let same = outputs[0].iter().zip(&outputs[1]).take_while(|(a, b)| a == b).count();
+        let mut facts = Vec::from_iter(first.inputs.iter().find_map(input));
+        if outputs[0] == outputs[1] {
+            facts.push("it sent or wrote other bytes".into());
+        } else {
+            for (when, lines) in ["first", "again"].iter().zip(&outputs) {
+                facts.push(shortened(&format!(
+                    "{when}: {}",
+                    lines.get(same).map_or("nothing more", String::as_str)
+                )));
+            }
+        }
+        facts.push("look for a file that changed meanwhile, or for random numbers from the processor itself".into());
+        Self {
+            kind: HaltKind::Difference,
+            reason: "the same inputs gave other outputs when they were repeated".into(),
+            facts,
+        }
+    }
+
+    pub(super) const fn is_failure(&self) -> bool {
+        matches!(self.kind, HaltKind::Failure | HaltKind::Limit)
+    }
+}
+
+fn input(input: &Input) -> Option<String> {
+    match input {
+        Input::Packet(from, packet) => {
+            Some(format!("input: {} from {from}", label::packet(packet, |_, _| None)))
+        }
+        Input::Operation(id, _) => Some(format!("input: the request {id}")),
+        _ => None,
+    }
+}
+
+/// What a turn has done, in words.
+fn outputs(turn: &Turn) -> Vec<String> {
+    let mut lines: Vec<_> = turn.lines.iter().map(|line| format!("print {}", line.text)).collect();
+    lines.extend(turn.effects.iter().filter_map(|effect| match effect {
+        Effect::Send(to, packet) => {
+            Some(format!("send {} to {to}", label::packet(packet, |_, _| None)))
+        }
+        Effect::Append(record) => Some(format!("write {}", label::record(record))),
+        Effect::Answer(id, Ending::Ok(line)) => {
+            Some(format!("reply {} to {id}", line.get::<String>()))
+        }
+        _ => None,
+    }));
+    lines.extend(turn.denied.iter().cloned());
+    lines.extend(turn.end.iter().map(|end| end.reason.clone()));
+    lines.extend(turn.sleep.map(|time| format!("wait for {time:?}")));
+    lines
+}
+
+/// No command ends with an error or exceeds a limit, and replies have the required form.
+#[derive(Clone, Serialize)]
+pub(super) struct ProgramsDoNotFail;
+
+impl Monitor<LinuxNode> for ProgramsDoNotFail {
+    fn name(&self) -> &'static str {
+        PROGRAMS_DO_NOT_FAIL
+    }
+
+    fn after(
+        &mut self,
+        step: &Step<Sockets>,
+        world: WorldRef<'_, LinuxNode>,
+    ) -> Result<(), Violation> {
+        let Some(node) = step.handled_by.and_then(|id| world.last_state(id)) else { return Ok(()) };
+        let Some(halt) = node.halt.as_ref().filter(|halt| halt.is_failure()) else { return Ok(()) };
+        let mut facts = vec![format!("{} at {}: {}", node.id(), step.when(), halt.reason)];
+        facts.extend(halt.facts.iter().cloned());
+        facts.extend(node.last_output());
+        Err(Violation { rule: self.name(), source: MANUAL, facts, nodes: vec![node.id()] })
+    }
+}

@@ -1,0 +1,168 @@
+//! The protocol `linux`, as users run it. The crate `orrery-linux` tests the system calls.
+
+use super::support::{Folder, blocks, token};
+
+/// A folder with the files of `orrery new server`. `None` where programs cannot be traced.
+fn folder(name: &str) -> Option<Folder> {
+    let folder = Folder::new(&format!("linux-{name}"), "process/servers/store");
+    write_scenario(&folder, "true", "");
+    let text = folder.run("orrery run s.toml; true", 0, &[]);
+    if !text.contains("nothing was checked") {
+        skip(text.trim());
+        return None;
+    }
+    Some(folder)
+}
+
+#[expect(clippy::disallowed_methods, reason = "CI must not skip what its system can run")]
+fn skip(reason: &str) {
+    use std::io::Write;
+    let can_trace = cfg!(all(target_os = "linux", target_arch = "x86_64"));
+    assert!(!can_trace || std::env::var_os("CI").is_none(), "{reason}");
+    // The test harness would swallow `eprintln!`.
+    writeln!(std::io::stderr(), "skipped: {reason}").unwrap();
+}
+
+fn write_scenario(folder: &Folder, command: &str, rest: &str) {
+    let head =
+        "format = 1\ntitle = 'T'\nprotocol = 'linux'\nnodes = 2\nstop_at = '1s'\nknobs = false";
+    folder.write("s.toml", &format!("{head}\ncommand = '''{command}'''\n{rest}"));
+}
+
+#[test]
+fn printed_lines_reach_goals_triggers_and_roles() {
+    let Some(folder) = folder("lines") else { return };
+    let rest = r#"parameters = { roles = { leader = 'leads term (\d+)' } }
+        plan = [{ when = 'note print where text ~ "term 2"', crash = "n1" }]
+        check = { goals = [{ name = "second", when = 'note print on n2 where text ~ "n1,n2"' }] }"#;
+    write_scenario(&folder, "echo leads term {n}; echo $ORRERY_NODES", rest);
+    folder.run("orrery run s.toml", 0, &["crash n1", "Election Safety"]);
+    write_scenario(&folder, "echo leads term 7", rest);
+    folder.run("orrery run s.toml", 1, &["n2 became leader of epoch 7", "| leads term 7"]);
+}
+
+#[test]
+fn each_end_of_a_program_has_its_verdict() {
+    let Some(folder) = folder("ends") else { return };
+    let client = |command: &str| {
+        format!("client = '{command}'\nclients = {{ count = 1, mix = {{ get = 1 }} }}")
+    };
+    for (command, rest, code, parts) in [
+        ("echo no disk; exit 3", "", 1, ["Programs Do Not Fail", "output: no disk"]),
+        ("no-such-server", "", 2, ["`no-such-server` was not found", "install it"]),
+        (
+            "true; no-such-server",
+            "",
+            3,
+            ["n1: a program or library was not found", "no-such-server"],
+        ),
+        (
+            "echo busy; while :; do :; done",
+            "parameters.spin_limit = '100ms'",
+            3,
+            ["system call", "output: busy"],
+        ),
+        ("true", &client("read line; echo ok; cat"), 3, ["no reply", "reply: ok"]),
+        ("true", &client("read line; echo broken >&2"), 3, ["client", "output: broken"]),
+        ("true", "clients = { count = 1, mix = { get = 1 } }", 2, ["no program for", "client ="]),
+        ("true", "parameters.ports = [[1], [1]]", 2, ["port 1", "twice"]),
+    ] {
+        write_scenario(&folder, command, rest);
+        folder.run("orrery run s.toml", code, &parts);
+    }
+    for search in ["hunt", "explore"] {
+        folder.run(&format!("orrery {search} scenario.toml"), 2, &["cannot be copied"]);
+    }
+}
+
+#[test]
+fn a_run_depends_neither_on_the_terminal_nor_on_files_of_orrery() {
+    let Some(folder) = folder("stable") else { return };
+    write_scenario(&folder, "echo *; export -p", "check.always = ['Programs Do Not Fail']");
+    folder.run("orrery run s.toml --record first.orrery && cp s.toml saved.toml", 0, &[]);
+    folder.run("PATH=/opt/more:$PATH TZ=CET orrery replay first.orrery", 0, &[]);
+    folder.run("touch data && orrery replay first.orrery", 1, &[]);
+}
+
+#[test]
+fn nodes_see_only_the_client_among_the_files_beside_it() {
+    let Some(folder) = folder("client") else { return };
+    write_scenario(&folder, "true", "client = 'python3 client.py'");
+    let line =
+        "mkdir work && cd work && orrery run ../s.toml --command 'echo /client/* ../*.py; exit 1'";
+    folder.run(line, 1, &["output: /client/client.py ../*.py"]);
+}
+
+#[test]
+fn a_failure_and_the_first_seed_of_a_sweep_are_repeated() {
+    let Some(folder) = folder("repeated") else { return };
+    // The checker runs between a run and its repetition. It waits until the test has changed a file that the nodes print.
+    write_scenario(&folder, "cat data", "checker = 'sh check.sh ./gate'");
+    let fail = r#""fail","rule":"R","source":"S","facts":[]"#;
+    for (command, verdict, code) in
+        [("run", r#""pass""#, 0), ("sweep --seeds 0..1", r#""pass""#, 1), ("run", fail, 1)]
+    {
+        folder.write(
+            "check.sh",
+            &format!("cat \"$1\"; while read run; do echo '{{\"verdict\":{verdict}}}'; done"),
+        );
+        folder.run("echo old >data && rm -f gate && mkfifo gate", 0, &[]);
+        let line = format!("timeout 60 sh -c '(echo new >data) 3>gate' & orrery {command} s.toml");
+        let parts: &[&str] =
+            if code == 0 { &[] } else { &["first: print old", "again: print new"] };
+        folder.run(&line, code, parts);
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_store_passes_and_fails_without_its_sync_for_an_ordinary_user() {
+    let Some(folder) = folder("store") else { return };
+    // Another user cannot reach the folders of root.
+    let script = r#"set -e
+        cd "$(mktemp -d)" && trap 'rm -rf "$PWD"' EXIT && chmod 777 . && cp "$(command -v orrery)" .
+        run=./orrery
+        [ "$(id -u)" != 0 ] || run="setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/ PATH=/usr/bin ./orrery"
+        $run new server mine
+        $run sweep mine/scenario.toml --seeds 0..3
+        sed -i '/Remove this line/d' mine/server.py
+        ! $run sweep mine/scenario.toml --seeds 0..40 --stop-at-failure"#;
+    folder.run(script, 0, &["linearizable", "crash n1", "| recovered"]);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_shrunk_failure_repeats_from_another_folder() {
+    let Some(folder) = folder("shrunk") else { return };
+    folder.run("sed -i '/Remove this line/d' server.py", 0, &[]);
+    let text = folder.run("orrery sweep scenario.toml --seeds 0..40 --stop-at-failure", 1, &[]);
+    folder.run(&format!("orrery shrink '{}' --max-runs 5 --out lost.toml", token(&text)), 0, &[]);
+    let text = folder.run("mkdir ../linux-shrunk-elsewhere -p && cd ../linux-shrunk-elsewhere && orrery run ../linux-shrunk/lost.toml", 1, &["crash n1"]);
+    assert!(!text.contains("has changed"), "{text}");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn an_assignment_is_tested_and_graded() {
+    let Some(folder) = folder("assignment") else { return };
+    folder.run(
+        "orrery new assignment task --sockets && orrery assignment start ./task ada",
+        0,
+        &[],
+    );
+    folder.run("cd ada && orrery test", 1, &["the server is not written yet"]);
+    folder.run("cp server.py ada/node.py && mkdir class && mv ada class", 0, &[]);
+    folder.run("orrery grade ./task class", 0, &["10/10"]);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_sweep_of_the_manual_finds_the_lost_writes_of_redis() {
+    let Some(folder) = folder("redis") else { return };
+    if folder.run("command -v redis-server; true", 0, &[]).is_empty() {
+        return skip("redis-server is not installed");
+    }
+    let blocks = blocks("test/linux.md", "sh");
+    let commands = blocks.iter().find(|block| block.contains("--redis")).unwrap();
+    folder.run(commands, 1, &["is now leader", "add_ok"]);
+}
