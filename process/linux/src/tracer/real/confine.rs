@@ -56,9 +56,20 @@ pub(crate) fn confine_this_thread() -> Result<(), Box<dyn Error + Send + Sync>> 
         .scope(Scope::Signal)?
         .create()?
         .restrict_self()?;
+    let held = thread::capabilities(None)?.effective;
     // Root may test the files of another user.
-    let kept = thread::capabilities(None)?.effective
-        & (CapabilitySet::DAC_READ_SEARCH | CapabilitySet::DAC_OVERRIDE);
+    let kept = held & (CapabilitySet::DAC_READ_SEARCH | CapabilitySet::DAC_OVERRIDE);
+    // Linux randomises the addresses of a program that could gain a capability, as those of root could within the bounding set.
+    if held.contains(CapabilitySet::SETPCAP) {
+        for capability in (0..u64::BITS).map(|bit| CapabilitySet::from_bits_retain(1 << bit)) {
+            if !kept.contains(capability) {
+                // Not every bit is a capability.
+                let _ = thread::remove_capability_from_bounding_set(capability);
+            }
+        }
+    } else if rustix::process::geteuid().is_root() {
+        return Ok(());
+    }
     let sets =
         CapabilitySets { effective: kept, permitted: kept, inheritable: CapabilitySet::empty() };
     Ok(thread::set_capabilities(None, sets)?)
@@ -75,11 +86,18 @@ pub(super) fn forbidden(need: &str) -> String {
 pub(crate) fn try_tracing() -> Result<(), String> {
     confine_this_thread().map_err(|error| forbidden(&format!("dropping privileges ({error})")))?;
     let mut children = Children::new(Arc::default());
-    let tracee = children.start("", &[]).map_err(|error| match error.raw_os_error() {
+    let mut start = || {
+        let tracee = children.start("", &[])?;
+        Ok((tracee, tracee.registers()?.rsp))
+    };
+    let explained = |error: std::io::Error| match error.raw_os_error() {
         Some(_) => forbidden(&format!("a traced shell ({error})")),
         None => error.to_string(),
-    })?;
-    let word = tracee.registers().and_then(|at| tracee.word(at.rsp));
-    word.map_err(|_| forbidden("reading a child's memory (`process_vm_readv`)"))?;
+    };
+    let (tracee, stack) = start().map_err(explained)?;
+    if start().map_err(explained)?.1 != stack {
+        return Err(forbidden("fixed addresses"));
+    }
+    tracee.word(stack).map_err(|_| forbidden("reading a child's memory (`process_vm_readv`)"))?;
     tracee.regions().map(drop).map_err(|_| forbidden("reading /proc"))
 }
