@@ -13,6 +13,7 @@ mod describe;
 mod image;
 mod limits;
 mod pacing;
+mod place;
 mod process;
 pub(crate) mod real;
 mod spinning;

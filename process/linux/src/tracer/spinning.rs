@@ -20,7 +20,9 @@ const DEFAULT_LIMIT: Duration = Duration::from_secs(2);
 /// How long a spinning thread waits if nothing happens.
 const PAUSE: Duration = Duration::from_millis(100);
 
-const REMEDY: &str = "Threads take turns at system calls, so no other one can end its loop: let the loop sleep. If the work is finite, raise `spin_limit`";
+const REMEDY: &str = "threads take turns at system calls, so no other one can end its loop: let the loop sleep. If the work is finite, raise `spin_limit`";
+/// Until Java has compiled a loop, it counts its rounds. The compiler is another thread.
+const JAVA: &str = "a loop that only waits for a flag works with `java -Xbatch`";
 
 #[derive(Default)]
 pub(super) struct Spin {
@@ -61,7 +63,11 @@ impl Tracer {
                     "{} computed for {limit:?} without a system call",
                     self.describe_thread(self.running)
                 );
-                let facts = self.place_of_thread().into_iter().chain([REMEDY.into()]).collect();
+                let mut facts = vec![String::from(REMEDY)];
+                if self.process().name == "java" {
+                    facts.push(JAVA.into());
+                }
+                facts.splice(..0, self.place_of_thread());
                 return Err(End { facts, ..End::new(Cause::Spins, reason) }.into());
             }
             let before = self.tracee.processor_time();

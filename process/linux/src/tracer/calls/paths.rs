@@ -17,8 +17,8 @@ pub(super) type Place = (i32, u64);
 const OPTIONAL: [&str; 14] = [
     "/dev/tty",
     "/etc/gai.conf",
-    "/etc/mime.types",
-    "/etc/os-release",
+    "/etc/localtime",
+    "/etc/machine-id",
     "/etc/ssl",
     "/etc/timezone",
     "/proc/cgroups",
