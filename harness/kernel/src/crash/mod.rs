@@ -116,27 +116,49 @@ pub fn recover(
     is_traced: bool,
     below: &mut dyn FnMut(u64) -> u64,
 ) -> Recovered {
-    let changes = changes(journal, file_system);
+    let is_damaged = journal.is_damaged();
+    let crash = Crash { file_system, is_traced, is_unordered: is_damaged, below, losses: vec![] };
+    recover_changes(
+        &changes(journal, file_system),
+        journal.kept_unsynced_writes() && !is_damaged,
+        crash,
+    )
+}
+
+/// What a traced node finds after a power failure that has damaged no record. It serves tests without an engine.
+pub fn recover_undamaged(
+    records: &[Record],
+    file_system: FileSystem,
+    below: &mut dyn FnMut(u64) -> u64,
+) -> Recovered {
+    let changes: Vec<_> = records
+        .iter()
+        .enumerate()
+        .map(|(place, record)| Change { place, record, damage: None })
+        .collect();
+    let crash = Crash { file_system, is_traced: true, is_unordered: false, below, losses: vec![] };
+    recover_changes(&changes, false, crash)
+}
+
+fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>) -> Recovered {
     let mut entries = vec![];
-    for change in &changes {
+    for change in changes {
         if let Record::Entry(bytes) = change.record {
             entries.push(bytes.0.clone());
         }
     }
     let mut tree = Tree::default();
     // The page cache belongs to the machine, and outlives a process.
-    if journal.kept_unsynced_writes() && !journal.is_damaged() {
-        for change in &changes {
+    if is_cached {
+        for change in changes {
             tree.apply(change.record);
         }
         return Recovered { entries, tree, image: None, losses: String::new() };
     }
 
-    let (names, mut files) = follow(&changes, file_system, &mut tree);
+    let (names, mut files) = follow(changes, crash.file_system, &mut tree);
     let is_certain =
-        !journal.is_damaged() && names.are_durable() && files.values().all(Contents::is_durable);
-    let mut crash =
-        Crash { file_system, is_traced, is_unordered: journal.is_damaged(), below, losses: vec![] };
+        !crash.is_unordered && names.are_durable() && files.values().all(Contents::is_durable);
     let moves = names.survive(&mut crash, &mut files);
     for contents in files.values() {
         contents.survive(&mut crash, &mut tree);
@@ -145,7 +167,7 @@ pub fn recover(
     if is_certain {
         return Recovered { entries, tree, image: None, losses };
     }
-    let mut image = std::mem::take(&mut tree).image(moves.into_iter(), is_traced);
+    let mut image = std::mem::take(&mut tree).image(moves.into_iter(), crash.is_traced);
     for record in &image {
         tree.apply(record);
     }

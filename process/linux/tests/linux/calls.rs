@@ -1,0 +1,92 @@
+//! Each program must print in a machine what it prints on real Linux.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use orrery_linux::Source;
+
+use crate::engine::Run;
+use crate::folder::Folder;
+
+struct Comparison {
+    differences: Vec<String>,
+    /// The names of the calls that the tracer has seen.
+    calls: BTreeSet<String>,
+}
+
+fn differences(real: &[String], run: &mut Run) -> Vec<String> {
+    let simulated = run.lines_of(Source::Command);
+    let mut found = vec![];
+    for (real, simulated) in real.iter().zip(&simulated) {
+        if real != simulated {
+            found.push(format!("real      {real}\nsimulated {simulated}"));
+        }
+    }
+    if real.len() != simulated.len() || run.end().is_some() {
+        found.truncate(10);
+        found.push(format!("it ends with {:?}, before {:?}", run.end(), real.get(simulated.len())));
+        found.extend(run.machine.thread_waits());
+    }
+    found
+}
+
+fn compare(program: &str) -> Option<Comparison> {
+    let folder = Folder::with(program)?;
+    let before = folder.snapshot();
+    let mut spec = folder.spec(&format!("./{program}"));
+    spec.shows_calls = true;
+    let mut runs: Vec<_> = (1..=SEEDS).map(|seed| Run::with(spec.clone(), seed, vec![])).collect();
+    assert!(folder.snapshot() == before, "a real file has changed");
+    let real = folder.run_for_real(program);
+    let shown = runs[0].lines_of(Source::Orrery);
+    let calls = shown
+        .iter()
+        .filter_map(|line| line.split_once('(')?.0.rsplit(' ').next())
+        .map(String::from)
+        .collect();
+    let mut all = runs.iter_mut().map(|run| differences(&real, run));
+    Some(Comparison { differences: all.find(|found| !found.is_empty()).unwrap_or_default(), calls })
+}
+
+/// Each gives the threads another order.
+const SEEDS: u64 = 2;
+
+macro_rules! programs {
+    ($($name:ident)*) => {
+        static ALL: &[&LazyLock<Option<Comparison>>] = &[$(&$name::RESULT),*];
+
+        $(mod $name {
+            use super::*;
+
+            pub(super) static RESULT: LazyLock<Option<Comparison>> = LazyLock::new(|| compare(stringify!($name)));
+
+            #[test]
+            fn as_on_linux() {
+                let Some(Comparison { differences, .. }) = &*RESULT else { return };
+                assert!(differences.is_empty(), "{}", differences.join("\n"));
+            }
+        })*
+    };
+}
+
+programs! {
+    clocks counters descriptors files folders futexes identity internet mappings mounted optional pipes polling processes signals threads unix
+}
+
+#[test]
+fn each_call_of_the_table_is_made() {
+    let mut made = BTreeSet::new();
+    for comparison in ALL {
+        let Some(comparison) = &***comparison else { return };
+        made.extend(comparison.calls.iter().map(String::as_str));
+    }
+    let table = include_str!("../../src/tracer/calls/mod.rs").split("Sysno::").skip(1);
+    let names: BTreeSet<_> = table
+        .filter_map(|rest| {
+            rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next()
+        })
+        .collect();
+    assert!(names.contains("read"), "the table has moved");
+    let untested: Vec<_> = names.difference(&made).collect();
+    assert!(untested.is_empty(), "no program in tests/linux/programs calls {untested:?}");
+}

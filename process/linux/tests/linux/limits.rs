@@ -1,0 +1,81 @@
+//! What ends a machine, and what it then says.
+
+use std::time::Duration;
+
+use orrery_kernel::wire::Record;
+use orrery_linux::Cause;
+
+use crate::engine::Run;
+use crate::folder::Folder;
+
+#[test]
+fn a_failed_command_has_its_status() {
+    let Some(folder) = Folder::new() else { return };
+    Run::of(folder.spec("exit 3")).assert_end(Cause::CommandFailed(3), &["3"]);
+    Run::of(folder.spec("kill -9 $$")).assert_end(Cause::CommandFailed(137), &[]);
+}
+
+#[test]
+fn an_unknown_call_is_named() {
+    let Some(folder) = Folder::with("deeds") else { return };
+    Run::of(folder.spec("./deeds unknown"))
+        .assert_end(Cause::NotSimulated, &["deeds", "`mq_getsetattr`"]);
+}
+
+#[test]
+fn a_spinning_thread_is_named_with_its_place() {
+    let Some(folder) = Folder::with("deeds") else { return };
+    let mut spec = folder.spec("./deeds count");
+    spec.spin_limit = Duration::from_millis(100);
+    Run::of(spec).assert_end(Cause::Spins, &["deeds", "count_for_ever"]);
+}
+
+#[test]
+fn processor_time_is_limited() {
+    let Some(folder) = Folder::with("deeds") else { return };
+    let mut spec = folder.spec("./deeds compute");
+    spec.limits.cpu_seconds = 1;
+    Run::of(spec).assert_end(Cause::Limit, &["processor time"]);
+}
+
+#[test]
+fn memory_and_processes_and_lines_are_limited() {
+    let Some(folder) = Folder::with("deeds") else { return };
+    for (deed, word) in [
+        ("allocate", "memory"),
+        ("store", "memory"),
+        ("fork", "processes"),
+        ("start", "threads"),
+        ("print", "line"),
+    ] {
+        let run = |amount: u32| {
+            let mut spec = folder.spec(&format!("./deeds {deed} {amount}"));
+            spec.limits.memory = 8 << 20;
+            spec.limits.processes = 8;
+            spec.limits.line = 8 << 10;
+            Run::of(spec)
+        };
+        assert_eq!(run(2).end(), None, "{deed}");
+        run(24).assert_end(Cause::Limit, &[word]);
+    }
+}
+
+#[test]
+fn the_size_of_files_is_limited() {
+    let Some(folder) = Folder::with("deeds") else { return };
+    for way in 0..3 {
+        let mut spec = folder.spec(&format!("./deeds grow {way}"));
+        assert_eq!(Run::of(spec.clone()).output(), ["67108864"]);
+        spec.limits.file_size = 1 << 20;
+        Run::of(spec).assert_end(Cause::Limit, &["file"]);
+    }
+}
+
+#[test]
+fn the_image_of_a_disk_has_no_zeros() {
+    let Some(folder) = Folder::with("deeds") else { return };
+    let run = Run::of(folder.spec("./deeds grow 0; sync . large; echo > unsynced"));
+    let run = run.restart(folder.spec("wc -c large"));
+    assert_eq!(run.output(), ["67108864 large"]);
+    assert!(!run.disk.iter().any(|record| matches!(record, Record::Write { .. })));
+}

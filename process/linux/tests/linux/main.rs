@@ -1,0 +1,9 @@
+//! Runs the C programs of `programs` in machines. They need `cc`.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+mod calls;
+mod engine;
+mod folder;
+mod isolation;
+mod limits;
+mod repetition;
