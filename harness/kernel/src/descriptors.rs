@@ -35,6 +35,10 @@ impl<T> Table<T> {
         self.first.contains_key(&fd)
     }
 
+    pub(crate) fn are_same(&self, one: Fd, other: Fd) -> bool {
+        self.first.get(&one) == self.first.get(&other)
+    }
+
     pub fn all(&mut self) -> impl Iterator<Item = &mut T> {
         self.items.values_mut().map(|(item, _)| item)
     }

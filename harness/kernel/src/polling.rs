@@ -6,6 +6,10 @@ use std::time::Duration;
 
 use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters};
 
+const LARGEST_COUNT: u64 = u64::MAX - 1;
+/// How many epolls may watch each other in a chain (`epoll_ctl(2)`).
+const DEEPEST: usize = 5;
+
 /// A descriptor that is neither a socket nor a file.
 pub struct Pollable {
     kind: Kind,
@@ -82,6 +86,7 @@ impl Kernel {
         pollable.waiters.add(waiter);
         Ok(match &pollable.kind {
             Kind::Counter { count: 0, .. } => Ready::WRITABLE,
+            Kind::Counter { count: LARGEST_COUNT, .. } => Ready::READABLE,
             Kind::Counter { .. } => Ready::READABLE | Ready::WRITABLE,
             Kind::Timer { due: None, .. } => Ready::EMPTY,
             Kind::Timer { due: Some(due), .. } if *due <= self.now => Ready::READABLE,
@@ -107,6 +112,15 @@ impl Kernel {
         }
     }
 
+    /// Whether `fd` is `epoll`, watches it through other epolls, or begins a chain of so many.
+    fn closes_loop(&mut self, epoll: Fd, fd: Fd, depth: usize) -> bool {
+        let Ok(inner) = self.epoll(fd) else { return false };
+        let watched: Vec<Fd> = inner.interests.keys().copied().collect();
+        depth == 1
+            || self.pollables.are_same(epoll, fd)
+            || watched.into_iter().any(|next| self.closes_loop(epoll, next, depth - 1))
+    }
+
     /// Adds an interest if it `is_new`, and else changes it.
     pub fn set_interest(
         &mut self,
@@ -117,6 +131,9 @@ impl Kernel {
     ) -> io::Result<()> {
         if !self.sockets.has(fd) && !self.pollables.has(fd) {
             return Errno::NotPermitted.fail();
+        }
+        if is_new && fd != epoll && self.closes_loop(epoll, fd, DEEPEST) {
+            return Errno::Loop.fail();
         }
         let interests = &mut self.epoll(epoll)?.interests;
         match (is_new, interests.contains_key(&fd)) {
@@ -207,7 +224,8 @@ impl Kernel {
     pub fn add_count(&mut self, fd: Fd, more: u64) -> io::Result<()> {
         let pollable = self.pollables.get(fd)?;
         let Kind::Counter { count, .. } = &mut pollable.kind else { return Errno::Invalid.fail() };
-        *count = count.checked_add(more).ok_or(Errno::WouldBlock)?;
+        *count =
+            count.checked_add(more).filter(|sum| *sum <= LARGEST_COUNT).ok_or(Errno::WouldBlock)?;
         pollable.waiters.wake();
         Ok(())
     }

@@ -1,5 +1,6 @@
 //! The small numbers by which a process refers to the kernel's descriptors.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
@@ -26,6 +27,8 @@ pub(crate) struct Open {
     pub(super) bound: Option<IpAddr>,
     /// The tracer's end of a netlink socket.
     pub(super) netlink: Option<Fd>,
+    /// A copy for each number by which epolls watch it, because Linux tells these apart.
+    watched: BTreeMap<i32, Fd>,
     /// The clock of a timer.
     pub(super) clock: i32,
 }
@@ -57,13 +60,24 @@ impl Tracer {
         if open.users > 0 {
             return;
         }
-        if let Some(far) = open.netlink {
-            self.kernel.close(far);
+        for other in std::mem::take(&mut open.watched).into_values().chain(open.netlink) {
+            self.kernel.close(other);
         }
         self.finish_line(fd);
         self.devices.remove(&fd);
         self.open.remove(&fd);
         self.kernel.close(fd);
+    }
+
+    /// The descriptor by which epolls know a number.
+    pub(super) fn watched(&mut self, number: i32) -> Result<Fd> {
+        let fd = self.fd(number)?;
+        if let Some(copy) = self.about(fd).watched.get(&number) {
+            return Ok(*copy);
+        }
+        let copy = self.kernel.duplicate(fd)?;
+        self.about(fd).watched.insert(number, copy);
+        Ok(copy)
     }
 
     /// Keeps a descriptor open until the call ends.

@@ -21,6 +21,10 @@ impl Tracer {
     fn events_of(&mut self, number: i32, causes: &mut Vec<Wakeup>) -> Result<i16> {
         let fd = self.fd(number)?;
         causes.push(Wakeup::Descriptor(fd));
+        // An epoll learns of changes only in this way.
+        if self.kernel.pollables.has(fd) {
+            self.scheduler.apply_signals(&mut self.kernel);
+        }
         // Real files never make a call wait.
         let mut events =
             posix::to_flags(self.kernel.poll(fd).unwrap_or(Ready::READABLE | Ready::WRITABLE))
@@ -155,11 +159,15 @@ impl Tracer {
     ) -> Result {
         let epoll = self.fd(epoll)?;
         let fd = self.fd(number)?;
-        if self.devices.get(&fd).is_some_and(|device| !device.is_terminal()) {
+        let is_file = !self.kernel.sockets.has(fd) && !self.kernel.pollables.has(fd);
+        if is_file || self.devices.get(&fd).is_some_and(|device| !device.is_terminal()) {
             return fail(libc::EPERM);
         }
+        if fd == epoll || !self.kernel.pollables.has(epoll) {
+            return fail(libc::EINVAL);
+        }
+        let fd = self.watched(number)?;
         match command {
-            _ if !self.kernel.pollables.has(epoll) => fail(libc::EINVAL),
             libc::EPOLL_CTL_DEL => Ok(self.kernel.remove_interest(epoll, fd)?),
             libc::EPOLL_CTL_ADD | libc::EPOLL_CTL_MOD => {
                 let flags = self.tracee.int(event)? as u32;
