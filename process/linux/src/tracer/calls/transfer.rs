@@ -174,15 +174,26 @@ impl Tracer {
 
     pub(super) fn sendfile(&mut self, to: i32, from: i32, offset: u64, most: usize) -> Answer {
         let source = self.fd(from)?;
-        let position = self.lseek(from, 0, libc::SEEK_CUR).or(fail(libc::EINVAL))?;
-        let start = if offset == 0 { position } else { self.tracee.word(offset)? };
-        let bytes = self.read_file(source, most.min(LONGEST), Some(start))?;
-        let count = self.write_bytes(to, &bytes, None)? as u64;
-        if offset == 0 {
-            self.lseek(from, count as i64, libc::SEEK_CUR)?;
+        let most = most.min(LONGEST);
+        // Like `send`, it waits until a blocking stream has taken all bytes.
+        loop {
+            let position = self.lseek(from, 0, libc::SEEK_CUR).or(fail(libc::EINVAL))?;
+            let start = if offset == 0 { position } else { self.tracee.word(offset)? };
+            let bytes = self.read_file(source, PART.min(most - self.call.done), Some(start))?;
+            if bytes.is_empty() {
+                break;
+            }
+            let count = match self.write_bytes(to, &bytes, None) {
+                Err(Halt::Error(_)) if self.call.done > 0 => break,
+                written => written?,
+            };
+            self.call.done += count;
+            if offset == 0 {
+                self.lseek(from, count as i64, libc::SEEK_CUR)?;
+            }
+            self.tracee.put(offset, &[start + count as u64])?;
         }
-        self.tracee.put(offset, &[start + count])?;
-        Ok(count)
+        Ok(std::mem::take(&mut self.call.done) as u64)
     }
 
     fn send_bytes(
