@@ -149,27 +149,40 @@ impl Kernel {
             let problem = format!("{address} is no address of {own}: bind to 0.0.0.0:{port}");
             return Err(io::Error::new(ErrorKind::AddrNotAvailable, problem));
         }
-        let socket = self.sockets.get(fd)?;
-        if socket.local.port() != 0 {
+        if self.sockets.get(fd)?.local.port() != 0 {
             return Errno::Invalid.fail();
         }
-        let shares = |it: &Socket| {
-            it.has(Setting::ReusePort) || it.is_udp() && it.has(Setting::ReuseAddress)
-        };
-        let (is_udp, is_only_v6, is_shared) =
-            (socket.is_udp(), socket.has(Setting::OnlyV6), shares(socket));
-        let conflicts = |other: &mut Socket| {
-            (other.local.port(), other.is_udp()) == (port, is_udp)
-                && (other.is_at((ip, port).into()) || covers(ip, is_only_v6, other.local.ip()))
-                && !(matches!(other.state, State::Stream(_)) || is_shared && shares(other))
-        };
         if port == 0 {
             port = self.free_port()?;
-        } else if self.sockets.all().any(conflicts) {
-            return Errno::AddressInUse.fail();
+        } else {
+            self.check_unused(fd, (ip, port).into())?;
         }
         self.sockets.get(fd)?.local = (ip, port).into();
         Ok(())
+    }
+
+    /// Fails if a socket has this address, and `fd` may not share it (socket(7), `SO_REUSEADDR`).
+    fn check_unused(&mut self, fd: Fd, address: SocketAddr) -> io::Result<()> {
+        let shares = |it: &Socket| {
+            it.has(Setting::ReusePort) || it.is_udp() && it.has(Setting::ReuseAddress)
+        };
+        let reuses =
+            |it: &Socket| it.has(Setting::ReuseAddress) && matches!(it.state, State::Fresh);
+        let socket = self.sockets.get(fd)?;
+        let is_udp = socket.is_udp();
+        let is_only_v6 = socket.has(Setting::OnlyV6);
+        let is_shared = shares(socket);
+        let is_reused = self.options.is_traced && reuses(socket);
+        let conflicts = |other: &mut Socket| {
+            let is_allowed = matches!(other.state, State::Stream(_))
+                || is_shared && shares(other)
+                || is_reused && reuses(other);
+            other.local.port() == address.port()
+                && other.is_udp() == is_udp
+                && (other.is_at(address) || covers(address.ip(), is_only_v6, other.local.ip()))
+                && !is_allowed
+        };
+        if self.sockets.all().any(conflicts) { Errno::AddressInUse.fail() } else { Ok(()) }
     }
 
     fn free_port(&mut self) -> io::Result<u16> {
@@ -215,7 +228,16 @@ impl Kernel {
         if let State::Unix(id) = self.sockets.get(fd)?.state {
             return self.ends.listen(id);
         }
-        match &mut self.bound(fd)?.state {
+        let socket = self.bound(fd)?;
+        let local = socket.local;
+        // Of the sockets that reuse an address, only one may listen.
+        if matches!(socket.state, State::Fresh)
+            && socket.has(Setting::ReuseAddress)
+            && self.options.is_traced
+        {
+            self.check_unused(fd, local)?;
+        }
+        match &mut self.sockets.get(fd)?.state {
             state @ State::Fresh => *state = State::Listening(VecDeque::new()),
             State::Listening(_) => {}
             _ => return Errno::Invalid.fail(),
@@ -232,10 +254,14 @@ impl Kernel {
         }
         let State::Listening(queue) = &mut listener.state else { return Errno::Invalid.fail() };
         let key = queue.pop_front().ok_or(Errno::WouldBlock)?;
+        let other_options = listener.other_options.clone();
         let (is_v6, settings) = (listener.is_v6, listener.settings.clone());
         let (fd, [local, peer]) = (self.socket(false, is_v6), self.streams.get(key).ends);
         let socket = self.sockets.get(fd)?;
         (socket.state, socket.local, socket.settings) = (State::Stream(key), local, settings);
+        if self.options.is_traced {
+            socket.other_options = other_options;
+        }
         let peer = socket.shown(peer);
         self.apply_timeouts(fd);
         Ok((fd, peer))
@@ -361,11 +387,20 @@ impl Kernel {
     pub fn readiness(&mut self, fd: Fd, waiter: Waiter<'_>) -> io::Result<Ready> {
         let socket = self.sockets.get(fd)?;
         let ready = match &socket.state {
-            State::Stream(key) => return Ok(self.streams.get(*key).readiness(waiter)),
+            State::Stream(key) => {
+                let stream = self.streams.get(*key);
+                let mut ready = stream.readiness(waiter);
+                if self.options.is_traced && stream.is_shut_down() {
+                    ready |= Ready::WRITE_CLOSED;
+                }
+                return Ok(ready);
+            }
             State::Listening(queue) if !queue.is_empty() => Ready::READABLE,
             State::Datagrams(mailbox) => mailbox.readiness(),
             State::Unix(id) => return Ok(self.ends.readiness(*id, waiter)),
-            State::Fresh if socket.is_shut_down => Ready::WRITABLE | Ready::WRITE_CLOSED,
+            State::Fresh if socket.is_shut_down || self.options.is_traced => {
+                Ready::WRITABLE | Ready::WRITE_CLOSED
+            }
             _ => Ready::EMPTY,
         };
         socket.waiters.add(waiter);

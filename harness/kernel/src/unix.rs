@@ -288,7 +288,8 @@ impl Kernel {
     }
 
     /// An abstract name begins with a zero. Any other is in use while its file exists, which the caller checks.
-    pub fn bind_unix(&mut self, fd: Fd, name: &[u8]) -> io::Result<()> {
+    /// Programs see it as `shown`.
+    pub fn bind_unix(&mut self, fd: Fd, name: &[u8], shown: &[u8]) -> io::Result<()> {
         let id = self.end_id(fd)?;
         if !self.ends.socket(id)?.name.is_empty() {
             return Errno::Invalid.fail();
@@ -296,7 +297,7 @@ impl Kernel {
         if name.starts_with(&[0]) && self.ends.names.contains_key(name) {
             return Errno::AddressInUse.fail();
         }
-        self.ends.get(id).name = name.to_vec();
+        self.ends.get(id).name = shown.to_vec();
         self.ends.names.insert(name.to_vec(), id);
         Ok(())
     }
@@ -314,7 +315,7 @@ impl Kernel {
             _ => {}
         }
         let far = self.ends.add(Kind::Stream);
-        self.ends.get(far).name = name.to_vec();
+        self.ends.get(far).name = self.ends.get(bound).name.clone();
         self.ends.join([near, far]);
         let listener = self.ends.get(bound);
         listener.backlog.get_or_insert_default().push_back(far);

@@ -131,6 +131,11 @@ impl Stream {
         self.incoming.is_complete() || !self.reads || self.phase == Phase::Failed
     }
 
+    /// Whether both directions have ended.
+    pub(crate) fn is_shut_down(&self) -> bool {
+        self.has_ended() && !self.writes
+    }
+
     fn fail(&mut self, error: Errno) {
         self.error = Some(match (self.phase, error) {
             (Phase::Failed, _) => return,

@@ -173,7 +173,7 @@ impl Tracer {
             netlink_address(self.kernel.process)
         } else if self.kernel.domain(fd) == Some(Domain::Unix) {
             let mut name = self.kernel.unix_name(fd, of_peer)?;
-            if name.starts_with(b"/") {
+            if name.first().is_some_and(|byte| *byte != 0) {
                 name.push(0);
             }
             [&family(libc::AF_UNIX)[..], &name].concat()

@@ -11,13 +11,17 @@ use super::addresses::{Given, Wanted};
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, Result, fail};
 use crate::tracer::pacing::Work;
+use crate::tracer::process::USER;
 
+/// The bytes of TCP in a frame of Ethernet.
+const SEGMENT: i32 = 1448;
 const FLAGS: i32 = libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC;
 
 /// The address of a Unix socket.
 enum UnixName {
     Abstract(Vec<u8>),
-    File(Located),
+    /// Where it leads, and the path as it was given.
+    File(Located, Vec<u8>),
 }
 
 impl Tracer {
@@ -80,8 +84,8 @@ impl Tracer {
         };
         match name.split(|byte| *byte == 0).next() {
             Some(path) if !path.is_empty() => {
-                let path = self.absolute(libc::AT_FDCWD, path.into())?;
-                Ok(UnixName::File(self.kernel.locate(&path, true)?))
+                let whole = self.absolute(libc::AT_FDCWD, path.into())?;
+                Ok(UnixName::File(self.kernel.locate(&whole, true)?, path.into()))
             }
             _ => Ok(UnixName::Abstract(name.into())),
         }
@@ -100,13 +104,14 @@ impl Tracer {
         match self.unix_name(address)? {
             // Linux chooses a name (unix(7), "Autobind feature").
             UnixName::Abstract(name) if name.is_empty() => {
-                self.kernel.bind_unix(fd, format!("\0{:05x}", fd & 0xf_ffff).as_bytes())?;
+                let name = format!("\0{:05x}", fd & 0xf_ffff).into_bytes();
+                self.kernel.bind_unix(fd, &name, &name)?;
             }
             _ if !is_stream => return Err(self.refusal("bound a Unix socket for datagrams")),
-            UnixName::Abstract(name) => self.kernel.bind_unix(fd, &name)?,
-            UnixName::File(file) if file.target.is_some() => return fail(libc::EADDRINUSE),
-            UnixName::File(file) => {
-                self.kernel.bind_unix(fd, file.path.as_bytes())?;
+            UnixName::Abstract(name) => self.kernel.bind_unix(fd, &name, &name)?,
+            UnixName::File(file, _) if file.target.is_some() => return fail(libc::EADDRINUSE),
+            UnixName::File(file, name) => {
+                self.kernel.bind_unix(fd, file.path.as_bytes(), &name)?;
                 let mode = 0o777 & !self.process().umask;
                 self.kernel.create_socket_file(&file, mode)?;
             }
@@ -138,7 +143,7 @@ impl Tracer {
     fn connect_unix(&mut self, fd: Fd, address: Given) -> Result {
         let name = match self.unix_name(address)? {
             UnixName::Abstract(name) => name,
-            UnixName::File(file) => {
+            UnixName::File(file, _) => {
                 file.existing()?;
                 file.path.into()
             }
@@ -195,7 +200,21 @@ impl Tracer {
 
     pub(super) fn getsockopt(&mut self, number: i32, option: (i32, i32), result: Wanted) -> Result {
         let fd = self.socket_fd(number)?;
-        let mut value = options::get(&mut self.kernel, fd, option)?;
+        let is_unix = self.kernel.domain(fd) == Some(Domain::Unix);
+        let mut value = match option {
+            (libc::SOL_SOCKET, libc::SO_PROTOCOL) if self.is_udp(fd) => {
+                libc::IPPROTO_UDP.to_ne_bytes().into()
+            }
+            (libc::SOL_SOCKET, libc::SO_PROTOCOL) if !is_unix => {
+                libc::IPPROTO_TCP.to_ne_bytes().into()
+            }
+            // The process is unknown, as if it were in another container.
+            (libc::SOL_SOCKET, libc::SO_PEERCRED) if is_unix => {
+                [0, USER, USER].map(u32::to_ne_bytes).concat()
+            }
+            (libc::IPPROTO_TCP, libc::TCP_MAXSEG) => SEGMENT.to_ne_bytes().into(),
+            _ => options::get(&mut self.kernel, fd, option)?,
+        };
         value.truncate(self.tracee.int(result.1)? as usize);
         self.put_sized(&value, result)
     }
