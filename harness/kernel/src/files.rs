@@ -12,7 +12,7 @@ use crate::{Cause, Effect, Errno, Fd, Kernel, wakeups};
 /// The length of the longest file. Files are kept in memory.
 const LONGEST: u64 = 1 << 30;
 /// The permissions that the usual umask leaves to a new file or folder.
-pub(crate) const PERMITTED: u32 = 0o7755;
+const PERMITTED: u32 = 0o7755;
 
 /// A path, and the folder in which it begins.
 pub type At<'a> = (usize, &'a Path);
@@ -93,6 +93,11 @@ impl Kernel {
         self.disk.append(record, &mut self.outbox);
     }
 
+    /// The mode of a new file or folder. A traced process has applied its own umask.
+    pub(crate) const fn permitted(&self, mode: u32) -> u32 {
+        mode & if self.options.is_traced { 0o7777 } else { PERMITTED }
+    }
+
     /// How a record refers to `entry`, which was found at `path`.
     pub(crate) fn inode(&self, entry: Entry, path: String) -> io::Result<Inode> {
         let (number, path) = match entry {
@@ -136,7 +141,7 @@ impl Kernel {
             None => {
                 let entry = Entry::File(self.tree.unused_number());
                 // The permissions come first, so that no crash leaves the name without them.
-                let mode = flags.mode.unwrap_or(FILE_MODE) & PERMITTED;
+                let mode = self.permitted(flags.mode.unwrap_or(FILE_MODE));
                 self.set_mode(Found { path: path.clone(), entry: Some(entry) }, mode)?;
                 self.change(Record::Create { file: Item::File(self.inode(entry, path.clone())?) });
                 entry
@@ -271,6 +276,11 @@ impl Kernel {
         self.change(Record::Flush { file: self.inode(entry, found.path)? });
         self.disk_errors.open_syncs.push_back((self.disk.written, entry));
         Ok(())
+    }
+
+    /// Whether it is a folder that has lost its name.
+    pub fn is_removed_folder(&mut self, fd: Fd) -> bool {
+        matches!(self.files.get(fd), Ok(OpenFile { entry: Entry::Folder(folder), .. }) if self.tree.path_of(*folder).is_err())
     }
 
     /// A sync that blocks the calling thread. Without threads, that is the whole node.

@@ -3,7 +3,6 @@
 use std::io;
 use std::path::Path;
 
-use crate::files::PERMITTED;
 use crate::tree::{Entry, Found, LONGEST_PATH, ROOT, new_folder};
 use crate::wire::{Item, Record};
 use crate::{At, Errno, Kernel};
@@ -39,7 +38,7 @@ impl Kernel {
     }
 
     pub fn create_folder(&mut self, at: At<'_>, mode: u32) -> io::Result<()> {
-        self.change(new_folder(self.vacant(at)?, mode & PERMITTED));
+        self.change(new_folder(self.vacant(at)?, self.permitted(mode)));
         Ok(())
     }
 

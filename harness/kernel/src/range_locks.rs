@@ -50,6 +50,14 @@ impl Kernel {
         })
     }
 
+    /// The process that holds this lock, unless an open file does.
+    pub fn conflicting_process(&self, wanted: &RangeLock) -> Option<i32> {
+        match self.conflicting_lock(wanted)?.owner {
+            Owner::Process(id) => Some(id),
+            Owner::File(_) => None,
+        }
+    }
+
     /// Replaces what the owner holds in this range.
     pub fn set_range_lock(&mut self, wanted: &RangeLock) -> io::Result<()> {
         if self.conflicting_lock(wanted).is_some() {

@@ -21,6 +21,8 @@ pub(crate) struct Open {
     users: usize,
     /// The access mode of a pipe's end.
     access: Option<i32>,
+    /// Whether a file has `O_NONBLOCK`, which has no effect.
+    is_nonblocking_file: bool,
     /// The entries of a folder, from when it was first read.
     pub(super) entries: Vec<(String, Status)>,
     /// The address of `localhost` that a socket was bound to, although other nodes can reach it.
@@ -181,21 +183,23 @@ impl Tracer {
     }
 
     fn status_flags(&mut self, fd: Fd) -> i32 {
+        let file_mode = if self.about(fd).is_nonblocking_file { libc::O_NONBLOCK } else { 0 };
         if let Ok(file) = self.kernel.files.get(fd) {
-            return posix::bits(file.flags);
+            return posix::bits(file.flags) | file_mode;
         }
         let access = self.about(fd).access.unwrap_or(libc::O_RDWR);
         match posix::is_blocking(&mut self.kernel, fd) {
             Ok(true) => access,
             Ok(false) => access | libc::O_NONBLOCK,
-            Err(_) => libc::O_RDONLY,
+            Err(_) => libc::O_RDONLY | file_mode,
         }
     }
 
-    /// Files never make a call wait, so they have no such mode.
     fn set_blocking(&mut self, fd: Fd, is_blocking: bool) {
         if let Ok(mode) = posix::is_blocking(&mut self.kernel, fd) {
             *mode = is_blocking;
+        } else {
+            self.about(fd).is_nonblocking_file = !is_blocking;
         }
     }
 
@@ -213,10 +217,12 @@ impl Tracer {
             libc::F_SETFL if value & libc::O_ASYNC != 0 => {
                 return Err(self.refusal("called `fcntl` with `O_ASYNC`"));
             }
-            libc::F_SETFL => match self.kernel.files.get(fd) {
-                Ok(file) => file.flags.append = value & libc::O_APPEND != 0,
-                Err(_) => self.set_blocking(fd, value & libc::O_NONBLOCK == 0),
-            },
+            libc::F_SETFL => {
+                if let Ok(file) = self.kernel.files.get(fd) {
+                    file.flags.append = value & libc::O_APPEND != 0;
+                }
+                self.set_blocking(fd, value & libc::O_NONBLOCK == 0);
+            }
             libc::F_GETLK
             | libc::F_SETLK
             | libc::F_SETLKW

@@ -82,6 +82,7 @@ impl Tracer {
             Some(Domain::Pipe) => libc::S_IFIFO | 0o600,
             Some(_) => libc::S_IFSOCK | 0o777,
             None if self.devices.contains_key(&fd) => libc::S_IFCHR | 0o666,
+            None if self.kernel.is_removed_folder(fd) => libc::S_IFDIR | 0o755,
             None if self.kernel.pollables.has(fd) => 0o600,
             None => {
                 let located = self.kernel.locate_open(fd)?;
@@ -172,12 +173,18 @@ impl Tracer {
             return fail(libc::EINVAL);
         }
         self.use_file(fd)?;
+        if !self.kernel.files.get(fd)?.flags.write {
+            return fail(libc::EBADF);
+        }
         let start = offset as u64;
         Ok(posix::allocate(&mut self.kernel, fd, mode, start..start + length as u64)?)
     }
 
     pub(super) fn fsync(&mut self, number: i32) -> Result {
         let fd = self.own_file(number)?;
+        if self.kernel.is_removed_folder(fd) {
+            return Ok(());
+        }
         Ok(self.kernel.sync(fd)?)
     }
 
@@ -211,13 +218,14 @@ impl Tracer {
         let [head, start, length] = self.tracee.words(flock)?;
         let kind = i32::from(head as i16);
         let from = i32::from((head >> 16) as i16);
-        let attempt = posix::lock_range(
-            &mut self.kernel,
-            fd,
-            command,
-            from,
-            (kind, start as i64, length as i64),
-        );
+        let flags = self.kernel.files.get(fd)?.flags;
+        let lacks_access =
+            kind == libc::F_RDLCK && !flags.read || kind == libc::F_WRLCK && !flags.write;
+        if lacks_access && !matches!(command, libc::F_GETLK | libc::F_OFD_GETLK) {
+            return fail(libc::EBADF);
+        }
+        let lock = (kind, start as i64, length as i64);
+        let attempt = posix::lock_range(&mut self.kernel, fd, command, from, lock);
         match self.or_wait_for_lock(
             attempt,
             number,
@@ -227,7 +235,10 @@ impl Tracer {
                 self.tracee.write(flock, &(libc::F_UNLCK as i16).to_ne_bytes())?;
             }
             Some((kind, start, length)) => {
-                self.tracee.put(flock, &[kind as u64, start as u64, length as u64, u64::MAX])?;
+                let wanted = posix::wanted_lock(&mut self.kernel, fd, command, from, lock)?;
+                let holder = self.kernel.conflicting_process(&wanted).unwrap_or(-1);
+                self.tracee
+                    .put(flock, &[kind as u64, start as u64, length as u64, holder as u64])?;
             }
             None => {}
         }

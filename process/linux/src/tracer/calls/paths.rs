@@ -124,7 +124,7 @@ impl Tracer {
     pub(crate) fn open_located(&mut self, located: &Located, bits: i32, mode: u32) -> Result<Fd> {
         let access = bits & libc::O_ACCMODE;
         let mut flags = Flags {
-            read: access != libc::O_WRONLY,
+            read: access != libc::O_WRONLY && bits & libc::O_PATH == 0,
             write: access != libc::O_RDONLY,
             mode: Some(mode),
             ..Flags::default()
@@ -209,6 +209,11 @@ impl Tracer {
     }
 
     pub(super) fn unlinkat(&mut self, place: Place, flags: i32) -> Result {
+        let path = self.tracee.text(place.1)?;
+        let last_name = path.rsplit(|byte| *byte == b'/').find(|name| !name.is_empty());
+        if last_name == Some(b".") && flags & libc::AT_REMOVEDIR != 0 {
+            return fail(libc::EINVAL);
+        }
         let located = self.locate(place, libc::AT_SYMLINK_NOFOLLOW)?;
         self.call.work = Work::File;
         Ok(self.kernel.remove_located(&located, flags & libc::AT_REMOVEDIR != 0)?)
