@@ -41,7 +41,9 @@ pub fn record(record: &Record) -> String {
             Item::Link { file, target } => format!("symlink {} to {target}", file.path),
             Item::Folder { path, .. } | Item::RealFolder { path } => format!("mkdir {path}"),
             Item::Mode { file, mode } => format!("chmod {mode:o} {}", file.path),
-            Item::RealFile { file } => format!("(copy the real {})", file.path),
+            Item::RealFile { file } | Item::RealLink { file, .. } => {
+                format!("(copy the real {})", file.path)
+            }
             Item::Whiteout { path } => format!("(hide the real {path})"),
             Item::Modified { file } => format!("touch {}", file.path),
             Item::FailedSync { .. } => String::from("(the fsync has failed)"),

@@ -224,9 +224,9 @@ impl Tree {
             Record::Create { file: Item::File(file) | Item::RealFile { file } } => {
                 (Entry::File(self.add_file(file, "")?), None, Some(&file.path))
             }
-            Record::Create { file: Item::Link { file, target } } => {
-                (Entry::Link(self.add_file(file, target)?), None, Some(&file.path))
-            }
+            Record::Create {
+                file: Item::Link { file, target } | Item::RealLink { file, target },
+            } => (Entry::Link(self.add_file(file, target)?), None, Some(&file.path)),
             Record::Create { file: Item::Mode { file, mode } } => {
                 let entry =
                     self.add_file(file, "").map(Entry::File).or_else(|| self.entry(&file.path))?;

@@ -191,6 +191,8 @@ pub enum Item {
     FailedSync { distance: usize, drops_pages: bool },
     /// A name for the copy of a real file. It needs no sync either.
     RealFile { file: Inode },
+    /// The same for a symbolic link.
+    RealLink { file: Inode, target: String },
     /// Hides what is really at this path.
     Whiteout { path: String },
     /// A new time of modification.

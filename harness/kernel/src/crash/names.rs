@@ -35,7 +35,9 @@ impl<'a> Names<'a> {
         let Some(effect) = tree.apply(change.record) else { return };
         if !matches!(
             change.record,
-            Record::Create { file: Item::RealFolder { .. } | Item::RealFile { .. } }
+            Record::Create {
+                file: Item::RealFolder { .. } | Item::RealFile { .. } | Item::RealLink { .. }
+            }
         ) {
             self.unsynced.push(self.all.len());
         }

@@ -29,7 +29,10 @@ impl Kernel {
             Lower::Folder => {
                 self.record(Record::Create { file: Item::RealFolder { path: path.clone() } });
             }
-            Lower::Link(text) => self.symlink(text.as_ref(), located.at())?,
+            Lower::Link(text) => {
+                let file = self.inode(Entry::Link(self.tree.unused_number()), path.clone())?;
+                self.record(Record::Create { file: Item::RealLink { file, target: text.clone() } });
+            }
             Lower::Descriptor(_) => return Errno::Denied.fail(),
             Lower::File { .. } | Lower::Text(_) => self.copy_file(path, lower)?,
         }

@@ -169,6 +169,7 @@ for_enum!(Item {
     6 => RealFile { file },
     7 => Whiteout { path },
     8 => Modified { file },
+    9 => RealLink { file, target },
 });
 for_enum!(Packet {
     0 => Connect { flow },
