@@ -141,6 +141,7 @@ impl Tracer {
                 "Name:\t{name}\nPid:\t{id}\nPPid:\t{parent}\nTracerPid:\t0\nThreads:\t{}\n",
                 self.threads_of(id).len()
             ),
+            Some("cmdline") => String::from_utf8_lossy(&self.tracee.command_line()).into(),
             Some("comm") => format!("{name}\n"),
             Some("maps") => self
                 .tracee

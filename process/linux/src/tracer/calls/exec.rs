@@ -12,6 +12,7 @@ use super::time::ALARM;
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, Result, fail};
 use crate::tracer::image::ARGUMENT_PAGES;
+use crate::tracer::process::Thread;
 
 /// How much of a script's first line counts, and how many scripts may name each other (execve(2)).
 const FIRST_LINE: usize = 256;
@@ -124,10 +125,24 @@ impl Tracer {
         Ok(free)
     }
 
+    /// On Linux, a thread that executes gets the id of the first one. Here the first one makes the call for it.
+    fn hand_over_to_first_thread(&mut self) -> Result {
+        let id = self.kernel.process;
+        let Some(tracee) = self.remove_thread(id) else {
+            return Err(self.refusal("called `execve` after the end of its first thread"));
+        };
+        tracee.set_blocked_signals(self.tracee.blocked_signals()?)?;
+        let signals = std::mem::take(&mut self.thread().signals);
+        self.add_thread(id, Thread { process: id, tracee, signals, ..Thread::default() });
+        self.switch_to(id);
+        Ok(())
+    }
+
     fn replace_image(&mut self, file: &File, arguments: u64, variables: u64) -> Result {
         let id = self.kernel.process;
+        let has_threads = self.threads_of(id).len() > 1;
         if self.running != id {
-            return Err(self.refusal("called `execve` on another thread than its first"));
+            self.hand_over_to_first_thread()?;
         }
         for other in self.threads_of(id).into_iter().filter(|thread| *thread != id) {
             self.end_thread(other)?;
@@ -138,6 +153,9 @@ impl Tracer {
             &[lent, no_path, arguments, variables, libc::AT_EMPTY_PATH as u64],
         ) {
             self.real_call(Sysno::close, &[lent])?;
+            if has_threads {
+                return Err(self.refusal("failed in `execve` after its other threads had ended"));
+            }
             return Err(error);
         }
         self.thread().cleared_at_exit = 0;

@@ -90,7 +90,13 @@ impl Tracer {
     /// Notes a path that was not found, if the real machine has it.
     pub(super) fn note_missing(&mut self, path: &str) {
         let is_optional = OPTIONAL.iter().any(|optional| Path::new(path).starts_with(optional));
-        if !is_optional && !self.kernel.real.shows(path) && Path::new(path).exists() {
+        // The ids of real processes must not decide this.
+        let is_of_process =
+            path.strip_prefix("/proc/").is_some_and(|rest| rest.starts_with(char::is_numeric));
+        if !is_optional
+            && !self.kernel.real.shows(path)
+            && (is_of_process || Path::new(path).exists())
+        {
             let remedy = if path.starts_with("/proc") || path.starts_with("/dev") {
                 ""
             } else {

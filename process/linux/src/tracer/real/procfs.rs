@@ -52,6 +52,11 @@ impl Tracee {
         Ok(String::from_utf8_lossy(&maps).lines().filter_map(Region::parse).collect())
     }
 
+    /// Its arguments, each with a zero after it.
+    pub(crate) fn command_line(self) -> Vec<u8> {
+        fs::read(format!("/proc/{}/cmdline", self.thread)).unwrap_or_default()
+    }
+
     pub(crate) fn region_at(self, address: u64) -> Option<Region> {
         self.regions().ok()?.into_iter().find(|region| region.addresses.contains(&address))
     }
