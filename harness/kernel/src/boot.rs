@@ -33,7 +33,6 @@ impl Boot {
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Options {
     pub hosts: &'static [(&'static str, NodeId)],
-    pub real_files: &'static [&'static str],
     pub uses_tcp: bool,
     /// Whether streams time out as on Linux.
     pub is_like_linux: bool,
@@ -50,7 +49,6 @@ impl Options {
     pub const fn traced(has_short_reads: bool) -> Self {
         Self {
             hosts: &[],
-            real_files: &[],
             uses_tcp: true,
             is_like_linux: true,
             handles_disk_errors: false,

@@ -115,7 +115,6 @@ pub struct Kernel {
     pub is_like_linux: bool,
     /// See [`Boot::is_revised`].
     pub is_revised: bool,
-    pub real_files: &'static [&'static str],
     /// The process that makes the present call.
     pub process: i32,
     /// The monotonic clock.
@@ -154,7 +153,6 @@ impl Kernel {
             options,
             is_like_linux: options.is_like_linux,
             is_revised,
-            real_files: options.real_files,
             process: 0,
             now: Duration::ZERO,
             wall: Duration::ZERO,

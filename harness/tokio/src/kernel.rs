@@ -19,6 +19,9 @@ use crate::{App, failure, print};
 const _: () =
     assert!(RESERVED == orrery_seal::system::RUNTIME + 8, "the devices lie between these");
 
+/// Libraries read certificates, time zones and limits there.
+const SYSTEM_FOLDERS: [&str; 6] = ["/etc", "/lib", "/lib64", "/proc", "/sys", "/usr"];
+
 node_local! {
     static KERNEL: Option<Kernel> = None;
 }
@@ -62,9 +65,8 @@ pub(crate) const fn for_seal(clocks: Clocks) -> orrery_seal::Clocks {
 
 pub(crate) fn install<A: App>(boot: Boot) {
     front_end::install(&SEAL);
-    let kernel = boot.into_kernel(Options {
+    let mut kernel = boot.into_kernel(Options {
         hosts: A::HOSTS,
-        real_files: A::REAL_FILES,
         uses_tcp: A::USES_TCP,
         is_like_linux: A::LIKE_LINUX || has_own_process(),
         handles_disk_errors: A::HANDLES_DISK_ERRORS,
@@ -72,6 +74,9 @@ pub(crate) fn install<A: App>(boot: Boot) {
         has_short_reads: true,
         is_traced: false,
     });
+    for path in SYSTEM_FOLDERS.iter().chain(A::REAL_FILES).flat_map(std::path::absolute) {
+        kernel.real.show(&path);
+    }
     KERNEL.try_with(|slot| *slot = Some(kernel));
 }
 

@@ -11,9 +11,6 @@ use orrery_seal::system::{Place, RUNTIME};
 use super::refusal::{self, refuse};
 use crate::kernel;
 
-/// Libraries read certificates, time zones and limits there.
-const SYSTEM_FOLDERS: [&str; 6] = ["/etc", "/lib", "/lib64", "/proc", "/sys", "/usr"];
-
 pub(super) static PROGRAM: LazyLock<Option<PathBuf>> =
     LazyLock::new(|| std::env::current_exe().ok());
 
@@ -31,12 +28,16 @@ pub(super) fn is_real((fd, path): Place<'_>) -> bool {
 
 /// The real file or folder that the node sees at `path`.
 fn visible(path: &Path) -> Option<Metadata> {
-    let allowed = kernel::try_with(|kernel| {
-        let error = kernel.look_up((ROOT, path), false).err()?;
-        (error.kind() == ErrorKind::NotFound).then_some(kernel.real_files)
-    })??;
-    let whole = absolute(path).ok()?;
-    SYSTEM_FOLDERS.iter().chain(allowed).flat_map(absolute).find(|real| whole.starts_with(real))?;
+    let whole: PathBuf = absolute(path).ok()?.components().collect();
+    let is_shown = kernel::try_with(|kernel| {
+        let is_vacant = kernel
+            .look_up((ROOT, path), false)
+            .is_err_and(|error| error.kind() == ErrorKind::NotFound);
+        is_vacant && kernel.real.shows(&whole.to_string_lossy())
+    })?;
+    if !is_shown {
+        return None;
+    }
     let is_plain =
         |it: &Metadata| (it.is_file() || it.is_dir()) && whole.parent() != Some("/dev".as_ref());
     path.metadata().ok().filter(is_plain)
