@@ -111,6 +111,7 @@ impl Tracer {
             Sysno::ppoll => self.ppoll(a, b as u32, c, d),
             Sysno::select => self.select(int(a), [b, c, d], e, Micros),
             Sysno::pselect6 => self.pselect(int(a), [b, c, d], e, f),
+            Sysno::epoll_create if int(a) <= 0 => fail(libc::EINVAL),
             Sysno::epoll_create => self.epoll_create(0),
             Sysno::epoll_create1 => self.epoll_create(int(a)),
             Sysno::epoll_wait => self.epoll_wait(int(a), b, int(c), time::millis(int(d)), 0),
