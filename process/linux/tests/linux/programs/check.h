@@ -41,7 +41,7 @@
 #define UNMAPPED ((void *)8)
 #define PAGE 4096L
 
-char buffer[1 << 20];
+char buffer[3 << 20];
 
 long report(int line, const char *call, long result, int is_exact) {
     if (result == -1) {

@@ -65,7 +65,7 @@ void allocate(void) {
 void store(void) {
     int fd = create("data", "");
     for (int i = 0; i < numbers[0]; i++) {
-        write(fd, buffer, sizeof buffer);
+        write(fd, buffer, 1 << 20);
     }
 }
 

@@ -89,9 +89,33 @@ void range_locks(void) {
     CALL(fcntl, open("d", O_RDONLY), F_SETLK, RANGE(F_WRLCK, 0, 0));
 }
 
+void waiting_for_a_range(void) {
+    int fd = create("e", "");
+    fcntl(fd, F_SETLK, RANGE(F_WRLCK, 0, 0));
+    if (fork() == 0) {
+        CALL(fcntl, fd, F_SETLKW, RANGE(F_WRLCK, 0, 1));
+        TEXT(content("e"));
+        _exit(0);
+    }
+    usleep(2000);
+    write(fd, "done", 4);
+    close(fd);
+    wait(NULL);
+}
+
+void names_of_descriptors(void) {
+    create("f", "first");
+    rename("f", "g");
+    create("f", "second");
+    TEXT(content("/proc/self/fd/3"));
+    CALL(fchmod, socket(AF_UNIX, SOCK_STREAM, 0), 0600);
+}
+
 int main(void) {
     RUN(copies);
     RUN(flags);
     RUN(whole_locks);
     RUN(range_locks);
+    RUN(waiting_for_a_range);
+    RUN(names_of_descriptors);
 }

@@ -113,6 +113,12 @@ void removed_while_open(void) {
     CALL(openat, fd, "new", O_CREAT, 0600);
 }
 
+void time_of_a_folder(void) {
+    mkdir("g", 0777);
+    create("g/new", "");
+    SHOW(labs(about("g").st_mtime - time(NULL)) < 60);
+}
+
 int main(void) {
     RUN(creating);
     RUN(reading);
@@ -120,4 +126,5 @@ int main(void) {
     RUN(links);
     RUN(working_directory);
     RUN(removed_while_open);
+    RUN(time_of_a_folder);
 }

@@ -192,6 +192,40 @@ void interfaces(void) {
     SHOW(((struct sockaddr_in *)&request.ifr_addr)->sin_addr.s_addr);
 }
 
+void peeking_at_a_whole_header(void) {
+    connect_pair();
+    write(client, "ab", 2);
+    if (fork() == 0) {
+        usleep(2000);
+        _exit(write(client, "cd", 2));
+    }
+    FILL(recvfrom, accepted, buffer, 4, MSG_PEEK | MSG_WAITALL);
+    close(client);
+    FILL(recvfrom, accepted, buffer, 9, MSG_PEEK | MSG_WAITALL);
+}
+
+void waking_by_shutdown(void) {
+    connect_pair();
+    int datagrams = bound(SOCK_DGRAM);
+    int all[] = {server, client, datagrams};
+    if (fork() == 0) {
+        for (int i = 0; i < 3; i++) {
+            usleep(2000);
+            shutdown(all[i], SHUT_RDWR);
+        }
+        _exit(0);
+    }
+    CALL(accept, server);
+    CALL(read, client, buffer, 1);
+    CALL(read, datagrams, buffer, 1);
+}
+
+void writing_before_reading(void) {
+    connect_pair();
+    CALL(write, client, buffer, 100000);
+    CALL(write, accepted, buffer, 100000);
+}
+
 int main(void) {
     RUN(unconnected);
     RUN(streams);
@@ -202,4 +236,7 @@ int main(void) {
     RUN(sending_a_file);
     RUN(reusing_an_address);
     RUN(interfaces);
+    RUN(peeking_at_a_whole_header);
+    RUN(waking_by_shutdown);
+    RUN(writing_before_reading);
 }

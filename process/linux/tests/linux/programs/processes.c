@@ -117,6 +117,14 @@ void after_executing(char **words) {
     block(0);
 }
 
+void killing_the_own_group(void) {
+    int leader = setsid();
+    spawn(idle);
+    if (leader == getpid()) {
+        kill(0, SIGKILL);
+    }
+}
+
 int main(int count, char **words) {
     if (count > 1) {
         after_executing(words);
@@ -129,4 +137,5 @@ int main(int count, char **words) {
     RUN(scripts);
     RUN(copied_program);
     RUN(executing);
+    RUN(killing_the_own_group);
 }

@@ -109,6 +109,52 @@ void later_thread_executes(void) {
     result_of(start(execute));
 }
 
+// It finds its descriptor ready, so it mostly leaves the signal to others.
+void *poll_briefly_unblocked(void *unused) {
+    RAW(ppoll, &(struct pollfd){ends[0], POLLIN}, 1, NULL, MASK(0), 8);
+    return NULL;
+}
+
+void signal_outlives_a_thread(void) {
+    catch(SIGUSR1, 0);
+    for (int i = 0; i < 8; i++) {
+        block(BIT(SIGUSR1));
+        pipe(ends);
+        pthread_t poller = start(poll_briefly_unblocked);
+        usleep(1000);
+        write(ends[1], "x", 1);
+        kill(getpid(), SIGUSR1);
+        result_of(poller);
+        block(0);
+    }
+    SHOW(caught);
+}
+
+volatile int turn;
+
+void *spin(void *unused) {
+    while (turn == 0) {}
+    turn = 2;
+    return NULL;
+}
+
+void spinning(void) {
+    start(spin);
+    usleep(1000);
+    turn = 1;
+    while (turn == 1) {}
+}
+
+void *name_by_id(void *unused) {
+    CALL(kill, gettid(), 0);
+    SHOW(getpgid(gettid()) == getpgrp());
+    return NULL;
+}
+
+void id_of_a_thread(void) {
+    result_of(start(name_by_id));
+}
+
 int main(void) {
     RUN(locking);
     RUN(attributes);
@@ -117,4 +163,7 @@ int main(void) {
     RUN(first_thread_ends_first);
     RUN(execution_ends_other_threads);
     RUN(later_thread_executes);
+    RUN(signal_outlives_a_thread);
+    RUN(spinning);
+    RUN(id_of_a_thread);
 }
