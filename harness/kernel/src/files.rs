@@ -89,7 +89,11 @@ impl Kernel {
 
     /// Makes a change that the program has not asked for, so that no crash is aimed at it.
     pub(crate) fn record(&mut self, record: Record) {
-        self.tree.apply(&record);
+        if let Some(change) = self.tree.apply(&record) {
+            for folder in change.folders() {
+                self.folder_times.touch(folder, self.wall);
+            }
+        }
         self.disk.append(record, &mut self.outbox);
     }
 

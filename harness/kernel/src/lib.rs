@@ -140,6 +140,7 @@ pub struct Kernel {
     /// Whether this turn has made a blocking sync.
     pub is_blocked: bool,
     pub tree: Tree,
+    folder_times: time::FolderTimes,
     /// The effects of this event, in order.
     pub outbox: Vec<Effect>,
     pub operations: Option<OperationHandler>,
@@ -174,6 +175,7 @@ impl Kernel {
             begun_sync: None,
             is_blocked: false,
             tree: recovered.tree,
+            folder_times: time::FolderTimes::new(boot.clocks.wall),
             outbox: Vec::new(),
             operations: None,
         }

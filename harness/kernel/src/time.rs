@@ -1,5 +1,6 @@
 //! The clocks, and how long calls take.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::{Kernel, Waiter};
@@ -37,6 +38,31 @@ pub fn earlier(one: Option<Duration>, other: Option<Duration>) -> Option<Duratio
     match (one, other) {
         (Some(one), Some(other)) => Some(one.min(other)),
         (only, None) | (None, only) => only,
+    }
+}
+
+/// When folders were modified. The disk does not keep that, so all have the time of the start until they change.
+pub(crate) struct FolderTimes {
+    start: Duration,
+    changed: BTreeMap<usize, Duration>,
+}
+
+impl FolderTimes {
+    pub(crate) const fn new(start: Duration) -> Self {
+        Self { start, changed: BTreeMap::new() }
+    }
+
+    pub(crate) fn get(&self, folder: usize) -> Duration {
+        self.changed.get(&folder).copied().unwrap_or(self.start)
+    }
+
+    pub(crate) fn set(&mut self, folder: usize, time: Duration) {
+        self.changed.insert(folder, time);
+    }
+
+    /// The time grows even within an event, because caches of listings compare it.
+    pub(crate) fn touch(&mut self, folder: usize, wall: Duration) {
+        self.set(folder, wall.max(self.get(folder) + Duration::from_micros(1)));
     }
 }
 

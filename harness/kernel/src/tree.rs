@@ -42,6 +42,15 @@ pub(crate) struct Move {
 }
 
 impl Move {
+    /// The folders that it changes or creates.
+    pub(crate) fn folders(&self) -> impl Iterator<Item = usize> {
+        let new = match (self.entry, &self.from) {
+            (Entry::Folder(folder), None) => Some(folder),
+            _ => None,
+        };
+        self.from.iter().chain(&self.to).map(|name| name.0).chain(new)
+    }
+
     pub(crate) fn is_in(&self, folder: Entry) -> bool {
         self.from.iter().chain(&self.to).any(|name| Entry::Folder(name.0) == folder)
     }

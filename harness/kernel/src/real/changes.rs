@@ -122,11 +122,13 @@ impl Kernel {
         self.look_up(located.at(), false)
     }
 
-    /// Folders have no times.
     pub fn set_modified(&mut self, located: &Located, time: Duration) -> io::Result<()> {
-        if let Entry::File(number) | Entry::Link(number) = self.own(located)? {
-            let file = Inode { number: Some(number), path: located.path.clone(), time };
-            self.change(Record::Create { file: Item::Modified { file } });
+        match self.own(located)? {
+            Entry::Folder(folder) => self.folder_times.set(folder, time),
+            Entry::File(number) | Entry::Link(number) => {
+                let file = Inode { number: Some(number), path: located.path.clone(), time };
+                self.change(Record::Create { file: Item::Modified { file } });
+            }
         }
         Ok(())
     }

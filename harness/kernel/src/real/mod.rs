@@ -147,6 +147,9 @@ impl Kernel {
             Target::Lower(lower) => lower.status(&located.path),
             Target::Own(entry) => {
                 let mut status = self.tree.status(*entry);
+                if let Entry::Folder(folder) = entry {
+                    status.modified = self.folder_times.get(*folder);
+                }
                 status.inode = self.real.copies.get(entry).copied().unwrap_or(status.inode);
                 status
             }
