@@ -162,7 +162,7 @@ impl Kernel {
             // A new process seldom gets the ports of the last one.
             last_port: incarnation as usize * 1_000,
             sockets: Table::new(),
-            streams: Streams::new(incarnation, options.has_short_reads),
+            streams: Streams::new(incarnation, options),
             ends: unix::Ends::default(),
             files: Table::new(),
             lower_files: BTreeMap::new(),

@@ -14,9 +14,13 @@ use std::time::Duration;
 use orrery_sim::NodeId;
 
 use crate::wire::{Bytes, Flow, Packet, Scope};
-use crate::{Effect, Errno, Ready, Waiter, Waiters, one_in};
-use pipe::{Pipe, WINDOW};
+use crate::{Effect, Errno, Options, Ready, Waiter, Waiters, one_in};
+use pipe::Pipe;
 
+/// How many bytes a writer may be ahead of the reader.
+const WINDOW: u64 = 64 << 10;
+/// The same for traced programs. Linux lets its buffers grow to megabytes (tcp(7), `tcp_wmem`).
+const TRACED_WINDOW: u64 = 2 << 20;
 /// How long Linux tries to reach a peer by default.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
 /// How long a write to a peer that cannot be reached takes to fail.
@@ -35,6 +39,7 @@ pub(crate) type Key = (NodeId, Flow);
 pub(crate) struct Streams {
     now: Duration,
     has_short_reads: bool,
+    window: u64,
     open: BTreeMap<Key, Stream>,
     /// When streams will fail, and how.
     doomed: BTreeMap<Key, (Duration, Errno)>,
@@ -75,6 +80,7 @@ pub(crate) struct Stream {
     /// Whether it stands for a pipe or a pair of Unix sockets, whose bytes are not split into packets.
     pub(crate) is_pipe: bool,
     phase: Phase,
+    window: u64,
     incoming: Pipe,
     /// How many bytes were written, and how many of them the peer has read.
     written: u64,
@@ -89,12 +95,13 @@ pub(crate) struct Stream {
 }
 
 impl Stream {
-    fn new(phase: Phase, ends: [SocketAddr; 2], now: Duration) -> Self {
+    fn new(phase: Phase, ends: [SocketAddr; 2], now: Duration, window: u64) -> Self {
         Self {
             ends,
             error: None,
             is_pipe: false,
             phase,
+            window,
             incoming: Pipe::default(),
             written: 0,
             acknowledged: 0,
@@ -123,7 +130,7 @@ impl Stream {
     }
 
     const fn room(&self) -> usize {
-        let room = (self.acknowledged + WINDOW - self.written) as usize;
+        let room = (self.acknowledged + self.window - self.written) as usize;
         if !self.is_established() || self.is_pipe && room < ATOMIC_WRITE { 0 } else { room }
     }
 
@@ -163,8 +170,14 @@ pub(crate) const fn reset((peer, flow): Key) -> Effect {
 }
 
 impl Streams {
-    pub(crate) fn new(incarnation: u32, has_short_reads: bool) -> Self {
-        Self { last: (incarnation, 0), has_short_reads, ..Self::default() }
+    pub(crate) fn new(incarnation: u32, options: Options) -> Self {
+        let window = if options.is_traced { TRACED_WINDOW } else { WINDOW };
+        Self {
+            last: (incarnation, 0),
+            has_short_reads: options.has_short_reads,
+            window,
+            ..Self::default()
+        }
     }
 
     pub(crate) fn get(&mut self, key: Key) -> &mut Stream {
@@ -300,7 +313,7 @@ impl Streams {
         outbox: &mut Vec<Effect>,
     ) {
         self.peer(peer).had_stream = true;
-        self.open.insert(key, Stream::new(Phase::Open, ends, self.now));
+        self.open.insert(key, Stream::new(Phase::Open, ends, self.now, self.window));
         outbox.push(Effect::Send(peer, Packet::Accept { flow }));
     }
 
@@ -312,7 +325,7 @@ impl Streams {
             stream: self.last,
             to_server: true,
         };
-        self.open.insert((peer, flow), Stream::new(Phase::Unsent, ends, self.now));
+        self.open.insert((peer, flow), Stream::new(Phase::Unsent, ends, self.now, self.window));
         (peer, flow)
     }
 
@@ -355,7 +368,7 @@ impl Streams {
         }
         let bytes = stream.incoming.unread()[..count].to_vec();
         if !peeks
-            && let Some(offset) = stream.incoming.consume(count)
+            && let Some(offset) = stream.incoming.consume(count, stream.window)
             && stream.phase == Phase::Open
         {
             outbox.push(Effect::Send(peer, Packet::Window { flow, offset }));

@@ -5,9 +5,6 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// How many bytes a writer may be ahead of the reader.
-pub(super) const WINDOW: u64 = 64 << 10;
-
 #[derive(Default)]
 pub(super) struct Pipe {
     unread: VecDeque<u8>,
@@ -51,10 +48,10 @@ impl Pipe {
     }
 
     /// Removes bytes that were read. Returns the offset that the writer is to learn, after each half of the window.
-    pub(super) fn consume(&mut self, count: usize) -> Option<u64> {
+    pub(super) fn consume(&mut self, count: usize, window: u64) -> Option<u64> {
         self.unread.drain(..count);
         let read = self.arrived - self.unread.len() as u64;
-        (WINDOW / 2 <= read - self.reported).then(|| {
+        (window / 2 <= read - self.reported).then(|| {
             self.reported = read;
             read
         })

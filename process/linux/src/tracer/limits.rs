@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use orrery_kernel::Effect;
-use orrery_kernel::wire::{Packet, Record};
+use orrery_kernel::wire::Record;
 use rustix::time::{ClockId, clock_gettime};
 
 use super::Tracer;
@@ -26,6 +26,11 @@ pub(super) struct Usage {
 }
 
 impl Usage {
+    /// Sent bytes may join an effect that is counted already.
+    pub(super) const fn count_sent(&mut self, bytes: usize) {
+        self.recorded += bytes as u64;
+    }
+
     pub(super) fn new() -> Self {
         Self { measured: Instant::now(), recorded: 0, output: 0 }
     }
@@ -77,8 +82,6 @@ impl Tracer {
                     (bytes.0.len(), offset + bytes.0.len() as u64)
                 }
                 Effect::Append(Record::Resize { length, .. }) => (0, *length),
-                Effect::Send(_, Packet::Data { bytes, .. }) => (bytes.0.len(), 0),
-                Effect::Send(_, Packet::Datagram { bytes, .. }) => (bytes.bytes().len(), 0),
                 _ => (0, 0),
             };
             if file_length > limits.file_size {

@@ -208,6 +208,11 @@ impl Tracer {
             return self.answer_netlink(far, bytes);
         }
         let sent = self.kernel.send(fd, bytes, to);
+        if let Ok(count) = sent
+            && self.kernel.domain(fd) == Some(Domain::Internet)
+        {
+            self.usage.count_sent(count);
+        }
         let is_broken = sent.as_ref().is_err_and(|error| error.kind() == ErrorKind::BrokenPipe);
         if is_broken && flags & libc::MSG_NOSIGNAL == 0 {
             self.tgkill(None, self.running, libc::SIGPIPE)?;
