@@ -59,7 +59,7 @@ pub struct Socket {
     pub(crate) local: SocketAddr,
     /// Its address from before a `connect` whose result the program has not [fetched](Kernel::end_connect).
     pub connecting_from: Option<SocketAddr>,
-    /// Whether `shutdown` has ended its listening.
+    /// Whether `shutdown` has ended its listening, or its waiting for datagrams.
     is_shut_down: bool,
     settings: BTreeMap<Setting, u32>,
     /// Options without an effect, by their level and name.
@@ -396,6 +396,9 @@ impl Kernel {
                 return Ok(ready);
             }
             State::Listening(queue) if !queue.is_empty() => Ready::READABLE,
+            State::Datagrams(mailbox) if socket.is_shut_down => {
+                mailbox.readiness() | Ready::READABLE | Ready::READ_CLOSED
+            }
             State::Datagrams(mailbox) => mailbox.readiness(),
             State::Unix(id) => return Ok(self.ends.readiness(*id, waiter)),
             State::Fresh if socket.is_shut_down || self.options.is_traced => {
@@ -417,6 +420,9 @@ impl Kernel {
         let socket = self.sockets.get(fd)?;
         let (bytes, from) = match &mut socket.state {
             State::Stream(key) => self.streams.read(*key, most, peeks, &mut self.outbox)?,
+            State::Datagrams(mailbox) if socket.is_shut_down && socket.is_blocking => {
+                mailbox.take(peeks).unwrap_or((vec![], socket.local))
+            }
             State::Datagrams(mailbox) => mailbox.take(peeks)?,
             State::Unix(id) => (self.ends.read(*id, most, peeks)?, socket.local),
             _ => return Errno::NotConnected.fail(),
@@ -464,6 +470,11 @@ impl Kernel {
                 socket.waiters.wake();
             }
             return Ok(());
+        }
+        // This wakes a reader even if the call then fails (`inet_shutdown` in `net/ipv4/af_inet.c` of Linux).
+        if self.options.is_traced && socket.is_udp() && how != Shutdown::Write {
+            socket.is_shut_down = true;
+            socket.waiters.wake();
         }
         self.address(fd, true)?;
         if let State::Stream(key) = self.sockets.get(fd)?.state {

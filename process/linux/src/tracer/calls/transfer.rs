@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
 
-use orrery_kernel::{Cause as Wakeup, Domain, Fd, posix};
+use orrery_kernel::{Cause as Wakeup, Domain, Errno, Fd, Ready, posix};
 
 use super::addresses::{Given, Wanted};
 use crate::tracer::Tracer;
@@ -275,6 +275,20 @@ impl Tracer {
             && self.kernel.sockets.get(fd).is_ok_and(|socket| socket.is_udp())
     }
 
+    /// Waits until a stream that has some bytes has so many, or until it or the timeout has ended.
+    fn await_bytes(&mut self, number: i32, count: usize, flags: i32) -> Result {
+        let fd = self.fd(number)?;
+        if !(1..count).contains(&self.kernel.unread(fd)?)
+            || self.kernel.poll(fd)?.contains(Ready::READ_CLOSED)
+        {
+            return Ok(());
+        }
+        match self.or_wait(Errno::WouldBlock.fail(), number, flags, libc::SO_RCVTIMEO) {
+            Err(Halt::Error(libc::EAGAIN)) => Ok(()),
+            waited => waited,
+        }
+    }
+
     fn receive(&mut self, number: i32, buffers: &Buffers, flags: i32) -> Result<Received> {
         let fd = self.fd(number)?;
         if flags & (libc::MSG_ERRQUEUE | libc::MSG_OOB) != 0 {
@@ -282,6 +296,13 @@ impl Tracer {
         }
         let peeks = flags & libc::MSG_PEEK != 0;
         let is_udp = self.is_udp(fd);
+        if peeks
+            && flags & libc::MSG_WAITALL != 0
+            && self.kernel.domain(fd) == Some(Domain::Internet)
+            && !is_udp
+        {
+            self.await_bytes(number, buffers.length(), flags)?;
+        }
         let wants_all = flags & libc::MSG_WAITALL != 0 && !peeks && !is_udp;
         let mut received = Received { count: 0, is_truncated: false, sender: None };
         loop {
