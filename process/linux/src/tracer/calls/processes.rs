@@ -160,9 +160,14 @@ impl Tracer {
         )
     }
 
+    /// Most calls take the id of a thread for that of its process.
+    pub(super) fn process_of(&self, id: Id) -> Id {
+        self.threads.get(&id).map_or(id, |thread| thread.process)
+    }
+
     /// Zero is the running process.
     pub(super) fn find_process(&mut self, id: Id) -> Result<&mut Process> {
-        let id = if id == 0 { self.kernel.process } else { id };
+        let id = if id == 0 { self.kernel.process } else { self.process_of(id) };
         self.processes.get_mut(&id).ok_or(Halt::Error(libc::ESRCH))
     }
 

@@ -50,6 +50,8 @@ pub(crate) struct Signal {
     sender: Id,
     /// The status of a child, or the value of a timer.
     value: u64,
+    /// Whether any thread of its process may take it.
+    is_for_process: bool,
 }
 
 const fn bit(number: i32) -> u64 {
@@ -58,7 +60,7 @@ const fn bit(number: i32) -> u64 {
 
 impl Signal {
     pub(super) const fn new(number: i32, code: i32, sender: Id, value: u64) -> Self {
-        Self { number, code, sender, value }
+        Self { number, code, sender, value, is_for_process: false }
     }
 
     pub(super) const fn of_child(child: Id, status: i32) -> Self {
@@ -130,7 +132,7 @@ impl Tracer {
             && (signal.number >= FIRST_REAL_TIME
                 || queue.iter().all(|pending| pending.number != signal.number))
         {
-            queue.push(signal);
+            queue.push(Signal { is_for_process: only.is_none(), ..signal });
         }
         Ok(())
     }
@@ -188,16 +190,28 @@ impl Tracer {
 
     /// Returns the signal with which the running thread is to go on, or 0. A signal without a handler ends its process.
     pub(crate) fn prepare_signal(&mut self) -> Result<i32> {
-        if self.thread().entering.is_none()
-            && let Some(signal) = self.next_signal(None)?
-        {
-            self.deliver(signal, None)?;
+        if self.thread().entering.is_none() {
+            match self.next_signal(None)? {
+                Some(signal) => self.deliver(signal, None)?,
+                None => self.pass_on_signals()?,
+            }
         }
         Ok(self
             .threads
             .get_mut(&self.running)
             .and_then(|thread| thread.entering.take())
             .unwrap_or(0))
+    }
+
+    /// Gives the process back the signals for which the running thread was chosen, and which it has blocked since.
+    fn pass_on_signals(&mut self) -> Result {
+        while let Some(place) =
+            self.thread().signals.iter().position(|signal| signal.is_for_process)
+        {
+            let signal = self.thread().signals.remove(place);
+            self.send_signal(self.kernel.process, None, signal)?;
+        }
+        Ok(())
     }
 
     fn deliver(&mut self, signal: Signal, mask: Option<u64>) -> Result {
@@ -335,7 +349,7 @@ impl Tracer {
 
     pub(super) fn kill(&mut self, target: Id, number: i32) -> Result {
         let signal = self.own_signal(number, libc::SI_USER)?;
-        let processes = self.select_processes(target);
+        let processes = self.select_processes(self.process_of(target));
         if processes.is_empty() {
             return fail(libc::ESRCH);
         }
