@@ -158,6 +158,12 @@ impl Tree {
         self.path_in(*parent, name)
     }
 
+    /// One of the paths of a file, if it has any.
+    pub(crate) fn path_to(&self, entry: Entry) -> Option<String> {
+        let ((folder, name), _) = self.names.iter().find(|(_, other)| **other == entry)?;
+        self.path_in(*folder, name).ok()
+    }
+
     fn path_in(&self, folder: usize, name: &str) -> io::Result<String> {
         Ok(format!("{}/{name}", self.path_of(folder)?.trim_end_matches('/')))
     }

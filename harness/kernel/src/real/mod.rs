@@ -141,6 +141,15 @@ impl Kernel {
         Ok(Located { path, target: Some(Target::Own(file.entry)) })
     }
 
+    /// The present path of an open file or folder.
+    pub fn path_of_open(&mut self, fd: Fd) -> Option<String> {
+        let Located { path, target } = self.locate_open(fd).ok()?;
+        match target? {
+            Target::Own(entry) if self.tree.entry(&path) != Some(entry) => self.tree.path_to(entry),
+            _ => Some(path),
+        }
+    }
+
     /// A copy keeps the inode number of its original until the node restarts.
     pub fn status_of(&self, located: &Located) -> io::Result<Status> {
         Ok(match located.existing()? {

@@ -177,8 +177,8 @@ impl Tracer {
             .iter()
             .map(|(number, descriptor)| (format!("fd/{number}"), descriptor.fd));
         for (name, fd) in descriptors.chain([("cwd".into(), process.folder)]) {
-            let target = if let Ok(file) = self.kernel.locate_open(fd) {
-                file.path
+            let target = if let Some(path) = self.kernel.path_of_open(fd) {
+                path
             } else {
                 let path = format!("/proc/self/open/{fd}");
                 self.kernel.real.generate(&path, Lower::Descriptor(fd));

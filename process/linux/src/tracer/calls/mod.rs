@@ -188,6 +188,8 @@ impl Tracer {
             Sysno::chmod => {
                 self.existing((AT_FDCWD, a), 0).and_then(|file| self.chmod(file, b as u32))
             }
+            // With one user, the mode of a socket does not matter.
+            Sysno::fchmod if self.socket_fd(int(a)).is_ok() => Ok(()),
             Sysno::fchmod => self.opened(int(a)).and_then(|file| self.chmod(file, b as u32)),
             Sysno::fchmodat => {
                 self.existing((int(a), b), 0).and_then(|file| self.chmod(file, c as u32))
