@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use crate::sectors::SECTOR;
-use crate::tree::{Entry, FILE_MODE, Found};
+use crate::tree::{Entry, FILE_MODE, Found, ROOT};
 use crate::wire::{Bytes, Inode, Item, Record};
 use crate::{Cause, Effect, Errno, Fd, Kernel, wakeups};
 
@@ -296,6 +296,20 @@ impl Kernel {
         }
         self.outbox.push(Effect::BlockingSync(self.disk.written));
         self.is_blocked = true;
+        Ok(())
+    }
+
+    /// Begins a sync of each file and folder that has a name.
+    pub fn sync_all(&mut self) -> io::Result<()> {
+        let mut all = vec![(Entry::Folder(ROOT), String::from("/"))];
+        for ((folder, name), entry) in &self.tree.names {
+            all.push((*entry, self.tree.path_in(*folder, name)?));
+        }
+        for (entry, path) in all {
+            self.record(Record::Flush { file: self.inode(entry, path)? });
+            self.disk_errors.open_syncs.push_back((self.disk.written, entry));
+        }
+        self.begin_sync();
         Ok(())
     }
 

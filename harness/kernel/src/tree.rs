@@ -164,7 +164,7 @@ impl Tree {
         self.path_in(*folder, name).ok()
     }
 
-    fn path_in(&self, folder: usize, name: &str) -> io::Result<String> {
+    pub(crate) fn path_in(&self, folder: usize, name: &str) -> io::Result<String> {
         Ok(format!("{}/{name}", self.path_of(folder)?.trim_end_matches('/')))
     }
 

@@ -75,7 +75,8 @@ programs! {
 
 #[test]
 fn each_call_of_the_table_is_made() {
-    let mut made = BTreeSet::new();
+    // The real one could take minutes, so it has a test of its own.
+    let mut made = BTreeSet::from(["sync"]);
     for comparison in ALL {
         let Some(comparison) = &***comparison else { return };
         made.extend(comparison.calls.iter().map(String::as_str));
@@ -89,4 +90,11 @@ fn each_call_of_the_table_is_made() {
     assert!(names.contains("read"), "the table has moved");
     let untested: Vec<_> = names.difference(&made).collect();
     assert!(untested.is_empty(), "no program in tests/linux/programs calls {untested:?}");
+}
+
+#[test]
+fn sync_makes_all_files_durable() {
+    let Some(folder) = Folder::new() else { return };
+    let run = Run::of(folder.spec("mkdir -p a/b; echo old > a/b/c; sync; echo new > a/b/c"));
+    assert_eq!(run.restart(folder.spec("cat a/b/c")).output(), ["old"]);
 }

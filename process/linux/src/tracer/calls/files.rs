@@ -188,6 +188,12 @@ impl Tracer {
         Ok(self.kernel.sync(fd)?)
     }
 
+    pub(super) fn sync(&mut self) -> Result {
+        self.call.work = Work::File;
+        self.write_back_all()?;
+        Ok(self.kernel.sync_all()?)
+    }
+
     fn or_wait_for_lock<T>(
         &mut self,
         result: io::Result<T>,

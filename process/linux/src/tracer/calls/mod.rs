@@ -205,6 +205,8 @@ impl Tracer {
             Sysno::ftruncate => self.fd(int(a)).and_then(|fd| self.resize(fd, b as i64)),
             Sysno::fallocate => self.fallocate(int(a), int(b), c as i64, d as i64),
             Sysno::fsync | Sysno::fdatasync => self.fsync(int(a)),
+            Sysno::sync => self.sync(),
+            Sysno::syncfs => self.fd(int(a)).and_then(|_| self.sync()),
             Sysno::flock => self.flock(int(a), int(b)),
             // Neither promises that anything is durable.
             Sysno::fadvise64 | Sysno::readahead | Sysno::sync_file_range => {

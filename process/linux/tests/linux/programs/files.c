@@ -83,6 +83,7 @@ void syncs(void) {
     CALL(fsync, CLOSED);
     CALL(fsync, 1);
     CALL(sync_file_range, fd, 0, 1, SYNC_FILE_RANGE_WRITE);
+    CALL(syncfs, CLOSED);
     CALL(readahead, CLOSED, 0, 1);
     CALL(fadvise64, fd, 0, 0, POSIX_FADV_SEQUENTIAL);
     CALL(write, open("d", O_WRONLY | O_SYNC), "yz", 2);
