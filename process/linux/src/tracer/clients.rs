@@ -22,6 +22,10 @@ struct Client {
     unsent: Vec<u8>,
     output: Fd,
     operation: Option<OperationId>,
+    /// Its end of the input, and its last request. These tell whether it has ended before it read that.
+    far: Fd,
+    request: String,
+    has_replied: bool,
 }
 
 impl Clients {
@@ -43,7 +47,8 @@ impl Tracer {
                     None => self.start_client(&command)?,
                 };
             client.operation = Some(id);
-            client.unsent.extend((line + "\n").bytes());
+            client.unsent.extend(format!("{line}\n").bytes());
+            client.request = line;
             self.clients.all.push(client);
         }
         Ok(())
@@ -54,7 +59,17 @@ impl Tracer {
         let output = self.add_terminal(None);
         let errors = self.add_terminal(Some(Source::Client));
         let process = self.start_process(command, [far, output, errors])?;
-        Ok(Client { process, input, unsent: vec![], output, operation: None })
+        self.retain(far);
+        Ok(Client {
+            process,
+            input,
+            unsent: vec![],
+            output,
+            operation: None,
+            far,
+            request: String::new(),
+            has_replied: false,
+        })
     }
 
     pub(super) fn feed_clients(&mut self) {
@@ -67,9 +82,13 @@ impl Tracer {
 
     pub(super) fn take_reply(&mut self, output: Fd, line: String) {
         let client = self.clients.all.iter_mut().find(|client| client.output == output);
-        match client.and_then(|client| client.operation.take()) {
-            Some(id) => self.kernel.outbox.push(Effect::Answer(id, Ending::Ok(AnyData::new(line)))),
-            None => self.add_line(Source::Client, line),
+        if let Some(client) = client
+            && let Some(id) = client.operation.take()
+        {
+            client.has_replied = true;
+            self.kernel.outbox.push(Effect::Answer(id, Ending::Ok(AnyData::new(line))));
+        } else {
+            self.add_line(Source::Client, line);
         }
     }
 
@@ -81,10 +100,15 @@ impl Tracer {
         };
         let client = self.clients.all.remove(place);
         self.kernel.close(client.input);
-        if client.operation.is_some() {
-            let reason = format!("its client {} before it had printed a reply", ending(status).0);
-            return Err(End::new(Cause::ClientFailed, reason).into());
+        let unread = self.kernel.unread(client.far)? + client.unsent.len();
+        self.release(client.far);
+        let Some(id) = client.operation else { return Ok(()) };
+        // A client that ends after each reply may have got the next request on its way out.
+        if status == 0 && client.has_replied && unread > client.request.len() {
+            self.clients.add_request(id, client.request);
+            return Ok(());
         }
-        Ok(())
+        let reason = format!("its client {} before it had printed a reply", ending(status).0);
+        Err(End::new(Cause::ClientFailed, reason).into())
     }
 }

@@ -173,8 +173,8 @@ impl Tracer {
             }
             self.start_command()?;
         }
-        self.assign_requests()?;
         loop {
+            self.assign_requests()?;
             self.fire_timers()?;
             self.feed_clients();
             self.kernel.loop_back();

@@ -6,8 +6,9 @@ use orrery_kernel::crash::{FileSystem, recover_undamaged};
 use orrery_kernel::wire::Record;
 use orrery_kernel::{Boot, Clocks, Effect, Input};
 use orrery_linux::{Cause, End, Machine, Source, Spec, Turn};
+use orrery_sim::erased::AnyData;
 use orrery_sim::groups::Groups;
-use orrery_sim::{NodeId, Position};
+use orrery_sim::{ClientId, Ending, NodeId, OperationId, Position};
 
 const MOST_TURNS: usize = 20_000;
 
@@ -15,6 +16,7 @@ const MOST_TURNS: usize = 20_000;
 pub(crate) struct Run {
     pub(crate) machine: Machine,
     pub(crate) turns: Vec<Turn>,
+    pub(crate) replies: Vec<String>,
     pub(crate) disk: Vec<Record>,
 }
 
@@ -24,7 +26,23 @@ impl Run {
     }
 
     /// Starts after a power failure, which loses all of `disk` that it may.
-    pub(crate) fn with(spec: Spec, seed: u64, mut disk: Vec<Record>) -> Self {
+    pub(crate) fn with(spec: Spec, seed: u64, disk: Vec<Record>) -> Self {
+        Self::play(spec, seed, disk, &[])
+    }
+
+    /// Gives the client each request as soon as the one before has its reply.
+    pub(crate) fn asking(spec: Spec, requests: &[&str]) -> Self {
+        Self::play(spec, 1, vec![], requests)
+    }
+
+    fn play(spec: Spec, seed: u64, mut disk: Vec<Record>, requests: &[&str]) -> Self {
+        let mut operations = (0..).zip(requests).map(|(number, line)| {
+            Input::Operation(
+                OperationId { client: ClientId(1), number },
+                AnyData::new(line.to_string()),
+            )
+        });
+        let mut replies = vec![];
         let mut draws = [1, 0].into_iter().cycle();
         let recovered = recover_undamaged(&disk, FileSystem::Posix, &mut |_| draws.next().unwrap());
         let mut written = Position::default();
@@ -43,7 +61,7 @@ impl Run {
         };
         let mut machine = Machine::start(boot, spec).unwrap();
         let mut turns = vec![];
-        let mut inputs = vec![Input::Time];
+        let mut inputs = vec![operations.next().unwrap_or(Input::Time)];
         while !inputs.is_empty() && turns.len() < MOST_TURNS {
             let turn = machine.turn(clocks, std::mem::take(&mut inputs));
             for effect in &turn.effects {
@@ -57,6 +75,10 @@ impl Run {
                         written.0 += 1;
                     }
                     Effect::Sync => inputs.push(Input::Synced(written, Ok(()))),
+                    Effect::Answer(_, Ending::Ok(line)) => {
+                        replies.push(line.clone().into());
+                        inputs.extend(operations.next());
+                    }
                     Effect::RareChange => {}
                     other => panic!("a lone machine has the effect {other:?}"),
                 }
@@ -69,7 +91,7 @@ impl Run {
             }
             turns.push(turn);
         }
-        Self { machine, turns, disk }
+        Self { machine, turns, disk, replies }
     }
 
     pub(crate) fn restart(self, spec: Spec) -> Self {
