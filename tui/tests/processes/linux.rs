@@ -146,13 +146,13 @@ fn a_shrunk_failure_repeats_from_another_folder() {
 fn an_assignment_is_tested_and_graded() {
     let Some(folder) = folder("assignment") else { return };
     folder.run(
-        "orrery new assignment task --sockets && orrery assignment start ./task ada",
+        "orrery new assignment task --sockets && orrery assignment start ./task --out ada",
         0,
         &[],
     );
     folder.run("cd ada && orrery test", 1, &["the server is not written yet"]);
     folder.run("cp server.py ada/node.py && mkdir class && mv ada class", 0, &[]);
-    folder.run("orrery grade ./task class", 0, &["10/10"]);
+    folder.run("orrery course new ./task && orrery grade class --assignment task", 0, &["10/10"]);
 }
 
 #[test]
