@@ -32,6 +32,8 @@ const KEPT_LINES: usize = 60;
 const SHOWN_LINES: usize = 8;
 /// The most threads of a node, and the most denials, that a verdict can name.
 const NAMED: usize = 4;
+/// So many bytes of a line fit into the figure.
+const CELL: usize = 38;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Sockets;
@@ -334,7 +336,10 @@ impl Node for LinuxNode {
             sketch = sketch.column("epoch", self.epoch.to_string());
         }
         if let Some(line) = self.output.back() {
-            sketch = sketch.column("last line", &**line);
+            // A line of a log begins with its time, so its end says more.
+            let cut = line.ceil_char_boundary(line.len().saturating_sub(CELL));
+            let gap = if cut > 0 { ".." } else { "" };
+            sketch = sketch.column("last line", format!("{gap}{}", &line[cut..]));
         }
         Some(sketch)
     }

@@ -12,10 +12,12 @@ use super::software::{Shims, Software, words};
 
 /// Where the files of the client are, if it has another folder than the nodes.
 const CLIENT: &str = "/client";
-const VARIABLES: [(&str, &str); 5] = [
+const VARIABLES: [(&str, &str); 6] = [
     ("HOME", HOME),
     ("LANG", "C.UTF-8"),
     ("PYTHONDONTWRITEBYTECODE", "1"),
+    // The tracer learns the line of a spinning thread from it.
+    ("PYTHONFAULTHANDLER", "1"),
     ("TERM", "dumb"),
     ("TZ", "UTC"),
 ];

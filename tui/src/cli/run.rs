@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use orrery_check::formats;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
+use orrery_harness::session::{Row, RowKind};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::story::Highlights;
 use orrery_harness::text::shell_path;
@@ -208,6 +209,14 @@ pub(super) const fn has_story(report: &Report) -> bool {
     report.events <= LONGEST_STORY
 }
 
+/// Whether it is an action that has changed nothing, or one of the connections below those of traced programs.
+fn is_routine(row: &Row) -> bool {
+    let RowKind::Fault { word, .. } = row.kind else { return false };
+    let is_idle =
+        ["(changed nothing)", "(0 events waited)"].iter().any(|end| row.title.ends_with(end));
+    row.narration.is_empty() && (is_idle || ["connected", "disconnected"].contains(&word))
+}
+
 /// Makes the run, and selects its main moments while it executes.
 fn run_with_moments(
     resolved: &Resolved,
@@ -215,7 +224,12 @@ fn run_with_moments(
 ) -> Result<(Report, Vec<PropertyResult>, Moments), CliError> {
     let highlights = RefCell::new(Highlights::default());
     let wants = |event, mark: &_| highlights.borrow().wants(event, mark);
-    let mut hear = |row| highlights.borrow_mut().add(&row);
+    let is_traced = resolved.subject.traces_programs();
+    let mut hear = |row| {
+        if !(is_traced && is_routine(&row)) {
+            highlights.borrow_mut().add(&row);
+        }
+    };
     let (report, properties, told) =
         resolved.subject.run_illustrated(&resolved.case, LONGEST_STORY, &wants, &mut hear)?;
     let mut moments = Moments {

@@ -5,7 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::OperationId;
+use orrery_sim::plan::ActionKind;
+use orrery_sim::{Duration, OperationId};
 
 use super::event::{Event, Input};
 use super::trace::Trace;
@@ -18,6 +19,7 @@ const PRINTING: usize = 4;
 const HOPS: usize = 2;
 /// A shorter word of a request may stand in any message.
 const VALUE_LENGTH: usize = 4;
+const PREEMPTION: Duration = Duration::from_millis(2);
 
 /// Whether a packet of this kind has bytes of a program.
 pub(super) fn has_payload(kind: &str) -> bool {
@@ -90,4 +92,29 @@ fn messages_before<'a>(trace: &'a Trace, mut last: &'a Event) -> Vec<&'a Event> 
         last = trace.event(sender);
     }
     messages
+}
+
+/// Whether a thread goes on in `event` with the work of the event `earlier`, after a short preemption.
+pub(super) fn continues(trace: &Trace, earlier: u64, event: &Event) -> bool {
+    let first = trace.event(earlier);
+    let Some(node) = event.node else { return false };
+    let mut since =
+        trace.handled_before(node, event.number + 1).take_while(|it| it.number > earlier);
+    first.node == event.node
+        && first.is_handled
+        && event.is_handled
+        && first.answers.is_empty()
+        && event.time.since(first.time) < PREEMPTION
+        && since.all(|it| it.input == Input::Timer)
+}
+
+/// Leaves out the node's one timer and the records of its journal, which a program does not know.
+pub(super) fn reword_input(input: &mut String, event: &Event) {
+    match (event.input, event.node) {
+        (Input::Timer, _) => *input = "runs".into(),
+        (Input::Fault(Some(ActionKind::Restart)), Some(node)) if event.is_handled => {
+            *input = format!("restart {node}")
+        }
+        _ => {}
+    }
 }

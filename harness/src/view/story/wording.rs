@@ -99,6 +99,18 @@ impl Writer<'_> {
                 Some(last) if self.trace.request_of_sync(event) == Some(last.event) => {
                     self.add_sync(last, self.entry(scene));
                 }
+                // A row can stand for two events.
+                Some(last)
+                    if self.is_traced
+                        && last.sync.is_none()
+                        && traced::continues(self.trace, last.event, event) =>
+                {
+                    let rest = self.entry(scene);
+                    last.parts.extend(rest.parts);
+                    last.parts.sort_by_key(Part::is_remark);
+                    last.below.extend(rest.below);
+                    last.sync = Some(rest.event);
+                }
                 _ => entries.push(self.entry(scene)),
             }
         }
@@ -135,8 +147,11 @@ impl Writer<'_> {
         }
         entry.input.extend(self.object(event).map(|object| format!(" {}", one_line(&object))));
         // A protocol with one timer needs no name for it.
-        if entry.input == Row::timer_title("-") || self.is_traced && event.input == Input::Timer {
+        if entry.input == Row::timer_title("-") {
             entry.input = "timer".into();
+        }
+        if self.is_traced {
+            traced::reword_input(&mut entry.input, event);
         }
         // The cause is often the failing step itself, or what a restart has forgotten.
         entry.is_central = is_suspect || event.is_fault() || row.number == self.trace.last();
@@ -151,7 +166,10 @@ impl Writer<'_> {
         if !self.is_traced {
             self.add_state(&mut parts, scene, is_suspect);
         }
-        self.add_writes(&mut parts, event, cells.is_some());
+        // The checkpoint of a traced node is the kernel's copy of its disk.
+        if !(self.is_traced && event.has_checkpoint()) {
+            self.add_writes(&mut parts, event, cells.is_some());
+        }
         for answer in answers(row).iter().take(PARTS) {
             parts.push(Part::new(Need::Essential, &clipped(answer, 2 * WIDTH)));
         }
