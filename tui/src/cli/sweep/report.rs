@@ -106,8 +106,13 @@ pub(super) fn pace(report: &SweepReport, before: u64) -> String {
     let millis = report.wall_ns / 1_000_000;
     let rate = u128::from(runs) * 1_000_000_000 / u128::from(report.wall_ns.max(1));
     let rate = u64::try_from(rate).unwrap_or(u64::MAX);
-    let (runs, rate) = (grouped(runs), grouped(rate));
-    format!("{runs} runs in {}.{:03} s, {rate} a second", millis / 1_000, millis % 1_000)
+    let pace = if rate == 0 && runs > 0 {
+        let tenths = millis / runs / 100;
+        format!("{}.{} s each", tenths / 10, tenths % 10)
+    } else {
+        format!("{} a second", grouped(rate))
+    };
+    format!("{} runs in {}.{:03} s, {pace}", grouped(runs), millis / 1_000, millis % 1_000)
 }
 
 /// Prints the counts of the verdicts, the problems, the properties that no run checked, and the runs that were not as expected.
