@@ -91,7 +91,7 @@ impl Run {
             }
             turns.push(turn);
         }
-        Self { machine, turns, disk, replies }
+        Self { machine, turns, replies, disk }
     }
 
     pub(crate) fn restart(self, spec: Spec) -> Self {

@@ -63,7 +63,7 @@ impl Folder {
     /// What a program prints on the real machine.
     pub(crate) fn run_for_real(&self, program: &str) -> Vec<String> {
         let mut shell = Command::new("sh");
-        shell.args(["-c", &format!("umask 022; ulimit -c 0; ./{program} 2>&1")]);
+        shell.args(["-c", &format!("umask 022; ulimit -c 0; IS_REAL=1 ./{program} 2>&1")]);
         let output = shell.env_clear().env("PATH", PATH).current_dir(self.path()).output().unwrap();
         assert!(output.status.success(), "{output:?}");
         String::from_utf8_lossy(&output.stdout).lines().map(String::from).collect()

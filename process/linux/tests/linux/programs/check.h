@@ -43,6 +43,13 @@
 
 char buffer[3 << 20];
 
+// Whoever runs the tests may have left descriptors open, which would shift the numbers.
+__attribute__((constructor)) void close_inherited(void) {
+    if (getenv("IS_REAL")) {
+        RAW(close_range, 3, ~0U);
+    }
+}
+
 long report(int line, const char *call, long result, int is_exact) {
     if (result == -1) {
         dprintf(1, "%d: %s = %s\n", line, call, strerror(errno));
