@@ -27,3 +27,17 @@ fn two_runs_are_equal_even_in_different_folders() {
         assert_ne!(first, second);
     }
 }
+
+#[test]
+fn a_loop_that_changes_nothing_waits_and_repeats() {
+    let Some(folder) = Folder::with("spinner") else { return };
+    let mut spec = folder.spec("./spinner");
+    spec.shows_calls = true;
+    let run = Run::of(spec.clone());
+    assert!(run.output().concat().starts_with("done"), "{:?}", run.end());
+    assert!(Run::of(spec).turns == run.turns);
+
+    let mut spec = folder.spec("./spinner counting");
+    spec.spin_limit = std::time::Duration::from_millis(100);
+    Run::of(spec).assert_end(orrery_linux::Cause::Spins, &["main"]);
+}

@@ -214,6 +214,10 @@ impl Tracer {
             libc::LOCK_UN => None,
             _ => return fail(libc::EINVAL),
         };
+        if self.opened(number).is_err() {
+            self.fd(number)?;
+            return Err(self.refusal("called `flock` on a device, a pipe or a socket"));
+        }
         let fd = self.own_file(number)?;
         let attempt = self.kernel.lock(fd, lock);
         self.or_wait_for_lock(attempt, number, how & libc::LOCK_NB == 0)

@@ -34,8 +34,10 @@ pub(crate) struct Mappings {
 struct FileCopy {
     memory: File,
     inode: u64,
-    /// A descriptor for writing, once a mapping can change the file.
+    /// A descriptor for writing, once a mapping is allowed to change the file.
     writer: Option<Fd>,
+    /// Whether such a mapping has been writable. Only then must the copy be compared with the file.
+    may_differ: bool,
 }
 
 impl Tracer {
@@ -55,9 +57,15 @@ impl Tracer {
             for (offset, part) in content.parts(0, content.len()) {
                 memory.write_all_at(part, offset as u64)?;
             }
-            self.mappings
-                .copies
-                .insert(number, FileCopy { inode: memory.metadata()?.ino(), memory, writer: None });
+            self.mappings.copies.insert(
+                number,
+                FileCopy {
+                    inode: memory.metadata()?.ino(),
+                    memory,
+                    writer: None,
+                    may_differ: false,
+                },
+            );
         }
         Ok(self.mappings.copies[&number].memory.try_clone()?)
     }
@@ -123,24 +131,36 @@ impl Tracer {
             if !opened.read {
                 return fail(libc::EACCES);
             }
-            if is_shared && opened.write && access as i32 != libc::PROT_READ {
+            if is_shared
+                && opened.write
+                && let Some(copy) = self.mappings.copies.get_mut(number)
+            {
                 mode = libc::O_RDWR;
-                if let Some(FileCopy { writer: writer @ None, .. }) =
-                    self.mappings.copies.get_mut(number)
-                {
+                copy.may_differ |= access as i32 & libc::PROT_WRITE != 0;
+                copy.writer.get_or_insert_with(|| {
                     let flags = Flags { write: true, ..Flags::default() };
-                    *writer = Some(self.kernel.open_entry(
-                        Entry::File(*number),
-                        located.path.clone(),
-                        flags,
-                    ));
-                }
+                    self.kernel.open_entry(Entry::File(*number), located.path.clone(), flags)
+                });
             }
         }
         let (lent, _) = self.lend(&file, mode)?;
         let mapped = self.real_call(Sysno::mmap, &[address, length, access, flags, lent, offset]);
         self.real_call(Sysno::close, &[lent])?;
         mapped
+    }
+
+    /// The filter stops only the calls that allow writing.
+    pub(super) fn mprotect(&mut self, address: u64, length: u64, access: u64) -> Result {
+        self.real_call(Sysno::mprotect, &[address, length, access])?;
+        if self.mappings.copies.values().all(|copy| copy.may_differ || copy.writer.is_none()) {
+            return Ok(());
+        }
+        let mut regions = self.tracee.regions()?;
+        regions.retain(|region| region.is_shared() && region.permissions.contains('w'));
+        for copy in self.mappings.copies.values_mut() {
+            copy.may_differ |= regions.iter().any(|region| region.inode == copy.inode);
+        }
+        Ok(())
     }
 
     /// Applies the records from this place in the outbox on to the copies.
@@ -162,7 +182,8 @@ impl Tracer {
 
     /// Writes the pages of a file that were changed through a mapping.
     pub(super) fn write_back(&mut self, number: u64) -> Result {
-        let Some(FileCopy { memory, writer: Some(writer), .. }) = self.mappings.copies.get(&number)
+        let Some(FileCopy { memory, writer: Some(writer), may_differ: true, .. }) =
+            self.mappings.copies.get(&number)
         else {
             return Ok(());
         };

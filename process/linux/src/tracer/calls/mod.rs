@@ -223,6 +223,7 @@ impl Tracer {
             | Sysno::lsetxattr
             | Sysno::fsetxattr => fail(libc::EOPNOTSUPP),
             Sysno::splice => fail(libc::EINVAL),
+            Sysno::mprotect => self.mprotect(a, b, c),
             Sysno::msync => self.msync(a, b, int(c)),
             Sysno::madvise => self.madvise(a, b, int(c)),
             Sysno::mincore => self.mincore(a, b, c),

@@ -16,6 +16,13 @@ use crate::tracer::process::USER;
 /// The bytes of TCP in a frame of Ethernet.
 const SEGMENT: i32 = 1448;
 const FLAGS: i32 = libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC;
+/// The options that ask for data beside each datagram.
+const ANCILLARY: [(i32, i32); 4] = [
+    (libc::IPPROTO_IP, libc::IP_PKTINFO),
+    (libc::IPPROTO_IPV6, libc::IPV6_RECVPKTINFO),
+    (libc::SOL_SOCKET, libc::SO_TIMESTAMP),
+    (libc::SOL_SOCKET, libc::SO_TIMESTAMPNS),
+];
 
 /// The address of a Unix socket.
 enum UnixName {
@@ -222,6 +229,11 @@ impl Tracer {
     pub(super) fn setsockopt(&mut self, number: i32, option: (i32, i32), value: Given) -> Result {
         let fd = self.socket_fd(number)?;
         let value = self.given(value)?;
+        if ANCILLARY.contains(&option) {
+            self.note_denial(
+                "asked for the destinations or times of datagrams, which `recvmsg` does not give",
+            );
+        }
         Ok(options::set(&mut self.kernel, fd, option, &value)?)
     }
 }

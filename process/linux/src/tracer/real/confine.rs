@@ -33,7 +33,7 @@ fn filter() -> Result<BpfProgram, BackendError> {
         (libc::SYS_brk, vec![]),
         (libc::SYS_madvise, vec![rule(2, SeccompCmpOp::Le, libc::MADV_DONTNEED)?]),
         (libc::SYS_mmap, vec![rule(3, kind, libc::MAP_ANONYMOUS | libc::MAP_PRIVATE)?]),
-        (libc::SYS_mprotect, vec![]),
+        (libc::SYS_mprotect, vec![rule(2, SeccompCmpOp::MaskedEq(libc::PROT_WRITE as u64), 0)?]),
         (libc::SYS_mremap, vec![]),
         (libc::SYS_munmap, vec![]),
         (libc::SYS_sigaltstack, vec![]),

@@ -100,7 +100,16 @@ void growing(void) {
     FILL(pread64, fd, buffer, 2, 98 * PAGE);
 }
 
+void made_writable(void) {
+    char *map = mmap(NULL, PAGE, PROT_READ, MAP_SHARED, create("e", "abc"), 0);
+    CALL(mprotect, map, PAGE, BOTH);
+    map[0] = 'x';
+    TEXT(content("e"));
+    CALL(mprotect, mmap(NULL, PAGE, PROT_READ, MAP_SHARED, open("e", O_RDONLY), 0), PAGE, BOTH);
+}
+
 int main(void) {
+    RUN(made_writable);
     RUN(anonymous);
     RUN(private_file);
     RUN(shared_for_reading);
