@@ -133,7 +133,10 @@ impl Tracer {
                 self.next_signal(self.call.mask)?
             };
             let Some(signal) = signal else {
-                self.call.waits_since.get_or_insert(self.kernel.now);
+                if self.call.is_first_attempt() {
+                    self.call.waits_since = Some(self.kernel.now);
+                    self.note_progress_of_thread();
+                }
                 self.scheduler.wait(self.running, &causes, self.call.deadline);
                 self.thread().call = Some(std::mem::take(&mut self.call));
                 return Ok(());
@@ -161,8 +164,8 @@ impl Tracer {
         if self.kernel.rarity.rare_changes > rare_changes {
             self.call.work = Work::RareChange;
         }
-        let has_rested = self.call.waits_since.is_some_and(|since| since < self.kernel.now);
-        self.pace(self.call.work, has_rested);
+        let since = self.call.waits_since.unwrap_or(self.kernel.now);
+        self.pace(self.call.work, self.kernel.now.saturating_sub(since));
         Ok(())
     }
 

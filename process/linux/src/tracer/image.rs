@@ -1,6 +1,7 @@
 //! Takes from a new program what would differ between runs: its random bytes, its clocks, and some instructions.
 
 use std::fs::File;
+use std::time::Duration;
 
 use orrery_kernel::random;
 use syscalls::Sysno;
@@ -115,7 +116,7 @@ impl Tracer {
         self.tracee.set_registers(&at)?;
         // How often the C library asks depends on the processor.
         if work == Work::Polling {
-            self.pace(work, false);
+            self.pace(work, Duration::ZERO);
         }
         Ok(true)
     }

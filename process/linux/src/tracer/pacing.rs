@@ -15,6 +15,8 @@ const POLLS: u32 = 16;
 /// Its pauses double, within these bounds.
 const FIRST_PAUSE: Duration = Duration::from_micros(50);
 const LONGEST_PAUSE: Duration = Duration::from_millis(5);
+/// The pause of a spinning thread, which costs more to stop.
+const SPIN_PAUSE: Duration = Duration::from_millis(20);
 /// The clocks are at most so far ahead of the event.
 const LONGEST_LEAD: Duration = Duration::from_millis(1);
 
@@ -28,8 +30,11 @@ pub(super) enum Work {
     Polling,
     /// The same, and other threads run first.
     Yielding,
-    /// It has waited for threads or events, or woken threads.
+    /// It has waited for events or signals.
     Waiting,
+    /// It has waited for a lock, or woken threads that did.
+    Locking,
+    Unlocking,
     /// It has used a socket or a pipe, or started a thread.
     Transfer,
     File,
@@ -60,27 +65,39 @@ impl Pace {
         self.state = State::Free;
     }
 
+    const fn is_polling(&self) -> bool {
+        self.polls >= POLLS
+    }
+
     pub(super) const fn is_busy(&self) -> bool {
         matches!(self.state, State::Busy | State::Behind)
     }
 }
 
 impl Tracer {
-    /// May pause the running thread after a call.
-    pub(super) fn pace(&mut self, work: Work, has_rested: bool) {
-        let is_idle = matches!(work, Work::Polling | Work::Yielding);
-        if has_rested || !is_idle {
-            self.note_progress();
-        }
+    /// May pause the running thread after a call that has `waited` for so long.
+    pub(super) fn pace(&mut self, work: Work, waited: Duration) {
         let pace = &mut self.thread().pace;
-        if has_rested || matches!(work, Work::Transfer | Work::File | Work::RareChange) {
-            pace.polls = 0;
-        } else if is_idle {
+        let has_rested = match work {
+            // Polling threads that share a lock wait for each other's pauses.
+            Work::Locking if pace.is_polling() => waited > 2 * SPIN_PAUSE,
+            _ => !waited.is_zero(),
+        };
+        let is_idle = matches!(work, Work::Polling | Work::Yielding) && !has_rested;
+        if is_idle {
             pace.polls += 1;
-            if pace.polls.is_multiple_of(POLLS) {
-                let pause = FIRST_PAUSE * 2_u32.saturating_pow(pace.polls / POLLS - 1);
-                return self.pause_busy_thread(pause.min(LONGEST_PAUSE));
-            }
+        } else if has_rested || matches!(work, Work::Transfer | Work::File | Work::RareChange) {
+            pace.polls = 0;
+        }
+        // After unlocking, a polling thread would take the lock again before the woken one runs.
+        if pace.is_polling()
+            && (work == Work::Unlocking || is_idle && pace.polls.is_multiple_of(POLLS))
+        {
+            let pause = FIRST_PAUSE * 2_u32.saturating_pow(pace.polls / POLLS - 1);
+            return self.pause_busy_thread(pause.min(LONGEST_PAUSE));
+        }
+        if !is_idle {
+            self.note_progress_of_thread();
         }
         if let Some(pause) = self.draw_pause(work) {
             self.thread().pace.state = State::Preempted;
@@ -98,7 +115,7 @@ impl Tracer {
         let point = match work {
             Work::Loading | Work::Polling => return None,
             Work::Yielding => return Some(Duration::ZERO),
-            Work::Waiting | Work::Transfer => Point::OtherCall,
+            Work::Waiting | Work::Locking | Work::Unlocking | Work::Transfer => Point::OtherCall,
             Work::File => Point::FileCall,
             Work::RareChange => Point::RareChange,
             Work::Printing => Point::LogLine,
@@ -110,7 +127,19 @@ impl Tracer {
         self.preemption.draw(point)
     }
 
-    pub(super) fn pause_busy_thread(&mut self, most: Duration) {
+    pub(super) fn pause_spinning_thread(&mut self) {
+        self.thread().pace.polls = POLLS * u32::BITS;
+        self.pause_busy_thread(SPIN_PAUSE);
+    }
+
+    /// What a polling thread does is no progress. Otherwise two of them would keep the time from passing.
+    pub(super) fn note_progress_of_thread(&mut self) {
+        if !self.thread().pace.is_polling() {
+            self.note_progress();
+        }
+    }
+
+    fn pause_busy_thread(&mut self, most: Duration) {
         self.thread().pace.state = State::Busy;
         self.scheduler.wait(self.running, &[], Some(self.clock.deadline(most)));
     }

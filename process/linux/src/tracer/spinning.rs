@@ -17,8 +17,6 @@ const LONGEST_CYCLE: usize = 3_000;
 /// A thread that has never spun is first examined after this processor time, and then after twice as much each time.
 const FIRST_LOOK: Duration = Duration::from_millis(100);
 const DEFAULT_LIMIT: Duration = Duration::from_secs(2);
-/// How long a spinning thread waits if nothing happens.
-const PAUSE: Duration = Duration::from_millis(100);
 
 const REMEDY: &str = "threads take turns at system calls, so no other one can end its loop: let the loop sleep. If the work is finite, raise `spin_limit`";
 /// Until Java has compiled a loop, it counts its rounds. The compiler is another thread.
@@ -138,7 +136,7 @@ impl Tracer {
             self.note_progress();
         }
         self.children.watchdog().hurry();
-        self.pause_busy_thread(PAUSE);
+        self.pause_spinning_thread();
         Ok(None)
     }
 }

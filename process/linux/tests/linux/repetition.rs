@@ -41,3 +41,13 @@ fn a_loop_that_changes_nothing_waits_and_repeats() {
     spec.spin_limit = std::time::Duration::from_millis(100);
     Run::of(spec).assert_end(orrery_linux::Cause::Spins, &["main"]);
 }
+
+#[test]
+fn busy_threads_do_not_keep_a_lock_from_others() {
+    let Some(folder) = Folder::with("contention") else { return };
+    for arguments in ["1 0", "1 1", "3 1"] {
+        let run = Run::of(folder.spec(&format!("./contention {arguments}")));
+        let millis: u32 = run.output().concat().parse().unwrap();
+        assert!(millis <= 40, "{arguments}: {millis} simulated milliseconds");
+    }
+}

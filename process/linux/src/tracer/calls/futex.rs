@@ -47,7 +47,7 @@ impl Tracer {
         let command = operation & libc::FUTEX_CMD_MASK;
         let has_bits = matches!(command, libc::FUTEX_WAIT_BITSET | libc::FUTEX_WAKE_BITSET);
         let bits = if has_bits { third as u32 } else { ANY };
-        self.call.work = Work::Waiting;
+        self.call.work = Work::Locking;
         match command {
             _ if !address.is_multiple_of(4) || bits == 0 => fail(libc::EINVAL),
             libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET => {
@@ -78,7 +78,11 @@ impl Tracer {
                 ))
             }
             libc::FUTEX_WAKE | libc::FUTEX_WAKE_BITSET => {
-                Ok(self.wake_futex(key, bits, value.max(1)))
+                let count = self.wake_futex(key, bits, value.max(1));
+                if count > 0 {
+                    self.call.work = Work::Unlocking;
+                }
+                Ok(count)
             }
             libc::FUTEX_CMP_REQUEUE if self.tracee.int(address)? != third as i32 => {
                 fail(libc::EAGAIN)
