@@ -65,7 +65,7 @@ pub use front_end::{claim_thread, random, take_log};
 pub use hosts::{Hosts, ip};
 pub use ready::Ready;
 pub use recovery::Recovered;
-pub use sockets::{Setting, State};
+pub use sockets::{EPHEMERAL, Setting, State};
 pub use time::{Clocks, draw_delay, earlier, one_in};
 pub use tree::{Entry, Found, ROOT, Status, Tree};
 pub use unix::Domain;
@@ -124,6 +124,8 @@ pub struct Kernel {
     alarms: BTreeMap<Duration, Waiters>,
     last_descriptor: Fd,
     last_port: usize,
+    /// Whether the node may choose this port by itself.
+    pub may_choose_port: Box<dyn Fn(u16) -> bool + Send>,
     pub sockets: Table<sockets::Socket>,
     streams: Streams,
     ends: unix::Ends,
@@ -161,6 +163,7 @@ impl Kernel {
             last_descriptor: RESERVED,
             // A new process seldom gets the ports of the last one.
             last_port: incarnation as usize * 1_000,
+            may_choose_port: Box::new(|_| true),
             sockets: Table::new(),
             streams: Streams::new(incarnation, options),
             ends: unix::Ends::default(),

@@ -17,7 +17,7 @@ use crate::wire::Flow;
 use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters, front_end, ip};
 
 /// The ports that the node chooses by itself (RFC 6335).
-const EPHEMERAL: RangeInclusive<u16> = 49152..=65535;
+pub const EPHEMERAL: RangeInclusive<u16> = 49152..=65535;
 /// The longest queue of streams to accept, or of datagrams.
 pub(crate) const BACKLOG: usize = 1024;
 
@@ -185,11 +185,15 @@ impl Kernel {
         if self.sockets.all().any(conflicts) { Errno::AddressInUse.fail() } else { Ok(()) }
     }
 
+    pub fn uses_port(&mut self, port: u16) -> bool {
+        self.sockets.all().any(|socket| socket.local.port() == port)
+    }
+
     fn free_port(&mut self) -> io::Result<u16> {
         for _ in EPHEMERAL {
             self.last_port += 1;
             let port = EPHEMERAL.start() + (self.last_port % EPHEMERAL.len()) as u16;
-            if !self.sockets.all().any(|socket| socket.local.port() == port) {
+            if (self.may_choose_port)(port) && !self.uses_port(port) {
                 return Ok(port);
             }
         }

@@ -158,6 +158,7 @@ impl Tracer {
     fn start_command(&mut self) -> Result {
         real::confine_this_thread().map_err(io::Error::other)?;
         self.add_system_files();
+        self.divide_ports();
         // Nobody types, but the input does not end: many servers would take that as the order to stop.
         let [input, _] = self.kernel.pipe()?;
         let output = self.add_terminal(Some(Source::Command));

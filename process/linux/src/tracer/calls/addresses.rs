@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
-use orrery_kernel::{Domain, Fd, ip};
+use orrery_kernel::{Domain, EPHEMERAL, Fd, Hosts, ip};
 use orrery_sim::NodeId;
 
 use crate::tracer::Tracer;
@@ -42,6 +42,11 @@ fn with_ip(address: SocketAddr, ip: IpAddr) -> SocketAddr {
     }
 }
 
+/// The one among so many nodes that may choose this ephemeral port.
+fn chooser(port: u16, count: u32) -> NodeId {
+    NodeId(1 + u32::from(port) % count)
+}
+
 impl Tracer {
     pub(super) fn given(&self, (address, length): Given) -> Result<Vec<u8>> {
         if !(0..=1024).contains(&length) {
@@ -50,10 +55,33 @@ impl Tracer {
         Ok(self.tracee.read(address, length as usize)?)
     }
 
+    /// Whether the programs were written for one machine.
+    fn shares_localhost(&self) -> bool {
+        self.spec.ports.iter().any(|ports| !ports.is_empty())
+    }
+
+    /// Gives each node its own ephemeral ports, because programs tell each other those too, as Java's RMI does.
+    pub(crate) fn divide_ports(&mut self) {
+        if self.shares_localhost() {
+            let listed = self.spec.ports.concat();
+            let Hosts { own, count, .. } = self.kernel.hosts;
+            self.kernel.may_choose_port =
+                Box::new(move |port| chooser(port, count) == own && !listed.contains(&port));
+        }
+    }
+
     /// The node to which this port of `localhost` leads.
-    fn owner(&self, port: u16) -> Option<NodeId> {
-        let mut nodes = NodeId::all(self.kernel.hosts.count).zip(&self.spec.ports);
-        nodes.find(|(_, ports)| ports.contains(&port)).map(|(node, _)| node)
+    fn owner(&mut self, port: u16) -> Option<NodeId> {
+        let count = self.kernel.hosts.count;
+        if let Some((node, _)) =
+            NodeId::all(count).zip(&self.spec.ports).find(|(_, ports)| ports.contains(&port))
+        {
+            return Some(node);
+        }
+        if self.shares_localhost() && EPHEMERAL.contains(&port) && !self.kernel.uses_port(port) {
+            return Some(chooser(port, count));
+        }
+        None
     }
 
     /// Each address of `hosts`, with that of its node.
@@ -102,11 +130,11 @@ impl Tracer {
         }
     }
 
-    /// With `ports`, the programs were written for one machine. So other nodes can reach what is bound to `localhost`.
+    /// With `ports`, other nodes can reach what is bound to `localhost`.
     pub(super) fn bind_internet(&mut self, fd: Fd, given: Given) -> Result {
         let address = self.internet_address(fd, given)?;
         let host = address.ip().to_canonical();
-        if host.is_loopback() && !self.spec.ports.is_empty() {
+        if host.is_loopback() && self.shares_localhost() {
             let any: IpAddr = if host.is_ipv4() {
                 Ipv4Addr::UNSPECIFIED.into()
             } else {
@@ -137,7 +165,7 @@ impl Tracer {
         }
     }
 
-    fn shown(&self, address: SocketAddr) -> SocketAddr {
+    fn shown(&mut self, address: SocketAddr) -> SocketAddr {
         if self.owner(address.port()).map(ip) == Some(address.ip().to_canonical()) {
             return with_ip(address, Ipv4Addr::LOCALHOST.into());
         }
