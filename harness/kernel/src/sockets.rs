@@ -303,6 +303,20 @@ impl Kernel {
         Ok(())
     }
 
+    /// The node and the port of each attempt to connect that is still open.
+    pub fn unanswered_connects(&mut self) -> Vec<(NodeId, u16)> {
+        let mut all = vec![];
+        for socket in self.sockets.all() {
+            if let State::Stream(key @ (node, flow)) = socket.state
+                && self.streams.get(key).peer().is_none()
+                && !self.streams.get(key).has_failed()
+            {
+                all.push((node, flow.port));
+            }
+        }
+        all
+    }
+
     /// The result of the attempt to connect. After a failure, the socket can try again.
     pub fn end_connect(&mut self, fd: Fd) -> io::Result<()> {
         let socket = self.sockets.get(fd)?;

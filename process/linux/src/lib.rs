@@ -62,6 +62,8 @@ pub struct Turn {
     pub lines: Vec<Line>,
     /// What was denied with an error that a program may hide, for the first time since the start.
     pub denied: Vec<String>,
+    /// Whether the last process of the command has just ended. The machine goes on.
+    pub has_finished: bool,
     /// After this, all turns are empty.
     pub end: Option<End>,
 }

@@ -116,6 +116,9 @@ impl LinuxNode {
         for line in &turn.lines {
             self.take_line(line.source, &line.text, ctx);
         }
+        if turn.has_finished {
+            self.role = "finished";
+        }
         for denial in &turn.denied {
             self.take_line(Source::Orrery, denial, ctx);
         }

@@ -29,6 +29,14 @@ struct Client {
 }
 
 impl Clients {
+    pub(super) fn has(&self, process: Id) -> bool {
+        self.all.iter().any(|client| client.process == process)
+    }
+
+    pub(super) fn is_idle(&self, process: Id) -> bool {
+        self.all.iter().any(|client| client.process == process && client.operation.is_none())
+    }
+
     pub(super) fn add_request(&mut self, id: OperationId, line: String) {
         self.requests.push((id, line));
     }

@@ -1,12 +1,22 @@
 //! Says what threads do.
 
+use std::collections::BTreeMap;
+
 use orrery_kernel::Cause as Wakeup;
 use syscalls::Sysno;
 
 use super::Tracer;
 use super::call::{Answer, Call, Halt};
-use super::process::Id;
+use super::process::{FINISHED, Id};
 use crate::Source;
+
+/// A thread that waits for a peer explains more than an idle one of a runtime.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Peer,
+    Call,
+    Idle,
+}
 
 impl Tracer {
     pub(super) fn describe_thread(&self, id: Id) -> String {
@@ -21,34 +31,52 @@ impl Tracer {
         }
     }
 
-    /// A line for each thread, or for several equal ones.
+    /// What the programs wait for, with the most telling lines first.
     pub(crate) fn describe_threads(&mut self) -> Vec<String> {
-        let mut lines: Vec<(String, usize)> = vec![];
-        for (id, thread) in &self.threads {
-            let deed = match (thread.call.as_ref().and_then(Call::name), self.scheduler.causes(*id))
-            {
-                (None, _) if thread.pace.is_busy() => String::from("waits in a busy loop"),
-                (None, _) => String::from("is ready to run"),
-                (Some(Sysno::nanosleep | Sysno::clock_nanosleep), _) => String::from("sleeps"),
-                (Some(Sysno::futex), _) => String::from("waits for a lock or another thread"),
-                (Some(Sysno::wait4 | Sysno::waitid), _) => {
-                    String::from("waits for a child process")
-                }
-                (Some(name), [Wakeup::Descriptor(fd)]) => {
-                    format!("waits in `{name}` for {}", self.kernel.awaited_at(*fd))
-                }
-                (Some(name), _) => format!("waits in `{name}`"),
-            };
-            let line = format!("{} {deed}", self.describe_thread(*id));
-            match lines.iter_mut().find(|(known, _)| *known == line) {
-                Some((_, count)) => *count += 1,
-                None => lines.push((line, 1)),
-            }
+        if self.is_finished() {
+            return vec![FINISHED.into()];
         }
-        lines
-            .into_iter()
-            .map(|(line, count)| if count > 1 { format!("{line} ({count} threads)") } else { line })
-            .collect()
+        let mut counts: BTreeMap<(Rank, String), usize> = BTreeMap::new();
+        for (peer, port) in self.kernel.unanswered_connects() {
+            counts.insert(
+                (Rank::Peer, format!("an attempt to connect to {peer}:{port} has got no answer")),
+                1,
+            );
+        }
+        for (id, thread) in &self.threads {
+            let process = &self.processes[&thread.process];
+            if self.clients.is_idle(process.session) {
+                continue;
+            }
+            let (rank, deed) =
+                match (thread.call.as_ref().and_then(Call::name), self.scheduler.causes(*id)) {
+                    // The child has a line of its own.
+                    (Some(Sysno::wait4 | Sysno::waitid), _) => continue,
+                    (None, _) if thread.pace.is_busy() => {
+                        (Rank::Call, "waits in a busy loop".into())
+                    }
+                    (None, _) => (Rank::Idle, "is ready to run".into()),
+                    (Some(Sysno::nanosleep | Sysno::clock_nanosleep), _) => {
+                        (Rank::Idle, "sleeps".into())
+                    }
+                    (Some(Sysno::futex), _) => {
+                        (Rank::Idle, "waits for a lock or another thread".into())
+                    }
+                    (Some(name), [Wakeup::Descriptor(fd)]) => {
+                        let rank = if self.kernel.address(*fd, true).is_ok() {
+                            Rank::Peer
+                        } else {
+                            Rank::Call
+                        };
+                        (rank, format!("waits in `{name}` for {}", self.kernel.awaited_at(*fd)))
+                    }
+                    (Some(name), _) => (Rank::Call, format!("waits in `{name}`")),
+                };
+            *counts.entry((rank, format!("{} {deed}", process.name))).or_default() += 1;
+        }
+        let line =
+            |((_, text), count)| if count > 1 { format!("{text} ({count} threads)") } else { text };
+        counts.into_iter().map(line).collect()
     }
 
     pub(super) fn show_call(&mut self, answer: &Answer) {

@@ -10,7 +10,7 @@ use super::calls::{Action, Signal, Timer};
 use super::pacing::Pace;
 use super::real::Tracee;
 use super::spinning::Spin;
-use crate::{Cause, End, HOME};
+use crate::{Cause, End, HOME, Source};
 
 /// The simulated id of a process or a thread.
 pub(super) type Id = i32;
@@ -19,6 +19,8 @@ pub(super) type Id = i32;
 pub(super) const INIT: Id = 1;
 /// The user and the group of all programs and files. Some servers refuse to run as root.
 pub(super) const USER: u32 = 1000;
+
+pub(super) const FINISHED: &str = "the command and all its processes have ended";
 
 #[derive(Clone, Copy)]
 pub(super) struct Descriptor {
@@ -154,9 +156,16 @@ impl Tracer {
         Some(thread.tracee)
     }
 
+    /// Whether only clients are left.
+    pub(super) fn is_finished(&self) -> bool {
+        self.command.is_some()
+            && self.processes.values().all(|process| self.clients.has(process.session))
+    }
+
     pub(super) fn end_process(&mut self, id: Id, status: i32) -> Result {
         let Some(process) = self.processes.get_mut(&id) else { return Ok(()) };
         let parent = process.parent;
+        let is_of_client = self.clients.has(process.session);
         process.status = Some(status);
         process.holds_parent = false;
         process.timers.clear();
@@ -186,6 +195,10 @@ impl Tracer {
         if self.command == Some(id) && status != 0 {
             let (how, code) = ending(status);
             return Err(End::new(Cause::CommandFailed(code), format!("its command {how}")).into());
+        }
+        if !is_of_client && self.is_finished() {
+            self.turn.has_finished = true;
+            self.add_line(Source::Orrery, FINISHED.into());
         }
         self.end_client(id, status)?;
         self.tell_parent(parent, id, status)

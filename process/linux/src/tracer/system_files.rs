@@ -121,10 +121,9 @@ impl Tracer {
             return path;
         }
         let id = self.kernel.process;
-        let path = match path.strip_prefix(&format!("/proc/{id}")) {
-            Some(rest) => format!("/proc/self{rest}"),
-            None => path,
-        };
+        let name = path.split('/').nth(2).unwrap_or_default();
+        let is_own = name.parse().is_ok_and(|thread| self.threads_of(id).contains(&thread));
+        let path = if is_own { path.replacen(name, "self", 1) } else { path };
         self.kernel.real.forget_generated("/proc/self/");
         let process = &self.processes[&id];
         let name = &process.name;
