@@ -4,6 +4,8 @@
 //! The transactions are partitioned into chains, called lines. Each transaction of a line has seen the one
 //! before it. The clock of a transaction says how much of each line it has seen. If the level includes session
 //! order, the sessions are the lines.
+//!
+//! If there are too many lines, the result is unknown.
 
 use std::collections::BTreeMap;
 

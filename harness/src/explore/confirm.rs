@@ -2,6 +2,9 @@
 //!
 //! Explored states have no time and no ledger, so they can break a rule that every run keeps. Such a rule is reported
 //! as not checked.
+//!
+//! The run for a missed goal keeps the times of timers and requests, so an early timeout misses no goal. The same holds for
+//! the invariants of a protocol that needs bounded delays.
 
 use std::collections::BTreeMap;
 

@@ -11,6 +11,17 @@
 //!
 //! States share their work. A handler runs once for each sequence of inputs to its node, and a monitor once for each
 //! combination of what it reads.
+//!
+//! [`explore_with`] takes limits, and gives the reason for each result. To explore nodes without a case, give [`Nodes`]
+//! their configurations, operations that clients request once each, faults, and properties over a [`View`].
+//! `harness/tests/all/explore.rs` has small examples.
+//!
+//! Two states are equal if these are equal: the nodes (their `Serialize`), whether they are up, their restart counts,
+//! journals with what is pending, waiting effects, armed timers, the messages in flight as a multiset, operations invoked
+//! and completed, and the faults left. Times, ids and the order of sending do not count.
+//!
+//! Partial-order reduction applies: what happens to different nodes is independent, unless it uses the same budget of
+//! faults. In an audit, too, nodes are compared by their 128-bit digests.
 
 mod action;
 mod bounds;

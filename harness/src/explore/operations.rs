@@ -1,6 +1,10 @@
 //! Chooses the few operations of an exploration, so that one of them can see the effect of another.
 //!
 //! A seed's first operations may be two reads, or have different keys. Any store passes those.
+//!
+//! From a workload, the search chooses a write, then other kinds on the same key, and last a read of that key. The seed
+//! decides among equally good ones. Reads are named `get`, `read`, `contains`, `dequeue` or `pop`. If a single client has
+//! only other names, its operations are also explored in the opposite order.
 
 use std::collections::{BTreeMap, VecDeque};
 

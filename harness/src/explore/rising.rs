@@ -2,6 +2,11 @@
 //!
 //! The budget counts steps and not seconds, so the result is the same on every machine. A search that exceeds its share is not
 //! wasted: it has tried the short orders of its bounds, and most bugs need only those.
+//!
+//! The first search has any number of timers and no faults. The others start at no timers and one operation, and add in
+//! turn a timer, an operation, a crash, a lost message and a duplicate, up to eight of each. If a history is checked, the
+//! second operation comes before the first timer. A search may take a quarter of the budget. If that is too little, that
+//! bound returns to the largest value that was searched completely.
 
 use serde::Serialize;
 

@@ -1,4 +1,7 @@
 //! Finds the workers, the disk or the link that is closest to its capacity. All numbers are in billionths.
+//!
+//! Blocked workers count only where more workers would help. So they do not count while their calls wait in a queue or for
+//! a node that does not respond, nor if what they wait for has no room for a quarter more.
 
 use super::compose::{Part, Settings, reached};
 use super::meter::{Means, ONE};

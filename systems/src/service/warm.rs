@@ -2,6 +2,9 @@
 //!
 //! The replay has no messages and no queues. It follows each request through the caches on its way, so a node sees only
 //! its own keys, and only the misses of the caches before it.
+//!
+//! It includes expiry, evictions, writes, purges, and the choice among the nodes of the part. Sources that start after the
+//! cache's first reader are left out. A user is taken to think and to wait for one service time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

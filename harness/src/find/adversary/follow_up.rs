@@ -2,6 +2,9 @@
 //!
 //! Follow-ups get at most a third of the events, shared evenly among the kinds. The shortest operation of a workload is
 //! taken for its read.
+//!
+//! The hunt copies the run at the suspect step, and plays short continuations: the messages in flight arrive, each single
+//! node restarts, and each majority works alone. Each ends with a quick write, and reads at all nodes.
 
 use orrery_sim::{Node, NodeId};
 

@@ -1,4 +1,14 @@
 //! Divides the events of a search among its sweep, its visits and its campaigns in random worlds.
+//!
+//! | stage | what it does | its part of the events |
+//! |---|---|---|
+//! | sweep | runs each scenario and `compare` variant as it is written, with all its goals and up to 100 seeds | a twentieth, at most 250,000; up to a quarter until each has run once |
+//! | visits | a short search of each scenario, for each `compare` variant and cluster size | a fifth, but 10,000 to 50,000 for each |
+//! | campaigns | ever longer searches in random worlds | the rest |
+//!
+//! Programs get shorter stages, and a `--method` without `runs` skips the sweep. A hunt in one scenario also makes its own
+//! run and a few others, whatever the budget, unless it has `--vary`. A campaign gets from 50,000 to 1,600,000 events, or a
+//! sixth of that for programs.
 
 use super::coverage::Coverage;
 use super::survey::SurveyProgress;

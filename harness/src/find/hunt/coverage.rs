@@ -1,4 +1,6 @@
 //! What a search has covered.
+//!
+//! Two steps are different if they differ in the node's roles, in the kind or age of the input, or in the kinds of effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,21 @@
 //! Searches for the saved failure in the present code: first in the runs that follow it closely, then in runs near them.
+//!
+//! The *fitted run* follows the saved events:
+//!
+//! 1. Each saved message gets its saved delay, loss or copy. New messages travel as their link decides. If the adversary
+//!    holds all, they wait, or arrive at once.
+//! 2. Messages may have another content, and events another time. No timer fires early.
+//! 3. A new kind of message takes the place of a kind that is no longer sent, if more saved events happen then.
+//!
+//! If that run does not fail, the search goes on near it:
+//!
+//! 1. Faults and requests move with the timeouts that have changed. Requests also get more time after a fault, or go to the
+//!    present leader.
+//! 2. If the saved run has a restart, a node also crashes between each response or message and its sync. So a sync that
+//!    comes too late is no fix.
+//! 3. Up to 400 runs draw other timeouts, delays and crash points. They end after 100,000 events. External programs get
+//!    20,000, and starting a process counts as 150 events.
+//! 4. The fitted run goes on without faults for 2 s, or for 30 s if its rule is still unchecked. A goal gets no extra time.
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,27 @@
 //!
 //! A plan cannot leave out ordinary messages, or the time before its first fault. An episode can. There are two ways to get one:
 //! a short hunt for the same failure, and a transcript of the run. All budgets count events, so the result is deterministic.
+//!
+//! A run that keeps more than 150 events or 30 items goes through these stages, until one makes it short:
+//!
+//! | stage | events for each run of `--max-runs` |
+//! |---|---|
+//! | the passes | 25 |
+//! | the run itself as an episode, if it has at most 300 events | 150 |
+//! | a hunt for the same failure, with the kinds of fault that the run has | at most 1,000, and less for a short run or plan |
+//! | shrinking each of up to three episodes that it finds | 150 |
+//! | the passes, to their end | as many as the runs have |
+//! | the run itself as an episode, of any length | 150 to 750 |
+//!
+//! Programs get fewer events, and a checker program's rule gets no hunt. The deliveries of an episode do not count as
+//! faults or items.
+//!
+//! A run stays a plan if correct nodes could fail an episode:
+//!
+//! - a goal was missed, or a node panicked after the last item and there is no control;
+//! - the fault model allows no delays;
+//! - the nodes are programs, and the run has neither loss nor partitions;
+//! - the nodes run in real time, or are one of MIT's labs.
 
 use super::edit::with_nodes;
 use super::fingerprint::are_same;

@@ -1,4 +1,7 @@
 //! Decides whether two failures are the same. All code that shrinks or compares failures uses this definition.
+//!
+//! They must agree in who found them (an invariant, a checker, a goal or a panic), in the rule, and in the words of the
+//! first fact. Numbers, ids, times, and text in brackets, quotes and backticks do not count.
 
 use crate::run::report::Failure;
 

@@ -1,4 +1,26 @@
 //! The passes that create smaller candidates.
+//!
+//! 1. **Randomness.** The swarm becomes a plan. Each item gets the time at which it happened and the node that it affected.
+//!    Items without effect are left out. Each operation that a client chose becomes a `request` to the node that was
+//!    invoked first.
+//! 2. **The end.** The run ends where it fails, and operations that cannot have influenced the failure are removed.
+//! 3. **Faults and operations.** A long plan first loses whole kinds of fault. Then items are removed in chunks: all,
+//!    halves, quarters, down to single items (Zeller and Hildebrandt 2002, *Simplifying and Isolating Failure-Inducing
+//!    Input*). A fault is removed together with what ends it.
+//! 4. **Nodes,** from the last one on. The others keep their names, and the result says how many are left. Without a
+//!    control, nodes stay if a smaller cluster fails although nothing happens to it: the rule then assumes their number.
+//! 5. **The environment:** loss, corruption, duplication and bandwidth of links, torn records, clock errors, random
+//!    latencies. Links keep their order, and connections stay connections.
+//! 6. **Numbers.** Times are rounded. Probabilities, delays and jumps get smaller. Clients without requests are removed.
+//! 7. **Coincidences.** An item may matter only because a message that is not sent shifts the random values of later
+//!    messages on its link. So halves, and single items if few are left, are also removed under twelve other seeds and with
+//!    twice the time.
+//!
+//! These steps repeat until nothing more can be removed.
+//!
+//! A removed fault changes no random value of another one, because every random value has an address. Some items draw
+//! values when they happen or while they last, such as a delay or a partition into halves. They use their position in the
+//! plan as the address, and `place` keeps this position when earlier items are removed.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,11 @@
 //! Searches for a smaller run: runs the candidates, and keeps the best.
+//!
+//! With planted bugs, each candidate is also run without them, as a control. The control must not fail. Otherwise a goal
+//! would shrink to a run that ends too early to reach it, or a fault that no protocol survives would replace the bug. The
+//! limit on runs includes the controls. The few runs that make the first one explicit are always made.
+//!
+//! A candidate is rejected if a property, a configuration or a model panics in it, for example because it names a node that
+//! was removed. Candidates only decide whether their history is linearizable. The final run also explains it.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;

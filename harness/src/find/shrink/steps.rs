@@ -2,6 +2,11 @@
 //!
 //! An exploration forces its steps one behind the other, within one instant. Such items count events, so none of them can be
 //! removed, and a story cannot tell them apart by their times.
+//!
+//! So each step comes 1 ms after the one before it, and all other messages are held. Steps are 1 µs apart if a sync or a
+//! timer would come between them. If the failure needs an open sync and syncs take no time, they take 1 ms in the file. No
+//! messages are held for a missed goal or a check of the final state. If the failure needs equal times, the steps keep
+//! them.
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::ledger::Family;

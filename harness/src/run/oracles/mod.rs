@@ -3,6 +3,9 @@
 //! They are no monitors: they start copies of a node and compare whole states, which is too slow for every event. So a
 //! hunt samples, and an ordinary run has them only on request. Correct protocols trip each of them, so only their
 //! narrowest cases are verdicts.
+//!
+//! A reply is a message to the sender of the request that a node is handling, unless it is part of a broadcast. A new
+//! reading of a clock is no change.
 
 mod durability;
 mod epochs;

@@ -1,6 +1,18 @@
 //! Invariants that a user states in one line, such as that nodes agree on a log, or that a field survives a restart.
 //!
 //! They become ordinary monitors beside those of the protocol, so every search checks them.
+//!
+//! | what is checked | cost of an event |
+//! |---|---|
+//! | a growing list of a Rust node, also with `.agrees_on_log` | constant |
+//! | the same in a hunt's episode, in an exploration, or after an intervention | one pass over the list |
+//! | a map, `.agrees_on_entries` or a `state` | one pass over all entries; a run reads a large `state` at intervals |
+//! | `leader_has_committed` | one pass at each election |
+//! | any other change of a durable field | a restart from the whole journal |
+//! | a program | it shows its whole state, so keep its runs short |
+//!
+//! In a list of more than 48 elements, an event reads only the end. The rest is read at intervals, at a crash and at the
+//! end of the run. A long journal is treated likewise.
 
 pub(crate) mod agreement;
 mod applied;

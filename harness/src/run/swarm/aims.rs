@@ -19,6 +19,8 @@
 //!
 //! Half of the clogs and holds last until a second moment. No fault lasts longer than `outage` allows. Only families of the
 //! protocol's fault model are used, whether or not the swarm has their keys.
+//!
+//! Shrinking gives the faults fixed times and nodes. Only a crash inside an event keeps its trigger.
 
 use serde_json::Value as Json;
 

@@ -1,4 +1,7 @@
 //! Swarm configurations (Groce et al. 2012, "Swarm testing"): faults drawn from the seed before the run, as data.
+//!
+//! Each fault type is off in half of the runs. By leaving out features in this way, that paper found 42 % more distinct
+//! compiler crashes.
 
 mod aims;
 mod core;

@@ -1,5 +1,7 @@
 //! The moments at which a swarm aims faults: those that the scenario chooses, those that the protocol names, and those
 //! that follow from its vocabulary.
+//!
+//! If the scenario has a list, no others are used. Otherwise three tactics in four use the protocol's.
 
 use orrery_sim::predicate::{EventKind, EventPattern};
 use orrery_sim::random::Draw;

@@ -2,6 +2,15 @@
 //!
 //! `trace` records what each event changed. `slice` follows that data from the failure, and `select` chooses the nearest events.
 //! `scenes` describes these, `wording` makes an entry of each, and `table` lays them out.
+//!
+//! 1. The story starts from the failing event, from the events, nodes and values that the facts name, and from the last
+//!    faults.
+//! 2. From each event it goes back to the sender of its message, and to the events that last changed the same fields or
+//!    stored the same values.
+//! 3. It follows an unanswered request forwards to where it ends. For a missed goal, it adds the last round of what still
+//!    repeats.
+//! 4. It keeps about 16 of the nearest events, or fewer if they then fit a screen of 80 by 24. Repeated rounds, syncs and
+//!    requests for other keys count as further away.
 
 mod cells;
 mod changes;

@@ -1,4 +1,6 @@
 //! Guesses which fields a failure depends on: those that its facts name, or that its cited events change.
+//!
+//! A row shows these first, and then the fields that change rarely.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,6 +2,9 @@
 //!
 //! A correct node may answer one operation in the event in which it writes for another. So a response counts only if the node
 //! had no unsynced write from before the request until this event. The operation's change cannot be an earlier one then.
+//!
+//! A `get` or `read` acknowledges nothing. After the event of its request, only an operation with a `value`, or with a name
+//! such as `put` or `delete`, does.
 
 use std::collections::BTreeSet;
 
