@@ -29,9 +29,10 @@ fn the_example_is_what_the_command_says() {
 #[test]
 fn every_model_is_listed() {
     let mut rows = String::new();
-    for subject in subjects() {
-        let consistencies = subject.consistencies.join(", ");
-        writeln!(rows, "| `{}` | {consistencies} |", subject.name).unwrap();
+    for alike in subjects().chunk_by(|one, next| one.consistencies == next.consistencies) {
+        let names: Vec<String> = alike.iter().map(|it| format!("`{}`", it.name)).collect();
+        let consistencies = alike[0].consistencies.join(", ");
+        writeln!(rows, "| {} | {consistencies} |", names.join(", ")).unwrap();
     }
     shows(&rows);
 }

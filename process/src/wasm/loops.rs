@@ -3,6 +3,12 @@
 //! A busy wait must be paused early, because its rounds cost real time. A finite loop must not, because pauses cost simulated
 //! time. No test can tell them apart in general. So each loop gets an allowance of rounds, which a busy wait spends only once
 //! after each start of its node. All texts here are without comments and strings.
+//!
+//! A loop counts as a busy wait if the clock stands still for:
+//!
+//! - 20 000 rounds, if the loop reads the clock or cannot end by its own work;
+//! - 300 000 more, if it uses a lock, an atomic value or `select` (in MIT's labs: no more);
+//! - 20 million more otherwise. A `for` with three clauses or `range`, or one that counts to a bound, is never paused.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,7 @@
 //! The ends of pipes, which never block.
+//!
+//! A call waits in `poll`. Spinning or yielding first gains nothing on idle cores, and makes a call slower on busy ones.
+//! `cargo run --release -p orrery-sandbox --example round_trip` compares a call with a round trip through bare pipes.
 
 use std::collections::VecDeque;
 use std::os::fd::OwnedFd;
