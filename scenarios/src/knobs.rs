@@ -24,14 +24,14 @@ impl Knobs {
         for entry in table.map(|table| table.0.as_slice()).unwrap_or_default() {
             let mut value = entry.value.clone();
             if TOKEN_WORDS.contains(&entry.key.as_str()) {
-                let message = format!("no knob can be called `{}`", entry.key);
+                let message = format!("no variable can be called `{}`", entry.key);
                 let help = "this word is reserved in the token of a run: choose another";
                 problems.push(Problem::at(&entry.key_place, message).help(help));
             }
             match value.value {
                 Value::List(_) | Value::Table(_) => {
-                    let message = format!("the knob `{}` is {}", entry.key, value.kind());
-                    let help = "a knob is a number, a duration, another text, true or false";
+                    let message = format!("the variable `{}` is {}", entry.key, value.kind());
+                    let help = "a variable is a number, a duration, another text, true or false";
                     problems.push(value.problem(message).help(help));
                 }
                 _ => knobs.apply(&mut value, problems),
@@ -82,9 +82,9 @@ impl Knobs {
     fn find(&self, name: &str, span: Range<usize>) -> Result<&Tree, ExpressionError> {
         self.values.get(name).ok_or_else(|| {
             let names: Vec<&str> = self.values.keys().map(String::as_str).collect();
-            let hint = did_you_mean(name, &names, "knobs");
-            let help = format!("{hint}; a knob is declared in `knobs = {{ {name} = .. }}`");
-            let error = ExpressionError::new(format!("there is no knob `{name}`"), span);
+            let hint = did_you_mean(name, &names, "variables");
+            let help = format!("{hint}; a variable is declared in `knobs = {{ {name} = .. }}`");
+            let error = ExpressionError::new(format!("there is no variable `{name}`"), span);
             ExpressionError { help: Some(help), ..error }
         })
     }

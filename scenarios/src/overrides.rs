@@ -128,7 +128,7 @@ impl Override {
     }
 
     fn unknown(&self, document: &Tree, knobs: &[String], parameters: &[String]) -> Problem {
-        let message = format!("there is neither a knob nor a parameter `{}`", self.key);
+        let message = format!("there is neither a variable nor a parameter `{}`", self.key);
         let all: Vec<&str> =
             knobs.iter().chain(parameters).map(String::as_str).chain(TOP_LEVEL).collect();
         let deeper = Some(paths_in_lists(document, &self.key)).filter(|paths| !paths.is_empty());
@@ -142,7 +142,7 @@ impl Override {
             if names.is_empty() { String::from("none") } else { quoted_list(names) }
         };
         let help = format!(
-            "{hint}the knobs are: {}\nthe parameters are: {}\na key with dots is a path in the file, as in `link.loss=5%`",
+            "{hint}the variables are: {}\nthe parameters are: {}\na key with dots is a path in the file, as in `link.loss=5%`",
             some(knobs),
             some(parameters),
         );

@@ -234,9 +234,13 @@ fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     let hunt = |more: &[&str]| run(&folder, &[&command, more].concat());
     let whole = hunt(&["--events", "100000"]);
     assert_eq!(whole.status.code(), Some(3));
-    for part in
-        ["nothing found", "in 1 world", "different steps", "messages never sent", "TimeoutNow"]
-    {
+    for part in [
+        "nothing found",
+        "in 1 configuration",
+        "different steps",
+        "messages never sent",
+        "TimeoutNow",
+    ] {
         assert!(out(&whole).contains(part), "{}", out(&whole));
     }
     hunt(&["--events", "50000", "--progress", "p"]);

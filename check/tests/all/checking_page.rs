@@ -29,7 +29,8 @@ fn the_example_is_what_the_command_says() {
 #[test]
 fn every_model_is_listed() {
     let mut rows = String::new();
-    for alike in subjects().chunk_by(|one, next| one.consistencies == next.consistencies) {
+    let subjects: Vec<_> = subjects().collect();
+    for alike in subjects.chunk_by(|one, next| one.consistencies == next.consistencies) {
         let names: Vec<String> = alike.iter().map(|it| format!("`{}`", it.name)).collect();
         let consistencies = alike[0].consistencies.join(", ");
         writeln!(rows, "| {} | {consistencies} |", names.join(", ")).unwrap();

@@ -26,7 +26,7 @@ pub const ENGINE: [Statistic; 14] = [
     plain("operations", "client operations that took effect"),
     plain("forced_writes", "syncs that made a record durable"),
     plain("lazy_writes", "records whose handler did not sync"),
-    plain("fault_families", "families of faults that changed something"),
+    plain("fault_families", "fault types that changed something"),
     Statistic { name: "sim_time", scale: 1_000_000_000, unit: "s", about: "simulated time" },
     time("latency_p50", "median latency of completed operations"),
     time("latency_p90", "90th percentile latency of completed operations"),

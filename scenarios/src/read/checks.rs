@@ -156,8 +156,8 @@ fn family(tree: &Tree, problems: &mut Problems) -> Option<Family> {
     let name = text(tree, problems)?;
     let family = Family::named(name);
     if family.is_none() {
-        let hint = did_you_mean(name, &Family::ALL.map(Family::name), "families");
-        problems.push(tree.problem(format!("there is no family of faults `{name}`")).help(hint));
+        let hint = did_you_mean(name, &Family::ALL.map(Family::name), "fault types");
+        problems.push(tree.problem(format!("there is no fault type `{name}`")).help(hint));
     }
     family
 }

@@ -91,7 +91,7 @@ pub(super) fn swarm(
 fn check_aimed(fields: &mut Fields<'_>, swarm: &Swarm, problems: &mut Problems) {
     match (fields.get("aimed"), fields.get("moments")) {
         (Some(tree), _) if AIMED_MOST < swarm.aimed() => {
-            let message = format!("{} aimed faults are more than a run can hold", swarm.aimed());
+            let message = format!("{} targeted faults are more than a run can hold", swarm.aimed());
             problems.push(tree.problem(message).help(format!("write at most {AIMED_MOST}")));
         }
         (None, Some(tree)) => {

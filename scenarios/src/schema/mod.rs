@@ -22,7 +22,7 @@ pub fn schema(registry: &Registry) -> Json {
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "Orrery scenario",
-        "description": "What happens to a distributed system, and what is judged. Any string may mention a knob: \"$outage * 2\".",
+        "description": "What happens to a distributed system, and what is judged. Any string may mention a variable of `knobs`: \"$outage * 2\".",
         "type": "object",
         "additionalProperties": false,
         "required": ["format", "title", "stop_at"],
@@ -197,7 +197,7 @@ fn compared(protocols: &[&str]) -> Json {
         "protocol": { "enum": protocols, "description": "The protocol that the nodes run." },
         "parameters": { "type": "object", "description": "The protocol's own parameters." },
         "nodes": whole("How many nodes: n1 to nN."),
-        "knobs": { "type": "object", "description": "Values of knobs; others keep theirs." },
+        "knobs": { "type": "object", "description": "Values of variables; others keep theirs." },
     });
     list(entry, about)
 }
@@ -284,7 +284,7 @@ fn play() -> Json {
 
 fn basic_definitions() -> Map<String, Json> {
     map(json!({
-        "knob": { "type": "string", "pattern": "\\$", "description": "A knob or an expression with knobs: `$servers`, `$outage * 2`." },
+        "knob": { "type": "string", "pattern": "\\$", "description": "A variable or an expression with variables: `$servers`, `$outage * 2`." },
         "duration": { "type": "string", "description": "A number and its unit: h, min, s, ms, us or ns.", "examples": ["150ms", "1.5s"] },
         "probability": { "type": ["string", "number"], "description": "From 0 to 1, or a percentage.", "examples": ["5%", 0.05] },
         "number": { "type": ["string", "number"], "description": "A positive number with at most six places.", "examples": [1.5] },
@@ -333,7 +333,7 @@ fn swarm() -> Json {
             "description": "How long a single fault lasts at most, or a range from the shortest to the longest.",
             "anyOf": [reference("duration"), reference("range")],
         },
-        "moments": list(reference("predicate"), "The events at which faults are aimed; the protocol's and derived ones by default."),
+        "moments": list(reference("predicate"), "The events that targeted faults wait for; the protocol's and derived ones by default."),
         "rollbacks": { "type": "boolean", "description": "Whether nodes are also rolled back from `new_version`; true by default." },
         "swizzles": whole("The largest number of swizzles. A swizzle clogs the links of some nodes one by one, and frees them in another order."),
         "service": described("duration", "The largest mean time that a slow node needs for an event."),
@@ -361,7 +361,7 @@ fn swarm() -> Json {
             Drawn::Otherwise => {}
         }
     }
-    let about = "Faults drawn from the seed. Each family is off in half of the runs.";
+    let about = "Faults drawn from the seed. Each fault type is off in half of the runs.";
     table(about, &[], Json::Object(keys))
 }
 
@@ -430,7 +430,7 @@ fn check_definitions(models: &[String]) -> Map<String, Json> {
             })),
             "goals": list(reference("goal"), "What must happen in every run."),
             "sometimes": list(json!({ "type": "string" }), "Probes that some run of a sweep must reach."),
-            "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "Families of faults that may change nothing in any run of a sweep."),
+            "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "Fault types that may change nothing in any run of a sweep."),
             "stats": list(json!({ "type": "string" }), "The statistics that are shown; all by default."),
         })),
         "agreement": agreement(),

@@ -17,8 +17,8 @@ use serde::Serialize;
 
 use super::args::{Check, ExpectedFinding};
 use super::output::{Output, Tone};
+use super::summary::counted;
 use super::{CliError, Exit};
-use crate::ui::text::grouped;
 
 /// The result, with additional data from the command.
 #[derive(Serialize)]
@@ -173,10 +173,6 @@ fn tell(
         output.line(output.paint(Tone::Doubtful, text))?;
     }
     Ok(())
-}
-
-fn counted(count: u64, noun: &str) -> String {
-    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
 }
 
 /// A wall time with one unit.

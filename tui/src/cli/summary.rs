@@ -244,3 +244,8 @@ pub(super) fn wrapped(label: &str, parts: &[String], output: &mut Output) -> io:
     }
     output.prose(&line, label.len())
 }
+
+/// `1 run`, `2,000 runs`.
+pub(super) fn counted(count: u64, noun: &str) -> String {
+    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
+}

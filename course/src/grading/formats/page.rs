@@ -85,7 +85,7 @@ fn losses(mark: &Mark<'_>) -> Vec<String> {
         blocks.push(format!("### {}: {}", item.public.name, item.public.title));
         blocks.push(verbatim(&feedback::of_item(mark, item, mark.unit.is_revealed)));
         if let Some(run) = saved_run(mark, item) {
-            blocks.push("The story is that of the smallest failing run:".into());
+            blocks.push("The trace is that of the smallest failing run:".into());
             blocks.push(verbatim(&format!("orrery tui {} --at violation", shell_word(&run.token))));
         }
     }

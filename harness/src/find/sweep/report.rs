@@ -276,7 +276,7 @@ fn problems(header: &SweepHeader, report: &SweepReport) -> Vec<String> {
     });
     let idle = idle.map(|(name, family)| {
         format!(
-            "the faults of family `{name}` were switched on in {} runs and changed nothing in any",
+            "the faults of type `{name}` were switched on in {} runs and changed nothing in any",
             family.runs
         )
     });

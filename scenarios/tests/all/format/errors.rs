@@ -168,7 +168,7 @@ fn what_is_harmless_is_a_family_of_faults() {
     check(
         r#"check = { harmless = ["clock-jmp"] }"#,
         "\
-x.toml:6:23: there is no family of faults `clock-jmp`
+x.toml:6:23: there is no fault type `clock-jmp`
   help: did you mean `clock-jump`?",
     );
 }
@@ -190,7 +190,7 @@ fn knobs_that_are_wrong_are_told_once() {
     check(
         r#"knobs = { outage = "1s" }
 clients = { count = 1, timeout = "$outag * 2" }"#,
-        "x.toml:7:35: there is no knob `outag`\n  help: did you mean `outage`?; a knob is declared in `knobs = { outag = .. }`",
+        "x.toml:7:35: there is no variable `outag`\n  help: did you mean `outage`?; a variable is declared in `knobs = { outag = .. }`",
     );
     check(
         r#"knobs = { outage = "1s" }
@@ -205,8 +205,8 @@ fn overrides_are_errors_of_the_command_line() {
         |set: &[&str]| case_of(&scenario("knobs = { servers = 5 }"), set).unwrap_err().plain();
     assert_eq!(
         plain(&["servrs=7"]),
-        "--set servrs=7: there is neither a knob nor a parameter `servrs`\n  help: did you mean `servers`?\n        \
-         the knobs are: `servers`\n        the parameters are: `election_timeout`, `heartbeat`\n        \
+        "--set servrs=7: there is neither a variable nor a parameter `servrs`\n  help: did you mean `servers`?\n        \
+         the variables are: `servers`\n        the parameters are: `election_timeout`, `heartbeat`\n        \
          a key with dots is a path in the file, as in `link.loss=5%`\n"
     );
     assert_eq!(

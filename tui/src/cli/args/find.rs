@@ -38,7 +38,7 @@ pub(in crate::cli) struct Shrink {
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 #[command(
     mut_arg("what", |what| what.value_name("PROTOCOL|SCENARIO|FILE").help(
-        "A protocol's name, to search many drawn worlds; or a scenario, its file or a token, to stay within its world"
+        "A protocol's name, to search many random configurations; or a scenario, its file or a token, to stay within its configuration"
     )),
     after_help = "Exit codes: 1 a run fails, 2 wrong usage or input, 3 nothing was found.\n\n\
     Example: orrery hunt raft --bug R13 --time 5min"
@@ -55,10 +55,10 @@ pub(in crate::cli) struct Hunt {
     /// Stop after this many events; the result is the same on any number of cores [default without --time: 10000000]
     #[arg(long, value_name = "N", value_parser = count)]
     pub events: Option<u64>,
-    /// Give each world one of these values, such as nodes=3,4,5 (repeatable)
+    /// Give each configuration one of these values, such as nodes=3,4,5 (repeatable)
     #[arg(long, value_name = "KEY=A,B,..")]
     pub vary: Vec<Override>,
-    /// Search only with these methods; a world in which none of them works gets whole runs [default: all but exhaustive]
+    /// Search only with these methods; a configuration in which none of them works gets whole runs [default: all but exhaustive]
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
     pub method: Vec<Method>,
     /// Also list stale replies and late duplicates, which most correct protocols have
@@ -187,7 +187,7 @@ pub(in crate::cli) struct Sweep {
     /// The seeds from A up to, but not including, B
     #[arg(long, value_name = "A..B")]
     pub seeds: Seeds,
-    /// Set a knob, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
+    /// Set a variable, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]

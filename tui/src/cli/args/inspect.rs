@@ -85,7 +85,7 @@ pub(in crate::cli) struct Tui {
     /// The seed of all random values [default: the scenario's]
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Set a knob, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
+    /// Set a variable, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]

@@ -75,7 +75,7 @@ pub(in crate::cli) struct Compare {
     /// The seeds from A up to, but not including, B. The table then shows means over the runs
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<Seeds>,
-    /// Set a knob, a parameter of the protocols, or a key of the file such as link.loss (repeatable)
+    /// Set a variable, a parameter of the protocols, or a key of the file such as link.loss (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub set: Vec<Override>,
     #[command(flatten)]

@@ -274,7 +274,7 @@ fn shrink(
     let name = path.display().to_string();
     let failure = finding.report.violation.as_ref();
     let title = format!("A hunt broke {}", failure.map_or("a rule", |failure| &failure.rule));
-    let origin = format!("Found in a world of {}.", case.scenario);
+    let origin = format!("Found in a configuration of {}.", case.scenario);
     let saved = super::saved::save(cli, finding.counterexample(), &path, &title, &origin);
     if saved.is_err() && !is_told {
         Output::aside(&format!("{title}. {origin}\n\n{finding}"));

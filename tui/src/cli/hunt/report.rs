@@ -10,6 +10,7 @@ use serde::Serialize;
 use super::{Ground, Outcome, listed_suspects};
 use crate::cli::args::Hunt;
 use crate::cli::output::{Output, Tone};
+use crate::cli::summary::counted;
 use crate::cli::{CliError, counterexample, environment};
 use crate::ui::text::grouped;
 
@@ -205,9 +206,5 @@ fn unreached(ground: &Ground, coverage: &Coverage) -> Unreached {
 pub(super) fn extent(coverage: &Coverage) -> String {
     let (episodes, events) =
         (counted(coverage.episodes(), "episode"), counted(coverage.events(), "event"));
-    format!("{episodes} of {events} in {}", counted(coverage.worlds() as u64, "world"))
-}
-
-fn counted(count: u64, noun: &str) -> String {
-    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
+    format!("{episodes} of {events} in {}", counted(coverage.worlds() as u64, "configuration"))
 }

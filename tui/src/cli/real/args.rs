@@ -44,7 +44,7 @@ pub(in crate::cli) struct Serve {
     /// End when standard input ends
     #[arg(long, hide = true, requires = "node")]
     pub attached: bool,
-    /// Set a knob, a parameter of the protocol, or a key of the file (repeatable)
+    /// Set a variable, a parameter of the protocol, or a key of the file (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE", requires = "what")]
     pub set: Vec<Override>,
     /// Switch a planted bug on (repeatable); `orrery bugs` lists them

@@ -11,7 +11,7 @@ use orrery_harness::sweep::{
 use orrery_scenarios::significant;
 
 use crate::cli::output::{Output, Tone};
-use crate::cli::summary::{counts, wrapped};
+use crate::cli::summary::{counted, counts, wrapped};
 use crate::cli::{CliError, counterexample, environment};
 use crate::ui::text::grouped;
 
@@ -219,8 +219,8 @@ fn rates(report: &SweepReport, output: &mut Output) -> Result<(), CliError> {
     let runs: u64 = report.counts.values().sum();
     for (name, family) in &report.ledger {
         output.line(format!(
-            "  faults    {name:<16} on in {} runs, effective in {}: {} planned, {} applied, {} effective",
-            grouped(family.runs),
+            "  faults    {name:<16} on in {}, effective in {}: {} planned, {} applied, {} effective",
+            counted(family.runs, "run"),
             grouped(family.runs_effective),
             grouped(family.planned),
             grouped(family.applied),

@@ -26,7 +26,7 @@ pub(super) struct Web {
     /// The seed of all random values [default: the scenario's]
     #[arg(long, requires = "what")]
     seed: Option<u64>,
-    /// Set a knob, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
+    /// Set a variable, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
     #[arg(long, value_name = "KEY=VALUE", requires = "what")]
     set: Vec<Override>,
     /// Switch a planted bug on (repeatable)

@@ -97,7 +97,7 @@ fn beginning(model: &Model, width: usize) -> Vec<Line> {
     );
     let (world, moving) = match model.last() {
         0 => (String::from("Nothing happens in this run."), String::new()),
-        last => (format!("This is the world before the first of {last} events."), moving),
+        last => (format!("This is the state before the first of {last} events."), moving),
     };
     let words = [
         (Tone::Title, header.title.clone()),
