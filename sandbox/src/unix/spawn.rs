@@ -1,4 +1,7 @@
 //! Starts a command under the restrictions that the kernel enforces.
+//!
+//! The kernel refuses new processes at twice the limit. For an ordinary user it counts all of that user's threads, so this
+//! ceiling is higher by the system's threads at the node's start, plus 8192.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
