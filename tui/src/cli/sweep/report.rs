@@ -112,7 +112,7 @@ pub(super) fn pace(report: &SweepReport, before: u64) -> String {
     } else {
         format!("{} a second", grouped(rate))
     };
-    format!("{} runs in {}.{:03} s, {pace}", grouped(runs), millis / 1_000, millis % 1_000)
+    format!("{} in {}.{:03} s, {pace}", counted(runs, "run"), millis / 1_000, millis % 1_000)
 }
 
 /// Prints the counts of the verdicts, the problems, the properties that no run checked, and the runs that were not as expected.
