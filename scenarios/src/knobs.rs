@@ -83,7 +83,10 @@ impl Knobs {
         self.values.get(name).ok_or_else(|| {
             let names: Vec<&str> = self.values.keys().map(String::as_str).collect();
             let hint = did_you_mean(name, &names, "variables");
-            let help = format!("{hint}; a variable is declared in `knobs = {{ {name} = .. }}`");
+            let mut help = format!("{hint}; a variable is declared in `knobs = {{ {name} = .. }}`");
+            if !name.contains(char::is_lowercase) {
+                help = format!("{help}; for one of the shell, write `${{{name}}}`");
+            }
             let error = ExpressionError::new(format!("there is no variable `{name}`"), span);
             ExpressionError { help: Some(help), ..error }
         })

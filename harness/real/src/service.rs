@@ -92,6 +92,10 @@ pub(crate) fn prepared(of: &dyn Definition, case: &Case) -> Result<Arc<dyn Defin
         )));
     }
     let Some(host) = definition.host() else { return Ok(definition) };
+    // The caller refuses it.
+    if definition.codec().is_none() {
+        return Ok(definition);
+    }
     let case = &mut without_faults(case, CLIENTS);
     if host.hosting(case).map_err(Error)?.is_real_time {
         return Err(Error(String::from(

@@ -12,6 +12,7 @@ use orrery_kernel::crash;
 use orrery_linux::Spec;
 use orrery_maelstrom::Extent;
 use orrery_sim::borrowed::HistoryRef;
+use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::{Duration, Links, Node, NodeId, Order, World, WorldRef};
 use regex_lite::Regex;
@@ -79,16 +80,6 @@ impl Machines {
     fn judges(&self) -> Option<&Judges> {
         Some(&self.run.as_ref()?.judges)
     }
-
-    /// Runs the programs again. Returns a failure if they behave differently.
-    fn repeat(&self, world: &World<AnyNode>) -> Option<Failure> {
-        let (node, Halt { kind, reason, mut facts }) =
-            lock(&self.run.as_ref()?.execution).repeat()?;
-        let when = if kind == HaltKind::Difference { "" } else { ", when the run was repeated" };
-        facts.insert(0, format!("{node}{when}: {reason}"));
-        let failure = Failure::new(FailureKind::Purity, "same inputs, same effects", MANUAL);
-        Some(Failure { facts, event: world.events(), time_ns: world.now().as_nanos(), ..failure })
-    }
 }
 
 impl Host for Machines {
@@ -141,17 +132,38 @@ impl Host for Machines {
         Tape::default()
     }
 
-    fn verify(&self, world: &World<AnyNode>) -> Option<Failure> {
-        if self.parameters.verify == Some(true) { self.repeat(world) } else { None }
+    fn verify(&self, _: &World<AnyNode>) -> Option<Failure> {
+        None
     }
 
-    fn confirm(&self, world: &World<AnyNode>, failure: Option<&Failure>) -> Option<Failure> {
+    fn confirm(
+        &self,
+        world: &World<AnyNode>,
+        failure: Option<&Failure>,
+        checks_purity: bool,
+    ) -> Result<Option<Failure>, String> {
+        let Some(run) = &self.run else { return Ok(None) };
+        let execution = lock(&run.execution);
         if let Some(failure) = failure {
-            let execution = lock(&self.run.as_ref()?.execution);
             self.shared.linux.transcripts.note_failure(failure.event, &execution.transcripts);
         }
-        let is_at_limit = halted(world).is_some_and(|(_, halt)| halt.kind == HaltKind::Limit);
-        if self.parameters.verify.is_none() && !is_at_limit { self.repeat(world) } else { None }
+        if !self.parameters.verify.unwrap_or(failure.is_some() || checks_purity) {
+            return Ok(None);
+        }
+        let Some((node, Halt { kind, reason, mut facts })) = execution.repeat() else {
+            return Ok(None);
+        };
+        if kind != HaltKind::Difference {
+            return Err(format!("{node}, when the run was repeated: {reason}"));
+        }
+        facts.insert(0, format!("{node}: {reason}"));
+        let failure = Failure::new(FailureKind::Purity, "same inputs, same effects", MANUAL);
+        Ok(Some(Failure {
+            facts,
+            event: world.events(),
+            time_ns: world.now().as_nanos(),
+            ..failure
+        }))
     }
 
     fn why_incomplete(&self, case: &Case, observed: &Observed) -> Option<String> {
@@ -226,10 +238,14 @@ impl Host for Machines {
         }
         let Some(failure) = &mut report.violation else { return };
         let is_unknown = failure.kind() == FailureKind::Undecided;
+        // The hints are for programs that do not work at all.
+        let has_served =
+            world.history().iter().any(|entry| matches!(entry.what, HistoryKind::Ok(_)));
         match halted {
             Some((node, halt)) if is_unknown => {
                 failure.facts.extend(halt.facts.iter().cloned().chain(node.last_output()));
             }
+            None if is_unknown && has_served => return,
             None if is_unknown => {
                 failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_error())));
                 failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_line())));

@@ -12,6 +12,7 @@ mod node;
 mod parameters;
 mod software;
 mod spec;
+mod text;
 mod transcript;
 mod verdict;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
-use orrery_kernel::{Effect, Input, label};
+use orrery_kernel::{Effect, Input};
 use orrery_linux::{Source, Turn};
 use orrery_maelstrom::numbers;
 use orrery_sim::journal::{Damaged, DiskError};
@@ -17,6 +17,7 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
 use super::host::Run;
+use super::text::{self, plain};
 use super::transcript::Place;
 use super::verdict::{Halt, HaltKind};
 use crate::body::{Body, Reply};
@@ -209,17 +210,6 @@ fn parse_reply(line: &str) -> Option<Body> {
     Some(Body::of(Body::of(json).content()))
 }
 
-/// A line without colours, and without other characters that a terminal would obey.
-fn plain(line: &str) -> String {
-    let mut parts = line.split("\x1b[");
-    let mut text = String::from(parts.next().unwrap_or_default());
-    for part in parts {
-        // A control sequence ends with a character of this range (ECMA-48, section 5.4).
-        text.push_str(part.split_once(|end| ('@'..='~').contains(&end)).unwrap_or_default().1);
-    }
-    text.trim_end().replace(char::is_control, " ")
-}
-
 impl ProgramNode for LinuxNode {
     fn record_bytes(record: &Record) -> usize {
         if let Record::Write { bytes, .. } = record { bytes.0.len() } else { 0 }
@@ -318,6 +308,8 @@ impl Node for LinuxNode {
 
     fn thread_waits(&self) -> Vec<String> {
         let mut waits = lock(&self.run.execution).thread_waits(&self.place);
+        // Each command has a shell that only waits for it.
+        waits.retain(|wait| !wait.ends_with("of sh waits for a child process"));
         if waits.len() > NAMED + 1 {
             let more = waits.split_off(NAMED).len();
             waits.push(format!("{more} more threads wait"));
@@ -349,8 +341,8 @@ impl Node for LinuxNode {
 
     fn label(data: Labelled<'_, Sockets>) -> Option<String> {
         Some(match data {
-            Labelled::Message(packet) => label::packet(packet, |_, _| None),
-            Labelled::Record(record) => label::record(record),
+            Labelled::Message(packet) => text::of_packet(packet),
+            Labelled::Record(record) => text::of_record(record),
             Labelled::Note(note) if note.kind == PRINT => shortened(note.json()["text"].as_str()?),
             Labelled::Note(error) => format!("client: {}", figure::body(error)),
             Labelled::Operation(body) | Labelled::Output(Reply(body)) => figure::body(body),

@@ -95,6 +95,9 @@ impl Parameters {
         if parameters.commands.is_some() && parameters.common.command.is_some() {
             return Err("`command` contradicts `commands`: leave one of them out".into());
         }
+        if parameters.client.as_ref().is_some_and(|client| client.trim().is_empty()) {
+            return Err("`client` is empty: write a command such as `python3 client.py`".into());
+        }
         if let Some(port) = repeated(parameters.ports.as_deref()) {
             return Err(format!("the port {port} stands twice in `ports`: give it to one node"));
         }

@@ -1,14 +1,14 @@
 //! Why a machine has ended its run, and what that means for the verdict.
 
-use orrery_kernel::{Effect, Input, label};
+use orrery_kernel::{Effect, Input};
 use orrery_linux::{Cause, End, Turn};
 use orrery_sim::{Ending, Monitor, Step, Violation, WorldRef};
 use serde::Serialize;
 
-use super::MANUAL;
 use super::execution::depends_on_real_resources;
 use super::node::{LinuxNode, Sockets};
 use super::transcript::Taken;
+use super::{MANUAL, text};
 use crate::breach::shortened;
 use crate::monitors::PROGRAMS_DO_NOT_FAIL;
 
@@ -98,7 +98,7 @@ impl Halt {
 fn input(input: &Input) -> Option<String> {
     match input {
         Input::Packet(from, packet) => {
-            Some(format!("input: {} from {from}", label::packet(packet, |_, _| None)))
+            Some(format!("input: {} from {from}", text::of_packet(packet)))
         }
         Input::Operation(id, _) => Some(format!("input: the request {id}")),
         _ => None,
@@ -109,10 +109,8 @@ fn input(input: &Input) -> Option<String> {
 fn outputs(turn: &Turn) -> Vec<String> {
     let mut lines: Vec<_> = turn.lines.iter().map(|line| format!("print {}", line.text)).collect();
     lines.extend(turn.effects.iter().filter_map(|effect| match effect {
-        Effect::Send(to, packet) => {
-            Some(format!("send {} to {to}", label::packet(packet, |_, _| None)))
-        }
-        Effect::Append(record) => Some(format!("write {}", label::record(record))),
+        Effect::Send(to, packet) => Some(format!("send {} to {to}", text::of_packet(packet))),
+        Effect::Append(record) => Some(format!("write {}", text::of_record(record))),
         Effect::Answer(id, Ending::Ok(line)) => {
             Some(format!("reply {} to {id}", line.get::<String>()))
         }

@@ -19,6 +19,11 @@ pub(super) fn inevitable(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     let resolved = resolve(cli, &arguments.which)?.repeatable()?.announced();
+    if resolved.subject.traces_programs() {
+        Output::aside(
+            "note: each ending runs the programs again, which takes seconds; `--points` and `--runs` set their number",
+        );
+    }
     let mut session = resolved.subject.begin(&resolved.case)?;
     let curve = inevitability(&mut *session, arguments.points, arguments.runs)
         .map_err(|error| CliError::Input(error.to_string()))?;

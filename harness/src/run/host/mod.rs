@@ -45,10 +45,18 @@ pub trait Host {
     /// Repeats the calls of a run that has ended. Returns a failure if a program answers differently.
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure>;
 
-    /// Like [`verify`](Self::verify), for programs that are too slow to repeat in every run. It is called after all checks, if the
-    /// run has a `failure` or is to [check purity](crate::RunOptions::check_purity).
-    fn confirm(&self, _world: &World<AnyNode>, _failure: Option<&Failure>) -> Option<Failure> {
-        None
+    /// Like [`verify`](Self::verify), for programs that are too slow to repeat in every run. It is called after all checks, with the
+    /// run's failure and its option [`check_purity`](crate::RunOptions::check_purity).
+    ///
+    /// # Errors
+    /// If a repetition could not be completed. The run then cannot pass.
+    fn confirm(
+        &self,
+        _world: &World<AnyNode>,
+        _failure: Option<&Failure>,
+        _checks_purity: bool,
+    ) -> Result<Option<Failure>, String> {
+        Ok(None)
     }
 
     /// Why a run that has ended cannot pass, whatever its checks say.

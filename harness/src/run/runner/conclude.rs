@@ -77,13 +77,13 @@ impl Runner {
     fn confirm_programs(&mut self) {
         let Some((host, hosted)) = self.definition.host().zip(self.hosted.as_ref()) else { return };
         self.incomplete.extend(host.why_incomplete(&self.case, &hosted.observed));
-        if self.failure.is_none() && !hosted.checks_purity {
-            return;
-        }
-        let mut versions = std::iter::once(&self.definition).chain(&self.new_version);
-        let failure = self.failure.as_ref();
-        if let Some(difference) = versions.find_map(|it| it.host()?.confirm(&self.world, failure)) {
-            self.failure = Some(difference);
+        let versions = std::iter::once(&self.definition).chain(&self.new_version);
+        for host in versions.filter_map(|version| version.host()) {
+            match host.confirm(&self.world, self.failure.as_ref(), hosted.checks_purity) {
+                Ok(None) => {}
+                Ok(difference) => self.failure = difference,
+                Err(reason) => self.incomplete.push(reason),
+            }
         }
     }
 

@@ -81,6 +81,8 @@ pub(super) struct Event {
 
     pub changes: Vec<Change>,
     pub has_new_role: bool,
+    /// Whether its node leads afterwards.
+    pub is_of_leader: bool,
     /// The old and the new epoch, if they differ.
     pub epochs: Option<(u64, u64)>,
     pub writes: Vec<Write<<AnyProtocol as Protocol>::Record>>,

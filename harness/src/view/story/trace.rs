@@ -237,6 +237,7 @@ impl Trace {
         }
         event.has_printed = !now.printed().is_empty();
         event.has_new_role = node.role != now.role();
+        event.is_of_leader = crate::view::marks::leads(now.role());
         node.epoch = now.epoch();
         node.role = now.role();
 

@@ -14,7 +14,7 @@ use super::trace::Trace;
 /// The most changes of role, the most messages with one value, and the most events that only print.
 const ROLES: usize = 4;
 const CARRIERS: usize = 3;
-const PRINTING: usize = 4;
+const PRINTING: usize = 7;
 /// So many messages are followed back from the failure.
 const HOPS: usize = 2;
 /// A shorter word of a request may stand in any message.
@@ -44,7 +44,13 @@ fn of_cited_operations<'a>(trace: &'a Trace, evidence: &BTreeSet<u64>) -> Vec<&'
 /// The cited operations, and the last changes of role.
 pub(super) fn needed(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
     let mut events = of_cited_operations(trace, evidence);
-    events.extend(trace.events.iter().rev().filter(|event| event.has_new_role).take(ROLES));
+    // That a node begins as a follower says nothing.
+    let is_news = |event: &&Event| {
+        let mut earlier =
+            event.node.into_iter().flat_map(|id| trace.handled_before(id, event.number));
+        event.has_new_role && (event.is_of_leader || earlier.any(|it| it.has_new_role))
+    };
+    events.extend(trace.events.iter().rev().filter(is_news).take(ROLES));
     events.iter().map(|event| event.number).collect()
 }
 
@@ -59,7 +65,9 @@ pub(super) fn helpful(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
     for number in evidence.iter().rev() {
         events.extend(messages_before(trace, trace.event(*number)));
     }
-    events.extend(trace.events.iter().rev().filter(|event| event.has_notes).take(PRINTING));
+    // Operations and roles say more than the end of a log.
+    let room = PRINTING.saturating_sub(needed(trace, evidence).len());
+    events.extend(trace.events.iter().rev().filter(|event| event.has_notes).take(room));
     if evidence.is_empty() {
         events.extend(trace.events.iter().rev().filter(|event| is_delivery(event)).take(CARRIERS));
     }

@@ -38,6 +38,8 @@ const PARTS: usize = 8;
 const NAMED: usize = 2;
 /// The most lines of what a node prints in one event.
 const PRINTED_LINES: usize = 4;
+/// The same for a traced program, whose log has long lines.
+const LOGGED_LINES: usize = 2;
 /// So large an epoch mostly encodes a ballot, which a note or a field names better.
 const ENCODED: u64 = 1_000;
 
@@ -297,6 +299,11 @@ impl Writer<'_> {
         } else {
             Need::Optional
         };
+        // These records are calls such as `fsync`, so they say themselves what is durable.
+        if self.is_traced {
+            let verb = if texts[0].starts_with('/') { "write " } else { "" };
+            return parts.push(Part::new(need, &format!("{verb}{}", listed(&texts, ", ", WIDTH))));
+        }
         parts.push(Part::new(need, &format!("write {}", listed(&texts, ", ", width))));
         // Without this remark, a write that finds no room would look durable.
         let need = if event.durability == Durability::Background { need } else { Need::Essential };
@@ -337,9 +344,10 @@ impl Writer<'_> {
         if row.number == self.trace.last() {
             lines.truncate(traceback::start(&lines).unwrap_or(lines.len()));
         }
-        let gap = format!(".. {} more lines", (lines.len() + 1).saturating_sub(PRINTED_LINES));
-        if lines.len() > PRINTED_LINES {
-            lines.splice(PRINTED_LINES - 2..lines.len() - 1, [gap.as_str()]);
+        let most = if self.is_traced { LOGGED_LINES } else { PRINTED_LINES };
+        let gap = format!(".. {} more lines", (lines.len() + 1).saturating_sub(most));
+        if lines.len() > most {
+            lines.splice(most - 2..lines.len() - 1, [gap.as_str()]);
         }
         for line in lines {
             entry.add_printed(line);

@@ -45,7 +45,7 @@ pub(super) struct Arguments {
 pub(super) enum Command {
     /// List the topics, or search the scenarios and lessons
     List(List),
-    /// Write a commented scenario, lesson, assignment, protocol or node to start from
+    /// Write a commented scenario, lesson, assignment, protocol, node or server to start from
     New(New),
     /// Run a scenario once and report what happened
     Run(Run),

@@ -1,0 +1,65 @@
+//! What programs print, send and write, as text for people.
+
+use orrery_kernel::label;
+use orrery_kernel::wire::{Packet, Record};
+
+use crate::breach::shortened;
+
+/// The usual sizes of a length before a message.
+const PREFIXES: [usize; 3] = [2, 4, 8];
+
+/// A line without colours, and without other characters that a terminal would obey.
+pub(super) fn plain(line: &str) -> String {
+    let mut parts = line.split("\x1b[");
+    let mut text = String::from(parts.next().unwrap_or_default());
+    for part in parts {
+        // A control sequence ends with a character of this range (ECMA-48, section 5.4).
+        text.push_str(part.split_once(|end| ('@'..='~').contains(&end)).unwrap_or_default().1);
+    }
+    text.trim_end().replace(char::is_control, " ")
+}
+
+pub(super) fn of_packet(packet: &Packet) -> String {
+    label::packet(packet, |_, bytes| after_prefix(bytes))
+}
+
+pub(super) fn of_record(record: &Record) -> String {
+    if let Record::Write { file, offset, bytes } = record
+        && let Some(text) = after_prefix(&bytes.0)
+    {
+        return format!("{} at {offset}: {text}", file.path);
+    }
+    label::record(record)
+}
+
+/// The text in bytes that begin with its length, or with a line break.
+fn after_prefix(bytes: &[u8]) -> Option<String> {
+    let is_length = |size: &usize| {
+        let Some((prefix, rest)) = bytes.split_at_checked(*size) else { return false };
+        let shift = |number: u64, byte: &u8| number << 8 | u64::from(*byte);
+        [prefix.iter().fold(0, shift), prefix.iter().rfold(0, shift)].contains(&(rest.len() as u64))
+    };
+    let rest = match PREFIXES.into_iter().find(is_length) {
+        Some(size) => &bytes[size..],
+        None => bytes.strip_prefix(b"\n")?,
+    };
+    let text = str::from_utf8(rest).ok()?.trim_end();
+    if text.is_empty() || text.contains(char::is_control) { None } else { Some(shortened(text)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_text_is_shown_without_its_length_and_its_colours() {
+        for bytes in [&b"\0\0\0\x06vote 3"[..], b"\x06\0\0\0vote 3", b"\0\x06vote 3", b"\nvote 3\n"]
+        {
+            assert_eq!(after_prefix(bytes).as_deref(), Some("vote 3"));
+        }
+        for bytes in [&b"vote 3"[..], b"\0\x05vote 3", b"\0\x02\x01\x02", b"\n", b""] {
+            assert_eq!(after_prefix(bytes), None);
+        }
+        assert_eq!(plain("\x1b[1;31merror\x1b[0m\tx\r"), "error x");
+    }
+}
