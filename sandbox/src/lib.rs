@@ -38,6 +38,8 @@ pub use page::{Cleanup, Instant, Process, gaps, restricts_reads, share, wait_for
 /// The clock of deadlines.
 #[cfg(not(target_family = "wasm"))]
 pub use std::time::Instant;
+#[cfg(target_os = "linux")]
+pub use unix::allow_tracing;
 #[cfg(unix)]
 pub use unix::{Cleanup, gaps, restricts_reads, share, software_with};
 #[cfg(windows)]

@@ -16,6 +16,7 @@ use crate::{Cause, End, Spec, Turn};
 /// A sentence that says why not.
 pub fn check_system() -> Result<(), String> {
     static RESULT: LazyLock<Result<(), String>> = LazyLock::new(|| {
+        let _allowed = orrery_sandbox::allow_tracing();
         let trial = spawn(real::try_tracing)?;
         trial.join().unwrap_or_else(|_| Err(String::from("the tracer has panicked")))
     });
@@ -77,6 +78,7 @@ impl Machine {
         if self.has_ended {
             return Turn::default();
         }
+        let _allowed = orrery_sandbox::allow_tracing();
         // If the tracer has panicked, the other channel is closed too.
         let _ = self.requests.send(Request::Turn(clocks, inputs));
         let turn = loop {

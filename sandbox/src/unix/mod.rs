@@ -12,6 +12,8 @@ mod program;
 mod readable;
 mod spawn;
 
+#[cfg(target_os = "linux")]
+pub use confine::dumpable::allow_tracing;
 pub use enclosure::Cleanup;
 pub(crate) use enclosure::Enclosure;
 pub(crate) use ending::describe;

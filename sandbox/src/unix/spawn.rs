@@ -92,6 +92,8 @@ pub(super) fn confined<T: Send>(
     needs: &[PathBuf],
     task: impl FnOnce() -> T + Send,
 ) -> io::Result<T> {
+    #[cfg(target_os = "linux")]
+    let _exclusive = super::confine::dumpable::exclude_tracers();
     thread::scope(|scope| {
         let thread = thread::Builder::new().spawn_scoped(scope, || {
             #[cfg(target_os = "linux")]

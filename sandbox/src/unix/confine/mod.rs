@@ -3,6 +3,7 @@
 //! Linux keeps credentials, Landlock domains and seccomp filters per thread. A short-lived thread
 //! can therefore do what otherwise needs `unsafe` code between `fork` and `exec`.
 
+pub(super) mod dumpable;
 #[cfg(any(target_arch = "x86_64", target_arch = "aarch64"))]
 mod seccomp;
 pub(super) mod user;
