@@ -71,23 +71,17 @@ impl Halt {
         }
         let outputs = [&first.turn, again].map(outputs);
         let same = outputs[0].iter().zip(&outputs[1]).take_while(|(a, b)| a == b).count();
-        let mut facts = Vec::from_iter(first.inputs.iter().find_map(input));
-        if outputs[0] == outputs[1] {
-            facts.push("it sent or wrote other bytes".into());
+        // A sweep shows only this sentence, and a difference may not come again.
+        let [before, now] =
+            outputs.map(|lines| shortened(lines.get(same).map_or("nothing more", String::as_str)));
+        let reason = if before == now {
+            String::from("a repetition differed from the run within a long message, write or line")
         } else {
-            for (when, lines) in ["first", "again"].iter().zip(&outputs) {
-                facts.push(shortened(&format!(
-                    "{when}: {}",
-                    lines.get(same).map_or("nothing more", String::as_str)
-                )));
-            }
-        }
+            format!("a repetition gave `{now}`, where the run had `{before}`")
+        };
+        let mut facts = Vec::from_iter(first.inputs.iter().find_map(input));
         facts.push("look for a file that changed meanwhile, or for random numbers from the processor itself".into());
-        Self {
-            kind: HaltKind::Difference,
-            reason: "the same inputs gave other outputs when they were repeated".into(),
-            facts,
-        }
+        Self { kind: HaltKind::Difference, reason, facts }
     }
 
     pub(super) const fn is_failure(&self) -> bool {

@@ -57,7 +57,7 @@ fn each_end_of_a_program_has_its_verdict() {
         ("no-such-server", "", 2, ["`no-such-server` was not found", "install it"]),
         ("true; no-such-server", "", 3, ["a program or library was not found", "no-such-server"]),
         (
-            "echo busy; while :; do :; done",
+            "echo busy; while :; do i=$((i + 1)); done",
             "parameters.spin_limit = '100ms'",
             3,
             ["system call", "output: busy"],
@@ -85,6 +85,21 @@ fn a_run_depends_neither_on_the_terminal_nor_on_files_of_orrery() {
 }
 
 #[test]
+fn a_swarm_aims_crashes_at_writes_within_its_count() {
+    let Some(folder) = folder("aimed") else { return };
+    let rest = "swarm = { from = '0s', until = '1s', outage = '10ms', crashes = 1 }\ncheck.always = ['Programs Do Not Fail']";
+    write_scenario(&folder, "echo >a; sleep 0.9; echo >b; echo >c", rest);
+    let mut aimed = 0;
+    for seed in 0..6 {
+        let text = folder.run(&format!("orrery run s.toml --seed {seed}"), 0, &[]);
+        let planned = text.split_once("faults:   crash ").map_or("1/", |(_, counts)| counts);
+        assert!(planned.starts_with("1/"), "{text}");
+        aimed += text.matches("moment 1/1/1").count();
+    }
+    assert!(aimed > 0);
+}
+
+#[test]
 fn nodes_see_only_the_client_among_the_files_beside_it() {
     let Some(folder) = folder("client") else { return };
     write_scenario(&folder, "true", "client = 'python3 client.py'");
@@ -107,9 +122,11 @@ fn a_failure_and_the_first_seed_of_a_sweep_are_repeated() {
             &format!("cat \"$1\"; while read run; do echo '{{\"verdict\":{verdict}}}'; done"),
         );
         folder.run("echo old >data && rm -f gate && mkfifo gate", 0, &[]);
-        let line = format!("timeout 60 sh -c '(echo new >data) 3>gate' & orrery {command} s.toml");
+        let line = format!(
+            "timeout 60 sh -c '(echo new >data) 3>gate' >/dev/null 2>&1 & orrery {command} s.toml"
+        );
         let parts: &[&str] =
-            if code == 0 { &[] } else { &["first: print old", "again: print new"] };
+            if code == 0 { &[] } else { &["gave `print new`, where the run had `print old`"] };
         folder.run(&line, code, parts);
     }
 }
@@ -155,7 +172,7 @@ fn an_assignment_is_tested_and_graded() {
     folder.run(
         "orrery course new c ./task && cd c && orrery grade ../class --assignment task",
         0,
-        &["10/10"],
+        &["10        100"],
     );
 }
 

@@ -14,7 +14,7 @@ use super::trace::Trace;
 /// The most changes of role, the most messages with one value, and the most events that only print.
 const ROLES: usize = 4;
 const CARRIERS: usize = 3;
-const PRINTING: usize = 7;
+const PRINTING: usize = 5;
 /// So many messages are followed back from the failure.
 const HOPS: usize = 2;
 /// A shorter word of a request may stand in any message.
@@ -65,6 +65,13 @@ pub(super) fn helpful(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
     for number in evidence.iter().rev() {
         events.extend(messages_before(trace, trace.event(*number)));
     }
+    // What a program prints after a restart often says what it has recovered.
+    let last_restart = trace.events.iter().rfind(|event| event.is_crash() && event.is_handled);
+    events.extend(last_restart.and_then(|restart| {
+        trace.events[restart.number as usize - 1..]
+            .iter()
+            .find(|it| it.node == restart.node && it.has_notes)
+    }));
     // Operations and roles say more than the end of a log.
     let room = PRINTING.saturating_sub(needed(trace, evidence).len());
     events.extend(trace.events.iter().rev().filter(|event| event.has_notes).take(room));
