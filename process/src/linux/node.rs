@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use orrery_harness::property::kernel::PRINTED;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
 use orrery_kernel::{Effect, Input};
@@ -28,9 +29,8 @@ use crate::{figure, lock, traces};
 
 /// The type of the note that a printed line becomes.
 const PRINT: &str = "print";
-/// So many of the last lines are kept for a verdict, and so many of these are the node's state.
+/// So many of the last lines are kept for a verdict.
 const KEPT_LINES: usize = 60;
-const SHOWN_LINES: usize = 8;
 /// The most threads of a node, and the most denials, that a verdict can name.
 const NAMED: usize = 4;
 /// So many bytes of a line fit into the figure.
@@ -343,7 +343,9 @@ impl Node for LinuxNode {
         Some(match data {
             Labelled::Message(packet) => text::of_packet(packet),
             Labelled::Record(record) => text::of_record(record),
-            Labelled::Note(note) if note.kind == PRINT => shortened(note.json()["text"].as_str()?),
+            Labelled::Note(note) if note.kind == PRINT => {
+                format!("{PRINTED}{}", shortened(note.json()["text"].as_str()?))
+            }
             Labelled::Note(error) => format!("client: {}", figure::body(error)),
             Labelled::Operation(body) | Labelled::Output(Reply(body)) => figure::body(body),
             Labelled::Timer(_) => return None,
@@ -357,11 +359,9 @@ impl Node for LinuxNode {
 
 impl Serialize for LinuxNode {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let last_lines: Vec<_> =
-            self.output.range(self.output.len().saturating_sub(SHOWN_LINES)..).collect();
         let mut state = serializer.serialize_struct("Machine", 2)?;
         state.serialize_field("epoch", &self.epoch)?;
-        state.serialize_field("output", &last_lines)?;
+        state.serialize_field("last_line", &self.output.back())?;
         state.end()
     }
 }

@@ -21,6 +21,7 @@ use super::select::Selection;
 use super::trace::Trace;
 use super::{answers, new_role, traced};
 use crate::compat::failure::Citations;
+use crate::run::kernel::PRINTED;
 use crate::run::readable::readable;
 use crate::run::words::Words;
 use crate::support::text::one_line;
@@ -338,7 +339,7 @@ impl Writer<'_> {
     fn add_printed(&self, entry: &mut Entry, row: &Row) {
         let mut lines: Vec<_> = row.effects_of(EffectKind::Print).collect();
         if self.is_traced {
-            lines.extend(row.notes.iter().map(String::as_str));
+            lines.extend(row.notes.iter().map(|note| note.strip_prefix(PRINTED).unwrap_or(note)));
         }
         // The facts quote the trace of an exception.
         if row.number == self.trace.last() {
