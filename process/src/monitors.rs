@@ -6,12 +6,13 @@ use std::fmt::Display;
 use orrery_harness::Case;
 use orrery_harness::report::is_same_rule;
 use orrery_sim::client::HistoryKind;
-use orrery_sim::{EventTime, Monitor, Node, NodeId, Step, Violation, WorldRef};
+use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 use serde::Serialize;
 
 use crate::body::Body;
 use crate::breach::{Breach, shortened};
 use crate::clients::request_before;
+use crate::judges::ProgramNode;
 use crate::libraries::failure;
 use crate::member::{Lines, Member, Run};
 use crate::traces;
@@ -122,15 +123,14 @@ pub(crate) struct ElectionSafety {
     leaders: BTreeMap<u64, (NodeId, EventTime)>,
 }
 
-impl<N: Node> Monitor<N> for ElectionSafety {
+impl<N: ProgramNode> Monitor<N> for ElectionSafety {
     fn name(&self) -> &'static str {
         ELECTION_SAFETY
     }
 
     fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
-        let leader = world.node(id).filter(|node| node.role() == "leader");
-        let Some(epoch @ 1..) = leader.map(Node::epoch) else { return Ok(()) };
+        let Some(epoch @ 1..) = world.node(id).and_then(N::epoch_as_leader) else { return Ok(()) };
         let (first, since) = *self.leaders.entry(epoch).or_insert((id, step.when()));
         if first == id {
             return Ok(());

@@ -14,7 +14,7 @@ use orrery_maelstrom::Extent;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
-use orrery_sim::{Duration, Links, Node, NodeId, Order, World, WorldRef};
+use orrery_sim::{Duration, Links, NodeId, Order, World, WorldRef};
 use regex_lite::Regex;
 use serde_json::Value as Json;
 
@@ -25,7 +25,7 @@ use super::parameters::FileSystem;
 use super::verdict::{Halt, HaltKind};
 use super::{MANUAL, software, spec};
 use crate::checker::Checker;
-use crate::judges::Judges;
+use crate::judges::{Judges, ProgramNode};
 use crate::monitors::{ELECTION_SAFETY, PROGRAMS_DO_NOT_FAIL, require};
 use crate::parameters::Words;
 use crate::{AT_LIMIT, fingerprint, lock, phases};
@@ -209,8 +209,9 @@ impl Host for Machines {
     }
 
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
-        let node = world.last().handled_by.and_then(|id| world.node(id));
-        observed.had_leader |= node.is_some_and(|node| node.role() == "leader" && node.epoch() > 0);
+        let typed = WorldRef::from(world).known::<LinuxNode>();
+        let node = world.last().handled_by.and_then(|id| typed.node(id));
+        observed.had_leader |= node.and_then(LinuxNode::epoch_as_leader).is_some();
         if let Some(judges) = self.judges() {
             judges.observe::<LinuxNode>(world, observed);
         }

@@ -59,6 +59,8 @@ pub(super) struct LinuxNode {
     pub halt: Option<Halt>,
     role: &'static str,
     epoch: u64,
+    /// The last epoch in which it has led. It can take that role and leave it within one turn.
+    led_epoch: Option<u64>,
     /// The requests that the client has yet to answer.
     requests: BTreeMap<OperationId, Body>,
     /// The client's last reply, if that was an error.
@@ -167,6 +169,9 @@ impl LinuxNode {
             let epoch =
                 groups.iter().skip(1).flatten().find_map(|group| group.as_str().parse().ok());
             self.epoch = epoch.unwrap_or(0);
+            if self.role == "leader" && self.epoch > 0 {
+                self.led_epoch = epoch;
+            }
         }
     }
 
@@ -211,6 +216,10 @@ fn parse_reply(line: &str) -> Option<Body> {
 }
 
 impl ProgramNode for LinuxNode {
+    fn epoch_as_leader(&self) -> Option<u64> {
+        self.led_epoch
+    }
+
     fn record_bytes(record: &Record) -> usize {
         if let Record::Write { bytes, .. } = record { bytes.0.len() } else { 0 }
     }
@@ -231,6 +240,7 @@ impl Node for LinuxNode {
             halt: None,
             role: "",
             epoch: 0,
+            led_epoch: None,
             requests: BTreeMap::new(),
             error: None,
             output: VecDeque::new(),

@@ -30,7 +30,7 @@ use orrery_harness::subject::Subject;
 use orrery_sim::plan::{Item, Plan};
 use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 
-use crate::command::{CHECKER, COMMAND};
+use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS};
 use crate::error::{Problem, Problems};
 use crate::plan_file::PlanFile;
 use crate::tree::{Tree, Value};
@@ -237,6 +237,11 @@ pub(crate) fn case(
         let message = format!("the protocol `{}` runs no programs", subject.name());
         problems
             .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
+    }
+    // Only the protocol knows whether it has these.
+    if subject.is_none() {
+        fields.get(COMMANDS);
+        fields.get(CLIENT);
     }
     let entry = document.as_table().and_then(|table| table.get("parameters"));
     let parts = match entry {

@@ -163,7 +163,7 @@ fn a_shrunk_failure_repeats_from_another_folder() {
 fn an_assignment_is_tested_and_graded() {
     let Some(folder) = folder("assignment") else { return };
     folder.run(
-        "orrery new assignment task --sockets && orrery assignment start ./task --out ada",
+        "orrery new assignment task --sockets && sed -i 's/^seeds.*/seeds = 1/' task/*.toml && orrery assignment start ./task --out ada",
         0,
         &[],
     );

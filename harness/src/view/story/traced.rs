@@ -128,7 +128,7 @@ pub(super) fn reword_input(input: &mut String, event: &Event) {
     match (event.input, event.node) {
         (Input::Timer, _) => *input = "runs".into(),
         (Input::Fault(Some(ActionKind::Restart)), Some(node)) if event.is_handled => {
-            *input = format!("restart {node}")
+            *input = format!("restart {node}");
         }
         _ => {}
     }

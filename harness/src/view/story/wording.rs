@@ -339,7 +339,10 @@ impl Writer<'_> {
     fn add_printed(&self, entry: &mut Entry, row: &Row) {
         let mut lines: Vec<_> = row.effects_of(EffectKind::Print).collect();
         if self.is_traced {
-            lines.extend(row.notes.iter().map(|note| note.strip_prefix(PRINTED).unwrap_or(note)));
+            // The kernel's lines come first at a restart, and otherwise follow those of the program.
+            let place = if self.trace.event(row.number).is_fault() { lines.len() } else { 0 };
+            let notes = row.notes.iter().map(|note| note.strip_prefix(PRINTED).unwrap_or(note));
+            lines.splice(place..place, notes);
         }
         // The facts quote the trace of an exception.
         if row.number == self.trace.last() {
