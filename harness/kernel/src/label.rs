@@ -72,7 +72,7 @@ fn content(bytes: &[u8]) -> String {
 }
 
 /// `None` unless it is text.
-fn first_line(bytes: &[u8]) -> Option<String> {
+pub fn first_line(bytes: &[u8]) -> Option<String> {
     let line = str::from_utf8(bytes.split(|byte| b"\r\n".contains(byte)).next()?).ok()?;
     if line.is_empty() || line.contains(char::is_control) {
         return None;
@@ -140,7 +140,7 @@ fn line(bytes: &[u8]) -> Option<(&str, &[u8])> {
 }
 
 /// The types and streams of the frames, if the bytes are whole frames of HTTP/2 (RFC 9113, sections 4.1 and 6).
-fn http2(bytes: &[u8]) -> Option<String> {
+pub fn http2(bytes: &[u8]) -> Option<String> {
     let (mut rest, mut frames) = match bytes.strip_prefix(PREFACE) {
         Some(rest) => (rest, vec![String::from("HTTP/2")]),
         None => (bytes, vec![]),

@@ -103,7 +103,9 @@ impl Execution {
 
     fn replay(&self, machine: &mut Machine, turns: &[Arc<Taken>]) -> Result<(), Halt> {
         for taken in turns {
-            let again = self.execute(machine, taken.clocks, &taken.inputs)?;
+            let mut again = self.execute(machine, taken.clocks, &taken.inputs)?;
+            // These hints depend on real files that no program sees.
+            again.denied.clone_from(&taken.turn.denied);
             if again != taken.turn {
                 return Err(Halt::of_difference(taken, &again));
             }

@@ -116,6 +116,10 @@ impl LinuxNode {
     }
 
     fn carry_out(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {
+        // The lines of one turn stay together, because an error of Node.js can have hundreds.
+        if !turn.lines.is_empty() {
+            self.output.drain(..self.output.len().saturating_sub(KEPT_LINES));
+        }
         for line in &turn.lines {
             self.take_line(line.source, &line.text, ctx);
         }
@@ -152,9 +156,6 @@ impl LinuxNode {
             }
             Source::Client => self.printed.extend(["client: ", &text, "\n"]),
             _ => return self.printed.extend([&text, "\n"]),
-        }
-        if self.output.len() == KEPT_LINES {
-            self.output.pop_front();
         }
         self.output.push_back(shortened(&text).into());
     }
@@ -318,8 +319,6 @@ impl Node for LinuxNode {
 
     fn thread_waits(&self) -> Vec<String> {
         let mut waits = lock(&self.run.execution).thread_waits(&self.place);
-        // Each command has a shell that only waits for it.
-        waits.retain(|wait| !wait.ends_with("of sh waits for a child process"));
         if waits.len() > NAMED + 1 {
             let more = waits.split_off(NAMED).len();
             waits.push(format!("{more} more threads wait"));

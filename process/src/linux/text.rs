@@ -7,6 +7,9 @@ use crate::breach::shortened;
 
 /// The usual sizes of a length before a message.
 const PREFIXES: [usize; 3] = [2, 4, 8];
+/// Fewer letters in a row occur in any bytes.
+const SHORTEST_WORD: usize = 4;
+const WORDS: usize = 8;
 
 /// A line without colours, and without other characters that a terminal would obey.
 pub(super) fn plain(line: &str) -> String {
@@ -20,7 +23,7 @@ pub(super) fn plain(line: &str) -> String {
 }
 
 pub(super) fn of_packet(packet: &Packet) -> String {
-    label::packet(packet, |_, bytes| after_prefix(bytes))
+    label::packet(packet, |_, bytes| after_prefix(bytes).or_else(|| words_in_binary(bytes)))
 }
 
 pub(super) fn of_record(record: &Record) -> String {
@@ -47,9 +50,37 @@ fn after_prefix(bytes: &[u8]) -> Option<String> {
     if text.is_empty() || text.contains(char::is_control) { None } else { Some(shortened(text)) }
 }
 
+/// The texts within a binary message, such as the names of methods, keys and values.
+fn words_in_binary(bytes: &[u8]) -> Option<String> {
+    if label::first_line(bytes).is_some() {
+        return None;
+    }
+    let runs = bytes.split(|byte| !byte.is_ascii_alphanumeric() && !b" ._-/:".contains(byte));
+    let words: Vec<_> = runs
+        .filter(|run| run.len() >= SHORTEST_WORD)
+        .flat_map(str::from_utf8)
+        .take(WORDS)
+        .collect();
+    if words.is_empty() {
+        return None;
+    }
+    let form = label::http2(bytes).unwrap_or_else(|| format!("{} bytes", bytes.len()));
+    Some(shortened(&format!("{form} with {}", words.join(" "))))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_binary_message_is_shown_by_its_words() {
+        assert_eq!(
+            words_in_binary(b"\x0e\xffRaft.Vote\x01a\x04c1.7").as_deref(),
+            Some("18 bytes with Raft.Vote c1.7")
+        );
+        assert_eq!(words_in_binary(b"plain text\n"), None);
+        assert_eq!(words_in_binary(b"\x01ab\xff"), None);
+    }
 
     #[test]
     fn a_text_is_shown_without_its_length_and_its_colours() {

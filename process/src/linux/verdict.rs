@@ -110,7 +110,6 @@ fn outputs(turn: &Turn) -> Vec<String> {
         }
         _ => None,
     }));
-    lines.extend(turn.denied.iter().cloned());
     lines.extend(turn.end.iter().map(|end| end.reason.clone()));
     lines.extend(turn.sleep.map(|time| format!("wait for {time:?}")));
     lines

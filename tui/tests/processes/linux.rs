@@ -85,6 +85,37 @@ fn a_run_depends_neither_on_the_terminal_nor_on_files_of_orrery() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn ports_and_hosts_lead_to_other_nodes() {
+    let Some(folder) = folder("ports") else { return };
+    // n1 tells n2 a second port, which it has not chosen itself.
+    let program = r#"
+import socket, sys, time
+node, bound, host = sys.argv[1:]
+if node == "1":
+    first = socket.create_server((bound, 5001))
+    second = socket.create_server((bound, 0))
+    first.accept()[0].send(b"%d" % second.getsockname()[1])
+    print("reached", second.accept()[1][0])
+else:
+    time.sleep(0.1)
+    socket.create_connection((host, int(socket.create_connection((host, 5001)).recv(9))))
+"#;
+    folder.write("peer.py", program);
+    for (arguments, parameters, code, part) in [
+        ("localhost localhost", "ports = [[5001], []]", 0, "reached 127.0.0.1"),
+        ("10.0.0.1 db", "hosts = [['db', '10.0.0.1'], ['10.0.0.2']]", 0, "reached 10.0.0.2"),
+        ("localhost localhost", "", 1, "no listener at port 5001"),
+        ("localhost n1", "", 1, "ConnectionRefusedError"),
+    ] {
+        let rest =
+            format!("check.always = ['Programs Do Not Fail']\nparameters = {{ {parameters} }}");
+        write_scenario(&folder, &format!("python3 peer.py {{n}} {arguments}"), &rest);
+        folder.run("orrery run s.toml", code, &[part]);
+    }
+}
+
+#[test]
 fn a_swarm_aims_crashes_at_writes_within_its_count() {
     let Some(folder) = folder("aimed") else { return };
     let rest = "swarm = { from = '0s', until = '1s', outage = '10ms', crashes = 1 }\ncheck.always = ['Programs Do Not Fail']";
@@ -144,7 +175,7 @@ fn the_store_passes_and_fails_without_its_sync_for_an_ordinary_user() {
         $run sweep mine/scenario.toml --seeds 0..3
         sed -i '/Remove this line/d' mine/server.py
         ! $run sweep mine/scenario.toml --seeds 0..40 --stop-at-failure"#;
-    folder.run(script, 0, &["linearizable", "crash n1", "| recovered"]);
+    folder.run(script, 0, &["linearizable", "crash n1 (power failure)", "| recovered"]);
 }
 
 #[test]

@@ -97,6 +97,8 @@ pub(super) struct Event {
     pub is_narrated: bool,
 
     pub has_crash_inside: bool,
+    /// Whether the peers of a crashed node are told, as when only its processes have died.
+    pub is_announced: bool,
     /// The effects that a crash has destroyed, each with its event.
     pub losses: Vec<(u64, Effect<AnyProtocol>)>,
     /// The event that wrote the checkpoint from which a restart begins.

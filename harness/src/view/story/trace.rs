@@ -9,7 +9,7 @@ use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{self, Arrival, Outcome};
-use orrery_sim::{Node, NodeId, OperationId, Value, World};
+use orrery_sim::{Node, NodeId, OperationId, Value, World, WorldRef};
 
 use super::Notation;
 use super::changes::{self, ChangeKind, add_scalars};
@@ -211,6 +211,8 @@ impl Trace {
         if world.node(id).is_none() {
             event.losses.extend(node.outbox.drain(..));
             event.has_crash_inside = event.is_handled;
+            event.is_announced =
+                WorldRef::from(world).last_state(id).and_then(Node::crash_message).is_some();
             node.role = "";
         }
         let durable = node.unsynced.len().saturating_sub(journal.unsynced().len());

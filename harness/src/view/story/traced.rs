@@ -127,6 +127,9 @@ pub(super) fn continues(trace: &Trace, earlier: u64, event: &Event) -> bool {
 pub(super) fn reword_input(input: &mut String, event: &Event) {
     match (event.input, event.node) {
         (Input::Timer, _) => *input = "runs".into(),
+        (Input::Fault(Some(ActionKind::Crash)), Some(_)) => {
+            input.push_str(if event.is_announced { " (kill -9)" } else { " (power failure)" });
+        }
         (Input::Fault(Some(ActionKind::Restart)), Some(node)) if event.is_handled => {
             *input = format!("restart {node}");
         }
