@@ -41,7 +41,6 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 180
     steps:
-      - run: git config --global core.symlinks true
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
