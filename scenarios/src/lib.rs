@@ -19,6 +19,7 @@ mod expression;
 mod fitted;
 mod folders;
 mod golden;
+mod installed;
 mod knobs;
 pub mod lesson;
 mod notes;
@@ -47,6 +48,8 @@ pub use digits::significant;
 pub use error::{ScenarioError, ScenarioErrors};
 pub use fitted::Fitted;
 pub use golden::Golden;
+#[doc(hidden)]
+pub use installed::installed_folder;
 pub use orrery_sim::suggest::did_you_mean;
 pub use overrides::{Override, OverrideError};
 pub use plan_file::{PlanFile, PlanFileError};

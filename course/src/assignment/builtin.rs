@@ -1,24 +1,26 @@
 //! The assignments that come with Orrery.
 
+use std::fs;
 use std::sync::LazyLock;
-use std::{env, fs};
+
+use orrery_scenarios::installed_folder;
 
 use crate::files::{self, Files};
 use crate::zip;
 
-/// Where `.ci/package` puts the solutions: below an archive's folder, or below the prefix into which a wheel is installed.
-pub(super) const SOLUTIONS_FILE: &str = "share/orrery/solutions.zip";
-
-/// The solutions of a packaged program. The wheel for students has none.
-static SOLUTIONS: LazyLock<Files> = LazyLock::new(|| {
+/// The solutions of a packaged program, or why it has none.
+static SOLUTIONS: LazyLock<Result<Files, String>> = LazyLock::new(|| {
     if embeds_solutions() {
-        return Files::new();
+        return Ok(Files::new());
     }
-    let program = env::current_exe().and_then(fs::canonicalize).unwrap_or_default();
-    // On Windows, `pip install --user` puts programs one folder deeper.
-    let mut prefixes = program.ancestors().skip(1).take(if cfg!(windows) { 3 } else { 2 });
-    let archive = prefixes.find_map(|prefix| fs::read(prefix.join(SOLUTIONS_FILE)).ok());
-    archive.and_then(|bytes| zip::unpack(&bytes, |_| true).ok()).unwrap_or_default()
+    let path = installed_folder()?.join("solutions.zip");
+    if !path.exists() {
+        return Err(String::from(
+            "it is the wheel for students. Install the full one with `pip install --force-reinstall WHEEL`.",
+        ));
+    }
+    let files = fs::read(&path).ok().and_then(|bytes| zip::unpack(&bytes, |_| true).ok());
+    files.ok_or_else(|| format!("{} cannot be read. Install the package again.", path.display()))
 });
 
 /// All files below `assignments`, sorted by path. The build script lists them.
@@ -48,7 +50,14 @@ fn embeds_solutions() -> bool {
 }
 
 pub(super) fn has_solutions() -> bool {
-    embeds_solutions() || !SOLUTIONS.is_empty()
+    SOLUTIONS.is_ok()
+}
+
+pub(super) fn why_no_solutions() -> &'static str {
+    match &*SOLUTIONS {
+        Ok(_) => "its solutions are of another version. Install the package again.",
+        Err(why) => why,
+    }
 }
 
 pub(super) fn names() -> Vec<&'static str> {
@@ -65,6 +74,6 @@ pub(super) fn files(name: &str) -> Files {
     let files = FILES.iter();
     files
         .filter_map(|(path, content)| Some((path.strip_prefix(&prefix)?.into(), content.to_vec())))
-        .chain(files::below(&SOLUTIONS, &prefix))
+        .chain(SOLUTIONS.iter().flat_map(|solutions| files::below(solutions, &prefix)))
         .collect()
 }

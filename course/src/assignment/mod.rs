@@ -198,11 +198,8 @@ impl Assignment {
     /// Why a built-in assignment has no solutions, if it has none.
     pub fn why_no_solutions(&self) -> Option<String> {
         (self.is_builtin && self.solutions().is_empty()).then(|| {
-            format!(
-                "this installation has no solutions of `{}`: the full wheel and the archives have them, in {}",
-                self.name,
-                builtin::SOLUTIONS_FILE
-            )
+            let why = builtin::why_no_solutions();
+            format!("this installation has no solutions of `{}`: {why}", self.name)
         })
     }
 

@@ -2,17 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::{env, fs, io};
+use std::{fs, io};
 
 use orrery_harness::text::shell_path;
-use orrery_scenarios::local_sources;
+use orrery_scenarios::{installed_folder, local_sources};
 
 use crate::cli::environment;
 
 /// The variable that names a site in another place.
 const VARIABLE: &str = "ORRERY_SITE_FOLDER";
-/// Where `.ci/package` puts the site: below an archive's folder, or below the prefix into which a wheel is installed.
-const PACKAGED: &str = "share/orrery/site";
 
 /// The files of the site, by their paths in an address. Only these are served, so a request never becomes a path on the disk.
 pub(super) struct Site {
@@ -72,22 +70,25 @@ fn folder() -> Result<PathBuf, String> {
         }
         return Ok(named.into());
     }
-    let program = env::current_exe().and_then(fs::canonicalize).unwrap_or_default();
-    // On Windows, `pip install --user` puts programs one folder deeper.
-    let prefixes = program.ancestors().skip(1).take(if cfg!(windows) { 3 } else { 2 });
-    let clone = local_sources().and_then(|sources| Some(sources.parent()?.to_owned()));
-    let built = clone.as_ref().map(|clone| clone.join("dist/site"));
-    let mut folders = prefixes.map(|prefix| prefix.join(PACKAGED)).chain(built);
-    folders.find(|folder| is_site(folder)).ok_or_else(|| match clone {
-        Some(clone) => format!(
+    let why = match installed_folder().map(|folder| folder.join("site")) {
+        Ok(site) if is_site(&site) => return Ok(site),
+        Ok(site) => format!("{} is incomplete. Install the package again.", site.display()),
+        Err(why) => why,
+    };
+    let Some(sources) = local_sources() else {
+        return Err(format!(
+            "the lab for browsers is missing: {why}\n\
+             Or build it in a clone with `.ci/site FOLDER`, and set {VARIABLE}."
+        ));
+    };
+    let built = sources.with_file_name("dist").join("site");
+    if !is_site(&built) {
+        return Err(format!(
             "the lab for browsers is not built. This command builds it, with Node.js 20:\n  {}",
-            shell_path(clone.join(".ci/site"))
-        ),
-        None => format!(
-            "this program has no lab for browsers in {PACKAGED} beside it. In a clone of Orrery, `.ci/site FOLDER` \
-             builds one, and the variable {VARIABLE} names that folder"
-        ),
-    })
+            shell_path(sources.with_file_name(".ci").join("site"))
+        ));
+    }
+    Ok(built)
 }
 
 /// Adds the files below `folder`, except hidden ones and symbolic links.
