@@ -13,8 +13,8 @@ use super::output::Output;
 use super::resolve::{Resolved, resolve};
 use super::{Cli, CliError, Exit, environment};
 
-/// Where `orrery web` serves the lab.
-const LOCAL_SITE: &str = "http://localhost:8000/";
+/// Where `orrery web` serves the lab. A browser keeps a student's work for each host name, so both commands print the same.
+const LOCAL_SITE: &str = "http://127.0.0.1:8000/";
 
 pub(super) fn link(cli: &Cli, arguments: &Link, output: &mut Output) -> Result<Exit, CliError> {
     cli.require_builtin("protocols")?;
