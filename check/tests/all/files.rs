@@ -119,10 +119,10 @@ fn pictures() {
     }
 }
 
-/// Judges files of other projects, if they are available.
 #[test]
-fn histories_of_others() {
-    let Some((folder, _)) = crate::manifest::recorded_histories() else { return };
+#[ignore = "needs ORRERY_HISTORIES"]
+fn recorded_histories_of_jepsen_have_their_anomalies() {
+    let (folder, _) = crate::manifest::recorded_histories();
     let folder = folder.join("elle-cli");
     let total = [("total", Value::Int(100))];
     let group = [("group", Value::Int(3))];

@@ -1,14 +1,13 @@
 //! Checks that every file in a folder of recorded histories gets the verdict that its manifest expects.
 //!
 //! The folder has data of other projects, so it is not part of this repository. `ORRERY_HISTORIES`
-//! names it. The default is `../shared/histories` beside the workspace. If there is no such
-//! folder, the test says that it is skipped. The folder's `MANIFEST.tsv` has a line per file:
+//! names it, and `.ci/release histories` runs the tests that need it.
+//! The folder's `MANIFEST.tsv` has a line per file:
 //! name, source (three columns), licence, format, model, expected verdict. The project's own small
 //! files are judged wherever the tests run, by the table of `own_histories.rs`.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{Write as _, stderr};
 use std::path::{Path, PathBuf};
 
 use orrery_check::file::{self, Asked};
@@ -199,27 +198,19 @@ fn format(text: &str) -> &'static [Format] {
     }
 }
 
-/// The folder and its manifest. Says that the calling test is skipped if they are missing.
+/// The folder and its manifest.
 #[expect(clippy::disallowed_methods, reason = "where files are is no part of a verdict")]
-#[track_caller]
-pub(crate) fn recorded_histories() -> Option<(PathBuf, String)> {
+pub(crate) fn recorded_histories() -> (PathBuf, String) {
     let named = std::env::var_os("ORRERY_HISTORIES");
-    let beside = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/histories");
-    let folder = named.as_ref().map_or_else(|| PathBuf::from(beside), PathBuf::from);
-    let manifest = fs::read_to_string(folder.join("MANIFEST.tsv")).ok();
-    if manifest.is_none() {
-        assert!(named.is_none(), "ORRERY_HISTORIES names a folder without MANIFEST.tsv");
-        let test = std::panic::Location::caller();
-        // The test runner would hide what `eprintln!` prints.
-        let _ = writeln!(stderr(), "skipped: the test at {test}, which needs ORRERY_HISTORIES");
-    }
-    Some((folder, manifest?))
+    let folder = PathBuf::from(named.expect("set ORRERY_HISTORIES to a folder of histories"));
+    let manifest = fs::read_to_string(folder.join("MANIFEST.tsv"));
+    (folder, manifest.expect("the folder in ORRERY_HISTORIES needs a MANIFEST.tsv"))
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn every_file_of_the_manifest_has_its_verdict() {
-    let Some((folder, manifest)) = recorded_histories() else { return };
+#[ignore = "needs ORRERY_HISTORIES"]
+fn recorded_histories_have_the_verdicts_of_their_manifest() {
+    let (folder, manifest) = recorded_histories();
     let (mut wrong, mut asked) = (Vec::new(), 0);
     for line in manifest.lines().skip(1) {
         let columns: Vec<&str> = line.split('\t').collect();
@@ -227,9 +218,7 @@ fn every_file_of_the_manifest_has_its_verdict() {
             panic!("a line of the manifest has fewer columns than its head: {line}");
         };
         let path = folder.join(name);
-        if !path.exists() {
-            continue;
-        }
+        assert!(path.exists(), "the manifest names {name}, which is missing");
         for question in questions(name, model, expected) {
             asked += 1;
             if NOTHING_TO_JUDGE.contains(&name) {
@@ -250,6 +239,6 @@ fn every_file_of_the_manifest_has_its_verdict() {
             }
         }
     }
-    assert!(asked > 0, "the manifest names no file that is there");
+    assert!(asked > 0, "the manifest names no file");
     assert!(wrong.is_empty(), "{} of {asked}:\n{}", wrong.len(), wrong.join("\n"));
 }
