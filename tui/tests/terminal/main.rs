@@ -2,17 +2,19 @@
 //!
 //! These tests are a program of their own. Processes of other tests could inherit a terminal, and all threads share the panic hook.
 
+// The pseudo-console of Windows rewrites what a program prints, and stays open after its end.
+#![cfg(unix)]
+
 mod panic;
-#[cfg(unix)]
 mod sessions;
 
 use std::io::{Read, Write};
 use std::num::NonZeroU16;
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use portable_pty::{Child, CommandBuilder, PtyPair, PtySize, native_pty_system};
+use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 
 const ROWS: NonZeroU16 = NonZeroU16::new(24).unwrap();
 const COLUMNS: NonZeroU16 = NonZeroU16::new(80).unwrap();
@@ -28,7 +30,7 @@ struct Terminal {
     bytes: Receiver<Vec<u8>>,
     keys: Box<dyn Write + Send>,
     child: Box<dyn Child + Send + Sync>,
-    pty: PtyPair,
+    master: Box<dyn MasterPty + Send>,
     /// What it answers when it is asked for its background.
     background: &'static str,
     /// What the program has written since the last such question.
@@ -67,6 +69,8 @@ impl Terminal {
         command.env("XDG_STATE_HOME", state);
         command.env_remove("NO_COLOR");
         let child = pty.slave.spawn_command(command).unwrap();
+        // Now only the program holds this side open, so the reader sees the end of its output.
+        drop(pty.slave);
         let mut reader = pty.master.try_clone_reader().unwrap();
         let keys = pty.master.take_writer().unwrap();
         let (sender, bytes) = channel();
@@ -86,7 +90,7 @@ impl Terminal {
             bytes,
             keys,
             child,
-            pty,
+            master: pty.master,
             background: "0000/0000/0000",
             unanswered: String::new(),
             _turn: turn,
@@ -118,13 +122,25 @@ impl Terminal {
         self.keys.flush().unwrap();
     }
 
+    /// Reads until the program has closed the terminal.
+    fn read_to_end(&self) -> Vec<u8> {
+        let mut output = Vec::new();
+        loop {
+            match self.bytes.recv_timeout(PATIENCE) {
+                Ok(bytes) => output.extend(bytes),
+                Err(RecvTimeoutError::Disconnected) => return output,
+                Err(RecvTimeoutError::Timeout) => {
+                    panic!("the program does not end: {:?}", String::from_utf8_lossy(&output))
+                }
+            }
+        }
+    }
+
     /// Waits for the program to end, and checks that the terminal was restored.
     fn closed(mut self) -> u32 {
+        let rest = self.read_to_end();
+        self.screen.process(&rest);
         let status = self.child.wait().unwrap();
-        drop(self.keys);
-        while let Ok(bytes) = self.bytes.recv_timeout(Duration::from_millis(200)) {
-            self.screen.process(&bytes);
-        }
         let screen = self.screen.screen();
         assert!(!screen.alternate_screen(), "the alternate screen is left");
         assert!(!screen.hide_cursor(), "the cursor is shown again");
@@ -213,16 +229,9 @@ fn a_dumb_terminal_gets_text_alone() {
         (&[], "run one:", 0),
     ] {
         let mut terminal = Terminal::open_as("dumb", here, arguments);
-        let (mut text, mut status) = (Vec::new(), None);
-        while status.is_none() {
-            status = terminal.child.try_wait().unwrap();
-            while let Ok(bytes) = terminal.bytes.recv_timeout(Duration::from_millis(100)) {
-                text.extend(bytes);
-            }
-        }
-        let text = String::from_utf8(text).unwrap();
+        let text = String::from_utf8(terminal.read_to_end()).unwrap();
         assert!(text.contains(wanted) && !text.contains('\u{1b}'), "{arguments:?}: {text:?}");
-        assert_eq!(status.map(|status| status.exit_code()), Some(code), "{arguments:?}");
+        assert_eq!(terminal.closed(), code, "{arguments:?}");
     }
 }
 
@@ -314,11 +323,11 @@ fn bare_it_offers_the_catalogue_and_begins_on_the_first_lesson() {
 fn it_ends_when_the_terminal_goes_away() {
     let mut terminal = Terminal::open(&["tui", "raft/election"]);
     terminal.wait_for("raft/election");
-    let Terminal { mut child, keys, pty, bytes, .. } = terminal;
+    let Terminal { mut child, keys, master, bytes, .. } = terminal;
     // The reader keeps the terminal open until more output arrives. The new size makes the program redraw its screen.
     drop(bytes);
-    pty.master.resize(PtySize { rows: 30, cols: 100, pixel_width: 0, pixel_height: 0 }).unwrap();
-    drop((keys, pty));
+    master.resize(PtySize { rows: 30, cols: 100, pixel_width: 0, pixel_height: 0 }).unwrap();
+    drop((keys, master));
     let pause = Duration::from_millis(50);
     let mut is_over = false;
     for _ in 0..PATIENCE.as_millis() / pause.as_millis() {

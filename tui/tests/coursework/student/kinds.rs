@@ -32,7 +32,7 @@ fn liveness_earns_a_share() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_node_that_reaches_a_limit_is_tried_once() {
     for (limit, statement, mishap) in [
-        ("turn_limit=500ms", "while True: pass", "limit"),
+        ("turn_limit=2s", "while True: pass", "limit"),
         ("memory_limit=40", "big = b'x' * 2**26; __import__('time').sleep(9)", "limit"),
         ("event_budget=3", "self.sync()", "event_budget"),
     ] {
@@ -160,7 +160,7 @@ serve()";
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_hunt_does_not_shrink_a_node_that_hangs() {
-    let keys = format!("{HUNT}\nset = ['turn_limit=500ms']");
+    let keys = format!("{HUNT}\nset = ['turn_limit=2s']");
     let desk = tickets(
         &keys,
         "self.last = ",
