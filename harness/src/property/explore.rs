@@ -94,6 +94,12 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// Panics if a property is violated, with the smallest run that violates it. Also panics if the search is incomplete, or
     /// cannot check a safety property.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.explore(Bounds::new().operations(1).timers(2).crashes(1));
+    /// # }
+    /// ```
     #[track_caller]
     pub fn explore(self, bounds: Bounds) -> Exploration {
         let viewer = self.viewer.clone();

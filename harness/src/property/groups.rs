@@ -30,6 +30,19 @@ where
 impl<P: Protocol<Operation: DeserializeOwned>> PropertyTest<Member<P>> {
     /// Adds `count` nodes of type `N`. A single one is called `store`, and several are `broker1`, `broker2` and so on. Nodes find
     /// them with [`Context::group`](orrery_sim::Context::group), and properties with [`Seen::group`](super::Seen::group).
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// # type Proxy = Server;
+    /// orrery::sweep_groups::<Store>(config)
+    ///     .group::<Proxy>("proxy", 1)
+    ///     .group::<Server>("server", 3)
+    ///     .clients(2, Just(Op::Read))
+    ///     .clients_ask("proxy")
+    ///     .after_heal("served", secs(5), |w| w.history().ok_since_heal(Op::Read) > 0)
+    ///     .run(0..1_000);
+    /// # }
+    /// ```
     pub fn group<N: Testable<Protocol = P>>(mut self, name: &'static str, count: u32) -> Self {
         let design = &mut self.claims.design;
         design.declared.push(Declared {

@@ -93,6 +93,9 @@ pub const fn ppm(count: u64) -> u64 {
 pub type Viewer = Arc<dyn Fn(Box<dyn Session>) -> Result<(), String> + Send + Sync>;
 
 /// A property test of nodes of type `N`: their properties, and how to test them. Created by [`sweep`].
+///
+/// In the examples, `test` is `orrery::sweep::<Server>(config)`, with any other settings and properties. A `Server` replicates a
+/// number, and clients send it `Op::Read` or `Op::Write(u64)`.
 pub struct PropertyTest<N: Testable> {
     claims: Claims<N>,
     case: Case,
@@ -188,6 +191,15 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// Panics if a property is violated, with the smallest run that violates it. Also panics if a handler
     /// [does not return](Self::hangs_after).
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// orrery::sweep::<Server>(config)
+    ///     .clients(2, (1..100_u64).prop_map(Op::Write))
+    ///     .agrees_on_log("one log", |server| &server.log[..server.commit_index])
+    ///     .run(0..1_000);
+    /// # }
+    /// ```
     #[track_caller]
     pub fn run(self, seeds: Range<u64>) -> SweepReport {
         let (place, viewer, adapter, store) =
@@ -207,6 +219,12 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// Panics if a property is violated, with the story of the smallest run that violates it. Also panics if a property
     /// was never checked.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.one_per_epoch("leader").hunt(2_000_000);
+    /// # }
+    /// ```
     #[track_caller]
     pub fn hunt(self, events: u64) -> Coverage {
         let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
@@ -220,6 +238,14 @@ impl<N: Testable> PropertyTest<N> {
 
     /// The smallest run that violates a property, if any of `seeds` does. It is meant for testing tests, and neither reads
     /// nor writes the files of past failures.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// let found = test.find(0..1_000).expect("the test can run");
+    /// let failing = found.expect("the test notices the planted bug");
+    /// assert!(failing.story.iter().any(|line| line.contains("crash")), "{failing}");
+    /// # }
+    /// ```
     ///
     /// # Errors
     /// If the test cannot be run, if no run has checked one of its properties, or if a handler [does not return](Self::hangs_after).

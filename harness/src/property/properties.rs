@@ -14,6 +14,15 @@ use crate::run::model::Judge;
 impl<N: Testable> PropertyTest<N> {
     /// Asserts that this holds after every event. The closure returns a `bool`, or an `Err` that says what is wrong. It
     /// is called often, so it should be fast.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.always("only stored entries are committed", |w| {
+    ///     w.up().all(|server| server.commit_index <= server.log.len())
+    /// })
+    /// .run(0..1_000);
+    /// # }
+    /// ```
     pub fn always<H: Held>(
         self,
         name: &'static str,
@@ -54,6 +63,19 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Asserts that the clients' history is linearizable for `model`.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // Each operation responds with the value after it.
+    /// let number = model::deterministic("number", 0, |value: &mut u64, operation: &Op| {
+    ///     if let Op::Write(new) = operation {
+    ///         *value = *new;
+    ///     }
+    ///     *value
+    /// });
+    /// test.linearizable(number).run(0..1_000);
+    /// # }
+    /// ```
     pub fn linearizable(mut self, model: impl Judge<N::Protocol> + 'static) -> Self {
         self.case.checks.linearizable = Some(model.name());
         self.claims.model = Some(Arc::new(model));
@@ -61,6 +83,12 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Asserts that this becomes true in at least one run. This checks that the test covers what it is meant to.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.sometimes("a long log", |w| w.up().any(|server| server.log.len() > 20)).run(0..1_000);
+    /// # }
+    /// ```
     pub fn sometimes(
         mut self,
         name: &'static str,
@@ -72,6 +100,13 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Asserts that this becomes true in every run, within this time after the last fault has ended.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.after_heal("a read completes", secs(5), |w| w.history().ok_since_heal(Op::Read) > 0)
+    ///     .run(0..1_000);
+    /// # }
+    /// ```
     pub fn after_heal(
         mut self,
         name: &'static str,

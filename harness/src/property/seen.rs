@@ -28,6 +28,13 @@ impl<'a, N: Node> Seen<'a, N> {
     }
 
     /// The nodes that are up.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.after_heal("one leader", secs(5), |w| w.up().filter(|server| server.is_leader).count() == 1)
+    ///     .run(0..1_000);
+    /// # }
+    /// ```
     pub fn up(&self) -> impl Iterator<Item = &'a N> + use<'a, N> {
         let outside = self.outside;
         self.world.up().filter(move |(id, _)| !outside.contains(id)).map(|(_, node)| node)
@@ -47,6 +54,15 @@ impl<'a, N: Node> Seen<'a, N> {
 
     /// The operations of clients so far. A property that must [recur](super::PropertyTest::recurs_after_heal) gets only those that
     /// have returned since it was last true, or else since the last fault.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.sometimes("a read sees a write", |w| {
+    ///     w.history().answered().any(|answer| answer.operation == Op::Read && answer.output > 0)
+    /// })
+    /// .run(0..1_000);
+    /// # }
+    /// ```
     pub const fn history(&self) -> Answers<'a, N::Protocol> {
         Answers {
             entries: self.world.history(),

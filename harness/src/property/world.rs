@@ -26,12 +26,26 @@ const AIMED: u32 = 50;
 
 impl<N: Testable> PropertyTest<N> {
     /// Sets the number of nodes.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.nodes(5).faults(faults::all().down_at_most(2)).run(0..1_000);
+    /// # }
+    /// ```
     pub fn nodes(mut self, count: u32) -> Self {
         self.case.nodes = count;
         self
     }
 
     /// Sets the number of clients. Each invokes one operation after the other.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // Three of four operations are reads.
+    /// let operations = prop_oneof![3 => Just(Op::Read), 1 => (1..100_u64).prop_map(Op::Write)];
+    /// test.clients(2, operations).run(0..1_000);
+    /// # }
+    /// ```
     pub fn clients<S>(mut self, count: u32, operations: S) -> Self
     where
         S: Strategy<Value = OperationOf<N>> + Send + Sync + 'static,
@@ -126,12 +140,26 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Sets the faults that the protocol claims to tolerate. Each run has some of them.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // Disks never fail, and only one node is down at a time.
+    /// test.faults(faults::all().except(Disk).down_at_most(1)).run(0..1_000);
+    /// # }
+    /// ```
     pub fn faults(mut self, faults: Faults) -> Self {
         self.claims.faults = faults;
         self
     }
 
     /// Sets how long faults occur. The default is five seconds, or more for long [`outages`](Self::outages).
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // Fewer and longer runs let the log grow until it is compacted.
+    /// test.faults_for(secs(60)).run(0..100);
+    /// # }
+    /// ```
     pub const fn faults_for(mut self, duration: Duration) -> Self {
         self.storm = Some(duration);
         self
@@ -211,6 +239,12 @@ impl<N: Testable> PropertyTest<N> {
     /// Makes each link a connection, such as TCP provides: it loses and duplicates no message until it breaks. Partitions and
     /// crashes break connections, and so do random faults. Nodes are told by
     /// [`on_disconnected`](orrery_sim::Node::on_disconnected) and [`on_connected`](orrery_sim::Node::on_connected).
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.connections().run(0..1_000);
+    /// # }
+    /// ```
     pub const fn connections(mut self) -> Self {
         self.has_connections = true;
         self

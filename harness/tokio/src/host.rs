@@ -35,6 +35,16 @@ impl<A: App> Host<A> {
     }
 
     /// The node's id. It is displayed as its host name: `n1`, `n2` and so on.
+    ///
+    /// ```
+    /// # use orrery_tokio::prelude::*;
+    /// # async fn example(host: Host<impl App>) -> Result {
+    /// for peer in host.nodes().filter(|node| *node != host.id()) {
+    ///     let stream = tokio::net::TcpStream::connect(format!("{peer}:7000")).await;
+    /// }
+    /// # Ok(())
+    /// # }
+    /// ```
     pub const fn id(&self) -> NodeId {
         self.id
     }
@@ -73,6 +83,17 @@ impl<A: App> Host<A> {
     ///
     /// In a process of its own, `view` runs on the thread of [`App::main`]. The last view stays while that thread is
     /// blocked, or while another thread holds a lock that `view` needs.
+    ///
+    /// ```
+    /// # use orrery_tokio::prelude::*;
+    /// # async fn example(host: Host<impl App<View = u64>>) -> Result {
+    /// let (term, shown) = tokio::sync::watch::channel(0);
+    /// host.show(move || *shown.borrow());
+    /// // Properties see this term from the end of the event on.
+    /// term.send(1)?;
+    /// # Ok(())
+    /// # }
+    /// ```
     pub fn show(&self, view: impl Fn() -> A::View + 'static) {
         #[cfg(sealed)]
         if crate::local::has_own_process() {
@@ -86,6 +107,14 @@ impl<A: App> Host<A> {
     ///
     /// An error means that the operation may or may not take effect, unless it is a [`Refusal`]. A client asks only once,
     /// and waits for a second, or as long as [`patience`](orrery::harness::property::PropertyTest::patience) says.
+    ///
+    /// ```
+    /// # use orrery_tokio::prelude::*;
+    /// # async fn example(host: Host<impl App<Operation = String, Output = String>>) -> Result {
+    /// // The operation is the name of a file, and the response is its text.
+    /// host.answer(async |name| Ok(tokio::fs::read_to_string(name).await?)).await
+    /// # }
+    /// ```
     ///
     /// # Errors
     /// If another call has taken over the operations.

@@ -352,6 +352,12 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Sends `message` to `to`. It may be lost, duplicated, delayed and overtaken.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// ctx.send(candidate, Message::Vote { term });
+    /// # }
+    /// ```
     pub fn send(&mut self, to: NodeId, message: P::Message) {
         // Nothing is sent yet. The world applies the effects when the handler has returned
         // (`world/effects.rs`).
@@ -359,6 +365,12 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Sends `message` to every other node, in the order of their ids.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// ctx.broadcast(&Message::Heartbeat { term });
+    /// # }
+    /// ```
     pub fn broadcast(&mut self, message: &P::Message) {
         for to in self.others() {
             self.send(to, message.clone());
@@ -366,6 +378,13 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Sets `timer` to fire after the duration `after`, by this node's clock. Moves the timer if it is already set.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // A follower does this at each heartbeat, so the timer fires only after a silence.
+    /// ctx.set_timer(Timer::Election, Duration::from_millis(300));
+    /// # }
+    /// ```
     pub fn set_timer(&mut self, timer: P::Timer, after: Duration) {
         self.effects.set_timer(timer, self.now + after);
     }
@@ -405,6 +424,14 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Appends `record` to the journal and returns its position. The record is durable once
     /// [`on_synced`](crate::Node::on_synced) reports that position or a later one.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // After a restart, `on_start` finds the durable records in `start.journal`.
+    /// ctx.append(Record::Value(value));
+    /// ctx.sync();
+    /// # }
+    /// ```
     pub fn append(&mut self, record: P::Record) -> Position {
         self.write(Change::Append(record))
     }
@@ -421,6 +448,15 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Forces all earlier writes to disk. Later sends, completions and writes of this node wait until the disk answers.
     /// If the node crashes before that, they are lost.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// ctx.append(Record::Voted { term, candidate });
+    /// ctx.sync();
+    /// // The vote leaves only when its record is durable.
+    /// ctx.send(candidate, Message::Vote { term });
+    /// # }
+    /// ```
     pub fn sync(&mut self) {
         self.effects.push(Effect::Sync { in_background: false });
     }
@@ -437,6 +473,13 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Responds to an operation: it took effect, with this output.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// // `id` is from `on_operation`. A node may keep it, and respond in a later handler.
+    /// ctx.complete(id, value);
+    /// # }
+    /// ```
     pub fn complete(&mut self, operation: OperationId, output: P::Output) {
         self.effects.push(Effect::Complete { operation, ending: Ending::Ok(output) });
     }
