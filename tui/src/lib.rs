@@ -139,20 +139,73 @@ use orrery_harness::{
 #[cfg(feature = "cli")]
 #[doc(inline)]
 pub use cli::{Cli, CommandLine};
+#[cfg(not(doc))]
 pub use orrery_harness as harness;
+#[doc(inline)]
 pub use orrery_harness::node;
 #[cfg(feature = "real")]
+#[doc(inline)]
 pub use orrery_real as real;
+#[doc(inline)]
 pub use orrery_scenarios as scenarios;
+#[cfg(not(doc))]
 pub use orrery_sim as sim;
+
+// Programs get the whole of these two crates. The documentation shows what users need of them.
+
+/// What nodes, monitors and registrations need of the engine. The other items of the crate `orrery-sim` are its internals.
+#[cfg(doc)]
+pub mod sim {
+    #[doc(inline)]
+    pub use orrery_sim::{
+        Bandwidth, Bug, Burst, Changes, ClientId, Clock, Context, Data, Difficulty, Disk, Duration,
+        DurationRange, Interval, Journal, JournalRef, Labelled, Law, Link, Links, LocalTime,
+        Member, Monitor, Node, NodeId, NodeSummary, OperationId, Order, PerNode, Position,
+        Predicate, Probability, Protocol, Registration, Replayed, SimTime, Sketch, Start,
+        Summarize, Topology, Value, Violation, Vocabulary, WallClock, WallTime, WorldRef, buggify,
+        figure, foreign, plan, registration, testing,
+    };
+}
+
+/// Registering a protocol, and the results of runs and searches. The other items of the crate `orrery-harness` are its internals.
+#[cfg(doc)]
+pub mod harness {
+    #[doc(inline)]
+    pub use orrery_harness::{
+        Case, CaseError, Registry, Report, RunOptions, Subject, Testable, Verdict, check,
+        registered, registered_with, servable, servable_as,
+    };
+
+    /// The results of an exploration.
+    pub mod explore {
+        pub use orrery_harness::explore::{Counterexample, Exploration};
+    }
+
+    /// The results of a hunt.
+    pub mod hunt {
+        pub use orrery_harness::hunt::{Coverage, Finding, Method, Oracle, Suspect};
+    }
+
+    /// The types of property tests that are not in the [prelude](crate::prelude).
+    pub mod property {
+        pub use orrery_harness::property::{Answered, Answers, Failing, Held};
+    }
+
+    /// The result of a sweep.
+    pub mod sweep {
+        pub use orrery_harness::sweep::SweepReport;
+    }
+}
 
 /// Everything that a property test needs apart from its own protocol: `use orrery::prelude::*`.
 pub mod prelude {
     pub use orrery_harness::property::prelude::*;
 }
 
-/// Like [`orrery_harness::sweep()`]. In addition, if a test fails and `ORRERY_TUI=1` is set, the debugger opens with
-/// the smallest failing run. That run is also saved beside the source file, and is tried first from then on.
+/// A property test of nodes with this configuration. By default it has three nodes, no clients, and all faults that a protocol
+/// in the crash-recovery model must tolerate. [`PropertyTest`] has the properties and settings.
+///
+/// The smallest failing run is saved beside the source file, and is tried first from then on. `ORRERY_TUI=1` opens it in the debugger.
 #[cfg(not(target_family = "wasm"))]
 #[track_caller]
 pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {

@@ -1,15 +1,16 @@
-// Writes the site. Takes the folder to write, and the path of the module.
+// Writes the site. Takes the folder to write, the path of the module, and rustdoc's output.
 
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
+import { writeApi } from "./api.mjs";
 import { licences } from "./licences.mjs";
 import { writeManual } from "./manual.mjs";
 
 const PYODIDE = ["pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "pyodide-lock.json", "python_stdlib.zip"];
 
-const [out = "", module = ""] = process.argv.slice(2).map((path) => resolve(path));
+const [out = "", module = "", rustdoc = ""] = process.argv.slice(2).map((path) => resolve(path));
 process.chdir(join(import.meta.dirname, ".."));
 
 mkdirSync(join(out, "pyodide"), { recursive: true });
@@ -30,4 +31,5 @@ writeFileSync(join(out, "lab.wasm.gz"), gzipSync(readFileSync(module), { level: 
 for (const name of PYODIDE) copyFileSync(join("node_modules/pyodide", name), join(out, "pyodide", name));
 
 writeFileSync(join(out, "licences.txt"), licences(Object.keys(metafile.inputs)));
+writeApi(rustdoc, join(out, "api"));
 writeManual(resolve("../.."), join(out, "manual"));

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { parseArgs } from "node:util";
+import { CRATES, PAGE_OF_SOURCE } from "./api.mjs";
 
 const CONTENTS = "docs/README.md";
 /** Code, which has no links, or else a link with its text, its path and its anchor. */
@@ -39,10 +40,12 @@ export function writeManual(root, out) {
   const pages = new Set(["README.md", CONTENTS]);
   // The set grows while it is read.
   for (const page of pages) {
+    const site = "../".repeat(page.split("/").length);
     const text = readFileSync(join(root, page), "utf8").replace(LINK, (whole, label, path, anchor = "") => {
       if (!path) return whole;
       const target = posix.join(posix.dirname(page), path);
       if (!existsSync(join(root, target))) throw new Error(`${page} links to ${target}, which does not exist`);
+      if (PAGE_OF_SOURCE.has(target)) return `[${label}](${site}api/${PAGE_OF_SOURCE.get(target)})`;
       if (statSync(join(root, target)).isDirectory()) return `${label} (\`${target}\` in the sources)`;
       if (target.endsWith(".md")) {
         pages.add(target);
@@ -56,12 +59,14 @@ export function writeManual(root, out) {
       write(`${target}.txt`, readFileSync(join(root, target), "utf8"));
       return `[${label}](${path}.txt${anchor})`;
     });
-    const lab = `${"../".repeat(page.split("/").length)}index.html`;
+    const lab = `${site}index.html`;
     const linked = text.replace(PICTURE, (_, command, image) => {
       const address = `<${lab}#${fragment(command)}>`;
       return `[${image}](${address})\\\n[Open this run in the lab](${address})`;
     });
-    write(page, page === CONTENTS ? linked.replace("\n\n", `\n\n[Open the lab](${lab}).\n\n`) : linked);
+    const crates = [...CRATES].map(([name, path]) => `[\`${name}\`](${site}api/${path})`);
+    const links = `[Open the lab](${lab}), or the API documentation of ${crates.join(" and ")}.`;
+    write(page, ["README.md", CONTENTS].includes(page) ? linked.replace("\n\n", `\n\n${links}\n\n`) : linked);
   }
   write("SUMMARY.md", summary(root, pages));
   writeFileSync(join(book, "book.toml"), SETTINGS);

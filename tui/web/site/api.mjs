@@ -1,0 +1,48 @@
+// Adds the API documentation that `.ci/api` has written, without the source code.
+
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+
+export const CRATES = new Map([
+  ["orrery", "orrery/index.html"],
+  ["orrery-tokio", "orrery_tokio/index.html"],
+]);
+/** The pages that the manual links to in place of these source files. */
+export const PAGE_OF_SOURCE = new Map([
+  ["check/src/model/mod.rs", "orrery/prelude/model/trait.Model.html"],
+  ["sim/src/monitors/monitor.rs", "orrery/sim/trait.Monitor.html"],
+  ["sim/src/nodes/figure.rs", "orrery/sim/figure/index.html"],
+  ["sim/src/nodes/foreign.rs", "orrery/sim/foreign/index.html"],
+  ["sim/src/nodes/node.rs", "orrery/node/trait.Node.html"],
+]);
+const LEFT_OUT = ["src", "src-files.js", ".lock"];
+/** A link within the documentation, with its path and its text. */
+const LINK = /<a [^>]*?href="(?!https?:)([^"#?]+)[^>]*>(.*?)<\/a>/gs;
+
+/**
+ * @param {string} rustdoc its output
+ * @param {string} out
+ */
+export function writeApi(rustdoc, out) {
+  cpSync(rustdoc, out, { recursive: true, filter: (path) => !LEFT_OUT.includes(relative(rustdoc, path)) });
+  for (const page of [...CRATES.values(), ...PAGE_OF_SOURCE.values()]) {
+    if (!existsSync(join(out, page))) throw new Error(`the API documentation lacks ${page}`);
+  }
+  writeFileSync(join(out, "index.html"), '<!doctype html><meta http-equiv="refresh" content="0; orrery/index.html">');
+  for (const name of readdirSync(out, { recursive: true, encoding: "utf8" })) {
+    if (name.endsWith(".html")) removeDeadLinks(join(out, name));
+  }
+}
+
+/**
+ * Comments also link to internals, which have no page.
+ * @param {string} page
+ */
+function removeDeadLinks(page) {
+  const html = readFileSync(page, "utf8").replace(LINK, (whole, path, text) => {
+    if (existsSync(join(dirname(page), path))) return whole;
+    return text === "Source" ? "" : text;
+  });
+  // Rustdoc leaves the brackets of a short link without a target.
+  writeFileSync(page, html.replace(/\[(<code>[^<]*<\/code>)\]/g, "$1"));
+}
