@@ -22,6 +22,6 @@ jobs:
           persist-credentials: false
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/deny
       - run: .ci/deny advisories

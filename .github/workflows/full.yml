@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - uses: actions/setup-node@v5
         with:
           node-version: 20

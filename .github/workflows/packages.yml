@@ -19,12 +19,12 @@ jobs:
           persist-credentials: false
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install && rustup target add wasm32-unknown-unknown
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - uses: actions/setup-node@v5
         with:
           node-version: 20
       - run: .ci/site
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: site
           path: dist/site
@@ -56,7 +56,7 @@ jobs:
       - name: The tag names the version
         if: github.ref_type == 'tag'
         run: grep -x "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: site
           path: target/site
@@ -64,7 +64,7 @@ jobs:
       - run: python .ci/try-package
       - if: matrix.system == 'windows'
         run: cargo test --locked --package orrery-sandbox --test windows
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages-${{ matrix.system }}
           path: dist/
@@ -76,7 +76,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: packages-*
           path: dist

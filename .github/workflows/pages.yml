@@ -18,12 +18,12 @@ jobs:
           persist-credentials: false
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install && rustup target add wasm32-unknown-unknown
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - uses: actions/setup-node@v5
         with:
           node-version: 20
       - run: .ci/site
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist/site
   deploy:
@@ -38,4 +38,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
