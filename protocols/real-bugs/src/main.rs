@@ -30,6 +30,12 @@ struct Options {
     /// Only bugs whose name or protocol contains this text
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     only: String,
+    /// Leave out the mistakes of students
+    #[arg(long)]
+    without_students: bool,
+    /// Fail if a column finds fewer bugs
+    #[arg(long, value_name = "N", default_value_t = 0, conflicts_with = "stories")]
+    at_least: usize,
     /// Measure the planted safety bugs of these protocols, in place of the real bugs
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', conflicts_with = "stories")]
     planted: Vec<String>,
@@ -37,12 +43,12 @@ struct Options {
     #[arg(long, value_name = "A,B,..", value_delimiter = ',')]
     #[arg(default_value = "one-line,without-assertions,with-assertions")]
     column: Vec<Column>,
-    /// The events of each hunt without assertions
+    /// The events of each hunt
     #[arg(long, value_name = "N", default_value_t = 5_000_000)]
     events: u64,
-    /// The time of each hunt with assertions: a whole number with ms, s, min or h
-    #[arg(long, value_name = "LIMIT", default_value = "5min")]
-    time: String,
+    /// Limit each hunt with assertions by this time instead: a whole number with ms, s, min or h
+    #[arg(long, value_name = "LIMIT")]
+    time: Option<String>,
     /// The seed of the hunts
     #[arg(long)]
     seed: Option<u64>,
@@ -72,9 +78,9 @@ enum Column {
     OneLine,
     /// A hunt with the protocol's own invariants and goals, limited by --events
     WithoutAssertions,
-    /// A hunt with all checks, limited by --time
+    /// A hunt with all checks, limited by --time or else by --events
     WithAssertions,
-    /// Sweeps, limited by --sweep or else by --time
+    /// Sweeps, limited by --sweep, by --time, or else to 5min
     Sweep,
 }
 
@@ -92,7 +98,7 @@ impl Options {
     }
 
     fn sweep_time(&self) -> &str {
-        self.sweep.as_ref().unwrap_or(&self.time)
+        self.sweep.as_deref().or(self.time.as_deref()).unwrap_or("5min")
     }
 }
 
@@ -121,11 +127,16 @@ fn run(options: &Options) -> Result<ExitCode> {
         stories::print_table(&program(options, &bugs)?, &bugs, &options.stories, &options.only)?;
         return Ok(ExitCode::SUCCESS);
     }
-    duration(&options.time).ok_or("--time needs a value such as 30s or 5min")?;
+    if let Some(time) = &options.time {
+        duration(time).ok_or("--time needs a value such as 30s or 5min")?;
+    }
     let sweep_limit =
         duration(options.sweep_time()).ok_or("--sweep needs a value such as 30s or 5min")?;
     if options.planted.is_empty() {
-        let chosen = choose(&bugs, &options.only)?;
+        let mut chosen = choose(&bugs, &options.only)?;
+        if options.without_students {
+            chosen.retain(|bug| bug.assignment.is_none());
+        }
         return print_table(&program(options, &bugs)?, &chosen, options, sweep_limit);
     }
     let program = program(options, &bugs)?;
@@ -192,6 +203,15 @@ fn print_table(
     }
     for column in columns {
         writeln!(out, "\n{}", table::totals(column, &rows, options).join("\n"))?;
+        let found = table::found(column, &rows);
+        if found < options.at_least {
+            writeln!(
+                stderr(),
+                "error: this column found {found}, and must find {}",
+                options.at_least
+            )?;
+            code = ExitCode::FAILURE;
+        }
     }
     Ok(code)
 }

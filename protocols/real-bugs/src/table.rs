@@ -36,6 +36,9 @@ impl Row {
     }
 
     fn is_found(&self, column: Column) -> bool {
+        if column == Column::Sweep {
+            return self.sweep.is_some();
+        }
         self.hunt(column).and_then(Outcome::find).is_some()
     }
 
@@ -83,6 +86,10 @@ fn hunt_cells(outcome: &Outcome, column: Column) -> Vec<String> {
     }
 }
 
+pub(crate) fn found(column: Column, rows: &[Row]) -> usize {
+    rows.iter().filter(|row| row.is_found(column)).count()
+}
+
 /// The sentences that sum a column up.
 pub(crate) fn totals(column: Column, rows: &[Row], options: &Options) -> Vec<String> {
     let all = rows.len();
@@ -99,9 +106,10 @@ pub(crate) fn totals(column: Column, rows: &[Row], options: &Options) -> Vec<Str
             let found = stories.len();
             let suspected = hunts()
                 .filter(|hunt| matches!(hunt, Outcome::Nothing(suspects) if !suspects.is_empty()));
-            let time = &options.time;
+            let limit =
+                options.time.clone().unwrap_or_else(|| format!("{} events", options.events));
             let mut sentences = vec![
-                format!("With assertions, hunts found {found} of {all}, with {time} for each."),
+                format!("With assertions, hunts found {found} of {all}, with {limit} for each."),
                 format!("Of the others, {} caused a suspect.", suspected.count()),
             ];
             // Of two middle values, this is the larger one.
@@ -111,7 +119,7 @@ pub(crate) fn totals(column: Column, rows: &[Row], options: &Options) -> Vec<Str
             sentences
         }
         Column::Sweep => {
-            let found = rows.iter().filter(|row| row.sweep.is_some()).count();
+            let found = found(column, rows);
             vec![format!("Sweeps found {found} of {all}, with {} for each.", options.sweep_time())]
         }
     }
@@ -119,7 +127,7 @@ pub(crate) fn totals(column: Column, rows: &[Row], options: &Options) -> Vec<Str
 
 /// The totals of a column whose hunts have only some `checks`.
 fn finds(checks: &str, column: Column, rows: &[Row], events: u64) -> Vec<String> {
-    let found = rows.iter().filter(|row| row.is_found(column)).count();
+    let found = found(column, rows);
     let apart = rows.iter().filter(|row| row.why_apart(column).is_some()).count();
     let counted = rows.len() - apart;
     let mut sentences = vec![format!(

@@ -204,9 +204,10 @@ impl Trial<'_> {
         let seed = options.seed.map(|seed| seed.to_string());
         let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
         arguments.extend(["--jobs", "1", "--out", self.found_file()]);
-        arguments.extend(match self.checks {
-            Checks::All => ["--time", &options.time, "--all-suspects"],
-            Checks::WithoutAssertions | Checks::OneLine => ["--events", &events, "--quiet"],
+        arguments.extend(match (self.checks, &options.time) {
+            (Checks::All, Some(time)) => ["--time", time, "--all-suspects"],
+            (Checks::All, None) => ["--events", &events, "--all-suspects"],
+            (Checks::WithoutAssertions | Checks::OneLine, _) => ["--events", &events, "--quiet"],
         });
         let one_line = one_line_settings(root(), &self.bug.protocol)?;
         if self.checks == Checks::OneLine {

@@ -42,17 +42,17 @@ fn run() -> Result<ExitCode> {
     table(&versions, &options)
 }
 
-/// Prints each row as soon as it is measured. The command fails if a correct version does.
+/// Prints each row as soon as it is measured. The command fails if a correct version does, or if a seed finds too few mistakes.
 fn table(versions: &[Version], options: &Options) -> Result<ExitCode> {
     let mut out = stdout();
     let headings: Vec<_> = options.seeds.iter().map(|seed| format!("seed {seed}")).collect();
     writeln!(out, "| version | {} |", headings.join(" | "))?;
     writeln!(out, "|---|{}", "---|".repeat(headings.len()))?;
-    let mut finds = 0;
+    let mut finds_by_seed = vec![0_u32; options.seeds.len()];
     let mut finds_in_correct = 0;
     for version in versions {
         let mut cells = vec![];
-        for seed in &options.seeds {
+        for (seed, finds) in options.seeds.iter().zip(&mut finds_by_seed) {
             let Some(find) = version.hunt(*seed, options.events, &options.methods)? else {
                 cells.push("nothing found".into());
                 continue;
@@ -61,7 +61,7 @@ fn table(versions: &[Version], options: &Options) -> Result<ExitCode> {
             if version.is_correct {
                 finds_in_correct += 1;
             } else {
-                finds += 1;
+                *finds += 1;
             }
         }
         writeln!(out, "| {} | {} |", version.name, cells.join(" | "))?;
@@ -69,11 +69,19 @@ fn table(versions: &[Version], options: &Options) -> Result<ExitCode> {
     writeln!(out, "\nEach hunt had {} events.", options.events)?;
     let mistakes = versions.iter().filter(|version| !version.is_correct).count();
     if mistakes > 0 {
+        let finds: u32 = finds_by_seed.iter().sum();
         let mean = f64::from(finds) / f64::from(options.seeds.len() as u32);
         writeln!(out, "The hunts found a mean of {mean:.1} of {mistakes} mistakes.")?;
     }
     if options.correct {
         writeln!(out, "Failures of correct versions: {finds_in_correct}.")?;
     }
-    Ok(if finds_in_correct > 0 { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+    let mut has_failed = finds_in_correct > 0;
+    for (seed, finds) in options.seeds.iter().zip(finds_by_seed) {
+        if u64::from(finds) < options.at_least {
+            eprintln!("error: seed {seed} found {finds}, and must find {}", options.at_least);
+            has_failed = true;
+        }
+    }
+    Ok(if has_failed { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }

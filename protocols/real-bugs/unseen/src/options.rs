@@ -11,7 +11,8 @@ Usage: unseen [OPTIONS]
   --seeds A,B,..    Hunt once with each of these seeds [default: 1]
   --method A,B,..   Search only with these methods [default: all but exhaustive]
   --only TEXT       Only versions whose name contains this text
-  --correct         Also hunt in the correct versions";
+  --correct         Also hunt in the correct versions
+  --at-least N      Fail if a seed finds fewer mistakes";
 
 pub struct Options {
     pub events: u64,
@@ -19,6 +20,7 @@ pub struct Options {
     pub methods: Vec<Method>,
     pub only: String,
     pub correct: bool,
+    pub at_least: u64,
 }
 
 impl Options {
@@ -29,6 +31,7 @@ impl Options {
             methods: vec![],
             only: String::new(),
             correct: false,
+            at_least: 0,
         };
         while let Some(option) = arguments.next() {
             let mut value = || arguments.next().ok_or_else(|| format!("{option} needs a value"));
@@ -38,6 +41,7 @@ impl Options {
                 "--method" => options.methods = list(&value()?, method)?,
                 "--only" => options.only = value()?,
                 "--correct" => options.correct = true,
+                "--at-least" => options.at_least = number(&value()?)?,
                 _ => return Err(format!("`{option}` is not an option\n\n{USAGE}").into()),
             }
         }
