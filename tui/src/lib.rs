@@ -146,17 +146,27 @@ pub use orrery_harness::node;
 #[cfg(feature = "real")]
 #[doc(inline)]
 pub use orrery_real as real;
-#[doc(inline)]
+#[cfg(not(doc))]
 pub use orrery_scenarios as scenarios;
 #[cfg(not(doc))]
 pub use orrery_sim as sim;
 
-// Programs get the whole of these two crates. The documentation shows what users need of them.
+// Programs get the whole of these three crates. The documentation shows what users need of them.
+
+/// Scenario files, their catalogue, and the tokens of runs. This is the crate `orrery-scenarios`.
+#[cfg(doc)]
+pub mod scenarios {
+    #[cfg(feature = "builtin")]
+    pub use orrery_scenarios::registry;
+    pub use orrery_scenarios::{
+        Catalogue, Override, OverrideError, PlanFile, PlanFileError, Resolved, Scenario,
+        ScenarioError, ScenarioErrors, Token, TokenError, WriteError, write_case,
+    };
+}
 
 /// What nodes, monitors and registrations need of the engine. The other items of the crate `orrery-sim` are its internals.
 #[cfg(doc)]
 pub mod sim {
-    #[doc(inline)]
     pub use orrery_sim::{
         Bandwidth, Bug, Burst, Changes, ClientId, Clock, Context, Data, Difficulty, Disk, Duration,
         DurationRange, Interval, Journal, JournalRef, Labelled, Law, Link, Links, LocalTime,
@@ -171,10 +181,16 @@ pub mod sim {
 #[cfg(doc)]
 pub mod harness {
     #[doc(inline)]
+    pub use orrery_harness::check;
     pub use orrery_harness::{
-        Case, CaseError, Registry, Report, RunOptions, Subject, Testable, Verdict, check,
-        registered, registered_with, servable, servable_as,
+        Case, CaseError, Registry, Report, RunOptions, Subject, Testable, Verdict, registered,
+        registered_with, servable, servable_as,
     };
+
+    /// The types of a node's protocol.
+    pub mod definition {
+        pub use orrery_harness::definition::{ConfigOf, OperationOf};
+    }
 
     /// The results of an exploration.
     pub mod explore {

@@ -16,6 +16,9 @@ export const PAGE_OF_SOURCE = new Map([
   ["sim/src/nodes/node.rs", "orrery/node/trait.Node.html"],
 ]);
 const LEFT_OUT = ["src", "src-files.js", ".lock"];
+/** What dependencies implement for every type. It would be most of each page. */
+const BLANKETS = /<h2 id="blanket-implementations".*(?=<\/section><\/div><\/main>)/s;
+const BLANKETS_IN_SIDEBAR = /<h3><a href="#blanket-implementations">.*?<\/ul>/s;
 /** A link within the documentation, with its path and its text. */
 const LINK = /<a [^>]*?href="(?!https?:)([^"#?]+)[^>]*>(.*?)<\/a>/gs;
 
@@ -30,19 +33,23 @@ export function writeApi(rustdoc, out) {
   }
   writeFileSync(join(out, "index.html"), '<!doctype html><meta http-equiv="refresh" content="0; orrery/index.html">');
   for (const name of readdirSync(out, { recursive: true, encoding: "utf8" })) {
-    if (name.endsWith(".html")) removeDeadLinks(join(out, name));
+    if (!name.endsWith(".html")) continue;
+    const page = join(out, name);
+    const html = readFileSync(page, "utf8").replace(BLANKETS, "").replace(BLANKETS_IN_SIDEBAR, "");
+    writeFileSync(page, withoutDeadLinks(html, dirname(page)));
   }
 }
 
 /**
  * Comments also link to internals, which have no page.
- * @param {string} page
+ * @param {string} html
+ * @param {string} folder of the page
  */
-function removeDeadLinks(page) {
-  const html = readFileSync(page, "utf8").replace(LINK, (whole, path, text) => {
-    if (existsSync(join(dirname(page), path))) return whole;
+function withoutDeadLinks(html, folder) {
+  const linked = html.replace(LINK, (whole, path, text) => {
+    if (existsSync(join(folder, path))) return whole;
     return text === "Source" ? "" : text;
   });
   // Rustdoc leaves the brackets of a short link without a target.
-  writeFileSync(page, html.replace(/\[(<code>[^<]*<\/code>)\]/g, "$1"));
+  return linked.replace(/\[(<code>[^<]*<\/code>)\]/g, "$1");
 }
