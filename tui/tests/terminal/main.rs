@@ -228,7 +228,7 @@ fn a_dumb_terminal_gets_text_alone() {
         (&["lesson", "raft/first-election"], "# ", 0),
         (&[], "run one:", 0),
     ] {
-        let mut terminal = Terminal::open_as("dumb", here, arguments);
+        let terminal = Terminal::open_as("dumb", here, arguments);
         let text = String::from_utf8(terminal.read_to_end()).unwrap();
         assert!(text.contains(wanted) && !text.contains('\u{1b}'), "{arguments:?}: {text:?}");
         assert_eq!(terminal.closed(), code, "{arguments:?}");
