@@ -7,7 +7,22 @@ use crate::view::session::{Row, RowKind};
 
 const TIMER: &str = "timer ";
 
+/// How a note begins that is a line of a traced program.
+const PRINTED: &str = "print: ";
+
 impl Row {
+    /// The note for a line of a traced program.
+    #[doc(hidden)]
+    pub fn note_of_line(line: &str) -> String {
+        format!("{PRINTED}{line}")
+    }
+
+    /// The line in such a note.
+    #[doc(hidden)]
+    pub fn line_of_note(note: &str) -> Option<&str> {
+        note.strip_prefix(PRINTED)
+    }
+
     /// The details of its effects of one kind.
     pub fn effects_of(&self, kind: EffectKind) -> impl Iterator<Item = &str> {
         let effects = self.effects.iter().filter_map(|line| EffectKind::of(line));

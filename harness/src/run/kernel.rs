@@ -30,9 +30,6 @@ pub const LONG_PREEMPTION: Site = Site {
     about: "A thread is preempted for as long as many requests take.",
 };
 
-/// How the label of a note begins that is a line of a traced program.
-pub const PRINTED: &str = "print: ";
-
 pub(crate) fn revision_of(case: &Case) -> Option<u32> {
     case.parameters.get(REVISION_PARAMETER).and_then(Json::as_u64)?.try_into().ok()
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use orrery_harness::property::kernel::PRINTED;
+use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
 use orrery_kernel::{Effect, Input};
@@ -353,7 +353,7 @@ impl Node for LinuxNode {
             Labelled::Message(packet) => text::of_packet(packet),
             Labelled::Record(record) => text::of_record(record),
             Labelled::Note(note) if note.kind == PRINT => {
-                format!("{PRINTED}{}", shortened(note.json()["text"].as_str()?))
+                Row::note_of_line(&shortened(note.json()["text"].as_str()?))
             }
             Labelled::Note(error) => format!("client: {}", figure::body(error)),
             Labelled::Operation(body) | Labelled::Output(Reply(body)) => figure::body(body),

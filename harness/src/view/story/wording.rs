@@ -21,7 +21,6 @@ use super::select::Selection;
 use super::trace::Trace;
 use super::{answers, new_role, traced};
 use crate::compat::failure::Citations;
-use crate::run::kernel::PRINTED;
 use crate::run::readable::readable;
 use crate::run::words::Words;
 use crate::support::text::one_line;
@@ -341,7 +340,7 @@ impl Writer<'_> {
         if self.is_traced {
             // The kernel's lines come first at a restart, and otherwise follow those of the program.
             let place = if self.trace.event(row.number).is_fault() { lines.len() } else { 0 };
-            let notes = row.notes.iter().map(|note| note.strip_prefix(PRINTED).unwrap_or(note));
+            let notes = row.notes.iter().map(|note| Row::line_of_note(note).unwrap_or(note));
             lines.splice(place..place, notes);
         }
         // The facts quote the trace of an exception.

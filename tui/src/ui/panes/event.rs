@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::MarkKind;
-use orrery_harness::property::kernel::PRINTED;
 use orrery_harness::report::statement;
 use orrery_harness::session::{EffectKind, NodeView, Row, RowKind};
 use orrery_sim::ClientId;
@@ -74,7 +73,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let says = if matches!(row.kind, RowKind::Ask { .. }) { "wants" } else { "says" };
     lines.extend(row.payload.as_ref().map(|payload| labelled(says, payload)));
     lines.extend(changed(model, theme, row, width));
-    lines.extend(row.notes.iter().map(|note| match note.strip_prefix(PRINTED) {
+    lines.extend(row.notes.iter().map(|note| match Row::line_of_note(note) {
         Some(line) => labelled("printed", line),
         None => labelled("reached", note),
     }));
