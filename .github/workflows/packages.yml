@@ -61,6 +61,8 @@ jobs:
           name: site
           path: target/site
       - run: python .ci/package ${{ matrix.system }} --site target/site --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - if: matrix.system == 'linux'
+        run: sudo apt-get update && sudo apt-get install --yes redis-server
       - run: python .ci/try-package
       - if: matrix.system == 'windows'
         run: cargo test --locked --package orrery-sandbox --test windows
