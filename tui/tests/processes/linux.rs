@@ -20,10 +20,6 @@ fn folder(name: &str) -> Option<Folder> {
 fn skip(reason: &str) {
     let can_trace = cfg!(all(target_os = "linux", target_arch = "x86_64"));
     assert!(!can_trace || std::env::var_os("CI").is_none(), "{reason}");
-    say_skipped(reason);
-}
-
-fn say_skipped(reason: &str) {
     // The test harness would swallow `eprintln!`.
     writeln!(std::io::stderr(), "skipped: {reason}").unwrap();
 }
@@ -212,7 +208,7 @@ fn an_assignment_is_tested_and_graded() {
 fn the_sweep_of_the_manual_finds_the_lost_writes_of_redis() {
     let Some(folder) = folder("redis") else { return };
     if folder.run("command -v redis-server; true", 0, &[]).is_empty() {
-        return say_skipped("redis-server is not installed");
+        return skip("redis-server is not installed");
     }
     let blocks = blocks("test/linux.md", "sh");
     let commands = blocks.iter().find(|block| block.contains("--redis")).unwrap();
