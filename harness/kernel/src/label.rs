@@ -12,7 +12,7 @@ const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /// `decode` is the program's own description of the bytes for a port.
 pub fn packet(packet: &Packet, decode: fn(u16, &[u8]) -> Option<String>) -> String {
     let payload = |port, bytes: &[u8]| {
-        let known = || http2(bytes).or_else(|| http1(bytes)).or_else(|| resp(bytes));
+        let known = || [http2, http1, chunks, resp].iter().find_map(|describe| describe(bytes));
         decode(port, bytes).or_else(known).unwrap_or_else(|| content(bytes))
     };
     match packet {
@@ -100,6 +100,21 @@ fn http1(bytes: &[u8]) -> Option<String> {
     let body = line(rest)?.1;
     let body = if is_chunked { line(body)?.1 } else { body };
     (!body.is_empty()).then(|| format!("{} [{}]", content(bytes), content(body)))
+}
+
+/// The content, if the bytes are whole chunks of a body of HTTP/1 (RFC 9112, section 7.1).
+fn chunks(mut rest: &[u8]) -> Option<String> {
+    let mut body = Vec::new();
+    while !rest.is_empty() {
+        let (size, after) = line(rest)?;
+        if !size.starts_with(|first: char| first.is_ascii_hexdigit()) {
+            return None;
+        }
+        let (data, after) = after.split_at_checked(usize::from_str_radix(size, 16).ok()?)?;
+        body.extend(data);
+        rest = after.strip_prefix(b"\r\n")?;
+    }
+    Some(content(&body))
 }
 
 /// The words of each command or reply, if the bytes are whole values of Redis's protocol.
@@ -195,6 +210,14 @@ mod tests {
         );
         assert_eq!(label(80, b"*9999999999\r\n$3\r\nGE"), "*9999999999");
         assert_eq!(label(80, b"\0\xffa"), r"3 bytes \x00\xffa");
+    }
+
+    #[test]
+    fn a_chunk_shows_its_content_and_not_its_size() {
+        assert_eq!(label(80, b"a\r\nvote term \r\n1\r\n7\r\n"), "vote term 7");
+        assert_eq!(label(80, b"2\r\n\0\x01\r\n0\r\n\r\n"), r"2 bytes \x00\x01");
+        assert_eq!(label(80, b"12\r\n"), "12");
+        assert_eq!(label(80, b"+3\r\n+OK\r\n"), "3; OK");
     }
 
     #[test]
