@@ -84,6 +84,8 @@ pub(super) struct Call {
     pub deadline: Option<Duration>,
     /// How many bytes it has transferred.
     pub done: usize,
+    /// How many messages `sendmmsg` or `recvmmsg` has transferred.
+    pub messages: u64,
     /// The descriptor that it waits for. As on Linux, that stays open even if another thread closes its number.
     pub held: Option<(i32, Fd)>,
     /// The address of the signal mask that applies while it waits.

@@ -83,7 +83,7 @@ impl Tracer {
             Sysno::sendmsg => self.sendmsg(int(a), b, int(c)),
             Sysno::recvmsg => self.recvmsg(int(a), b, int(c)),
             Sysno::sendmmsg => self.each_message(Self::sendmsg, int(a), (b, c as u32), int(d)),
-            Sysno::recvmmsg => self.each_message(Self::recvmsg, int(a), (b, c as u32), int(d)),
+            Sysno::recvmmsg => self.recvmmsg(int(a), (b, c as u32), int(d), e),
 
             Sysno::dup => self.dup(int(a), 0, 0),
             Sysno::dup2 => self.dup2(int(a), int(b)),

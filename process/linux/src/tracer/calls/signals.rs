@@ -247,7 +247,9 @@ impl Tracer {
     pub(crate) fn interrupt_call(&mut self, signal: Signal, on_signal: OnSignal) -> Answer {
         self.leave_futex(self.running);
         let at = self.call.at;
-        let registers = if self.call.done > 0 {
+        let registers = if self.call.messages > 0 {
+            at.returning(self.call.messages)
+        } else if self.call.done > 0 {
             at.returning(self.call.done as u64)
         } else if on_signal == OnSignal::Restarts
             && self.action(signal.number).flags & libc::SA_RESTART != 0

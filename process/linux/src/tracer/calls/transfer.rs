@@ -353,7 +353,24 @@ impl Tracer {
         Ok(received.count)
     }
 
-    /// `sendmmsg` and `recvmmsg`. Only the first message waits.
+    pub(super) fn recvmmsg(
+        &mut self,
+        number: i32,
+        headers: (u64, u32),
+        flags: i32,
+        timeout: u64,
+    ) -> Answer {
+        let fd = self.socket_fd(number)?;
+        // Linux looks at the timeout only after a message, so it matters only if the call can wait again.
+        let waits_again = flags & (libc::MSG_WAITFORONE | libc::MSG_DONTWAIT) == 0
+            && *posix::is_blocking(&mut self.kernel, fd)?;
+        if timeout != 0 && waits_again {
+            return Err(self.refusal("gave a timeout to a blocking `recvmmsg`"));
+        }
+        self.each_message(Self::recvmsg, number, headers, flags)
+    }
+
+    /// The loop of `sendmmsg` and `recvmmsg`.
     pub(super) fn each_message(
         &mut self,
         transfer: fn(&mut Self, i32, u64, i32) -> Answer,
@@ -362,14 +379,17 @@ impl Tracer {
         mut flags: i32,
     ) -> Answer {
         let count = u64::from(count).min(libc::UIO_MAXIOV as u64);
-        for place in 0..count {
+        for place in self.call.messages..count {
             let header = list + place * size_of::<libc::mmsghdr>() as u64;
             let length = match transfer(self, number, header, flags) {
                 Err(Halt::Error(_)) if place > 0 => return Ok(place),
                 result => result?,
             };
             self.tracee.put_int(header + MESSAGE_LENGTH, length as i32)?;
-            flags |= libc::MSG_DONTWAIT;
+            self.call.messages += 1;
+            if flags & libc::MSG_WAITFORONE != 0 {
+                flags |= libc::MSG_DONTWAIT;
+            }
         }
         Ok(count)
     }

@@ -153,6 +153,16 @@ void datagrams(void) {
     CALL(sendmmsg, client, many, 2);
     SHOW(many[1].msg_len);
     CALL(recvmmsg, server, many, 2);
+    write(client, "a", 1);
+    CALL(recvmmsg, server, many, 2, MSG_WAITFORONE);
+    write(client, "b", 1);
+    if (fork() == 0) {
+        usleep(2000);
+        _exit(write(client, "cd", 2));
+    }
+    CALL(recvmmsg, server, many, 2);
+    SHOW(many[0].msg_len);
+    SHOW(many[1].msg_len);
     CALL(connect, client, &(struct sockaddr){AF_UNSPEC}, sizeof address);
     CALL(getpeername, client, buffer, INT(99));
 }
