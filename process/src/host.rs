@@ -136,10 +136,11 @@ impl Processes {
 impl Host for Processes {
     fn hosting(&self, case: &Case) -> Result<Hosting, String> {
         let Run { program, names, judges, .. } = self.run_of(case)?;
-        let gaps = orrery_sandbox::gaps()
-            .into_iter()
-            .filter(|_| program.embedded.is_none() || judges.checker.is_some());
-        let mut remarks: Vec<String> = gaps.map(|gap| format!("not isolated: {gap}")).collect();
+        let mut remarks = Vec::new();
+        if program.embedded.is_none() || judges.checker.is_some() {
+            let gaps = orrery_sandbox::gaps();
+            remarks.extend(gaps.iter().map(|gap| format!("not isolated: {gap}")));
+        }
         remarks.extend(program.embedded.as_ref().and_then(|it| it.remark()).map(String::from));
         if self.parameters.kv_lab.is_some() {
             remarks.push(format!(
