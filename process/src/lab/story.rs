@@ -194,12 +194,13 @@ fn input(row: &Row) -> String {
         RowKind::Timer => String::from("timer"),
         RowKind::Fault { word: "disturb", .. } => {
             let (title, fate) = row.title.split_once(" (").unwrap_or(("disturb", "disturbed"));
-            let whose = title
-                .strip_prefix("disturb ")
-                .filter(|whose| *whose != "all messages")
-                .map(|node| format!(" of {node}"));
+            let selected = title.strip_prefix("disturb ").unwrap_or("all messages");
+            let which = match selected.strip_prefix("all messages") {
+                Some(direction) => direction.to_owned(),
+                None => format!(" of {selected}"),
+            };
             let fate = fate.trim_end_matches(')');
-            format!("from now on, some messages{} are {fate}", whose.unwrap_or_default())
+            format!("from now on, some messages{which} are {fate}")
         }
         _ if row.title == "heal" => String::from("a period of delay or loss ends"),
         RowKind::Fault { word: "clog", .. } => {
