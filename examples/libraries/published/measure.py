@@ -59,7 +59,9 @@ LEADER_LOG = Repair(
     "append_on_prefix(old_decided_idx, suffix)",
 )
 
-AGREE, SAME = "replicas agree", "the same text"
+AGREE = "replicas agree"
+SAME = "the same text"
+SERVED = "clients are served"
 
 BUGS = [
     Bug("noraft", "vote-by-index", "under_faults", AGREE, "0.4.0", "0.6.0"),
@@ -67,6 +69,7 @@ BUGS = [
     Bug("noraft", "ignored-leader", "without_faults", "the leader stays", "0.5.0", "0.6.0"),
     Bug("omnipaxos", "sync-beyond-log", "under_faults", AGREE, "0.2.0", "0.2.1", "for_safety", LEADER_LOG),
     Bug("omnipaxos", "stale-leader-log", "under_faults", AGREE, "0.2.1"),
+    Bug("omnipaxos", "restarted-leader", "under_faults", SERVED, "0.2.1", repair=LEADER_LOG),
     Bug("foca", "unfinished-probe", "recovery", "no error", "0.4.1", "0.5.0"),
     Bug("foca", "former-identity", "lists", "its own peer", "0.6.0", "0.7.0"),
     Bug("yrs", "gap-of-one-client", "convergence", SAME, "0.18.2", "0.18.3", "in_causal_order"),
@@ -152,7 +155,7 @@ def run(program: str, test: str, log: Path, settings: dict[str, str]) -> Result:
         seconds = seconds_of(process.pid, started)
     if failure:
         log.write_text(output, encoding="utf-8")
-        return Result(found_after, failure, len(re.findall(r"(?m)^[ A-Z] +\d+\.\d+s +#\d+", output)))
+        return Result(found_after, failure, len(re.findall(r"(?m)^[ A-Z] +(?:\d+\.\d+s +)?#\d+", output)))
     if "1 passed" not in output:
         sys.exit(f"{test} neither passed nor found a failing run:\n{output}")
     return Result(seconds)
