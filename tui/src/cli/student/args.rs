@@ -80,6 +80,7 @@ pub(in crate::cli) struct HandIn {
 
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("trial").args(["check", "mutants"])))]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(in crate::cli) struct NewAssignment {
     /// The name of its folder; with --check or --mutants, also a built-in assignment
     pub name: String,
