@@ -21,7 +21,7 @@ fn skip(reason: &str) {
     let can_trace = cfg!(all(target_os = "linux", target_arch = "x86_64"));
     assert!(!can_trace || std::env::var_os("CI").is_none(), "{reason}");
     // The test harness would swallow `eprintln!`.
-    writeln!(std::io::stderr(), "skipped: {reason}").unwrap();
+    let _ = writeln!(std::io::stderr(), "skipped: {reason}");
 }
 
 fn write_scenario(folder: &Folder, command: &str, rest: &str) {
