@@ -1,6 +1,9 @@
 //! Why a node fails its run: a panic, an error of `main`, a task that never waits, or a call that is refused.
 
 use std::cell::{Cell, RefCell};
+use std::error::Error;
+use std::io::{self, ErrorKind};
+use std::iter::successors;
 use std::panic::{self, Location, PanicHookInfo};
 use std::sync::Once;
 
@@ -25,7 +28,28 @@ thread_local! {
 
 node_local! {
     /// What the last call that failed in this turn was about. An error number cannot say that.
-    static DETAIL: Option<String> = None;
+    static DETAIL: Option<Note> = None;
+}
+
+struct Note {
+    text: String,
+    /// Set for a call with a path. Programs expect many of these to fail, as in `create_dir_all`.
+    kind: Option<ErrorKind>,
+}
+
+impl Note {
+    fn may_explain(&self, error: &(dyn Error + 'static), message: &str) -> bool {
+        let Some(kind) = self.kind else { return true };
+        let kinds: Vec<_> = successors(Some(error), |&it| it.source())
+            .filter_map(|it| it.downcast_ref().map(io::Error::kind))
+            .collect();
+        // A program may keep only the message of an error.
+        if kinds.contains(&kind) || message.contains("(os error ") {
+            return true;
+        }
+        // Programs often report a missing file in their own words.
+        kind == ErrorKind::NotFound && kinds.iter().all(|it| *it == ErrorKind::Other)
+    }
 }
 
 /// From now on, each panic on this thread is a failure, even if something catches it. It is not printed, because shrinking
@@ -98,38 +122,68 @@ pub(crate) fn has_happened() -> bool {
     !has_own_process() && REASON.try_with(|reason| reason.borrow().is_some()).unwrap_or(true)
 }
 
-pub(crate) fn note(detail: String) {
-    DETAIL.try_with(|last| *last = Some(detail));
+pub(crate) fn note(text: String) {
+    DETAIL.try_with(|last| *last = Some(Note { text, kind: None }));
 }
 
-pub(crate) fn take_note() -> Option<String> {
-    DETAIL.try_with(Option::take)?
+pub(crate) fn forget_note() {
+    DETAIL.try_with(Option::take);
 }
 
-pub(crate) fn note_path(path: &std::path::Path, error: &std::io::Error) {
+pub(crate) fn note_path(path: &std::path::Path, error: &io::Error) {
     let path = path.display();
-    note(match error.kind() {
-        std::io::ErrorKind::NotFound => {
+    let text = match error.kind() {
+        ErrorKind::NotFound => {
             format!("`{path}` is not on the node's disk, which starts empty; see `App::REAL_FILES`")
         }
         kind => format!("`{path}`: {kind}"),
-    });
+    };
+    DETAIL.try_with(|last| *last = Some(Note { text, kind: Some(error.kind()) }));
 }
 
-/// An error with its causes, and with what is [known](note) about the last call that failed.
-pub(crate) fn explained(error: &(dyn std::error::Error + 'static)) -> String {
+/// An error with its causes, and with what is [known](note) about the last call that failed, if that may be its cause.
+pub(crate) fn explained(error: &(dyn Error + 'static)) -> String {
     let mut text = error.to_string();
-    for cause in std::iter::successors(error.source(), |it| it.source()).map(ToString::to_string) {
+    for cause in successors(error.source(), |&it| it.source()).map(ToString::to_string) {
         if !text.contains(&cause) {
             text = format!("{text}: {cause}");
         }
     }
-    text.extend(take_note().map(|detail| format!(" (the last call that failed: {detail})")));
-    text
+    match DETAIL.try_with(Option::take).flatten() {
+        Some(note) if note.may_explain(error, &text) => {
+            format!("{text} (the last call that failed: {})", note.text)
+        }
+        _ => text,
+    }
 }
 
 /// Ends a turn.
 pub(crate) fn check() -> Result<(), Failure> {
-    take_note();
+    forget_note();
     REASON.take().map_or(Ok(()), |reason| Err(Failure(NodeFailure::new(reason, true, vec![]))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names_path(failed: ErrorKind, returned: impl Into<Box<dyn Error>>) -> bool {
+        note_path("/store".as_ref(), &failed.into());
+        explained(&*returned.into()).contains("/store")
+    }
+
+    #[test]
+    fn an_error_names_the_path_that_caused_it() {
+        assert!(names_path(ErrorKind::AlreadyExists, io::Error::from(ErrorKind::AlreadyExists)));
+        assert!(names_path(ErrorKind::IsADirectory, "open: Is a directory (os error 21)"));
+        assert!(names_path(ErrorKind::NotFound, "no configuration"));
+        assert!(names_path(ErrorKind::NotFound, io::Error::other("no configuration")));
+    }
+
+    #[test]
+    fn an_error_does_not_name_a_call_that_the_program_has_handled() {
+        assert!(!names_path(ErrorKind::AlreadyExists, "wrong checksum"));
+        assert!(!names_path(ErrorKind::DirectoryNotEmpty, io::Error::other("no leader")));
+        assert!(!names_path(ErrorKind::NotFound, io::Error::from(ErrorKind::UnexpectedEof)));
+    }
 }

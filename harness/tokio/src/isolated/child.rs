@@ -121,7 +121,7 @@ pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
         with_kernel(|kernel| (std::mem::take(&mut kernel.outbox), kernel.deadline()));
     or_fail(messages::convert_outputs(&mut effects, link().pack_output));
     let sleep = earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
-    failure::take_note();
+    failure::forget_note();
     reply(&Reply::Turn(Turn { effects, sleep, view: view::take(), printed: print::take() }));
 }
 
