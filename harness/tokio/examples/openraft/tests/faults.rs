@@ -1,6 +1,7 @@
 //! The store under all faults, and three wrong uses of openraft.
 #![cfg(all(target_os = "linux", target_env = "gnu"))]
 
+use orrery_tokio::orrery::harness::RunOptions;
 use orrery_tokio::prelude::*;
 use store::{Operation, Put, Store, Use};
 
@@ -24,10 +25,30 @@ fn under_faults(usage: Use) -> PropertyTest<Isolated<Store>> {
         .after_heal("served", secs(5), |w| w.history().answered_since_heal().next().is_some())
 }
 
+fn without_crashes(usage: Use) -> PropertyTest<Isolated<Store>> {
+    under_faults(usage).faults(faults::all().except(Crash).except(Disk))
+}
+
+/// The property that the first failing seed violates. `.run` would print its counterexample.
+///
+/// `.find` would take many minutes: it shrinks without a time limit, and openraft fills 25 MB of tables at each start of a process.
+fn violated(test: PropertyTest<Isolated<Store>>) -> String {
+    let (subject, mut case) = test.built();
+    for seed in 0..300 {
+        case.seed = seed;
+        let report = subject.run(&case, &RunOptions::default()).expect("the test can be run");
+        if let Some(violation) = report.violation {
+            println!("seed {seed} violates {}: {}", violation.rule, violation.facts.join("; "));
+            return violation.rule;
+        }
+    }
+    panic!("no seed fails");
+}
+
 #[test]
 fn the_store_is_linearizable() {
     let test = under_faults(Use::Right);
-    test.sometimes("a new leader", |w| w.up().any(|node| node.leads && 2 < node.term)).run(0..300);
+    test.sometimes("a new leader", |w| w.up().any(|node| node.leads && node.term > 2)).run(0..300);
 }
 
 #[test]
@@ -37,25 +58,19 @@ fn the_hunt_finds_nothing() {
 
 #[test]
 fn a_log_without_sync_is_caught() {
-    let failing = under_faults(Use::WithoutSync).find(0..300).unwrap().expect("it is wrong");
-    assert!(failing.story.iter().any(|line| line.contains("crash")), "{failing}");
-    println!("{failing}");
+    violated(under_faults(Use::WithoutSync));
+    without_crashes(Use::WithoutSync).run(0..20);
 }
 
 #[test]
 fn a_deposed_leader_serves_stale_local_reads() {
-    let test = under_faults(Use::LocalReads).faults(faults::all().except(Crash).except(Disk));
-    let failing = test.find(0..300).unwrap().expect("it is wrong");
-    assert!(failing.summary().starts_with("linearizab"), "{failing}");
-    println!("{failing}");
+    assert!(violated(without_crashes(Use::LocalReads)).starts_with("linearizab"));
 }
 
 /// `ensure_linearizable` then allows a read before the map is built again. The documentation of `enable_leader_restore` warns
 /// of it.
 #[test]
 fn a_restored_leader_reads_from_a_map_that_is_behind() {
-    let failing = under_faults(Use::RestoredLeader).find(0..300).unwrap().expect("it is wrong");
-    assert!(failing.summary().starts_with("linearizab"), "{failing}");
-    assert!(failing.story.iter().any(|line| line.contains("restart")), "{failing}");
-    println!("{failing}");
+    assert!(violated(under_faults(Use::RestoredLeader)).starts_with("linearizab"));
+    without_crashes(Use::RestoredLeader).run(0..20);
 }
