@@ -7,7 +7,6 @@ use orrery_check::{
 };
 
 use crate::entries::owned;
-use crate::plain::Plain;
 use crate::random::Random;
 
 impl Random {
@@ -297,7 +296,7 @@ where
     }
     let decided = linearizability::decide(history, model, Budget::default());
     assert_eq!(decided, Some(expected), "{history:?}");
-    let plain = linearizability::check(history, &Plain(model.clone()), Budget::default());
+    let plain = super::numbered::check(history, model);
     assert_eq!(crate::is_valid(&plain), expected, "plain search: {history:?}");
     match streamed(model.clone(), history, gives_up) {
         Ok(()) => assert!(expected, "the stream saw nothing: {history:?}"),

@@ -39,7 +39,7 @@ where
 fn a_swap_that_returned_later_has_its_source() {
     use register::{Input, Output};
     let swap = |expected, new| Input::Cas { expected, new };
-    differ(&register::Model { initial: Some(0) }, [3, 6], |invoked| {
+    differ(&register::Model { initial: Some(0_u64) }, [3, 6], |invoked| {
         vec![
             (0, 1, 5, swap(2, 4), Some(Output::Swapped(true))),
             (2, 2, 7, swap(7, 2), Some(Output::Swapped(true))),
@@ -87,7 +87,7 @@ fn reads_of_a_set_have_their_elements() {
 #[test]
 fn what_came_later_explains_nothing_in_a_set() {
     use set::{Input, Output};
-    differ(&set::Model::new(), [false, true], |was_there| {
+    differ(&set::Model::<u64>::new(), [false, true], |was_there| {
         vec![
             (1, 0, 3, Input::Add(2), Some(Output::Found(was_there))),
             (0, 2, 5, Input::Remove(2), Some(Output::Found(true))),

@@ -9,6 +9,7 @@ use orrery_check::{bag, container, counter, kv, multi_register, register, semaph
 
 mod agree;
 mod found;
+mod numbered;
 
 use self::agree::{agree, all_agree, history};
 use crate::random::Random;
