@@ -77,7 +77,8 @@ programs! {
 fn each_call_of_the_table_is_made() {
     // The real one could take minutes, so it has a test of its own.
     let mut made = BTreeSet::from(["sync"]);
-    for comparison in ALL {
+    // The other tests begin at the front. In the same order, this one would only wait for them.
+    for comparison in ALL.iter().rev() {
         let Some(comparison) = &***comparison else { return };
         made.extend(comparison.calls.iter().map(String::as_str));
     }
