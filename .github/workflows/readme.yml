@@ -25,12 +25,18 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
-      # In CI, a test that lacks a tool fails. The images have a JDK and Node.js.
-      - uses: actions/setup-go@v6
-        with:
-          go-version: stable
-          cache: false
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install
       - run: cargo run -- run raft/leader-crash
       - run: cargo test --workspace
+      # The image has a JDK and Node.js.
+      - if: runner.os == 'macOS'
+        uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - if: runner.os == 'macOS'
+        name: Start Go, Java and Node.js in the sandbox
+        run: cargo thorough --test sandbox
+        env:
+          ORRERY_REQUIRE_TOOLS: 1

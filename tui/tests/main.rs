@@ -15,9 +15,6 @@ mod questions;
 mod released;
 mod support;
 mod sweeps;
-#[cfg(unix)]
-#[path = "../../sandbox/tests/sandbox/tools.rs"]
-mod tools;
 mod ui;
 mod web;
 

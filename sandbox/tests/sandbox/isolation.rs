@@ -60,20 +60,18 @@ fn other_files_cannot_be_written() {
             &format!("path = '{}'; {statement}", scratch.file("file", "text")),
         );
     }
-    if !is_gap("writes") {
-        let scratch = Scratch::new();
-        assert_refused(
-            "truncation",
-            &format!("os.truncate('{}', 0)", scratch.file("file", "text")),
-        );
-    }
 }
 
 #[test]
+#[ignore = "needs Landlock"]
+fn other_files_cannot_be_truncated() {
+    let scratch = Scratch::new();
+    assert_refused("truncation", &format!("os.truncate('{}', 0)", scratch.file("file", "text")));
+}
+
+#[test]
+#[ignore = "needs seccomp"]
 fn other_files_keep_their_metadata() {
-    if is_gap("seccomp") {
-        return;
-    }
     let scratch = Scratch::new();
     let path = scratch.file("file", "text");
     let change =
@@ -112,12 +110,10 @@ fn its_own_folder_children_and_streams_are_usable() {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs root"]
 fn file_modes_hold_under_root() {
     use std::os::unix::fs::PermissionsExt;
 
-    if !rustix::process::getuid().is_root() || is_gap("bursts") {
-        return;
-    }
     let scratch = Scratch::new();
     let private = scratch.file("private", "text");
     fs::set_permissions(&private, fs::Permissions::from_mode(0o600)).unwrap();
@@ -138,37 +134,34 @@ fn file_modes_hold_under_root() {
 /// The kernel treats root differently, so root runs the tests again as an ordinary user.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs root and seccomp and /proc"]
 fn an_ordinary_user_is_isolated_too() {
     use std::os::unix::process::CommandExt;
 
+    use landlock::{CompatLevel, Compatible, Ruleset, RulesetAttr, Scope};
+
     const NOBODY: u32 = 65534;
-    let as_nobody = |program: &str, arguments: &[&str]| {
-        let mut command = std::process::Command::new(program);
-        command
-            .args(arguments)
-            .uid(NOBODY)
-            .gid(NOBODY)
-            .current_dir("/")
-            .env_remove("TMPDIR")
-            .output()
-    };
-    if rustix::process::getuid().is_root() && as_nobody("python3", &["-V"]).is_ok() {
-        let filter = ["isolation::", "lifetime::", "limits::", "--skip=cpu_time"];
-        let output = as_nobody("/proc/self/exe", &filter).unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+    let mut command = std::process::Command::new("/proc/self/exe");
+    command.args(["--include-ignored", "isolation::", "lifetime::", "limits::"]);
+    command.args(["--skip=cpu_time", "--skip=under_root", "--skip=an_ordinary_user"]);
+    if is_gap("writes") {
+        command.arg("--skip=cannot_be_truncated");
     }
+    let ruleset = Ruleset::default().set_compatibility(CompatLevel::HardRequirement);
+    if ruleset.scope(Scope::Signal).is_err() {
+        command.arg("--skip=a_recent_kernel");
+    }
+    command.uid(NOBODY).gid(NOBODY).current_dir("/").env_remove("TMPDIR");
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
 }
 
 /// The other tests accept a reported gap, so this one keeps a bug from passing as one.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs Landlock 6"]
 fn a_recent_kernel_has_no_gaps() {
-    use landlock::{CompatLevel, Compatible, Ruleset, RulesetAttr, Scope};
-
-    let ruleset = Ruleset::default().set_compatibility(CompatLevel::HardRequirement);
-    if ruleset.scope(Scope::Signal).is_ok() {
-        // Whether root can change its user depends on the container.
-        let gaps = orrery_sandbox::gaps();
-        assert!(gaps.iter().all(|gap| gap.contains("root")), "{gaps:?}");
-    }
+    // Whether root can change its user depends on the container.
+    let gaps = orrery_sandbox::gaps();
+    assert!(gaps.iter().all(|gap| gap.contains("root")), "{gaps:?}");
 }

@@ -1,6 +1,6 @@
 use orrery_sandbox::{Launch, Limits};
 
-use crate::support::{ending, is_gap, line, python, shell, start, unisolated};
+use crate::support::{ending, line, python, shell, start, unisolated};
 
 /// The command reads its input to the end and prints "done", unless it exceeds a limit first.
 #[track_caller]
@@ -11,35 +11,29 @@ fn assert_exceeds(launch: Launch, limits: Limits, limit: &str) {
 }
 
 #[test]
+#[ignore = "needs /proc"]
 fn memory_is_limited_for_all_descendants_together() {
-    if !is_gap("memory") {
-        let script = "import os\nchild = os.fork()\ndata = b'x' * (30 << 20)\nos.read(0, 1)\nif child: print('done')";
-        let limits = Limits { memory: 60 << 20, ..Limits::default() };
-        assert_exceeds(python(script), limits, "60 MiB of memory");
-    }
+    let script = "import os\nchild = os.fork()\ndata = b'x' * (30 << 20)\nos.read(0, 1)\nif child: print('done')";
+    let limits = Limits { memory: 60 << 20, ..Limits::default() };
+    assert_exceeds(python(script), limits, "60 MiB of memory");
 }
 
 #[test]
+#[ignore = "needs /proc"]
 fn processes_are_limited() {
-    if !is_gap("memory") {
-        let limits = Limits { processes: 4, ..Limits::default() };
-        assert_exceeds(
-            shell("cat | cat | cat | cat; echo done"),
-            limits,
-            "4 processes and threads",
-        );
-    }
+    let limits = Limits { processes: 4, ..Limits::default() };
+    assert_exceeds(shell("cat | cat | cat | cat; echo done"), limits, "4 processes and threads");
 }
 
+#[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs root"]
 fn the_kernel_stops_a_burst_of_processes_under_root() {
-    if rustix::process::getuid().is_root() && !is_gap("bursts") {
-        let mut launch =
-            python("import os\nfor _ in range(8): os.fork() or os._exit(0)\nprint('done')");
-        launch.limits.processes = 2;
-        assert_eq!(unisolated(&launch), "done");
-        ending(&mut start(&launch));
-    }
+    let mut launch =
+        python("import os\nfor _ in range(8): os.fork() or os._exit(0)\nprint('done')");
+    launch.limits.processes = 2;
+    assert_eq!(unisolated(&launch), "done");
+    ending(&mut start(&launch));
 }
 
 #[test]
@@ -49,10 +43,8 @@ fn file_size_is_limited() {
 }
 
 #[test]
+#[ignore = "needs /proc"]
 fn cpu_time_is_limited_and_renewed() {
-    if is_gap("CPU") {
-        return;
-    }
     let mut launch = python(
         "import sys, time\nfor total in sys.stdin:\n while time.process_time() < float(total): pass\n print('done')",
     );

@@ -10,4 +10,3 @@ mod lines;
 mod reads;
 mod starting;
 mod support;
-mod tools;

@@ -17,10 +17,13 @@ fn can_read(process: &mut Process, path: &str) -> bool {
 }
 
 #[test]
+fn reads_are_restricted_exactly_where_writes_are() {
+    assert_eq!(restricts_reads(), !is_gap("writes"));
+}
+
+#[test]
+#[ignore = "needs Landlock"]
 fn restricted_reads_reach_only_the_named_paths() {
-    if is_gap("writes") {
-        return assert!(!restricts_reads());
-    }
     assert!(restricts_reads());
     let (mine, other) = (Scratch::new(), Scratch::new());
     std::os::unix::fs::symlink(other.file("marks", "text"), mine.path("link")).unwrap();

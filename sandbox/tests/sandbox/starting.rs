@@ -37,21 +37,34 @@ fn few_variables_are_inherited() {
     assert_eq!(line(&mut process), std::env::var("PATH").unwrap());
 }
 
+#[track_caller]
+fn assert_works(command: &[&str]) {
+    let twin = Command::new(command[0]).args(&command[1..]).output().unwrap();
+    let expected = String::from_utf8_lossy(&twin.stdout);
+    let mut process = start(&launch(command));
+    assert_eq!(line(&mut process), expected.lines().next().unwrap());
+    assert!(!process.take_stderr().contains("JAVA_TOOL_OPTIONS"));
+}
+
 #[test]
-fn installed_runtimes_work_under_the_default_limits() {
-    let commands: [&[&str]; 4] = [
-        &["python3", "-c", "import asyncio; print(asyncio.run(asyncio.sleep(0)))"],
-        &["java", "--version"],
-        &["node", "-p", "1"],
-        &["go", "version"],
-    ];
-    for command in commands {
-        if crate::tools::is_installed(&format!("'{}'", command.join("' '"))) {
-            let twin = Command::new(command[0]).args(&command[1..]).output().unwrap();
-            let expected = String::from_utf8_lossy(&twin.stdout);
-            let mut process = start(&launch(command));
-            assert_eq!(line(&mut process), expected.lines().next().unwrap());
-            assert!(!process.take_stderr().contains("JAVA_TOOL_OPTIONS"));
-        }
-    }
+fn python_works_under_the_default_limits() {
+    assert_works(&["python3", "-c", "import asyncio; print(asyncio.run(asyncio.sleep(0)))"]);
+}
+
+#[test]
+#[ignore = "needs Java"]
+fn java_works_under_the_default_limits() {
+    assert_works(&["java", "--version"]);
+}
+
+#[test]
+#[ignore = "needs Node.js"]
+fn node_js_works_under_the_default_limits() {
+    assert_works(&["node", "-p", "1"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn go_works_under_the_default_limits() {
+    assert_works(&["go", "version"]);
 }

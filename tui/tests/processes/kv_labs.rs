@@ -8,7 +8,6 @@ use orrery_process::lab::{Explanation, Layout, Part, Rule, Trial};
 use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};
-use crate::tools::is_installed;
 
 const FIXTURE: &str = "tui/tests/processes/go/kv";
 /// The response to a request at 100 ms is lost.
@@ -24,8 +23,7 @@ struct Lab {
 }
 
 impl Lab {
-    /// `None` without Go.
-    fn new(folder: &'static str, part: Part) -> Option<Self> {
+    fn new(folder: &'static str, part: Part) -> Self {
         let (groups, nodes) = match part {
             Part::Server | Part::Lock => ("{ gid = 0, servers = 1 }", 2),
             Part::Service | Part::Compaction => ("{ gid = 0, servers = 3 }", 4),
@@ -33,13 +31,7 @@ impl Lab {
                 ("{ gid = 1, servers = 3 }, { gid = 2, servers = 3 }, { gid = 0, servers = 1 }", 8)
             }
         };
-        is_installed("go version").then(|| Self {
-            subject: orrery_process::subject(),
-            folder,
-            part,
-            groups,
-            nodes,
-        })
+        Self { subject: orrery_process::subject(), folder, part, groups, nodes }
     }
 
     fn ask(&self, ms: u64, operation: &str) -> String {
@@ -113,9 +105,9 @@ impl Lab {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn each_rule_holds_for_the_service_and_fails_for_its_twin() {
-    let Some(lab) = Lab::new("kvraft1", Part::Compaction) else { return };
+    let lab = Lab::new("kvraft1", Part::Compaction);
     let put = lab.write("put");
     let other = lab.ask(200, r#"put = { client = 2, key = "other", value = "<2>" }"#);
     let plan = [&put, &other, LOST_RESPONSE, RESTART];
@@ -145,7 +137,7 @@ fn each_rule_holds_for_the_service_and_fails_for_its_twin() {
 #[ignore = "`.ci/release` runs it"]
 fn an_append_is_applied_once_in_the_labs_until_2024() {
     for (folder, part) in [("kvraft", Part::Service), ("kvsrv", Part::Server)] {
-        let Some(lab) = Lab::new(folder, part) else { return };
+        let lab = Lab::new(folder, part);
         let plan = [&lab.write("append"), LOST_RESPONSE];
         lab.passes("correct", &plan);
         lab.fails("repeats", &plan, "At Most Once", &["a Call to n1 returns false"]);
@@ -155,7 +147,7 @@ fn an_append_is_applied_once_in_the_labs_until_2024() {
 #[test]
 #[ignore = "`.ci/release` runs it"]
 fn a_late_append_comes_back_after_a_put() {
-    let Some(lab) = Lab::new("kvraft", Part::Service) else { return };
+    let lab = Lab::new("kvraft", Part::Service);
     let late = r#"{ name = "late", at = "99ms", disturb = { from = "n4", delay = "700ms" } }, { at = "150ms", heal = "late" }"#;
     let put = lab.ask(600, r#"put = { client = 2, key = "$key", value = "<2>" }"#);
     let told = ["it is back after a Put", "some messages from n4 are delayed", "[late: sent at"];
@@ -165,7 +157,7 @@ fn a_late_append_comes_back_after_a_put() {
 #[test]
 #[ignore = "`.ci/release` runs it"]
 fn a_lock_has_one_holder() {
-    let Some(lab) = Lab::new("kvsrv1", Part::Lock) else { return };
+    let lab = Lab::new("kvsrv1", Part::Lock);
     let first = lab.ask(100, r#"lock = { client = 1, key = "$key", ms = 50 }"#);
     let second = lab.ask(120, r#"lock = { client = 2, key = "$key", ms = 50 }"#);
     lab.passes("correct", &[&first, &second]);
@@ -175,7 +167,7 @@ fn a_lock_has_one_holder() {
 #[test]
 #[ignore = "`.ci/release` runs it"]
 fn a_change_of_the_configuration_completes() {
-    let Some(lab) = Lab::new("shardkv1", Part::Recovery) else { return };
+    let lab = Lab::new("shardkv1", Part::Recovery);
     let change = |ms, gid| lab.ask(ms, &format!("reconfigure = {{ client = 8, leaving = {gid} }}"));
     let before =
         [lab.write("put"), change(200, 1), lab.ask(300, "replace = { client = 8 }")].join(", ");
@@ -216,9 +208,6 @@ fn the_drawn_scenarios_are_valid() {
 #[test]
 #[ignore = "`.ci/release` runs it"]
 fn one_command_tells_why_a_write_was_applied_twice() {
-    if !is_installed("go version") {
-        return;
-    }
     let folder = Folder::new("kv-command", FIXTURE);
     let clerk = std::fs::read_to_string(folder.path().join("toy/clerk.go")).unwrap();
     folder.write("toy/clerk.go", &clerk.replace(r#"key != "denies""#, r#"reply.Err == "OK""#));
@@ -231,9 +220,6 @@ fn one_command_tells_why_a_write_was_applied_twice() {
 #[test]
 #[ignore = "`.ci/release` runs it"]
 fn a_lost_wake_up_is_found_and_told() {
-    if !is_installed("go version") {
-        return;
-    }
     let folder = Folder::new("kv-wake-up", FIXTURE);
     folder.run(r#"sed -i.old 's/case "oversleeps"/default/' toy/server.go"#, 0, &[]);
     let test = "export XDG_STATE_HOME=$PWD/state; cd kvraft1; orrery test service --seeds 45";
@@ -243,9 +229,6 @@ fn a_lost_wake_up_is_found_and_told() {
 #[test]
 #[ignore = "`.ci/release` runs it"]
 fn raft_is_tested_first_and_again_only_after_a_change() {
-    if !is_installed("go version") {
-        return;
-    }
     let folder = Folder::new("kv-raft", "tui/tests/processes/go/lab");
     // This service does not compile, so each test ends after Raft.
     folder.run("mkdir kvraft; echo 'package kvraft; func MakeClerk(' >kvraft/client.go", 0, &[]);

@@ -1,7 +1,6 @@
 //! The examples of each library run in turns, and as under Maelstrom.
 
 use crate::processes::support::Folder;
-use crate::tools::is_installed;
 
 fn examples_pass(folder: &Folder, [echo, broadcast, election]: [&str; 3]) {
     let run = |line: String| folder.run(&format!("orrery run {line} -q"), 0, &["pass"]);
@@ -32,23 +31,19 @@ fn python() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn java_where_it_is_installed() {
-    if is_installed("javac -version") {
-        let folder = Folder::new("java", "process/libraries/java");
-        folder.run("javac -J-XX:TieredStopAtLevel=1 *.java", 0, &[]);
-        examples_pass(&folder, ["java -cp . Echo", "java -cp . Broadcast", "java -cp . Election"]);
-        starter_passes(&folder, "java");
-    }
+#[ignore = "needs Java"]
+fn java() {
+    let folder = Folder::new("java", "process/libraries/java");
+    folder.run("javac -J-XX:TieredStopAtLevel=1 *.java", 0, &[]);
+    examples_pass(&folder, ["java -cp . Echo", "java -cp . Broadcast", "java -cp . Election"]);
+    starter_passes(&folder, "java");
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn go_where_it_is_installed() {
-    if is_installed("go version") {
-        let folder = Folder::new("go", "process/libraries/go");
-        folder.run("go build -o bin/ ./...", 0, &[]);
-        examples_pass(&folder, ["bin/echo", "bin/broadcast", "bin/election"]);
-        starter_passes(&folder, "go");
-    }
+#[ignore = "needs Go"]
+fn go() {
+    let folder = Folder::new("go", "process/libraries/go");
+    folder.run("go build -o bin/ ./...", 0, &[]);
+    examples_pass(&folder, ["bin/echo", "bin/broadcast", "bin/election"]);
+    starter_passes(&folder, "go");
 }

@@ -1,4 +1,4 @@
-//! Nodes that are programs, as users run them. The tests need `python3`. Java and Go are tested where they are installed.
+//! Nodes that are programs, as users run them. The tests need `python3`.
 #![cfg(unix)]
 
 mod bad_nodes;

@@ -6,7 +6,6 @@ use orrery_process::lab::{Layout, Part, Rule, Trial, story};
 use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};
-use crate::tools::is_installed;
 
 const FIXTURE: &str = "tui/tests/processes/go/lab";
 
@@ -33,11 +32,8 @@ const TWINS: [(&str, &str); 18] = [
 ];
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn each_rule_holds_for_the_fixture_and_fails_for_its_twin() {
-    if !is_installed("go version") {
-        return;
-    }
     let (path, subject) = (format!("{ROOT}/{FIXTURE}/twins.toml"), orrery_process::subject());
     let scenario = Scenario::from_text(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
     let registry = Registry::default().with(subject.clone());
@@ -62,12 +58,12 @@ fn each_rule_holds_for_the_fixture_and_fails_for_its_twin() {
 }
 
 /// A folder with the fixture in `lab/src`, and with a tester that cannot be built.
-fn lab(name: &str) -> Option<Folder> {
-    let folder = is_installed("go version").then(|| Folder::new(name, FIXTURE))?;
+fn lab(name: &str) -> Folder {
+    let folder = Folder::new(name, FIXTURE);
     folder
         .write("raft/config.go", "package raft\nimport \"absent.example/it\"\nvar t *testing.T\n");
     folder.run("mkdir -p lab/src && mv raft go.mod lab/src", 0, &[]);
-    Some(folder)
+    folder
 }
 
 fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
@@ -78,9 +74,9 @@ fn edit(folder: &Folder, file: &str, old: &str, new: &str) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_failure_is_shrunk_and_reproduced_and_the_lab_stays_as_it_is() {
-    let Some(folder) = lab("lab-2020") else { return };
+    let folder = lab("lab-2020");
     edit(&folder, "raft/raft.go", "6.5840/labrpc", "../labrpc");
     edit(&folder, "raft/raft.go", "choice: -1", "choice: -1, mistake: commitsAlone");
     let files = "find lab -type f -exec cksum {} +";
@@ -95,9 +91,9 @@ fn a_failure_is_shrunk_and_reproduced_and_the_lab_stays_as_it_is() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn the_layout_since_2025_builds_without_its_tester() {
-    let Some(folder) = lab("lab-2025") else { return };
+    let folder = lab("lab-2025");
     edit(&folder, "go.mod", "go 1.21", "go 1.21\nrequire absent.example/it v1.0.0");
     edit(&folder, "raft/persister.go", "package raft", "package tester");
     edit(&folder, "raft/raft.go", "*Persister", "*tester.Persister");
@@ -115,18 +111,18 @@ fn the_layout_since_2025_builds_without_its_tester() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_part_with_a_rule_that_was_not_checked_is_unknown() {
-    let Some(folder) = lab("lab-unchecked") else { return };
+    let folder = lab("lab-unchecked");
     edit(&folder, "raft/raft.go", "RequestVote", "Canvass");
     let parts = ["unknown  elections", "not checked: One Vote"];
     folder.run("cd lab; orrery test elections --seeds 1", 3, &parts);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn bad_input_gets_one_clear_message() {
-    let Some(folder) = lab("lab-2018") else { return };
+    let folder = lab("lab-2018");
     let refuses =
         |line: &str, part| folder.run(&format!("cd lab/src; rm -f go.mod; {line}"), 2, &[part]);
     refuses("orrery test votes", "it has elections, log, persistence, snapshots");
@@ -141,23 +137,18 @@ fn bad_input_gets_one_clear_message() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_module_with_goroutines_gets_its_journal_back() {
-    if is_installed("go version") {
-        Folder::new("go-journal", "tui/tests/processes/go/journal").run(
-            "orrery run restart.toml",
-            0,
-            &[],
-        );
-    }
+    Folder::new("go-journal", "tui/tests/processes/go/journal").run(
+        "orrery run restart.toml",
+        0,
+        &[],
+    );
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_crash_erases_only_a_vote_that_was_never_sent() {
-    if !is_installed("go version") {
-        return;
-    }
     let folder = Folder::new("lab-crashes", "tui/tests/processes/go/votes");
     folder.run("orrery run late-vote.toml", 0, &[]);
     folder.run("orrery run two-winners.toml", 1, &["a term has two leaders"]);
@@ -165,11 +156,8 @@ fn a_crash_erases_only_a_vote_that_was_never_sent() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_lab_of_2017_runs_and_a_long_delay_exposes_its_stale_check() {
-    if !is_installed("go version") {
-        return;
-    }
     let folder = format!("{ROOT}/tui/tests/processes/go/relock");
     let layout = Layout::around(folder.as_ref()).unwrap().unwrap();
     let subject = orrery_process::subject();
@@ -189,8 +177,9 @@ fn a_lab_of_2017_runs_and_a_long_delay_exposes_its_stale_check() {
 }
 
 #[test]
+#[ignore = "needs Go"]
 fn an_empty_snapshot_gets_one_line() {
-    let Some(folder) = lab("lab-not-begun") else { return };
+    let folder = lab("lab-not-begun");
     let empty = ") Snapshot(int, []byte) {\n\t// Later.\n\n}\n\nfunc (rf *Raft) unused(";
     edit(&folder, "raft/raft.go", ") Snapshot(", empty);
     let parts = ["Testing your Raft in", "not begun: `Snapshot` is empty"];

@@ -14,8 +14,9 @@ fn start<const N: usize>(folder: &Folder, nodes: [(&str, u32); N], options: &str
 /// Waits until a node has given this warning, and forgets all warnings.
 #[track_caller]
 fn warned(folder: &Folder, text: &str) {
-    let wait =
-        format!("for _ in $(seq 600); do grep -q '{text}' warnings && break; sleep 0.1; done");
+    let wait = format!(
+        "n=0; until grep -q '{text}' warnings || [ $n = 600 ]; do n=$((n + 1)); sleep 0.1; done"
+    );
     folder.run(&format!("{wait}; cat warnings; : > warnings"), 0, &[text]);
 }
 

@@ -1,17 +1,14 @@
 //! A node in Go gives the same run whether it is compiled or interpreted. `.ci/runtimes` runs these tests.
 
 use crate::processes::support::Folder;
-use crate::tools::is_installed;
 
 const RUN: &str = "orrery run maelstrom/broadcast --node-count 2 --time-limit 3 --nemesis-interval 1 --set settle=1";
 const CACHE: &str = "export XDG_CACHE_HOME=\"$PWD/cache\";";
 
 #[test]
 #[cfg_attr(not(feature = "wasmtime"), ignore = "needs the feature wasmtime")]
+#[cfg_attr(feature = "wasmtime", ignore = "needs Go")]
 fn reports_are_equal_on_both_runtimes() {
-    if !is_installed("go tool dist list | grep wasip1") {
-        return;
-    }
     let folder = Folder::new("runtimes", "process/unmodified/go");
     folder.run("cp -R \"$ROOT\"/tui/tests/processes/go/. .", 0, &[]);
     folder.run(

@@ -1,17 +1,16 @@
 //! Programs in Go and JavaScript that know nothing of Orrery, in simulated time.
 
 use crate::processes::support::{Folder, token};
-use crate::tools::is_installed;
 
 const BROADCAST: &str = "maelstrom/broadcast --node-count 2 --time-limit 3 --nemesis partition --nemesis-interval 1 \
                          --set settle=1 --turns";
 const IDS: &str = "maelstrom/unique-ids --node-count 2 --time-limit 2 --turns";
 
 #[track_caller]
-fn go(name: &str) -> Option<Folder> {
+fn go(name: &str) -> Folder {
     let folder = Folder::new(name, "process/unmodified/go");
     folder.run("cp -R \"$ROOT\"/tui/tests/processes/go/. .", 0, &[]);
-    is_installed("go tool dist list | grep wasip1").then_some(folder)
+    folder
 }
 
 /// The digest of a run that must pass.
@@ -22,9 +21,9 @@ fn digest(folder: &Folder, arguments: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_go_folder_is_built_and_its_failure_shrinks() {
-    let Some(folder) = go("go-flood") else { return };
+    let folder = go("go-flood");
     let line = format!("orrery run {BROADCAST} --bin flood --shrink");
     let text = folder.run(&line, 1, &["shrunk  no lost messages", "-> 2\n"]);
     folder.run(&format!("orrery replay {}", token(&text)), 1, &["no lost messages"]);
@@ -32,27 +31,28 @@ fn a_go_folder_is_built_and_its_failure_shrinks() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn goroutines_timers_maps_and_random_numbers_follow_the_seed() {
-    let Some((here, there)) = go("go-here").zip(go("go there")) else { return };
+    let here = go("go-here");
+    let there = go("go there");
     let run = format!("{BROADCAST} --bin 'go run ./styles plain'");
     assert_eq!(digest(&here, &run), digest(&there, &run));
     here.run(&format!("orrery sweep {IDS} --bin 'styles/main.go plain' --seeds 0..2"), 0, &[]);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_go_program_may_spin_await_signals_and_open_a_log() {
-    let Some(folder) = go("go-habits") else { return };
+    let folder = go("go-habits");
     digest(&folder, &format!("{BROADCAST} --bin './styles busy'"));
     digest(&folder, &format!("{BROADCAST} --bin './styles daemon'"));
     assert_eq!(folder.run("find . -name node.log", 0, &[]), "");
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_long_loop_is_no_busy_wait_and_a_failure_names_a_paused_one() {
-    let Some(folder) = go("go-loops") else { return };
+    let folder = go("go-loops");
     let run = |arguments: &str| {
         format!(
             "orrery run maelstrom/echo --turns --node-count 1 --time-limit 1 --rate 3 --bin './loops {arguments}'"
@@ -65,9 +65,9 @@ fn a_long_loop_is_no_busy_wait_and_a_failure_names_a_paused_one() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_go_node_has_its_own_files_and_process_id() {
-    let Some(folder) = go("go-system") else { return };
+    let folder = go("go-system");
     let text = folder.run(&format!("orrery run {IDS} --bin ./system"), 0, &[]);
     assert!(!text.contains("Getpid"), "{text}");
     let build = "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o node.wasm ./system";
@@ -81,9 +81,9 @@ fn a_go_node_has_its_own_files_and_process_id() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_module_that_cannot_continue_says_why() {
-    let Some(folder) = go("go-limits") else { return };
+    let folder = go("go-limits");
     folder.run(
         "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o node.wasm ./styles",
         0,
@@ -103,9 +103,9 @@ fn a_module_that_cannot_continue_says_why() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Go"]
 fn a_module_with_the_library_keeps_its_roles_and_its_journal() {
-    let Some(folder) = go("go-library") else { return };
+    let folder = go("go-library");
     folder.run("cp -R \"$ROOT\"/process/libraries/go/. .", 0, &[]);
     folder.run("orrery run process/election --command ./election", 0, &["leader"]);
 }
@@ -131,11 +131,8 @@ fn a_file_that_is_no_program_for_wasi_is_refused() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Node.js"]
 fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
-    if !is_installed("node --version") {
-        return;
-    }
     let folder = Folder::new("node js", "tui/tests/processes/js");
     // Each run also repeats its turns in new processes, and compares them.
     for style in ["interval", "promises", "busy"] {
@@ -152,11 +149,8 @@ fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs Node.js"]
 fn a_call_of_node_js_is_simulated_or_named() {
-    if !is_installed("node --version") {
-        return;
-    }
     let folder = Folder::new("node-calls", "tui/tests/processes/js");
     for (arguments, code, part) in [
         ("stdin file timers", 0, "pass"),

@@ -18,7 +18,10 @@ fn pre_vote_deadlocks_only_with_the_bug_and_the_upgrade() {
 fn commands_refuse_upgrades_that_they_cannot_make() {
     let folder = Folder::new("upgrade-refused", "examples/upgrades");
     folder.run("orrery explore pre-vote.toml", 2, &["cannot upgrade nodes"]);
-    folder.run("timeout 20 orrery serve pre-vote.toml", 2, &["only the simulator can upgrade"]);
+    // The alarm ends a server that does start.
+    let limit = "import os, signal, sys; signal.alarm(20); os.execvp(sys.argv[1], sys.argv[1:])";
+    let serve = format!("python3 -c '{limit}' orrery serve pre-vote.toml");
+    folder.run(&serve, 2, &["only the simulator can upgrade"]);
     folder.run("orrery run pre-vote.toml --set new_version.prevote=true", 2, &["`pre_vote`?"]);
     folder.run("orrery run raft/election --set new_version.pre_vote=true", 3, &["no node runs"]);
     folder.run("orrery run mutex/chaos --set new_version.entries=2", 2, &["has no restarts"]);

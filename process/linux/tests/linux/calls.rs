@@ -1,6 +1,7 @@
-//! Each program must print in a machine what it prints on real Linux.
+//! Each program must print in a machine what it prints on real Linux. The folder `expected` stores that output.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::sync::LazyLock;
 
 use orrery_linux::Source;
@@ -30,14 +31,36 @@ fn differences(real: &[String], run: &mut Run) -> Vec<String> {
     found
 }
 
-fn compare(program: &str) -> Option<Comparison> {
-    let folder = Folder::with(program)?;
+fn stored_path(program: &str) -> String {
+    format!("{}/tests/linux/expected/{program}.txt", env!("CARGO_MANIFEST_DIR"))
+}
+
+fn stored_output(program: &str) -> Vec<String> {
+    fs::read_to_string(stored_path(program)).unwrap().lines().map(String::from).collect()
+}
+
+#[expect(clippy::disallowed_methods, reason = "a developer asks for the update")]
+fn assert_host_prints_stored_output(program: &str) {
+    let real = Folder::with(program).run_for_real(program);
+    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+        fs::write(stored_path(program), real.join("\n") + "\n").unwrap();
+    }
+    let stored = stored_output(program);
+    let advice = "after an edit of the program, run this test with UPDATE_GOLDEN=1";
+    for (real, stored) in real.iter().zip(&stored) {
+        assert_eq!(real, stored, "{advice}");
+    }
+    assert_eq!(real.len(), stored.len(), "{advice}");
+}
+
+fn compare(program: &str) -> Comparison {
+    let folder = Folder::with(program);
     let before = folder.snapshot();
     let mut spec = folder.spec(&format!("./{program}"));
     spec.shows_calls = true;
     let mut runs: Vec<_> = (1..=SEEDS).map(|seed| Run::with(spec.clone(), seed, vec![])).collect();
     assert!(folder.snapshot() == before, "a real file has changed");
-    let real = folder.run_for_real(program);
+    let real = stored_output(program);
     let shown = runs[0].lines_of(Source::Orrery);
     let calls = shown
         .iter()
@@ -45,7 +68,7 @@ fn compare(program: &str) -> Option<Comparison> {
         .map(String::from)
         .collect();
     let mut all = runs.iter_mut().map(|run| differences(&real, run));
-    Some(Comparison { differences: all.find(|found| !found.is_empty()).unwrap_or_default(), calls })
+    Comparison { differences: all.find(|found| !found.is_empty()).unwrap_or_default(), calls }
 }
 
 /// Each gives the threads another order.
@@ -53,17 +76,23 @@ const SEEDS: u64 = 2;
 
 macro_rules! programs {
     ($($name:ident)*) => {
-        static ALL: &[&LazyLock<Option<Comparison>>] = &[$(&$name::RESULT),*];
+        static ALL: &[&LazyLock<Comparison>] = &[$(&$name::RESULT),*];
 
         $(mod $name {
             use super::*;
 
-            pub(super) static RESULT: LazyLock<Option<Comparison>> = LazyLock::new(|| compare(stringify!($name)));
+            pub(super) static RESULT: LazyLock<Comparison> = LazyLock::new(|| compare(stringify!($name)));
 
             #[test]
+            #[ignore = "needs tracing"]
             fn as_on_linux() {
-                let Some(Comparison { differences, .. }) = &*RESULT else { return };
-                assert!(differences.is_empty(), "{}", differences.join("\n"));
+                assert!(RESULT.differences.is_empty(), "{}", RESULT.differences.join("\n"));
+            }
+
+            #[test]
+            #[ignore = "needs the host's kernel"]
+            fn the_host_prints_the_stored_output() {
+                assert_host_prints_stored_output(stringify!($name));
             }
         })*
     };
@@ -74,12 +103,12 @@ programs! {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn each_call_of_the_table_is_made() {
     // The real one could take minutes, so it has a test of its own.
     let mut made = BTreeSet::from(["sync"]);
     // The other tests begin at the front. In the same order, this one would only wait for them.
     for comparison in ALL.iter().rev() {
-        let Some(comparison) = &***comparison else { return };
         made.extend(comparison.calls.iter().map(String::as_str));
     }
     let table = include_str!("../../src/tracer/calls/mod.rs").split("Sysno::").skip(1);
@@ -94,8 +123,9 @@ fn each_call_of_the_table_is_made() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn sync_makes_all_files_durable() {
-    let Some(folder) = Folder::new() else { return };
+    let folder = Folder::new();
     let run = Run::of(folder.spec("mkdir -p a/b; echo old > a/b/c; sync; echo new > a/b/c"));
     assert_eq!(run.restart(folder.spec("cat a/b/c")).output(), ["old"]);
 }

@@ -12,8 +12,9 @@ fn ask(folder: &Folder, client: &str) -> Run {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_client_is_used_again_or_started_again() {
-    let Some(folder) = Folder::new() else { return };
+    let folder = Folder::new();
     assert_eq!(
         ask(&folder, "while read line; do all=$all$line; echo $all; done").replies,
         ["a", "ab", "abc"]
@@ -22,8 +23,9 @@ fn a_client_is_used_again_or_started_again() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_client_must_reply_before_it_ends() {
-    let Some(folder) = Folder::new() else { return };
+    let folder = Folder::new();
     for client in
         ["true", "read line; echo $line; read line", "read line; echo $line; sleep 1; false"]
     {

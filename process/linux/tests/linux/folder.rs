@@ -1,38 +1,19 @@
 //! A temporary folder with a compiled program and a few files.
 
 use std::fs;
-use std::io::{Write as _, stderr};
 use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use orrery_linux::{HOME, Spec, check_system};
+use orrery_linux::{HOME, Spec};
 use tempfile::TempDir;
 
 const PATH: &str = "/usr/bin:/bin";
 
 pub(crate) struct Folder(TempDir);
 
-/// Otherwise the test is skipped: this says so, and fails if `CI` is set.
-#[expect(clippy::disallowed_methods, reason = "the machine decides which tests can run")]
-fn can_trace() -> bool {
-    let Err(reason) = check_system() else { return true };
-    assert!(std::env::var_os("CI").is_none(), "CI skips no test, but {reason}");
-    // The test runner would hide what `eprintln!` prints.
-    let _ = writeln!(
-        stderr(),
-        "skipped: {}, because {reason}",
-        std::thread::current().name().unwrap_or("a test")
-    );
-    false
-}
-
 impl Folder {
-    /// `None` where programs cannot be traced.
-    pub(crate) fn new() -> Option<Self> {
-        if !can_trace() {
-            return None;
-        }
+    pub(crate) fn new() -> Self {
         let folder = Self(TempDir::new().unwrap());
         for name in ["a", "b", "c", "d", "e", "f", "g", "one/x", "two/x"] {
             let file = folder.path().join("real").join(name);
@@ -40,16 +21,16 @@ impl Folder {
             fs::write(file, name).unwrap();
         }
         symlink("a", folder.path().join("real/link")).unwrap();
-        Some(folder)
+        folder
     }
 
-    pub(crate) fn with(program: &str) -> Option<Self> {
-        let folder = Self::new()?;
+    pub(crate) fn with(program: &str) -> Self {
+        let folder = Self::new();
         let source = format!("{}/tests/linux/programs/{program}.c", env!("CARGO_MANIFEST_DIR"));
         let mut compiler = Command::new("cc");
         compiler.args(["-w", "-pthread", &source, "-o", program]).current_dir(folder.path());
         assert!(compiler.status().expect("`cc` links Rust programs too").success());
-        Some(folder)
+        folder
     }
 
     pub(crate) fn path(&self) -> &Path {

@@ -11,8 +11,9 @@ use crate::engine::Run;
 use crate::folder::{Folder, spec_in};
 
 #[test]
+#[ignore = "needs tracing"]
 fn processes_hold_no_real_descriptor_and_end_with_their_machine() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     let run = Run::of(folder.spec("./deeds linger"));
     assert_eq!(run.output(), ["ready", "ready"]);
     let processes = folder.processes();
@@ -27,6 +28,7 @@ fn processes_hold_no_real_descriptor_and_end_with_their_machine() {
 /// The test starts itself again, to have a process that it can kill.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "these processes are real")]
+#[ignore = "needs tracing"]
 fn processes_end_when_orrery_is_killed() {
     const FOLDER: &str = "ORRERY_TEST_FOLDER";
     if let Some(folder) = std::env::var_os(FOLDER) {
@@ -35,9 +37,9 @@ fn processes_end_when_orrery_is_killed() {
         stdin().lines().next();
         return;
     }
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     let mut command = Command::new(std::env::current_exe().unwrap());
-    command.arg("processes_end_when_orrery_is_killed").env(FOLDER, folder.path());
+    command.args(["--ignored", "processes_end_when_orrery_is_killed"]).env(FOLDER, folder.path());
     let mut orrery = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     assert!(
         BufReader::new(orrery.stdout.as_mut().unwrap())
@@ -57,8 +59,9 @@ fn processes_end_when_orrery_is_killed() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn real_listeners_see_nothing() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     let tcp = TcpListener::bind("127.0.0.1:0").unwrap();
     let udp = UdpSocket::bind("127.0.0.1:0").unwrap();
     let unix = UnixListener::bind(folder.path().join("socket")).unwrap();
@@ -78,8 +81,10 @@ fn real_listeners_see_nothing() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn no_path_leads_out_of_what_a_machine_sees() {
-    let (Some(folder), Some(other)) = (Folder::new(), Folder::new()) else { return };
+    let folder = Folder::new();
+    let other = Folder::new();
     let name = other.path().file_name().unwrap().display();
     let outside = other.path().display();
     symlink(other.path(), folder.path().join("absolute")).unwrap();
@@ -104,8 +109,9 @@ fn no_path_leads_out_of_what_a_machine_sees() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn synced_changes_of_real_files_outlast_restarts() {
-    let Some(folder) = Folder::new() else { return };
+    let folder = Folder::new();
     let before = folder.snapshot();
     let mut run = Run::of(folder.spec("cd real; rm -r a one; mv b z; echo + >> c; sync . c"));
     assert!(run.output().is_empty());
@@ -118,8 +124,9 @@ fn synced_changes_of_real_files_outlast_restarts() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_power_failure_undoes_unsynced_changes_of_real_files() {
-    let Some(folder) = Folder::new() else { return };
+    let folder = Folder::new();
     let run = Run::of(folder.spec("cd real; rm a; mv b z; mv link l; echo + >> c"));
     let run = run.restart(folder.spec("cd real; echo *; cat a b c; echo"));
     assert_eq!(run.output(), ["a b c d e f g link one two", "abc"]);

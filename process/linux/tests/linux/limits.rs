@@ -9,38 +9,43 @@ use crate::engine::Run;
 use crate::folder::Folder;
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_failed_command_has_its_status() {
-    let Some(folder) = Folder::new() else { return };
+    let folder = Folder::new();
     Run::of(folder.spec("exit 3")).assert_end(Cause::CommandFailed(3), &["3"]);
     Run::of(folder.spec("kill -9 $$")).assert_end(Cause::CommandFailed(137), &[]);
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn an_unknown_call_is_named() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     Run::of(folder.spec("./deeds unknown"))
         .assert_end(Cause::NotSimulated, &["deeds", "`mq_getsetattr`"]);
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_spinning_thread_is_named_with_its_place() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     let mut spec = folder.spec("./deeds count");
     spec.spin_limit = Duration::from_millis(100);
     Run::of(spec).assert_end(Cause::Spins, &["deeds", "count_for_ever"]);
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn processor_time_is_limited() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     let mut spec = folder.spec("./deeds compute");
     spec.limits.cpu_seconds = 1;
     Run::of(spec).assert_end(Cause::Limit, &["processor time"]);
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn memory_and_processes_and_lines_are_limited() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     for (deed, word) in [
         ("allocate", "memory"),
         ("store", "memory"),
@@ -61,8 +66,9 @@ fn memory_and_processes_and_lines_are_limited() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn the_size_of_files_is_limited() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     for way in 0..3 {
         let mut spec = folder.spec(&format!("./deeds grow {way}"));
         assert_eq!(Run::of(spec.clone()).output(), ["67108864"]);
@@ -72,8 +78,9 @@ fn the_size_of_files_is_limited() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn the_image_of_a_disk_has_no_zeros() {
-    let Some(folder) = Folder::with("deeds") else { return };
+    let folder = Folder::with("deeds");
     let run = Run::of(folder.spec("./deeds grow 0; sync . large; echo > unsynced"));
     let run = run.restart(folder.spec("wc -c large"));
     assert_eq!(run.output(), ["67108864 large"]);

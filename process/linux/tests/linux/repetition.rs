@@ -4,10 +4,10 @@ use crate::engine::Run;
 use crate::folder::Folder;
 
 #[test]
+#[ignore = "needs tracing"]
 fn two_runs_are_equal_even_in_different_folders() {
-    let (Some(one), Some(other)) = (Folder::with("observer"), Folder::with("observer")) else {
-        return;
-    };
+    let one = Folder::with("observer");
+    let other = Folder::with("observer");
     let run = Run::of(one.spec("./observer"));
     let again = Run::of(other.spec("./observer"));
     assert_eq!(run.output().last(), Some(&"race ends with 0"));
@@ -29,8 +29,9 @@ fn two_runs_are_equal_even_in_different_folders() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_loop_that_changes_nothing_waits_and_repeats() {
-    let Some(folder) = Folder::with("spinner") else { return };
+    let folder = Folder::with("spinner");
     let mut spec = folder.spec("./spinner");
     spec.shows_calls = true;
     let run = Run::of(spec.clone());
@@ -43,8 +44,9 @@ fn a_loop_that_changes_nothing_waits_and_repeats() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn busy_threads_do_not_keep_a_lock_from_others() {
-    let Some(folder) = Folder::with("contention") else { return };
+    let folder = Folder::with("contention");
     for arguments in ["1 0", "1 1", "3 1"] {
         let run = Run::of(folder.spec(&format!("./contention {arguments}")));
         let millis: u32 = run.output().concat().parse().unwrap();

@@ -30,6 +30,7 @@ fn the_kit_installs_the_wheel_for_linux() {
 }
 
 #[test]
+#[ignore = "needs bash and install"]
 fn the_autograder_gives_the_same_results_as_grade() {
     let class = Class::new("hidden_factor = 1");
     class.submit("ada", "pass");
@@ -53,6 +54,7 @@ fn the_autograder_gives_the_same_results_as_grade() {
 }
 
 #[test]
+#[ignore = "needs bash and install"]
 fn the_autograder_keeps_its_secrets_without_landlock() {
     let class = Class::new("hidden_factor = 1");
     export(&class);
@@ -84,6 +86,7 @@ fn the_autograder_keeps_its_secrets_without_landlock() {
 }
 
 #[test]
+#[ignore = "needs install"]
 fn the_plain_workflow_runs_the_public_tests() {
     let class = Class::new("hidden_factor = 1");
     class.submit("ada", "pass");
@@ -101,9 +104,10 @@ fn the_plain_workflow_runs_the_public_tests() {
 }
 
 #[test]
+#[ignore = "needs bash and install"]
 fn the_workflow_reports_partial_points_without_the_secret() {
     let class = Class::new("hidden_factor = 1");
-    class.shell("sed -i 's/seeds = 1/seeds = 10/' mini/assignment.toml");
+    class.shell("sed -i.old 's/seeds = 1/seeds = 10/' mini/assignment.toml; rm mini/*.old");
     class.submit("ada", "if random.random() < 0.5: return");
     export(&class);
     class.exits(1, &format!("grep -r -e {SECRET} -e 'import os, random' export/mini/classroom"));
@@ -117,7 +121,8 @@ fn the_workflow_reports_partial_points_without_the_secret() {
         cp in/mini/ada/node.py export/mini/classroom; cd export/mini/classroom; {}",
         steps.join("\n")
     ));
-    let result: Json = class.shell("sed s/^says-it=// outputs | base64 -d").parse().unwrap();
+    let result: Json =
+        class.shell("sed s/^says-it=// outputs | python3 -m base64 -d").parse().unwrap();
     let tests = result["tests"].as_array().unwrap();
     let points: u64 = tests.iter().map(|test| test["score"].as_u64().unwrap()).sum();
     assert!((1..10).contains(&points) && result["max_score"] == 10, "{result}");

@@ -58,49 +58,50 @@ fn a_reply_that_the_tests_accept_costs_no_point() {
     desk.run("test increasing --seeds 1", 0);
 }
 
+/// Inserts each statement into the skeleton, in front of `before`. The hint must quote it.
+#[cfg(unix)]
+fn hint_shows_the_line(language: Language, before: &str, statements: &[&str]) {
+    let desk = Desk::new().start(&format!("echo --in {language}"));
+    let skeleton = desk.read(language.main_file());
+    for statement in statements {
+        desk.write(
+            language.main_file(),
+            &skeleton.replacen(before, &format!("{statement} {before}"), 1),
+        );
+        desk.says("hint echo", 0, statement);
+    }
+}
+
 #[test]
 #[cfg(unix)]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn each_language_shows_the_line_of_a_wrong_call_and_of_a_loop() {
-    for (language, probe, before, statements) in [
-        (
-            Language::Python,
-            "python3 -V",
-            "self.reply_error(",
-            &["self.send('x', {});", "while True: pass #"][..],
-        ),
-        (
-            Language::Java,
-            "javac --version",
-            "replyError(",
-            &[r#"send("x", body("a"));"#, "while (epoch == 0) {}"],
-        ),
-        (
-            Language::Go,
-            "go version",
-            "s.ReplyError(",
-            &[r#"s.Send("x", request.Body);"#, "for s.Epoch == 0 {};"],
-        ),
-        (
-            Language::Rust,
-            "rustc -V",
-            r#"cx.reply_error(request, 10, "echo"#,
-            &[r#"cx.send("x", body("a"));"#],
-        ),
-    ] {
-        if !crate::tools::is_installed(probe) {
-            continue;
-        }
-        let desk = Desk::new().start(&format!("echo --in {language}"));
-        let skeleton = desk.read(language.main_file());
-        for statement in statements {
-            desk.write(
-                language.main_file(),
-                &skeleton.replacen(before, &format!("{statement} {before}"), 1),
-            );
-            desk.says("hint echo", 0, statement);
-        }
-    }
+fn python_shows_the_line_of_a_wrong_call_and_of_a_loop() {
+    let statements = ["self.send('x', {});", "while True: pass #"];
+    hint_shows_the_line(Language::Python, "self.reply_error(", &statements);
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "needs Java"]
+fn java_shows_the_line_of_a_wrong_call_and_of_a_loop() {
+    let statements = [r#"send("x", body("a"));"#, "while (epoch == 0) {}"];
+    hint_shows_the_line(Language::Java, "replyError(", &statements);
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "needs Go"]
+fn go_shows_the_line_of_a_wrong_call_and_of_a_loop() {
+    let statements = [r#"s.Send("x", request.Body);"#, "for s.Epoch == 0 {};"];
+    hint_shows_the_line(Language::Go, "s.ReplyError(", &statements);
+}
+
+#[test]
+#[cfg(unix)]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn rust_shows_the_line_of_a_wrong_call() {
+    let statements = [r#"cx.send("x", body("a"));"#];
+    hint_shows_the_line(Language::Rust, r#"cx.reply_error(request, 10, "echo"#, &statements);
 }
 
 #[test]

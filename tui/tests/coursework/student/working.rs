@@ -10,28 +10,40 @@ use super::Desk;
 
 const ECHO: &str = r#"self.reply_error(request, 10, "echo is not written yet")"#;
 
+fn skeleton_runs_and_tokens_rebuild_it(language: Language) {
+    let desk = Desk::new().start(&format!("echo --in {language}"));
+    let failure = &desk.failing("echo")["failure"];
+    assert!(failure["story"].to_string().contains("echo is not written yet"), "{failure}");
+    desk.replays(&failure["token"], "availability");
+    desk.replays(&failure["saved"]["token"], "availability");
+    if language == Language::Rust {
+        desk.write(language.main_file(), "nonsense");
+        desk.says(&format!("replay {}", failure["token"].as_str().unwrap()), 2, "does not compile");
+    }
+}
+
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn skeletons_run_and_tokens_rebuild_them() {
-    let probes = ["python3 --version", "javac --version", "go version", "rustc --version"];
-    for (language, probe) in Language::ALL.into_iter().zip(probes) {
-        if !crate::tools::is_installed(probe) {
-            continue;
-        }
-        let desk = Desk::new().start(&format!("echo --in {language}"));
-        let failure = &desk.failing("echo")["failure"];
-        assert!(failure["story"].to_string().contains("echo is not written yet"), "{failure}");
-        desk.replays(&failure["token"], "availability");
-        desk.replays(&failure["saved"]["token"], "availability");
-        if language == Language::Rust {
-            desk.write(language.main_file(), "nonsense");
-            desk.says(
-                &format!("replay {}", failure["token"].as_str().unwrap()),
-                2,
-                "does not compile",
-            );
-        }
-    }
+fn the_python_skeleton_runs_and_tokens_rebuild_it() {
+    skeleton_runs_and_tokens_rebuild_it(Language::Python);
+}
+
+#[test]
+#[ignore = "needs Java"]
+fn the_java_skeleton_runs_and_tokens_rebuild_it() {
+    skeleton_runs_and_tokens_rebuild_it(Language::Java);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn the_go_skeleton_runs_and_tokens_rebuild_it() {
+    skeleton_runs_and_tokens_rebuild_it(Language::Go);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_rust_skeleton_runs_and_tokens_rebuild_it() {
+    skeleton_runs_and_tokens_rebuild_it(Language::Rust);
 }
 
 #[test]
