@@ -356,9 +356,9 @@ fn told(error: CaseError) -> String {
 pub(super) fn cargo_command(test: &str) -> String {
     let package = variable("CARGO_PKG_NAME").map(|name| format!(" -p {name}")).unwrap_or_default();
     let name = if test.is_empty() { String::new() } else { format!(" {test}") };
-    let is_ignored = std::env::args().any(|argument| argument.ends_with("ignored"));
+    let given = std::env::args().find(|it| ["--ignored", "--include-ignored"].contains(&&**it));
     let exact = if test.is_empty() { "" } else { " --exact" };
-    let ignored = if is_ignored { " --ignored" } else { "" };
+    let ignored = given.map(|option| format!(" {option}")).unwrap_or_default();
     let options = format!("{exact}{ignored}");
     let options = if options.is_empty() { options } else { format!(" --{options}") };
     format!("cargo test{package}{name}{options}")
