@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::borrowed::Records;
+use orrery_sim::ledger::MessageCount;
+use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::assertion::differs;
 use crate::kv::Operation;
-use crate::undisturbed::{require_elapsed, require_repaired};
+use crate::undisturbed::{require, require_elapsed, require_repaired};
 
 use super::entry::{Entry, Item, Timestamp};
 use super::message::Note;
@@ -198,6 +200,12 @@ pub struct Convergence {
     adopted: SimTime,
     /// The last deletion of each key that is known to be durable.
     deleted: BTreeMap<String, Timestamp>,
+    /// The counts of all messages at the time `disturbed`.
+    #[serde(skip)]
+    messages_before: MessageCount,
+    /// Whether the plan has changed the rate of a clock.
+    #[serde(skip)]
+    has_odd_clocks: bool,
 }
 
 impl Convergence {
@@ -206,7 +214,15 @@ impl Convergence {
         let cycles = 2 * u64::from(nodes.max(2).ilog2() + 1) + 30;
         let settle = anti_entropy.and_then(|period| period.checked_mul_ratio(cycles, 1));
         let (disturbed, adopted) = (SimTime::ZERO, SimTime::ZERO);
-        Self { settle, steps: 1, disturbed, adopted, deleted: BTreeMap::new() }
+        Self {
+            settle,
+            steps: 1,
+            disturbed,
+            adopted,
+            deleted: BTreeMap::new(),
+            messages_before: MessageCount::default(),
+            has_odd_clocks: false,
+        }
     }
 
     /// For sites that prefer nearby partners, so that an update may have to travel this many steps.
@@ -231,7 +247,23 @@ impl Convergence {
         let elapsed =
             |span, since| require_elapsed(span, ("the last change or fault", since), world.now());
         elapsed(across, self.disturbed)
-            .or_else(|_| elapsed(settle, self.disturbed.max(self.adopted)))
+            .or_else(|_| elapsed(settle, self.disturbed.max(self.adopted)))?;
+        let first = values(world, NodeId(1));
+        if world.up().all(|(id, _)| values(world, id) == first) {
+            return Ok(());
+        }
+        self.require_timely_cycles(world)
+    }
+
+    /// The time limit assumes that cycles begin on time, and that most of their messages arrive soon.
+    fn require_timely_cycles(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
+        require(!self.has_odd_clocks, "the plan changes the rate of a clock")?;
+        let total = world.counters().total();
+        let sent = total.sent - self.messages_before.sent;
+        let delivered = total.delivered - self.messages_before.delivered;
+        require(delivered * 3 >= sent * 2, "over a third of the messages do not arrive")?;
+        // By Little's law, a message then travels for over a twentieth of the limit.
+        require(world.in_flight() as u64 * 20 <= sent, "messages take longer than a cycle")
     }
 }
 
@@ -240,12 +272,9 @@ impl Monitor<Site> for Convergence {
         "Convergence"
     }
 
-    fn after(
-        &mut self,
-        step: &Step<Database>,
-        _world: WorldRef<'_, Site>,
-    ) -> Result<(), Violation> {
-        if matches!(step.event, Event::Deed(_)) {
+    fn after(&mut self, step: &Step<Database>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
+        if let Event::Deed(outcome) = &step.event {
+            self.has_odd_clocks |= outcome.kind() == Some(ActionKind::ClockRate);
             self.disturbed = step.time;
         }
         for note in &step.notes {
@@ -258,6 +287,9 @@ impl Monitor<Site> for Convergence {
                     self.note_durable(key, entry);
                 }
             }
+        }
+        if self.disturbed == step.time {
+            self.messages_before = world.counters().total();
         }
         Ok(())
     }
