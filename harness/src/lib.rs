@@ -115,7 +115,7 @@ pub mod node {
 
 /// A registered protocol without its types, for scenario files, the command line and the debugger.
 pub mod subject {
-    pub use crate::find::subject::{Registry, Subject};
+    pub use crate::find::subject::{Registry, Subject, Summarised};
     pub use crate::registered::registered;
     pub use crate::run::case::{CaseError, RunOptions};
     pub use crate::view::session::Illustration;
@@ -131,6 +131,8 @@ pub use support::content::digest_of_bytes;
 pub use support::text;
 #[doc(hidden)]
 pub use support::traceback;
+#[doc(hidden)]
+pub use view::progress;
 pub use view::{
     describe, figure, live, marks, play, recording, scan, scan as lookout, session, standing,
     story, why,

@@ -15,7 +15,7 @@ use crate::explore::{self, Exploration, ExploreOptions};
 use crate::find::hunt::{self, Hunt, HuntOptions};
 use crate::find::saved::Replay;
 use crate::find::shrink::Witness;
-use crate::find::subject::Subject;
+use crate::find::subject::{Subject, Summarised};
 use crate::find::trace::{Trace, trace};
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::codec::{Codec, Transferable};
@@ -30,6 +30,7 @@ use crate::run::runner::Runner;
 use crate::run::statistics;
 use crate::view::live::{self, LiveSession};
 use crate::view::marks::Mark;
+use crate::view::progress::Progress;
 use crate::view::recording::{Line, Recorder, Source};
 use crate::view::session::{Header, Illustration, Row, Session};
 
@@ -103,6 +104,18 @@ impl SubjectOf {
             verdict.apply(&mut report, &mut properties);
         }
         (report, properties)
+    }
+
+    fn conclude_with_checklist(&self, mut runner: Runner) -> (Report, Checklist) {
+        let mut report = runner.conclude();
+        if let Some(verdict) = &self.1
+            && verdict.digest == report.digest
+            && verdict.checklist.verdict() != report.verdict
+        {
+            verdict.apply(&mut report, &mut vec![]);
+            return (report, verdict.checklist.clone());
+        }
+        (report, runner.into_checklist())
     }
 }
 
@@ -197,9 +210,20 @@ impl Subject for SubjectOf {
         wants: &dyn Fn(u64, &Mark) -> bool,
         hear: &mut dyn FnMut(Row),
     ) -> Result<(Report, Vec<PropertyResult>, Illustration), CaseError> {
+        let run = self.run_summarised(case, limit, wants, hear)?;
+        Ok((run.report, run.properties, run.illustration))
+    }
+    fn run_summarised(
+        &self,
+        case: &Case,
+        limit: u64,
+        wants: &dyn Fn(u64, &Mark) -> bool,
+        hear: &mut dyn FnMut(Row),
+    ) -> Result<Summarised, CaseError> {
         let (runner, illustration) = live::run_described(&*self.0, case, limit, wants, hear)?;
+        let progress = Progress::of(&runner);
         let (report, properties) = self.conclude(runner);
-        Ok((report, properties, illustration))
+        Ok(Summarised { report, properties, illustration, progress })
     }
     fn run_with_checklist(
         &self,
@@ -208,15 +232,18 @@ impl Subject for SubjectOf {
     ) -> Result<(Report, Checklist), CaseError> {
         let mut runner = Runner::new(&*self.0, case, options)?;
         runner.run_to_end();
-        let mut report = runner.conclude();
-        if let Some(verdict) = &self.1
-            && verdict.digest == report.digest
-            && verdict.checklist.verdict() != report.verdict
-        {
-            verdict.apply(&mut report, &mut vec![]);
-            return Ok((report, verdict.checklist.clone()));
-        }
-        Ok((report, runner.into_checklist()))
+        Ok(self.conclude_with_checklist(runner))
+    }
+    fn run_with_progress(
+        &self,
+        case: &Case,
+        options: &RunOptions,
+    ) -> Result<(Report, Checklist, Option<Progress>), CaseError> {
+        let mut runner = Runner::new(&*self.0, case, options)?;
+        runner.run_to_end();
+        let progress = Progress::of(&runner);
+        let (report, checklist) = self.conclude_with_checklist(runner);
+        Ok((report, checklist, progress))
     }
     fn trace(&self, case: &Case, events: Range<u64>) -> Result<Trace, CaseError> {
         trace(&*self.0, case, &events)

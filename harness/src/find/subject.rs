@@ -22,6 +22,7 @@ use crate::run::properties::{Checklist, PropertyResult};
 use crate::run::report::{Report, Verdict};
 use crate::view::figure::Figure;
 use crate::view::marks::Mark;
+use crate::view::progress::Progress;
 use crate::view::recording::{Line, Source};
 use crate::view::session::{Header, Illustration, Row, Session};
 
@@ -142,6 +143,17 @@ pub trait Subject: Send + Sync {
         Ok((report, checklist))
     }
 
+    /// Like [`run_with_checklist`](Self::run_with_checklist), with the progress of the run.
+    #[doc(hidden)]
+    fn run_with_progress(
+        &self,
+        case: &Case,
+        options: &RunOptions,
+    ) -> Result<(Report, Checklist, Option<Progress>), CaseError> {
+        let (report, checklist) = self.run_with_checklist(case, options)?;
+        Ok((report, checklist, None))
+    }
+
     /// Runs `case` to its end. Returns what is needed to compare it with another run: the chain of its digests, and the
     /// events whose numbers are in `events`.
     ///
@@ -236,6 +248,19 @@ pub trait Subject: Send + Sync {
         Ok((report, properties, self.illustrate(case, wants, hear)?))
     }
 
+    /// Like [`run_illustrated`](Self::run_illustrated), with the progress of the run.
+    #[doc(hidden)]
+    fn run_summarised(
+        &self,
+        case: &Case,
+        limit: u64,
+        wants: &dyn Fn(u64, &Mark) -> bool,
+        hear: &mut dyn FnMut(Row),
+    ) -> Result<Summarised, CaseError> {
+        let (report, properties, illustration) = self.run_illustrated(case, limit, wants, hear)?;
+        Ok(Summarised { report, properties, illustration, progress: None })
+    }
+
     /// Like [`open`](Self::open), but with no events made yet. The viewer [makes](Session::advance) them step by step,
     /// so that a long run can be viewed while it is being made.
     ///
@@ -270,6 +295,16 @@ pub trait Subject: Send + Sync {
             .map(|it| it.groups())
             .unwrap_or_default()
     }
+}
+
+/// All that the printed report of a run needs.
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Summarised {
+    pub report: Report,
+    pub properties: Vec<PropertyResult>,
+    pub illustration: Illustration,
+    pub progress: Option<Progress>,
 }
 
 /// A choice of release 0.1.0. All variants select the same search.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 
+use orrery_sim::base::{Base, Wait};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::{Completion, Generator};
@@ -124,6 +125,20 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
         world: WorldRef<'_, N>,
         notes: &mut dyn Iterator<Item = NoteEntry<N::Protocol>>,
     ) -> Vec<Option<i64>>;
+    /// As [`Registration::BASE`].
+    #[doc(hidden)]
+    fn base(&self) -> Option<&'static Base> {
+        None
+    }
+    /// As [`Registration::waits`].
+    #[doc(hidden)]
+    fn waits(
+        &self,
+        _world: WorldRef<'_, N>,
+        _notes: &mut dyn Iterator<Item = NoteEntry<N::Protocol>>,
+    ) -> Vec<Wait> {
+        vec![]
+    }
     /// As [`Registration::parts`].
     fn parts(&self) -> Vec<(String, u32)> {
         vec![]
@@ -362,6 +377,16 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         }
         R::statistics(world, &notes.collect::<Vec<_>>())
     }
+    fn base(&self) -> Option<&'static Base> {
+        R::BASE
+    }
+    fn waits(
+        &self,
+        world: WorldRef<'_, R::Node>,
+        notes: &mut dyn Iterator<Item = NoteEntry<<R::Node as Node>::Protocol>>,
+    ) -> Vec<Wait> {
+        R::waits(world, notes)
+    }
     fn is_measured(&self, note: &<<R::Node as Node>::Protocol as Protocol>::Note) -> bool {
         R::is_measured(note)
     }
@@ -507,6 +532,16 @@ impl<N: Testable> Definition for AnyDefinition<N> {
         notes: &mut dyn Iterator<Item = NoteEntry<AnyProtocol>>,
     ) -> Vec<Option<i64>> {
         self.0.measure(world.known(), &mut notes.map(|entry| erased::note(&entry)))
+    }
+    fn base(&self) -> Option<&'static Base> {
+        self.0.base()
+    }
+    fn waits(
+        &self,
+        world: WorldRef<'_, AnyNode>,
+        notes: &mut dyn Iterator<Item = NoteEntry<AnyProtocol>>,
+    ) -> Vec<Wait> {
+        self.0.waits(world.known(), &mut notes.map(|entry| erased::note(&entry)))
     }
     fn is_measured(&self, note: &AnyData) -> bool {
         self.0.is_measured(note.get())

@@ -6,6 +6,7 @@ pub mod live;
 pub mod marks;
 mod network;
 pub mod play;
+pub mod progress;
 pub mod recording;
 pub mod scan;
 pub mod session;

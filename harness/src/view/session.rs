@@ -53,6 +53,16 @@ pub trait Session {
         false
     }
 
+    /// Says that the goals only pin the story of a script. A [fork](Self::fork) then has none.
+    #[doc(hidden)]
+    fn mark_as_script(&mut self) {}
+
+    /// Whether the scenario or the protocol has sentences for the run.
+    #[doc(hidden)]
+    fn has_sentences(&self) -> bool {
+        self.case().is_some_and(|case| !case.narration.is_empty())
+    }
+
     /// The same case in free play, before its first event; `None` if it cannot be repeated. Its notes are told at every
     /// match. It is complete only if no event is pending or a property is violated, so never wait for that.
     fn begin_free_play(&self, _play: FreePlay) -> Option<Box<dyn Session>> {

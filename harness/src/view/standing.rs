@@ -147,7 +147,7 @@ impl Stall {
         // Nothing says which groups a goal needs.
         let has_quorums = runner.world().groups().is_empty();
         let cause = if has_quorums && !faults.is_empty() && !has_core(runner, &view) {
-            Some(Obstacle::TooFew(None))
+            Some(Obstacle::too_few(runner))
         } else {
             unserved_client(&view, runner)
         };
@@ -197,6 +197,12 @@ impl Stall {
     }
 }
 
+impl Obstacle {
+    pub(super) fn too_few(runner: &Runner) -> Self {
+        Self::TooFew(runner.definition().base().and_then(|base| base.needs).map(String::from))
+    }
+}
+
 impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let are = |nodes: &[NodeId]| if nodes.len() == 1 { "is" } else { "are" };
@@ -206,6 +212,14 @@ impl fmt::Display for Obstacle {
             Self::Paused(nodes) => write!(f, "{} {} paused", listed(nodes), are(nodes)),
             Self::FaultyDisk(nodes) => write!(f, "The disk is faulty on {}", listed(nodes)),
             Self::Partition(groups) => match &groups[..] {
+                [one, other] if one.len().min(other.len()) > NAMED => {
+                    write!(
+                        f,
+                        "A partition separates {} from the other {}",
+                        listed(one),
+                        other.len()
+                    )
+                }
                 [one, other] => {
                     write!(f, "A partition separates {} from {}", listed(one), listed(other))
                 }
@@ -231,10 +245,16 @@ impl fmt::Display for Obstacle {
     }
 }
 
-fn listed(nodes: &[NodeId]) -> String {
-    let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
+/// `n1, n2 and n3`, or `12 nodes`.
+#[doc(hidden)]
+pub fn listed(nodes: &[NodeId]) -> String {
+    listed_as(nodes, "nodes")
+}
+
+pub(super) fn listed_as(ids: &[impl ToString], plural: &str) -> String {
+    let names: Vec<String> = ids.iter().map(ToString::to_string).collect();
     match &names[..] {
-        _ if NAMED < names.len() => format!("{} nodes", names.len()),
+        _ if NAMED < names.len() => format!("{} {plural}", names.len()),
         [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
         _ => names.concat(),
     }
@@ -300,7 +320,7 @@ fn unserved_client(view: &WorldView, runner: &Runner) -> Option<Obstacle> {
     waiting_client(view, runner.case().clients.patience.min(length))
 }
 
-fn has_core(runner: &Runner, view: &WorldView) -> bool {
+pub(super) fn has_core(runner: &Runner, view: &WorldView) -> bool {
     let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
     let groups = Cuts::of_view(view).groups(running.map(|node| node.id));
     let (definition, world) = (runner.definition(), runner.world());

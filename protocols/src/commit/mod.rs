@@ -64,6 +64,7 @@
 //!
 #![doc = include_str!("details.md")]
 
+mod base;
 pub mod bugs;
 mod conformance;
 mod context;

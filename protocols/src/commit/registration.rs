@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::{Base, Wait};
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -130,6 +131,10 @@ impl Parameters {
         let before = self.before();
         let participants = self.participants.unwrap_or_else(|| nodes.saturating_sub(before));
         let needed = (before + participants).max(self.coordinating());
+        if nodes == 1 && participants == 0 {
+            let least = before + 1;
+            return Err(format!("`nodes` is 1, which leaves no participant: use {least} or more"));
+        }
         if participants == 0 || nodes < needed {
             return Err(format!(
                 "{nodes} nodes are too few for {participants} participants: use {} or more",
@@ -203,6 +208,7 @@ impl Registration for Commit {
         operations: Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
+    const BASE: Option<&'static Base> = Some(&super::base::BASE);
     const BUGS: &'static [Bug] = bugs::BUGS;
     const MOMENTS: &'static [&'static str] = &[
         "note Voted",
@@ -264,6 +270,13 @@ impl Registration for Commit {
     /// All participants, because the accounts exist only there, and all coordinators, because only the coordinator of a
     /// transaction knows its outcome. Three-phase commit only needs one coordinator, as a contact for clients. Paxos
     /// Commit needs a majority of the acceptors.
+    fn waits(
+        world: WorldRef<'_, Site>,
+        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
+    ) -> Vec<Wait> {
+        super::base::waits(world, notes)
+    }
+
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         let Ok(settings) = parameters.settings(nodes) else { return false };
         let acceptors = settings.acceptors.iter().filter(|id| set.contains(id)).count();

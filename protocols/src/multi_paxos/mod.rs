@@ -78,6 +78,7 @@
 #![doc = include_str!("details.md")]
 
 mod acceptor;
+mod base;
 pub mod bugs;
 pub mod configuration;
 mod conformance;

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::{Base, Wait};
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -182,6 +183,7 @@ impl Registration for MultiPaxos {
         operations: kv::Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
+    const BASE: Option<&'static Base> = Some(&super::base::BASE);
     const BUGS: &'static [Bug] = bugs::BUGS;
     const MOMENTS: &'static [&'static str] = &[
         "become candidate",
@@ -240,6 +242,13 @@ impl Registration for MultiPaxos {
             drift_ppb: if parameters.lease.is_some() { bound } else { 100_000_000 },
             bears_harsh: false,
         }
+    }
+
+    fn waits(
+        world: WorldRef<'_, Server>,
+        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
+    ) -> Vec<Wait> {
+        super::base::waits(world, notes)
     }
 
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

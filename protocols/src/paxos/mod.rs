@@ -63,6 +63,7 @@
 
 pub mod acceptor;
 mod ballot;
+mod base;
 pub mod bugs;
 mod conformance;
 mod figure;

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::{Base, Wait};
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
@@ -134,6 +135,7 @@ impl Registration for Paxos {
         operations: Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
+    const BASE: Option<&'static Base> = Some(&super::base::BASE);
     const BUGS: &'static [Bug] = bugs::BUGS;
     const MOMENTS: &'static [&'static str] = &[
         "note Began",
@@ -186,6 +188,13 @@ impl Registration for Paxos {
 
     /// Each operation proposes a value of its own.
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
+        // With `colour`, each client keeps one value that is easy to follow in a story.
+        if workload.mix.keys().eq(["colour"]) {
+            const COLOURS: [&str; 6] = ["red", "blue", "green", "yellow", "white", "black"];
+            return Ok(Arc::new(|client, _, _| {
+                Some(Operation::Propose { value: COLOURS[client.index() % COLOURS.len()].into() })
+            }));
+        }
         match workload.mix.keys().find(|kind| *kind != "propose") {
             Some(kind) => Err(format!("paxos has no operation `{kind}`: use propose")),
             None => Ok(Arc::new(|client, number, _| {
@@ -214,6 +223,13 @@ impl Registration for Paxos {
     }
 
     /// A majority of the acceptors, and a proposer that may propose.
+    fn waits(
+        world: WorldRef<'_, Process>,
+        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
+    ) -> Vec<Wait> {
+        super::base::waits(world, notes)
+    }
+
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         let acceptors = listed(parameters.acceptors.as_ref(), nodes);
         let able = set.iter().filter(|id| acceptors.contains(id)).count();

@@ -112,6 +112,7 @@
 #![doc = include_str!("details.md")]
 
 pub mod administration;
+mod base;
 pub mod bugs;
 mod by_server;
 mod check_quorum;

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::{Base, Wait};
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -248,6 +249,7 @@ impl Registration for Raft {
         operations: kv::Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
+    const BASE: Option<&'static Base> = Some(&super::base::BASE);
     const BUGS: &'static [Bug] = bugs::BUGS;
     const ADMINISTRATIVE: &'static [&'static str] = administration::Request::NAMES;
     const MOMENTS: &'static [&'static str] = &[
@@ -322,6 +324,13 @@ impl Registration for Raft {
             },
             bears_harsh: parameters.pre_vote && parameters.check_quorum && parameters.sticky,
         }
+    }
+
+    fn waits(
+        world: WorldRef<'_, Server>,
+        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
+    ) -> Vec<Wait> {
+        super::base::waits(world, notes)
     }
 
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

@@ -4,6 +4,7 @@
 //! Control and Recovery in Database Systems*, 1987, cited as BHG. A commit with *N* participants takes 3*N* messages in
 //! three rounds. [`crate::commit`] adds clients, accounts, locks and variants.
 
+mod base;
 mod bugs;
 mod figure;
 mod invariants;
@@ -13,9 +14,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::{Base, Wait};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary};
+use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
 
 use crate::kit::{check_durations, check_nodes, require};
 
@@ -66,6 +68,7 @@ impl Registration for TwoPhaseCommit {
         timers: &["Timeout"],
         ..Vocabulary::EMPTY
     });
+    const BASE: Option<&'static Base> = Some(&base::BASE);
     const BUGS: &'static [Bug] = &[bugs::T20, bugs::T21, bugs::T22];
     const PROBES: &'static [&'static str] = &["both-uncertain"];
     const STATISTICS: &'static [Statistic] = &[];
@@ -91,6 +94,13 @@ impl Registration for TwoPhaseCommit {
     }
 
     /// AC5 promises a decision only when all failures are repaired.
+    fn waits(
+        world: WorldRef<'_, Site>,
+        _notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
+    ) -> Vec<Wait> {
+        base::waits(world)
+    }
+
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() == nodes as usize
     }

@@ -1,5 +1,6 @@
 //! Checks that watch a run, and the registration that lists a protocol's checks.
 
+pub mod base;
 pub(crate) mod erased;
 pub mod monitor;
 pub mod registration;

@@ -12,6 +12,7 @@ use crate::faults::bug::Bug;
 use crate::faults::buggify::Site;
 use crate::faults::ledger::Family;
 use crate::faults::vocabulary::Vocabulary;
+use crate::monitors::base::{Base, Wait};
 use crate::monitors::monitor::{Conformance, Monitor, Summarize};
 use crate::monitors::world_ref::WorldRef;
 use crate::nodes::client::Generator;
@@ -46,6 +47,9 @@ pub trait Registration: Send + Sync + 'static {
     /// The names of its roles, messages, timers, notes and operations. Scenarios and breakpoints that use any other
     /// name are refused. Without a vocabulary, every name is accepted.
     const VOCABULARY: Option<Vocabulary> = None;
+    /// Its usual setting, with its checks and its sentences.
+    #[doc(hidden)]
+    const BASE: Option<&'static Base> = None;
     /// Its planted bugs.
     const BUGS: &'static [Bug] = &[];
     /// The probes that its code has.
@@ -115,6 +119,15 @@ pub trait Registration: Send + Sync + 'static {
         _world: WorldRef<'_, Self::Node>,
         _notes: &[NoteEntry<ProtocolOf<Self>>],
     ) -> Vec<Option<i64>> {
+        vec![]
+    }
+
+    /// The running nodes that cannot go on by themselves at the end of a run. `notes` are the [measured](Self::is_measured) ones.
+    #[doc(hidden)]
+    fn waits(
+        _world: WorldRef<'_, Self::Node>,
+        _notes: &mut dyn Iterator<Item = NoteEntry<ProtocolOf<Self>>>,
+    ) -> Vec<Wait> {
         vec![]
     }
 

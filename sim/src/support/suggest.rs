@@ -1,11 +1,22 @@
 //! Suggests the word that was probably meant.
 
-/// ``did you mean `word`?`` if a candidate is close, otherwise the list of candidates.
+/// The most names that an error lists.
+const LISTED: usize = 5;
+
+/// ``did you mean `word`?`` if a candidate is close. Otherwise it lists up to five, those that contain the word first.
 pub fn did_you_mean<S: AsRef<str>>(word: &str, candidates: &[S], what: &str) -> String {
     match closest(word, candidates) {
         Some(candidate) => format!("did you mean `{candidate}`?"),
         None if candidates.is_empty() => format!("there are no {what}"),
-        None => format!("the {what} are {}", quoted_list(candidates)),
+        None if candidates.len() <= LISTED => format!("the {what} are {}", quoted_list(candidates)),
+        None => {
+            let lower = word.to_lowercase();
+            let parts: Vec<&str> = lower.split(['_', '-', ' ']).filter(|it| it.len() > 2).collect();
+            let mut names: Vec<&str> = candidates.iter().map(AsRef::as_ref).collect();
+            names.sort_by_key(|name| !parts.iter().any(|part| name.to_lowercase().contains(part)));
+            let more = names.len() - LISTED;
+            format!("the {what} are {} and {more} more", quoted_list(&names[..LISTED]))
+        }
     }
 }
 
@@ -53,5 +64,9 @@ mod tests {
             "the actions are `crash`, `restart`, `heal`"
         );
         assert_eq!(did_you_mean::<&str>("x", &[], "knobs"), "there are no knobs");
+        assert_eq!(
+            did_you_mean("timeout", &["a", "b", "c", "d", "e", "vote_timeout"], "keys"),
+            "the keys are `vote_timeout`, `a`, `b`, `c`, `d` and 1 more"
+        );
     }
 }

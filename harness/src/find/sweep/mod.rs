@@ -33,7 +33,7 @@ pub use merge::{merge, merge_results};
 pub use outcome::{Column, Outcome, SweepHeader, Unexpected};
 pub use progress::{ProgressError, is_progress};
 pub use properties::PropertyOfRuns;
-pub use report::{FailedSeed, FamilyOfRuns, Reached, SweepReport, SweepResults};
+pub use report::{FailedSeed, FamilyOfRuns, ProgressOfRuns, Reached, SweepReport, SweepResults};
 pub use shard::Shard;
 pub use summary::Summary;
 
@@ -214,10 +214,11 @@ impl<'a> Sweep<'a> {
                 let case = Case { seed, token: String::new(), ..case.clone() };
                 // Other programs are repeated in every run.
                 let check_purity = place == 0 && subject.traces_programs();
-                let run = subject.run_with_checklist(&case, &RunOptions { check_purity });
-                let outcome = run.map(|(report, checklist)| {
+                let run = subject.run_with_progress(&case, &RunOptions { check_purity });
+                let outcome = run.map(|(report, checklist, progress)| {
                     let outcome = Outcome::of(&header, report, &checklist, token);
-                    Run::new(outcome, checklist.into_results())
+                    let progress = progress.map(|progress| progress.status);
+                    Run { progress, ..Run::new(outcome, checklist.into_results()) }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

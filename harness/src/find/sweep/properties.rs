@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Outcome;
 use crate::compat::rules::is_same_rule;
 use crate::run::properties::{PropertyResult, PropertyStatus};
+use crate::view::progress::Status;
 
 /// A run with the results of its properties. It is a line of a progress file.
 #[derive(Serialize, Deserialize)]
@@ -17,11 +18,13 @@ pub(super) struct Run {
     /// So many results of the run before come first, and are left out of `properties`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeated: Option<usize>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub progress: Option<Status>,
 }
 
 impl Run {
     pub(super) const fn new(outcome: Outcome, properties: Vec<PropertyResult>) -> Self {
-        Self { outcome, properties: Some(properties), repeated: None }
+        Self { outcome, properties: Some(properties), repeated: None, progress: None }
     }
 
     /// Turns the `results` of the run before into those of this one.

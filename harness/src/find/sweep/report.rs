@@ -8,6 +8,7 @@ use orrery_sim::ledger::Family;
 
 use crate::run::properties::Checklist;
 use crate::run::report::Verdict;
+use crate::view::progress::Status;
 
 use super::groups::{self, FailureGroup};
 use super::properties::{PropertyOfRuns, PropertyTotals, Run};
@@ -111,6 +112,36 @@ pub struct SweepResults {
     /// How many runs had each value of the statistic that was asked for.
     #[serde(skip)]
     pub distribution: BTreeMap<i64, u64>,
+    /// How often runs made no progress.
+    pub progress: ProgressOfRuns,
+}
+
+/// The progress of the runs that have reached their end, and had work to do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct ProgressOfRuns {
+    /// Runs in which nobody waited long.
+    pub steady: u64,
+    /// Runs in which no client had a response for a long time, until the service resumed.
+    pub resumed: u64,
+    /// Runs at whose end a node or all clients have waited long.
+    pub blocked: u64,
+    /// The seed of the first of these.
+    pub first_blocked: Option<u64>,
+}
+
+impl ProgressOfRuns {
+    fn add(&mut self, run: &Run) {
+        match run.progress {
+            None => {}
+            Some(Status::Steady) => self.steady += 1,
+            Some(Status::Resumed) => self.resumed += 1,
+            Some(Status::Blocked) => {
+                self.blocked += 1;
+                self.first_blocked.get_or_insert(run.outcome.seed);
+            }
+        }
+    }
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands over a reference")]
@@ -127,6 +158,7 @@ pub(super) struct Totals {
     /// The values of each statistic, by column.
     pub(super) values: Vec<Distribution>,
     pub(super) properties: PropertyTotals,
+    progress: ProgressOfRuns,
     /// The number of runs.
     runs: u64,
     /// Has the runs that were not as expected.
@@ -158,6 +190,7 @@ impl Totals {
             groups: vec![],
             values,
             properties: PropertyTotals::default(),
+            progress: ProgressOfRuns::default(),
             runs: 0,
             checklist: Checklist::default(),
         }
@@ -174,6 +207,7 @@ impl Totals {
     }
 
     pub(super) fn add(&mut self, header: &SweepHeader, run: Run) {
+        self.progress.add(&run);
         let outcome = self.properties.add(run);
         let sum = &mut self.report;
         self.runs += 1;
@@ -248,6 +282,7 @@ impl Totals {
             verdict,
             failure_groups: self.groups,
             distribution: BTreeMap::new(),
+            progress: self.progress,
         }
     }
 }

@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
+use orrery_sim::base::Wait;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::plan::Item;
 use orrery_sim::real::Turn;
@@ -302,6 +303,19 @@ impl Runner {
         match &self.membership {
             Some(membership) => Some(membership.has_core(world)),
             None => self.definition.has_core(world),
+        }
+    }
+
+    /// The running nodes that cannot go on by themselves.
+    pub(crate) fn waits(&self) -> Vec<Wait> {
+        self.definition.waits((&self.world).into(), &mut self.notes.iter().cloned())
+    }
+
+    /// Goes on without the goals of the case.
+    pub(crate) fn drop_goals(&mut self) {
+        if !self.goals.is_empty() {
+            self.goals.clear();
+            Arc::make_mut(&mut self.case).checks.goals.clear();
         }
     }
 

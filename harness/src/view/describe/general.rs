@@ -8,7 +8,7 @@ use crate::run::case::Narration;
 
 /// Whether a note is about whichever event matches: its subject comes from the event, and it relies on no particular node,
 /// client, item of the plan, time or number of matches.
-pub(super) fn is_general(Narration { when, say }: &Narration) -> bool {
+pub fn is_general(Narration { when, say }: &Narration) -> bool {
     say.starts_with('{')
         && when.occurrence == 1
         && when.names().iter().all(|name| matches!(name.who, Who::Role(_)))

@@ -1,6 +1,8 @@
 //! Describes typed steps as text: the rows that users and files see.
 
+mod faults;
 mod general;
+mod narrator;
 mod sentence;
 
 use std::sync::Arc;
@@ -20,7 +22,12 @@ use crate::run::words::{self, Words};
 use crate::view::marks::{FaultWord, Mark, MarkKind};
 use crate::view::session::{EffectKind, Row, RowKind, SentRow};
 
+use narrator::Narrator;
 use sentence::{fill, in_context, plain};
+
+#[doc(hidden)]
+pub use general::is_general;
+pub(crate) use narrator::Pace;
 
 /// Turns the events of one run into rows and marks. [`Describer::look`] must see each event once, in order.
 #[derive(Clone)]
@@ -32,10 +39,11 @@ pub struct Describer {
     occurrences: Vec<Occurrences>,
     /// The place in the plan from which on the items are interventions.
     first_intervention: usize,
-    /// Whether the run has left the scenario's plan. Only general notes are told from then on.
+    /// Whether the run has left the scenario's plan, which can make its notes false.
     has_left_plan: bool,
-    /// Whether this is free play, which has no plan to leave. Each event gets the first note that matches it.
-    pub(super) repeats: bool,
+    /// Tells the run if the scenario has no notes, and after it has left its plan.
+    narrator: Option<Narrator>,
+    pub(super) pace: Pace,
 }
 
 /// Additional information about an event.
@@ -56,12 +64,18 @@ impl Describer {
             narration: narration.into(),
             first_intervention: usize::MAX,
             has_left_plan: false,
-            repeats: false,
+            narrator: None,
+            pace: Pace::Steps,
         }
     }
 
     /// For a run that has not begun.
     pub(crate) fn of(runner: &Runner) -> Self {
+        Self { narrator: Some(Narrator::of(runner)), ..Self::of_notes(runner) }
+    }
+
+    /// The same, but it tells only the scenario's own notes.
+    pub(crate) fn of_notes(runner: &Runner) -> Self {
         let case = runner.case();
         Self {
             first_intervention: case.plan.items.len().saturating_sub(case.interventions.len()),
@@ -90,14 +104,24 @@ impl Describer {
     }
 
     fn narrate<N: Node>(&mut self, world: &World<N>) -> Vec<String> {
-        if self.repeats {
+        // Free play has no plan to leave. Each event gets the first note that matches it.
+        if self.pace == Pace::FreePlay {
             let note = self.narrate_again(world);
+            let note = note.or_else(|| self.narrator.as_mut()?.tell(world, Pace::FreePlay));
             return sentence::with_request(world, note).into_iter().collect();
         }
         if let Event::Deed(ActionOutcome { item: Some(place), .. }) = world.last().event {
             self.has_left_plan |= self.first_intervention <= place;
         }
-        let applies = |narration| !self.has_left_plan || general::is_general(narration);
+        if let Some(narrator) = &mut self.narrator
+            && (self.has_left_plan || self.narration.is_empty())
+        {
+            let told = narrator.tell(world, self.pace);
+            if told.is_some() || narrator.has_sentences() {
+                return told.into_iter().collect();
+            }
+        }
+        let applies = |narration| !self.has_left_plan || is_general(narration);
         let mut told = Vec::new();
         for (narration, occurrences) in self.narration.iter().zip(&mut self.occurrences) {
             // A note matches once, and its condition may read a large state.

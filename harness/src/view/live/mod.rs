@@ -59,6 +59,8 @@ pub struct LiveSession {
     /// In free play, it ends with the last event made so far.
     case: Case,
     play: Option<Rc<FreePlay>>,
+    /// Whether the goals only pin the story of a script.
+    is_script: bool,
     header: Header,
     trail: Trail,
     routine: Routine,
@@ -126,6 +128,7 @@ impl LiveSession {
             sampler: Sampler::new(case.nodes),
             case,
             play: None,
+            is_script: false,
             trail,
             routine: Routine::default(),
             stall: None,
@@ -148,6 +151,9 @@ impl LiveSession {
         // Checkpoints from before a fork do not contain its intervention.
         let known = traveller.runner.intervene(&self.case.interventions);
         known.map_err(|error| SessionError(error.to_string()))?;
+        if self.case.checks.goals.is_empty() {
+            traveller.runner.drop_goals();
+        }
         Ok(traveller)
     }
 
@@ -245,7 +251,19 @@ impl Session for LiveSession {
         self.trail.is_routine(event)
     }
 
-    fn begin_free_play(&self, play: FreePlay) -> Option<Box<dyn Session>> {
+    fn mark_as_script(&mut self) {
+        self.is_script = true;
+    }
+
+    fn has_sentences(&self) -> bool {
+        !self.case.narration.is_empty() || self.definition.base().is_some()
+    }
+
+    fn begin_free_play(&self, mut play: FreePlay) -> Option<Box<dyn Session>> {
+        if let Some(base) = self.definition.base() {
+            play.needs = play.needs.or(base.needs.map(String::from));
+            play.linearizable = play.linearizable.or(base.history.map(String::from));
+        }
         let mut case = self.case.clone();
         case.checks.linearizable = play.linearizable.clone().or(case.checks.linearizable);
         let first = Traveller::endless(&*self.definition, &case).ok()?;
@@ -447,6 +465,10 @@ impl Session for LiveSession {
             Some(moment) => Traveller::clone(moment),
             None => begin(&*self.definition, &case).map_err(failed)?,
         };
+        if self.is_script {
+            case.checks.goals.clear();
+            first.runner.drop_goals();
+        }
         first.runner.intervene(&case.interventions).map_err(failed)?;
         while first.event() < event && first.step().is_some() {}
         let trigger = Trigger::Behind(event);
@@ -457,6 +479,7 @@ impl Session for LiveSession {
         trail.truncate(event);
         let mut fork = Self::from((Arc::clone(&self.definition), case), first, trail, kept);
         fork.play.clone_from(&self.play);
+        fork.is_script = self.is_script;
         fork.has_labels = self.has_labels;
         fork.sampler = self.sampler.clone();
         fork.sampler.retain(|sampled| sampled <= event);

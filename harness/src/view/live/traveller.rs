@@ -13,7 +13,7 @@ use crate::run::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::words::Words;
 use crate::run::{panics, statistics};
-use crate::view::describe::{self, Describer, Told};
+use crate::view::describe::{self, Describer, Pace, Told};
 use crate::view::figure::{Curve, Figure, Point, Sampler};
 use crate::view::marks::{Mark, MarkKind};
 use crate::view::session::{Header, Illustration, Row, RowKind};
@@ -49,7 +49,7 @@ impl Traveller {
     /// The same in free play.
     pub(super) fn endless(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
         let mut first = Self::first(definition, &crate::view::play::endless(case))?;
-        first.describer.repeats = true;
+        first.describer.pace = Pace::FreePlay;
         Ok(first)
     }
 
@@ -133,6 +133,7 @@ pub(crate) fn run_described(
     hear: &mut dyn FnMut(Row),
 ) -> Result<(Runner, Illustration), CaseError> {
     let mut traveller = Traveller::first(definition, case)?;
+    traveller.describer.pace = Pace::Summary;
     let illustration = traveller.describe(case, limit, true, wants, hear);
     let mut runner = traveller.runner;
     runner.stop_tracing();

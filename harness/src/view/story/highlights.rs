@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use crate::run::case::Case;
 use crate::run::report::Report;
 use crate::support::text::one_line;
 use crate::view::marks::{Mark, MarkKind};
@@ -21,13 +22,21 @@ pub struct Highlights {
     failed: Option<u64>,
     lines: VecDeque<String>,
     left_out: usize,
+    /// Whether the sentence about a fault says all that its title does.
+    sentences_name_faults: bool,
 }
 
 impl Highlights {
     /// For the run with this report. Its rows must then be [added](Self::add) in order.
     pub fn new(report: &Report) -> Self {
         let failed = report.violation.as_ref().map(|failure| failure.event);
-        Self { failed, lines: VecDeque::new(), left_out: 0 }
+        Self { failed, ..Self::default() }
+    }
+
+    /// For a run of `case` that has not failed.
+    #[doc(hidden)]
+    pub fn of_case(case: &Case) -> Self {
+        Self { sentences_name_faults: case.narration.is_empty(), ..Self::default() }
     }
 
     /// Whether the row of an event is needed.
@@ -44,7 +53,10 @@ impl Highlights {
             self.lines.pop_front();
         }
         if self.lines.len() < MOMENTS {
-            self.lines.push_back(brief_line(row));
+            self.lines.push_back(match row.narration.first() {
+                Some(sentence) if self.sentences_name_faults => stamped(row, sentence),
+                _ => brief_line(row),
+            });
         } else {
             self.left_out += 1;
         }

@@ -30,7 +30,7 @@ pub(super) struct Scene {
 pub(super) fn of(runner: &mut Runner, trace: &Trace, shown: &BTreeSet<u64>) -> Vec<Scene> {
     let previous = |number: &u64| trace.handled_before(trace.event(*number).node?, *number).next();
     let compared: BTreeSet<u64> = shown.iter().filter_map(previous).map(|it| it.number).collect();
-    let mut describer = Describer::of(runner);
+    let mut describer = Describer::of_notes(runner);
     let mut sketches = BTreeMap::new();
     let mut scenes = vec![];
     while runner.world().events() < trace.last() && runner.step() {

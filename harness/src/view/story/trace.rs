@@ -56,7 +56,7 @@ impl Trace {
     /// The events up to `last`. `runner` is tracing, and has not begun.
     pub(super) fn of(runner: &mut Runner, last: u64, notation: Option<Notation>) -> Self {
         let mut trace = Self { notation, ..Self::default() };
-        let mut describer = Describer::of(runner);
+        let mut describer = Describer::of_notes(runner);
         while runner.world().events() < last && runner.step() {
             let world = runner.world();
             let number = world.events();

@@ -40,6 +40,7 @@
 //! | Convergence | once nothing has happened for 2 ⌈log₂ *n*⌉ + 30 comparisons of each site, all sites have the same values. With a `space`, each adopted entry starts the count again, up to this number times the greatest distance from `n1` |
 //! | No Resurrection | none of the values on which the sites converge was deleted |
 
+mod base;
 mod bugs;
 mod compare;
 mod entry;
